@@ -18,8 +18,8 @@ const EXCEPTED_CLASSES: Readonly<Record<string, string>> = {
 
 /** Excepted cases that have no class. */
 const EXCEPTED_CASES: Readonly<Record<string, string>> = {
-  'medium-289': 'upstream-lists: the group of web3 has three colocations',
-  'medium-113': 'a start does not wait for capacity that a later migration frees (docs/differences.md)',
+  'medium-289':
+    'upstream-lists: web3 gets the score 100 of one of the three colocations of its group three times',
 };
 
 const isExcepted = ({ name, classes }: RandomCase): boolean =>

@@ -108,13 +108,22 @@ function isInvalidInput(action: Action, input: Relation): boolean {
 
 const waitsForCapacity = ({ flags }: Relation): boolean => flags === ORDER.ifOnSameNodeOrTarget;
 
-/** A start does not wait for capacity that is freed by a migration which is ordered after the start. */
+/**
+ * A start does not wait for capacity that is freed by a migration which is ordered after the start. If other orderings form
+ * a loop, too, the start cannot run in any case and keeps all inputs.
+ */
 function disableLoopsOfStarts(cluster: Cluster): void {
+  const disabled: [start: Action, input: Relation][] = [];
   for (const action of findActionsBeforeMigrations(cluster)) {
     if (action.task !== 'start') continue;
-    for (const input of action.inputs)
-      if (waitsForCapacity(input) && hasLoop(action, input)) input.flags = ORDER.none;
+    for (const input of action.inputs) {
+      if (!waitsForCapacity(input) || !hasLoop(action, input)) continue;
+      input.flags = ORDER.none;
+      disabled.push([action, input]);
+    }
   }
+  const stillInLoop = disabled.filter(([start]) => start.inputs.some(input => hasLoop(start, input)));
+  for (const [, input] of stillInLoop) input.flags = ORDER.ifOnSameNodeOrTarget;
 }
 
 /** Limits the search for loops, which is slow, to few actions. */
