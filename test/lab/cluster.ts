@@ -59,10 +59,15 @@ export class Cluster {
   }
 }
 
+/**
+ * By default, the token circles 30 more times after each message. All hosts share the processors of one machine, where
+ * this takes more time than everything else.
+ */
 const formatCorosyncConfiguration = (hosts: readonly string[]): string => `totem {
   version: 2
   cluster_name: lab
   token: 1000
+  seqno_unchanged_const: 2
 }
 nodelist {
 ${hosts

@@ -71,7 +71,11 @@ export class Exerciser implements Target {
       await this.#waitUntilSettled();
       fenced = [...new Set(this.hosts.readFencedHosts().slice(fencedBefore))];
       if (fenced.length === this.hosts.names.length) throw new Error('all hosts were fenced');
-      if (kind === 'partition' && this.hosts.names.length === 2 && fenced.includes(preferredHost))
+      if (
+        ['partition', 'split'].includes(kind) &&
+        this.hosts.names.length === 2 &&
+        fenced.includes(preferredHost)
+      )
         throw new Error(`${preferredHost} was fenced, although its services have the highest priority`);
     } catch (error) {
       throw new Error(`after ${fault.description}: ${error instanceof Error ? error.message : error}`);

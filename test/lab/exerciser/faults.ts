@@ -117,6 +117,21 @@ export const partition: FaultKind = ({ hosts }, random) => {
   };
 };
 
+/** Divides the hosts into two sides until as many hosts are fenced as the smaller side has. */
+const split: FaultKind = ({ hosts }, random) => {
+  const larger = [...random.shuffle(hosts.names)];
+  const smaller = larger.splice(0, random.within(1, Math.floor(larger.length / 2)));
+  return {
+    description: `${smaller.join(', ')} split from ${larger.join(', ')}`,
+    cause: async () => {
+      const fencings = hosts.readFencedHosts().length + smaller.length;
+      await hosts.control('split', smaller.join(), larger.join());
+      await waitUntil('one side is fenced', async () => hosts.readFencedHosts().length >= fencings);
+      await hosts.control('heal');
+    },
+  };
+};
+
 const cutOneWay: FaultKind = ({ hosts }, random) => {
   const [from = '', to = ''] = random.shuffle(hosts.names);
   const duration = random.pick([1500, NOTICEABLE_MS, 2 * NOTICEABLE_MS]);
@@ -155,6 +170,7 @@ export const FAULTS: Readonly<Record<string, FaultKind>> = {
   reset,
   'freeze-host': freezeHost,
   partition,
+  split,
   'one-way-cut': cutOneWay,
   'slow-link': slowLink,
 };

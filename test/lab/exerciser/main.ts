@@ -35,8 +35,11 @@ async function exercise(): Promise<void> {
   if (obstacle !== undefined) throw new Error(obstacle);
   const random = new Random(Number(values.seed));
   const exerciser = await Exerciser.start(Number(values.hosts));
+  // The hosts would outlive this process.
+  const interruption = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interruption.abort());
   try {
-    for (let step = 1; step <= Number(values.steps); step += 1) {
+    for (let step = 1; step <= Number(values.steps) && !interruption.signal.aborted; step += 1) {
       print(`${step} ${await exerciser.step(faults, random.fork())}`);
     }
   } catch (error) {
