@@ -97,13 +97,13 @@ export interface State<Payload> {
    * `isolated`: this node is alone and receives only its own messages.
    */
   readonly phase: 'joined' | 'reconnecting' | 'isolated';
-  readonly isolatedAt?: Instant;
+  readonly isolatedAt: Instant | undefined;
   /** Present after a restart of Corosync, until it has had the time to find the other nodes. */
-  readonly searchEnd?: Instant;
+  readonly searchEnd: Instant | undefined;
   /** Messages to all or to this node that were sent and have not arrived here yet. */
   readonly pending: readonly Payload[];
   /** This process in the group; absent without a connection. */
-  readonly self?: ProcessKey;
+  readonly self: ProcessKey | undefined;
   readonly incarnation: string;
   readonly ring: number;
   readonly ringMembers: readonly Node[];
@@ -124,7 +124,7 @@ export interface State<Payload> {
   /** Boot ids of the nodes that were in a view and have not left the ring since. */
   readonly boots: ReadonlyMap<NodeId, string>;
   /** The last membership that was reported. */
-  readonly membership?: Membership;
+  readonly membership: Membership | undefined;
   readonly lastTickAt: Instant;
 }
 
@@ -135,6 +135,10 @@ export function createInitial<Payload>(): State<Payload> {
     boots: new Map(),
     refused: new Set(),
     lastTickAt: 0 as Instant,
+    isolatedAt: undefined,
+    searchEnd: undefined,
+    self: undefined,
+    membership: undefined,
     ...NO_CONNECTION,
   };
 }

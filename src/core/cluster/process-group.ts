@@ -114,20 +114,19 @@ function startIncarnation<Payload>(turn: Turn<Payload>): void {
 }
 
 function disconnect<Payload>(turn: Turn<Payload>): void {
-  const { self: _, searchEnd: __, ...state } = turn.state;
-  turn.state = { ...state, ...NO_CONNECTION };
-  if (state.phase !== 'joined') return;
+  update(turn, { ...NO_CONNECTION, self: undefined, searchEnd: undefined });
+  if (turn.state.phase !== 'joined') return;
   update(turn, { phase: 'reconnecting', isolatedAt: addDuration(turn.env.now, turn.env.reconnectTime) });
 }
 
 /** Reports this node as alone, and delivers its pending messages to itself. */
 function isolate<Payload>(turn: Turn<Payload>, members: readonly Node[]): void {
-  const { isolatedAt: _, ...state } = turn.state;
+  const { pending } = turn.state;
   const { name } = turn.env.node;
-  turn.state = { ...state, phase: 'isolated', pending: [], view: NO_VIEW };
+  update(turn, { phase: 'isolated', isolatedAt: undefined, pending: [], view: NO_VIEW });
   const { configuredNodes } = turn.env;
   reportMembership(turn, { members, peers: [name], quorate: false, configuredNodes });
-  for (const payload of state.pending) turn.effects.push({ kind: 'message', from: name, payload });
+  for (const payload of pending) turn.effects.push({ kind: 'message', from: name, payload });
 }
 
 // Sending
@@ -253,10 +252,8 @@ function handlePayload<Payload>(
   if (sender === undefined) return;
   const history = (Math.imul(view.history, 31) + Number(sender.node.id)) | 0;
   const isReceiver = to === undefined || to === turn.env.node.name;
-  update(turn, {
-    view: { ...view, history },
-    ...(isReceiver && from === self ? { pending: pending.slice(1) } : {}),
-  });
+  update(turn, { view: { ...view, history } });
+  if (isReceiver && from === self) update(turn, { pending: pending.slice(1) });
   if (isReceiver) turn.effects.push({ kind: 'message', from: sender.node.name, payload });
 }
 
@@ -440,9 +437,9 @@ function handleTick<Payload>(turn: Turn<Payload>): void {
 }
 
 function endSearchIfDue<Payload>(turn: Turn<Payload>): void {
-  const { searchEnd, ...state } = turn.state;
+  const { searchEnd } = turn.state;
   if (searchEnd === undefined || searchEnd > turn.env.now) return;
-  turn.state = state;
+  update(turn, { searchEnd: undefined });
   installIfComplete(turn);
 }
 

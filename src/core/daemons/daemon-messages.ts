@@ -123,14 +123,13 @@ export type FenceOutcome = {
 /** A message to all other daemons of the node. */
 export type Announcement =
   /**
-   * The node's CIB has changed. Unchanged branches are the same objects in `before` and `after`. Without `patchset`,
-   * everything may have changed. `before` is absent for the CIB that was read from disk.
+   * The node's CIB has changed. Unchanged branches are the same objects in `before` and `after`. `before` is absent
+   * for the CIB that was read from disk.
    */
   | {
       readonly kind: 'cib-changed';
       readonly before?: XmlElement;
       readonly after: XmlElement;
-      readonly patchset?: XmlElement;
     }
   /** Whether all peers have agreed on the node's CIB. Without an agreement it must not be used for decisions. */
   | { readonly kind: 'cib-agreed'; readonly agreed: boolean }

@@ -267,10 +267,10 @@ export class Network {
     if (outgoing.length >= MAX_OUTGOING) station.corosync?.client?.handleReady();
   }
 
-  #addToInbox(station: Station, delivery: Omit<Delivery, 'time'>): void {
+  #addToInbox(station: Station, { ring, position, sender, entry }: Omit<Delivery, 'time'>): void {
     const { queue } = this.#parts;
     station.lastDelivery = Math.max(queue.now + this.#delay(), station.lastDelivery);
-    station.inbox.push({ ...delivery, time: station.lastDelivery });
+    station.inbox.push({ ring, position, sender, entry, time: station.lastDelivery });
     queue.schedule(station.lastDelivery - queue.now, () => this.#deliverPending(station));
   }
 

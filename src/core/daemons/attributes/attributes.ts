@@ -84,7 +84,8 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   return [turn.state, turn.effects];
 }
 
-export function deadline({ table, pendingRequests, ...state }: State): Instant | undefined {
+export function deadline(state: State): Instant | undefined {
+  const { table, pendingRequests } = state;
   let first = earliest(
     state.retryAt,
     state.saveAt,
@@ -157,10 +158,7 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const isSynced = peers.every(peer => syncedPeers.includes(peer));
   if (isSynced && quorate) turn.state = { ...turn.state, isOutdated: false };
   // Cancels the running merge if a peer left: its response must not be taken for that of its next incarnation.
-  if (hasLostPeer || isSynced) {
-    const { merge: _, ...state } = turn.state;
-    turn.state = state;
-  }
+  if (hasLostPeer || isSynced) turn.state = { ...turn.state, merge: undefined };
   if (!isSynced && syncedPeers[0] === node.name) {
     const id = turn.state.nextId;
     turn.state = { ...turn.state, nextId: id + 1 };
@@ -185,11 +183,12 @@ function startMerge(turn: Turn, syncId: string): void {
 }
 
 function finishCompleteMerge(turn: Turn): void {
-  const { merge, ...state } = turn.state;
+  const { state } = turn;
+  const { merge } = state;
   if (merge === undefined || !merging.isComplete(merge, state.peers)) return;
   const table = merging.computeTable(merge, turn.env.now);
   publishChanges(turn, compareTables(state.table, table));
-  turn.state = { ...state, table, syncedPeers: state.peers, isOutdated: false };
+  turn.state = { ...state, merge: undefined, table, syncedPeers: state.peers, isOutdated: false };
 }
 
 function handleMessage(turn: Turn, from: NodeName, message: AttributeMessage): void {
@@ -265,21 +264,19 @@ function compareTables(before: Table, after: Table): Change[] {
 function handleTimeouts(turn: Turn): void {
   const { now } = turn.env;
   refuseExpiredRequests(turn);
-  const { retryAt, writesStartedAt, ...state } = turn.state;
-  turn.state = { ...state, table: endExpiredDampening(state.table, now) };
-  if (retryAt !== undefined && retryAt > now) turn.state = { ...turn.state, retryAt };
+  const { retryAt, writesStartedAt, table } = turn.state;
+  turn.state = { ...turn.state, table: endExpiredDampening(table, now) };
+  if (retryAt !== undefined && retryAt <= now) turn.state = { ...turn.state, retryAt: undefined };
   const isPending = writesStartedAt !== undefined && addDuration(writesStartedAt, WRITE_TIMEOUT) > now;
-  turn.state = isPending ? { ...turn.state, writesStartedAt } : { ...turn.state, pendingWrites: [] };
+  if (!isPending) turn.state = { ...turn.state, pendingWrites: [], writesStartedAt: undefined };
 }
 
 function handleWriteResult(turn: Turn, { request, outcome }: CibWriteResult): void {
-  if (!turn.state.pendingWrites.includes(request)) return;
-  const { writesStartedAt, ...state } = turn.state;
+  const { state } = turn;
+  if (!state.pendingWrites.includes(request)) return;
   const pendingWrites = state.pendingWrites.filter(id => id !== request);
-  turn.state = { ...state, pendingWrites };
-  if (pendingWrites.length > 0 && writesStartedAt !== undefined) {
-    turn.state = { ...turn.state, writesStartedAt };
-  }
+  const writesStartedAt = pendingWrites.length > 0 ? state.writesStartedAt : undefined;
+  turn.state = { ...state, pendingWrites, writesStartedAt };
   // A deletion fails like this if the attribute is already deleted.
   if (outcome.ok || outcome.refusal === 'no-such-object') return;
   turn.state = { ...turn.state, retryAt: addDuration(turn.env.now, RETRY_DELAY) };
@@ -289,12 +286,13 @@ function handleWriteResult(turn: Turn, { request, outcome }: CibWriteResult): vo
 
 /** Saves a changed table for the next `pacemakerd`, together with the changes of a short time. */
 function saveTable(turn: Turn): void {
-  const { saveAt, ...state } = turn.state;
+  const { state } = turn;
+  const { saveAt } = state;
   if (state.table === state.savedTable) return;
   if (saveAt === undefined) {
     turn.state = { ...state, saveAt: addDuration(turn.env.now, SAVE_DELAY) };
   } else if (saveAt <= turn.env.now) {
-    turn.state = { ...state, savedTable: state.table };
+    turn.state = { ...state, saveAt: undefined, savedTable: state.table };
     turn.effects.push({ kind: 'save-attributes', attributes: createSnapshot(state.table) });
   }
 }

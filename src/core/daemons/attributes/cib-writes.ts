@@ -53,7 +53,7 @@ export function createCibWrites(
 
 /** The calls that write one attribute of these nodes to the CIB, or without a value delete it. */
 export function describeAttributeChanges(
-  { cib, members }: { readonly cib?: XmlElement; readonly members: readonly Member[] },
+  { cib, members }: { readonly cib: XmlElement | undefined; readonly members: readonly Member[] },
   {
     name,
     nodes,

@@ -17,19 +17,19 @@ export interface AttributesState {
   readonly syncedPeers: readonly NodeName[];
   /** From the start until the first merge with the peers, if there are any. */
   readonly isOutdated: boolean;
-  readonly merge?: Merge;
-  readonly cib?: XmlElement;
+  readonly merge: Merge | undefined;
+  readonly cib: XmlElement | undefined;
   readonly cibAgreed: boolean;
   readonly pendingRequests: ReadonlyMap<number, PendingRequest>;
   /** Request numbers of the CIB writes without a result. */
   readonly pendingWrites: readonly number[];
-  readonly writesStartedAt?: Instant;
-  readonly retryAt?: Instant;
+  readonly writesStartedAt: Instant | undefined;
+  readonly retryAt: Instant | undefined;
   /** The last state in which the CIB was in line with the table. */
-  readonly writtenState?: Pick<AttributesState, 'table' | 'members' | 'cib'>;
+  readonly writtenState: Pick<AttributesState, 'table' | 'members' | 'cib'> | undefined;
   /** The last table that was saved for the next `pacemakerd`, and when the next one will be saved. */
   readonly savedTable: Table;
-  readonly saveAt?: Instant;
+  readonly saveAt: Instant | undefined;
   readonly nextId: number;
 }
 
@@ -52,6 +52,12 @@ export const INITIAL_STATE: AttributesState = {
   pendingRequests: new Map(),
   pendingWrites: [],
   nextId: 1,
+  merge: undefined,
+  cib: undefined,
+  writesStartedAt: undefined,
+  retryAt: undefined,
+  writtenState: undefined,
+  saveAt: undefined,
 };
 
 export type AttributesEffect = CommonEffect | EffectOf<'send-to-executor' | 'save-attributes'>;

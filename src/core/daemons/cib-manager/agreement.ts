@@ -233,6 +233,7 @@ function startAgreement(turn: Turn, round: string, lineage: Lineage): void {
     progress: new Map(),
     awaitedReports: [],
     hasReported: false,
+    reportedProblem: undefined,
   };
   turn.set({ agreement, lineage, wasQuorate: view.quorate, deferredWrites: [] });
   saveSnapshot(turn, round, 0);
@@ -256,8 +257,7 @@ function resetWriteTargets(turn: Turn): void {
 export function sendCheckIfDue(turn: Turn): void {
   const { checkAt, view } = turn.state;
   if (checkAt === undefined || turn.env.now < checkAt) return;
-  const { checkAt: _, ...rest } = turn.state;
-  turn.state = rest;
+  turn.set({ checkAt: undefined });
   const { agreed } = turn;
   if (agreed === undefined || view.peers[0] !== turn.self) return;
   const { round, applied } = agreed;

@@ -1,6 +1,5 @@
 /** This node's copy of the CIB, in memory and on disk. */
 import { memoize } from '../../base/memoize.ts';
-import { createPatchset } from '../../cib/patchset/create.ts';
 import { compareVersions, versionOf } from '../../cib/version.ts';
 import type { Progress } from '../../messages/cib.ts';
 import { isEqualTree } from '../../xml/edit.ts';
@@ -28,22 +27,8 @@ export function replaceCib(turn: Turn, after: XmlElement): void {
 /** Reports the changes since `before` to daemons and subscribed clients. */
 export function announceChange(turn: Turn, before: XmlElement): void {
   const after = turn.cib;
-  if (before === after) return;
-  const patchset = getPatchset(before, after);
-  if (patchset === undefined) return;
-  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', before, after, patchset } });
-  turn.effects.push({ kind: 'publish', topic: 'cib', body: patchset });
-}
-
-const patchsets = new WeakMap<XmlElement, { readonly before: XmlElement; readonly patchset?: XmlElement }>();
-
-/** Caches the last patchset for each CIB. In the simulator, where all nodes share one process, it is computed once. */
-function getPatchset(before: XmlElement, after: XmlElement): XmlElement | undefined {
-  const cached = patchsets.get(after);
-  if (cached?.before === before) return cached.patchset;
-  const patchset = createPatchset(before, after);
-  patchsets.set(after, patchset === undefined ? { before } : { before, patchset });
-  return patchset;
+  if (isEqual(before, after)) return;
+  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', before, after } });
 }
 
 export function saveSnapshot(turn: Turn, round: string, applied: number): void {
@@ -109,9 +94,8 @@ export function startStore(turn: Turn, agreed: Agreed): void {
 export function finishStore(turn: Turn, effect: EffectId): void {
   const { storing } = turn.state;
   if (storing?.effect !== effect) return;
-  const { storing: _, ...rest } = turn.state;
   const { cib, lineage, round, count } = storing;
-  turn.state = { ...rest, stored: { cib, lineage } };
+  turn.set({ storing: undefined, stored: { cib, lineage } });
   const { agreed } = turn;
   if (agreed?.round === round) turn.setAgreed(agreed, { storedUpTo: count });
   storeCibIfNeeded(turn);

@@ -62,7 +62,8 @@ export function reportAndReply(turn: Turn): void {
   const { agreed } = turn;
   if (agreed !== undefined) {
     const reason = turn.state.storageProblem?.reason;
-    const progress = { ...readProgress(agreed), ...(reason === undefined ? {} : { problem: reason }) };
+    const progress =
+      reason === undefined ? readProgress(agreed) : { ...readProgress(agreed), problem: reason };
     const recorded = agreed.progress.get(turn.self);
     const isSame =
       recorded?.applied === progress.applied &&
@@ -89,14 +90,10 @@ function reportProgress(turn: Turn, progress: Progress): void {
   // The first report of a round goes to all peers: any of them can wait for writes of the previous round.
   if (isFirst || isNewProblem) turn.multicast(report);
   else for (const origin of origins) turn.send(origin, report);
-  const { reportedProblem: _, ...rest } = agreed;
-  turn.set({
-    agreement: {
-      ...rest,
-      ...(problem === undefined ? {} : { reportedProblem: problem }),
-      hasReported: agreed.hasReported || isFirst,
-      awaitedReports: agreed.awaitedReports.filter(({ target }) => !hasReached(progress, target)),
-    },
+  turn.setAgreed(agreed, {
+    reportedProblem: problem,
+    hasReported: agreed.hasReported || isFirst,
+    awaitedReports: agreed.awaitedReports.filter(({ target }) => !hasReached(progress, target)),
   });
 }
 
@@ -132,11 +129,11 @@ const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Progress):
   });
 
 function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
-  const { progressRequestAt, ...rest } = turn.state;
+  const { progressRequestAt, pending } = turn.state;
   const isWaiting =
-    turn.agreed !== undefined && [...rest.pending.values()].some(({ target }) => target !== undefined);
+    turn.agreed !== undefined && [...pending.values()].some(({ target }) => target !== undefined);
   if (!isWaiting) {
-    if (progressRequestAt !== undefined) turn.state = rest;
+    if (progressRequestAt !== undefined) turn.set({ progressRequestAt: undefined });
   } else if (progressRequestAt === undefined || hasReplied) {
     turn.set({ progressRequestAt: addDuration(turn.env.now, REPORT_PATIENCE) });
   }

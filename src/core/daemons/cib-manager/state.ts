@@ -11,7 +11,7 @@ import type { DaemonName } from '../daemon-messages.ts';
 
 export interface State {
   /** Absent until it has been read from disk. */
-  readonly cib?: XmlElement;
+  readonly cib: XmlElement | undefined;
   readonly lineage: Lineage;
   readonly view: View;
   readonly agreement: Agreement;
@@ -28,16 +28,16 @@ export interface State {
   /** Writes received without an agreement, in their order; applied after the next agreement. */
   readonly deferredWrites: readonly { readonly from: NodeName; readonly write: CibWriteMessage }[];
   readonly snapshots: readonly Snapshot[];
-  readonly storing?: PendingStore;
+  readonly storing: PendingStore | undefined;
   /** Why this node's disk cannot store the CIB, see `storage.ts`. */
-  readonly storageProblem?: { readonly reason: string; readonly retryAt: Instant };
+  readonly storageProblem: { readonly reason: string; readonly retryAt: Instant } | undefined;
   /** The content of the disk; absent while unknown. */
-  readonly stored?: { readonly cib: XmlElement; readonly lineage: Lineage };
+  readonly stored: { readonly cib: XmlElement; readonly lineage: Lineage } | undefined;
   readonly nextCall: number;
   readonly nextEffect: EffectId;
-  readonly checkAt?: Instant;
+  readonly checkAt: Instant | undefined;
   /** All peers are asked for their progress if no write of this node has been answered until then. */
-  readonly progressRequestAt?: Instant;
+  readonly progressRequestAt: Instant | undefined;
 }
 
 export interface View {
@@ -83,7 +83,7 @@ export interface Agreed {
   readonly awaitedReports: readonly AwaitedReport[];
   readonly hasReported: boolean;
   /** The problem with this node's disk that the peers know. */
-  readonly reportedProblem?: string;
+  readonly reportedProblem: string | undefined;
 }
 
 interface AwaitedReport {
@@ -138,4 +138,10 @@ export const INITIAL_STATE: State = {
   snapshots: [],
   nextCall: 1,
   nextEffect: 1,
+  cib: undefined,
+  storing: undefined,
+  storageProblem: undefined,
+  stored: undefined,
+  checkAt: undefined,
+  progressRequestAt: undefined,
 };

@@ -23,9 +23,8 @@ const RETRY_INTERVAL = seconds(5);
 const STORE_TIMEOUT = seconds(30);
 
 export function failStore(turn: Turn, effect: EffectId, reason: string): void {
-  const { storing, ...rest } = turn.state;
-  if (storing?.effect !== effect) return;
-  turn.state = rest;
+  if (turn.state.storing?.effect !== effect) return;
+  turn.set({ storing: undefined });
   setProblem(turn, reason, addDuration(turn.env.now, RETRY_INTERVAL));
 }
 
@@ -57,9 +56,9 @@ function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
 
 /** Handles the success of a store. */
 export function clearStorageProblem(turn: Turn, effect: EffectId): void {
-  const { storageProblem, ...rest } = turn.state;
-  if (storageProblem === undefined || rest.storing?.effect !== effect) return;
-  turn.state = rest;
+  const { storageProblem, storing } = turn.state;
+  if (storageProblem === undefined || storing?.effect !== effect) return;
+  turn.set({ storageProblem: undefined });
   turn.log('notice', 'the CIB is saved again');
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
 }

@@ -14,7 +14,7 @@ import { FEATURE_SET } from '../../model/version.ts';
 import { offerJoin } from './dc/joins.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { createDcState } from './state.ts';
-import { clearState, log, multicast, send, type Turn, updateState } from './turn.ts';
+import { log, multicast, send, type Turn, updateState } from './turn.ts';
 
 /** Announces to all peers that this node has no DC. */
 export function announceNode(turn: Turn): void {
@@ -43,7 +43,7 @@ export function startElection(turn: Turn): void {
 
 function clearDc(turn: Turn): void {
   if (turn.state.dcState !== undefined) log(turn, 'notice', 'this node is no longer the DC');
-  clearState(turn, 'dc', 'join', 'dcState', 'dcDeadline');
+  updateState(turn, { dc: undefined, join: undefined, dcState: undefined, dcDeadline: undefined });
   dropWaitingOrders(turn);
 }
 
@@ -87,7 +87,7 @@ export function stepElection(turn: Turn, event: election.Event): void {
 function becomeDc(turn: Turn): void {
   const { view, fencedNodes } = turn.state;
   log(turn, 'notice', 'this node is the DC');
-  clearState(turn, 'dcDeadline', 'join');
+  updateState(turn, { dcDeadline: undefined, join: undefined });
   const fencedMembers = new Set([...fencedNodes].filter(name => view.members.has(name)));
   updateState(turn, {
     dc: turn.env.node.name,
@@ -116,7 +116,7 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
     return;
   }
   stepElection(turn, { kind: 'settled' });
-  clearState(turn, 'dcDeadline');
+  updateState(turn, { dcDeadline: undefined });
   if (dc !== from) log(turn, 'notice', `the DC is ${from}`);
   updateState(turn, { dc: from, join: { id: joinId, phase: 'offered' }, peersWithoutDc: new Set() });
 }

@@ -14,8 +14,8 @@ import type { EffectId } from '../contract.ts';
 import { DEFAULT_OPTIONS, type Options } from './options.ts';
 
 export interface ControllerState {
-  readonly startedAt?: Instant;
-  readonly lastStepAt?: Instant;
+  readonly startedAt: Instant | undefined;
+  readonly lastStepAt: Instant | undefined;
   readonly view: View;
   readonly configuredNodes: number;
   /** Since the start of this controller. */
@@ -26,29 +26,29 @@ export interface ControllerState {
    * other nodes as stopped.
    */
   readonly quorumMembers: ReadonlySet<NodeName>;
-  readonly cib?: XmlElement;
+  readonly cib: XmlElement | undefined;
   readonly options: Options;
   /** Whether all peers have agreed on `cib`. */
   readonly cibAgreed: boolean;
   /** Why the disk of this node cannot store the CIB. */
-  readonly storageProblem?: string;
+  readonly storageProblem: string | undefined;
   readonly election: election.State;
   /** While no DC is known: when this node starts an election. */
-  readonly dcDeadline?: Instant;
+  readonly dcDeadline: Instant | undefined;
   /** Peers that announced themselves without a DC. */
   readonly peersWithoutDc: ReadonlySet<NodeName>;
-  readonly dc?: NodeName;
+  readonly dc: NodeName | undefined;
   /** How far this node has joined `dc`. */
-  readonly join?: LocalJoin;
+  readonly join: LocalJoin | undefined;
   /** Present while this node is the DC. */
-  readonly dcState?: DcState;
+  readonly dcState: DcState | undefined;
   /** Resources of this node. */
   readonly local: LocalState;
   /** Present once this node has been asked to shut down. */
-  readonly shutdown?: Shutdown;
+  readonly shutdown: Shutdown | undefined;
   /** Nodes that were fenced while this node was not the DC; used if it becomes the DC. */
   readonly fencedNodes: ReadonlySet<NodeName>;
-  readonly hasAppliedStartState?: boolean;
+  readonly hasAppliedStartState: boolean;
   readonly stopped: boolean;
   readonly nextRequest: number;
   readonly nextEffect: EffectId;
@@ -88,11 +88,11 @@ export interface LocalState {
   /** `listing`: connected, and asked for its running operations. */
   readonly executor: 'disconnected' | 'listing' | 'ready';
   /** Operations that the executor listed; present until they are compared with the history in the CIB. */
-  readonly listing?: Listing;
+  readonly listing: Listing | undefined;
   /** While connected: until when the executor must answer, or when it gets the next ping. */
-  readonly executorCheck?: { readonly isWaiting: boolean; readonly until: Instant };
+  readonly executorCheck: { readonly isWaiting: boolean; readonly until: Instant } | undefined;
   /** Absent until the first listing was compared with the CIB. */
-  readonly history?: History;
+  readonly history: History | undefined;
   /** The next `call-id`. */
   readonly nextCall: number;
   /** Operations that the executor has not finished, by call. */
@@ -112,11 +112,11 @@ export interface LocalState {
   readonly reloadRules: ReadonlyMap<string, ReloadRules | 'requested' | 'none'>;
   /** Agents whose metadata was requested from the executor, by request number. */
   readonly metadataRequests: ReadonlyMap<number, string>;
-  readonly lastLoadCheck?: LoadCheck;
+  readonly lastLoadCheck: LoadCheck | undefined;
   /** Results whose history could not be written; the next write covers them. */
   readonly unsavedResults: readonly number[];
   /** When to compare the history in the CIB with `history`, and to rewrite it if they differ. */
-  readonly rewriteAt?: Instant;
+  readonly rewriteAt: Instant | undefined;
 }
 
 /** A measurement of this node's load for the DC. */
@@ -189,7 +189,7 @@ export interface DcState {
   /** The last report of each node that has joined. */
   readonly loads: ReadonlyMap<NodeName, LoadReport>;
   /** When the DC stops waiting for nodes that are joining. */
-  readonly joinDeadline?: Instant;
+  readonly joinDeadline: Instant | undefined;
   /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
   readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
   /** Nodes that were fenced and that the cluster layer still reports as members. */
@@ -199,35 +199,37 @@ export interface DcState {
   /** Fenced nodes whose history is still to be deleted. */
   readonly nodesToWipe: ReadonlySet<NodeName>;
   /** Why a new transition is needed. */
-  readonly transitionRequest?: string;
+  readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
   readonly notBefore: Instant;
   /** When to retry a write that was refused. */
-  readonly retryWriteAt?: Instant;
+  readonly retryWriteAt: Instant | undefined;
   /** Number of the last transition. */
   readonly lastTransition: number;
   /** Scheduler runs in a row that only the end of the previous transition requested. */
   readonly followUps: number;
   /** The scheduler run in progress. */
-  readonly computing?: { readonly effect: EffectId; readonly transition: number };
-  readonly activeTransition?: ActiveTransition;
+  readonly computing: { readonly effect: EffectId; readonly transition: number } | undefined;
+  readonly activeTransition: ActiveTransition | undefined;
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
   /** Failed fencing attempts in a row. */
   readonly fencingFailures: ReadonlyMap<NodeName, number>;
-  readonly recheckAt?: Instant;
+  readonly recheckAt: Instant | undefined;
   /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
-  readonly lastInputs?: {
-    readonly activeTransition: ActiveTransition;
-    readonly ready: boolean;
-    readonly view: View;
-    readonly options: Options;
-    readonly joins: DcState['joins'];
-    readonly loads: DcState['loads'];
-  };
+  readonly lastInputs:
+    | {
+        readonly activeTransition: ActiveTransition;
+        readonly ready: boolean;
+        readonly view: View;
+        readonly options: Options;
+        readonly joins: DcState['joins'];
+        readonly loads: DcState['loads'];
+      }
+    | undefined;
   /** When a transition without running actions is replaced. */
-  readonly stallDeadline?: Instant;
+  readonly stallDeadline: Instant | undefined;
 }
 
 export interface Join {
@@ -262,6 +264,11 @@ const INITIAL_LOCAL_STATE: LocalState = {
   reloadRules: new Map(),
   metadataRequests: new Map(),
   unsavedResults: [],
+  listing: undefined,
+  executorCheck: undefined,
+  history: undefined,
+  lastLoadCheck: undefined,
+  rewriteAt: undefined,
 };
 
 export const INITIAL_STATE: ControllerState = {
@@ -275,10 +282,20 @@ export const INITIAL_STATE: ControllerState = {
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,
   fencedNodes: new Set(),
+  hasAppliedStartState: false,
   stopped: false,
   nextRequest: 1,
   nextEffect: 1,
   pendingWrites: new Map(),
+  startedAt: undefined,
+  lastStepAt: undefined,
+  cib: undefined,
+  storageProblem: undefined,
+  dcDeadline: undefined,
+  dc: undefined,
+  join: undefined,
+  dcState: undefined,
+  shutdown: undefined,
 };
 
 export const createDcState = (run: string, now: Instant): DcState => ({
@@ -297,4 +314,11 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),
+  joinDeadline: undefined,
+  retryWriteAt: undefined,
+  computing: undefined,
+  activeTransition: undefined,
+  recheckAt: undefined,
+  lastInputs: undefined,
+  stallDeadline: undefined,
 });

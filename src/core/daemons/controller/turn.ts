@@ -35,30 +35,6 @@ export function updateDcState(turn: Turn, change: Partial<DcState>): void {
   if (dcState !== undefined) turn.state = { ...turn.state, dcState: { ...dcState, ...change } };
 }
 
-type OptionalKey<T> = { [Key in keyof T]-?: object extends Pick<T, Key> ? Key : never }[keyof T];
-
-function deleteFields<T extends object>(object: T, fields: readonly OptionalKey<T>[]): T {
-  if (!fields.some(field => field in object)) return object;
-  const rest = { ...object };
-  for (const field of fields) delete rest[field];
-  return rest;
-}
-
-export function clearState(turn: Turn, ...fields: readonly OptionalKey<ControllerState>[]): void {
-  turn.state = deleteFields(turn.state, fields);
-}
-
-export function clearLocal(turn: Turn, ...fields: readonly OptionalKey<LocalState>[]): void {
-  const local = deleteFields(turn.state.local, fields);
-  if (local !== turn.state.local) turn.state = { ...turn.state, local };
-}
-
-export function clearDcState(turn: Turn, ...fields: readonly OptionalKey<DcState>[]): void {
-  if (turn.state.dcState === undefined) return;
-  const dcState = deleteFields(turn.state.dcState, fields);
-  if (dcState !== turn.state.dcState) turn.state = { ...turn.state, dcState };
-}
-
 export function log(turn: Turn, level: LogLevel, text: string): void {
   turn.effects.push({ kind: 'log', level, text: `controller: ${text}` });
 }

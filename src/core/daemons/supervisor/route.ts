@@ -1,7 +1,8 @@
 /** Routes events of the node to the daemons, and effects of the daemons to other daemons or to the world. */
 import { assert, unreachable } from '../../base/assert.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
-import type { ClientIdentity, Topic } from '../../messages/client.ts';
+import { createPatchset } from '../../cib/patchset/create.ts';
+import type { ClientIdentity, Notification, Topic } from '../../messages/client.ts';
 import { element } from '../../xml/element.ts';
 import type * as attributes from '../attributes/attributes.ts';
 import type * as cibManager from '../cib-manager/cib-manager.ts';
@@ -141,9 +142,6 @@ const passToWorld = (...effects: readonly SupervisorEffect[]): RoutedEffect => (
   worldEffects: effects,
 });
 
-/** ACLs can hide parts of the CIB from the client, which has to query it after this notification. */
-const NO_CHANGES = element('diff');
-
 export function routeEffect(effect: DaemonEffect, from: DaemonName, { clients }: Clients): RoutedEffect {
   switch (effect.kind) {
     case 'send-to-cib':
@@ -157,26 +155,37 @@ export function routeEffect(effect: DaemonEffect, from: DaemonName, { clients }:
     case 'send-write-result':
       return deliverToDaemons({ to: effect.to, event: effect.body });
     case 'announce':
-      return deliverToDaemons(...routeAnnouncement(effect.body, from));
-    case 'publish': {
-      const { topic, body } = effect;
-      const subscribed = [...clients].filter(([, { topics }]) => topics.includes(topic));
-      return passToWorld(
-        ...subscribed.map(([client, { identity }]) => {
-          const isHidden = topic === 'cib' && !isUnrestricted(identity.user);
-          return {
-            kind: 'notify',
-            client,
-            notification: { topic, body: isHidden ? NO_CHANGES : body },
-          } as const;
-        }),
-      );
-    }
+      return {
+        deliveries: routeAnnouncement(effect.body, from),
+        worldEffects: publishCibChange(effect.body, clients),
+      };
+    case 'publish':
+      return passToWorld(...publish(effect, clients));
     case 'reply':
       return clients.has(effect.client) ? passToWorld(effect) : passToWorld();
     default:
       return passToWorld(effect);
   }
+}
+
+/** ACLs can hide parts of the CIB from the client, which has to query it after this notification. */
+const NO_CHANGES = element('diff');
+
+function publish({ topic, body }: Notification, clients: Clients['clients']): readonly SupervisorEffect[] {
+  return [...clients]
+    .filter(([, { topics }]) => topics.includes(topic))
+    .map(([client, { identity }]) => {
+      const isHidden = topic === 'cib' && !isUnrestricted(identity.user);
+      return { kind: 'notify', client, notification: { topic, body: isHidden ? NO_CHANGES : body } };
+    });
+}
+
+/** Most nodes have no subscriber, and then the patchset is not computed. */
+function publishCibChange(change: Announcement, clients: Clients['clients']): readonly SupervisorEffect[] {
+  if (change.kind !== 'cib-changed' || change.before === undefined) return [];
+  if (![...clients.values()].some(({ topics }) => topics.includes('cib'))) return [];
+  const body = createPatchset(change.before, change.after);
+  return body === undefined ? [] : publish({ topic: 'cib', body }, clients);
 }
 
 function routeAnnouncement(event: Announcement, from: DaemonName): readonly Delivery[] {

@@ -13,7 +13,7 @@ import {
 import type { GraphAction } from '../../../transition/graph.ts';
 import { handleMembership } from '../membership.ts';
 import { createDcState, type DcState, INITIAL_STATE } from '../state.ts';
-import { clearDcState, type Turn, updateDcState, updateState } from '../turn.ts';
+import { type Turn, updateDcState, updateState } from '../turn.ts';
 import {
   enforceFencingTimeouts,
   handleFencingEvent,
@@ -105,7 +105,7 @@ test('deleted history aborts a transition, except that of a node which the trans
     ] as const;
   const turnWithoutRequest = (isTargetMember: boolean): Turn => {
     const turn = fencingTurn({ isTargetMember });
-    clearDcState(turn, 'transitionRequest');
+    updateDcState(turn, { transitionRequest: undefined });
     return turn;
   };
   const afterFencing = turnWithoutRequest(false);

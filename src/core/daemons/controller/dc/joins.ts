@@ -11,7 +11,7 @@ import type { ControllerMessage } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import type { DcState, Join } from '../state.ts';
-import { clearDcState, log, send, type Turn, updateDcState } from '../turn.ts';
+import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { failActionsOn } from './results.ts';
 
@@ -97,7 +97,7 @@ export function continueJoins(turn: Turn): boolean {
       phase === 'accepted' ||
       (phase === 'integrated' && !isBeingFenced(dcState, name)),
   );
-  if (!isAnyNodeJoining) clearDcState(turn, 'joinDeadline');
+  if (!isAnyNodeJoining) updateDcState(turn, { joinDeadline: undefined });
   return isAnyNodeJoining;
 }
 
@@ -107,7 +107,7 @@ const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
 function dropUnresponsiveNodes(turn: Turn): void {
   const { dcState } = turn.state;
   if (dcState?.joinDeadline === undefined || dcState.joinDeadline > turn.env.now) return;
-  clearDcState(turn, 'joinDeadline');
+  updateDcState(turn, { joinDeadline: undefined });
   for (const [name, join] of dcState.joins) {
     if (join.phase !== 'offered' && join.phase !== 'accepted') continue;
     log(turn, 'err', `node ${name} has not joined in time`);

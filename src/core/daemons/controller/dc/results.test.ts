@@ -5,7 +5,7 @@ import { a, b, createDcTurn, NOW, RUN } from '../../../../testing/dc-turn.ts';
 import { OperationRecord } from '../../../history/operation-record.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import { element } from '../../../xml/element.ts';
-import { clearDcState, type Turn } from '../turn.ts';
+import { type Turn, updateDcState } from '../turn.ts';
 import { enforceActionTimeouts, failActionsOn, handleAcknowledgement, handleCibChanges } from './results.ts';
 
 const TRANSITION = 7;
@@ -18,7 +18,7 @@ function createTurn(): Turn {
     { batch: 0, hasRoom: () => true },
   );
   const turn = createDcTurn({ activeTransition, actionDeadlines: new Map([[1, NOW]]) });
-  clearDcState(turn, 'transitionRequest');
+  updateDcState(turn, { transitionRequest: undefined });
   return turn;
 }
 

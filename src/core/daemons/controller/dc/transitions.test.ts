@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import { Bench, createEvent } from '../../../../testing/controller-bench.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { element } from '../../../xml/element.ts';
+import { updateDcState } from '../turn.ts';
 import { startTransition } from './transitions.ts';
 
 test('a transition is dropped if another one was requested while it was computed', () => {
   const result = { graph: { id: 1, settings: {}, synapses: [] }, problems: [] };
   for (const isRequested of [true, false]) {
     const turn = createDcTurn({ computing: { effect: 5, transition: 1 } });
-    const { transitionRequest: _, ...dcState } = turn.state.dcState ?? assert.fail();
-    if (!isRequested) turn.state = { ...turn.state, dcState };
+    if (!isRequested) updateDcState(turn, { transitionRequest: undefined });
     startTransition(turn, 5, result);
     assert.equal(turn.state.dcState?.activeTransition === undefined, isRequested);
   }

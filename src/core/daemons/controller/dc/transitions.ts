@@ -18,7 +18,7 @@ import {
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
 import type { ControllerState, DcState } from '../state.ts';
-import { clearDcState, log, send, type Turn, updateDcState, updateState } from '../turn.ts';
+import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchAction } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
@@ -54,7 +54,7 @@ function prepareCib(turn: Turn): boolean {
   const { retryWriteAt } = turn.state.dcState ?? {};
   if (!cibAgreed || cib === undefined || isWriting(pendingWrites)) return false;
   if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
-  clearDcState(turn, 'retryWriteAt');
+  if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
   const haveWritten = [writeClusterProperties(turn), writeNodeStates(turn)].includes(true);
   return !haveWritten && !isAnyNodeJoining;
 }
@@ -111,11 +111,11 @@ const STALL_TIMEOUT = seconds(60);
 function checkForStall(turn: Turn, activeTransition: ActiveTransition, ready: boolean): void {
   const { dcState } = turn.state;
   if (!ready || getRunningActions(activeTransition).length > 0) {
-    clearDcState(turn, 'stallDeadline');
+    updateDcState(turn, { stallDeadline: undefined });
   } else if (dcState?.stallDeadline === undefined) {
     updateDcState(turn, { stallDeadline: addDuration(turn.env.now, STALL_TIMEOUT) });
   } else if (dcState.stallDeadline <= turn.env.now) {
-    clearDcState(turn, 'stallDeadline');
+    updateDcState(turn, { stallDeadline: undefined });
     requestTransition(turn, 'the transition has stalled');
   }
 }
@@ -125,8 +125,7 @@ function finishTransition(
   activeTransition: ActiveTransition,
   verdict: 'complete' | 'incomplete' | 'terminated',
 ): void {
-  clearDcState(turn, 'activeTransition', 'stallDeadline');
-  updateDcState(turn, { actionDeadlines: new Map() });
+  updateDcState(turn, { activeTransition: undefined, stallDeadline: undefined, actionDeadlines: new Map() });
   const { id } = activeTransition.graph;
   const reason = activeTransition.reason === undefined ? '' : `: ${activeTransition.reason}`;
   const level = verdict === 'complete' ? 'info' : verdict === 'incomplete' ? 'notice' : 'err';
@@ -141,9 +140,7 @@ function finishTransition(
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   const { recheckInterval } = turn.state.options;
   const regularRecheck = recheckInterval > 0 ? addDuration(turn.env.now, recheckInterval) : undefined;
-  const recheckAt = earliest(regularRecheck, graph.recheckAt);
-  if (recheckAt === undefined) clearDcState(turn, 'recheckAt');
-  else updateDcState(turn, { recheckAt });
+  updateDcState(turn, { recheckAt: earliest(regularRecheck, graph.recheckAt) });
 }
 
 /** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running. */
@@ -155,8 +152,9 @@ function runScheduler(turn: Turn): void {
   const isRecheckDue = recheckAt !== undefined && recheckAt <= turn.env.now;
   if ((transitionRequest === undefined && !isRecheckDue) || notBefore > turn.env.now) return;
   const transition = dcState.lastTransition + 1;
-  clearDcState(turn, 'transitionRequest', 'recheckAt');
   updateDcState(turn, {
+    transitionRequest: undefined,
+    recheckAt: undefined,
     lastTransition: transition,
     computing: { effect: nextEffect, transition },
     notBefore: addDuration(turn.env.now, MIN_SCHEDULER_INTERVAL),
@@ -181,7 +179,7 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
   const { transition } = dcState.computing;
-  clearDcState(turn, 'computing');
+  updateDcState(turn, { computing: undefined });
   if (dcState.transitionRequest !== undefined) return;
   for (const problem of problems) log(turn, 'warning', problem);
   const count = graph.synapses.length;

@@ -4,7 +4,7 @@
  */
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import type { ControllerState } from '../state.ts';
-import { clearLocal, log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 
 const PING_INTERVAL = seconds(10);
 const ANSWER_TIMEOUT = seconds(20);
@@ -26,7 +26,7 @@ export const handleAnswer = (turn: Turn): void =>
     executorCheck: { isWaiting: false, until: addDuration(turn.env.now, PING_INTERVAL) },
   });
 
-export const endExecutorCheck = (turn: Turn): void => clearLocal(turn, 'executorCheck');
+export const endExecutorCheck = (turn: Turn): void => updateLocal(turn, { executorCheck: undefined });
 
 export function checkExecutor(turn: Turn): void {
   const { executorCheck } = turn.state.local;

@@ -9,7 +9,7 @@ import type { ClientReply } from '../../../messages/client.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import { child, element, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, WritePurpose } from '../state.ts';
-import { clearLocal, log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
+import { log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
 import { formatHistory, formatResource, nodeStateOf, xpathOfLrm, xpathOfResource } from './history.ts';
 
 type HistoryWrite = Extract<WritePurpose, { readonly kind: 'history' }>;
@@ -78,8 +78,7 @@ export function rewriteHistory(turn: Turn): void {
   if (rewriteAt === undefined || rewriteAt > turn.env.now) return;
   if (history === undefined || cib === undefined || !cibAgreed) return;
   if ([...pendingWrites.values()].some(({ kind }) => kind === 'history')) return;
-  clearLocal(turn, 'rewriteAt');
-  updateLocal(turn, { unsavedResults: [] });
+  updateLocal(turn, { rewriteAt: undefined, unsavedResults: [] });
   const { id } = turn.env.node;
   const nodeState = nodeStateOf(cib, id);
   const oldLrm = nodeState === undefined ? undefined : child(nodeState, 'lrm');

@@ -28,7 +28,7 @@ import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.
 import { formatOperationKey, parseOperationKey } from '../../../model/operation-key.ts';
 import { resetIncomingMigrations } from '../migration/target.ts';
 import type { History, Listing } from '../state.ts';
-import { clearLocal, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
 import { nodeStateOf, readHistory, withoutRecords, withoutResource } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
@@ -41,7 +41,7 @@ export function handleExecutorConnection(
   turn: Turn,
   kind: 'executor-connected' | 'executor-disconnected',
 ): void {
-  clearLocal(turn, 'listing', 'executorCheck');
+  updateLocal(turn, { listing: undefined, executorCheck: undefined });
   if (kind === 'executor-disconnected') {
     updateLocal(turn, { executor: 'disconnected', metadataRequests: new Map() });
     return;
@@ -56,7 +56,7 @@ export function reconcileHistory(turn: Turn): void {
   const { cib, cibAgreed, local } = turn.state;
   const { listing } = local;
   if (listing === undefined || cib === undefined || !cibAgreed) return;
-  clearLocal(turn, 'listing');
+  updateLocal(turn, { listing: undefined });
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
   const oldHistory = local.history ?? readHistory(nodeStateOf(cib, turn.env.node.id));
   const history = withoutOutdatedRecords(oldHistory, listing, results);

@@ -4,7 +4,7 @@ import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { OperationRecord } from '../../../history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
 import type { History } from '../state.ts';
-import { clearState, updateLocal } from '../turn.ts';
+import { updateLocal, updateState } from '../turn.ts';
 import { continueShutdown, startShutdown } from './shutdown.ts';
 
 function createHistory(operation: 'start' | 'stop'): History {
@@ -25,7 +25,7 @@ test('without a DC, a node exits only when no resource is active', () => {
     ['stop', true],
   ] as const) {
     const turn = createDcTurn();
-    clearState(turn, 'dc', 'dcState');
+    updateState(turn, { dc: undefined, dcState: undefined });
     updateLocal(turn, { history: createHistory(operation) });
     startShutdown(turn);
     continueShutdown(turn);

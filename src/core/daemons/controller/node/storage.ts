@@ -1,19 +1,11 @@
 /** Makes a failing disk of this node visible: in alerts, and in node attributes, which `crm_mon` shows. */
 import { STORAGE_HEALTH, STORAGE_PROBLEM } from '../../../model/storage-attributes.ts';
 import { attribute, child, walk } from '../../../xml/element.ts';
-import {
-  clearState,
-  deleteNodeAttribute,
-  sendAlerts,
-  type Turn,
-  updateState,
-  writeNodeAttribute,
-} from '../turn.ts';
+import { deleteNodeAttribute, sendAlerts, type Turn, updateState, writeNodeAttribute } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
 
 export function handleStorageChange(turn: Turn, problem: string | undefined): void {
-  if (problem === undefined) clearState(turn, 'storageProblem');
-  else updateState(turn, { storageProblem: problem });
+  updateState(turn, { storageProblem: problem });
   const { name: node, id: nodeId } = turn.env.node;
   const state =
     problem === undefined ? 'able to save the CIB again' : (`unable to save the CIB: ${problem}` as const);
