@@ -32,6 +32,7 @@ export class FencerCluster {
   readonly queue: { from: NodeName; to?: NodeName; message: FencerMessage }[] = [];
   readonly runningAgents: { node: NodeName; action: ExecutorAction }[] = [];
   readonly log: string[] = [];
+  readonly fencedWhileRunning: NodeName[] = [];
   nodes: NodeName[] = [];
   now: Instant = instant(1000);
   host = TEST_HOST;
@@ -103,6 +104,7 @@ export class FencerCluster {
         return;
       case 'announce':
         if (effect.body.kind !== 'fencing-ended') return;
+        if (effect.body.target === node && effect.body.wasKnown) this.fencedWhileRunning.push(node);
         this.log.push(`${node} ended ${effect.body.action} ${effect.body.target} ${effect.body.ok}`);
         return;
     }

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
-import { seconds } from '../core/base/time.ts';
+import { instant, seconds } from '../core/base/time.ts';
 import { createAgentParameters, readMetadata } from '../core/daemons/fencer/device.ts';
 import type { FencerRequest, FencingAction } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
@@ -135,8 +135,23 @@ async function printDevices(context: CommandContext, target: NodeName | undefine
   return printList(
     context,
     { name: 'Registered fence devices', itemName: 'device', noun: DEVICE_NOUN },
-    (reply?.children ?? []).map(device => attribute(device, 'id') ?? ''),
+    (reply?.children ?? []).map(device =>
+      target === undefined && context.values.verbose > 0
+        ? describeDevice(device)
+        : (attribute(device, 'id') ?? ''),
+    ),
   );
+}
+
+function describeDevice(device: XmlElement): string {
+  const [worked, problem] = [attribute(device, 'worked'), attribute(device, 'problem')];
+  const results = [
+    ...(problem === undefined ? [] : [`FAILED (${problem})`]),
+    ...(worked === undefined
+      ? []
+      : [`last worked at ${formatDateTime(instant(Number(worked)), localTimeZone)}`]),
+  ];
+  return `${attribute(device, 'id')}: ${results.join(', ') || 'not tested yet'}`;
 }
 
 async function printTargets(context: CommandContext): Promise<ExitCode> {

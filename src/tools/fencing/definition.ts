@@ -53,7 +53,7 @@ export const definition = defineCommand({
       short: 'L',
       takes: 'nothing',
       group: 'queries',
-      help: 'List all registered fence devices',
+      help: 'List all registered fence devices; with --verbose, when each last worked from this node',
     },
     'list-installed': {
       short: 'I',

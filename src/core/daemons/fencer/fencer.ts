@@ -53,6 +53,7 @@ import {
   updatePlacement,
 } from './placement.ts';
 import { createTargetsElement, handleFenceOrder, handleRequest } from './requests.ts';
+import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
 import { type FencerState, INITIAL_STATE } from './state.ts';
 import { type FencerEffect, getDevices, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
@@ -86,12 +87,13 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   advanceDeviceQueries(turn);
   advanceFencings(turn);
   startReadyRuns(turn);
+  runSelfTestIfDue(turn);
   return [turn.state, turn.effects];
 }
 
 /** Time of the next `tick`. */
-export function deadline({ deviceQueries, coordinated, localRuns }: State): Instant | undefined {
-  let first: Instant | undefined;
+export function deadline({ deviceQueries, coordinated, localRuns, selfTestAt }: State): Instant | undefined {
+  let first = selfTestAt;
   for (const { until } of deviceQueries) first = earliest(first, until);
   for (const { plan, offersUntil, currentRun, selfFencing } of coordinated.values()) {
     first = earliest(first, plan === undefined ? offersUntil : (selfFencing?.until ?? currentRun?.until));
@@ -221,6 +223,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       const ok = result.status === 0 && result.exitStatus === 0;
       const message = result.exitReason ?? `the agent failed with exit status ${result.exitStatus}`;
       const outcome = ok ? ({ ok } as const) : ({ ok, refusal: 'failed', message } as const);
+      recordDeviceResult(turn, result.action.resource, outcome);
       replyToClient(turn, result, outcome);
       return;
     }

@@ -13,6 +13,7 @@ import {
   WATCHDOG_DEVICE,
 } from './device.ts';
 import { resetHost } from './self-fencing.ts';
+import { recordDeviceResult } from './self-test.ts';
 import type { LocalRun } from './state.ts';
 import { createNumber, getDevices, log, multicast, runAgent, type Turn, updateState } from './turn.ts';
 
@@ -90,6 +91,7 @@ export function finishAgentRun(
   const run = turn.state.localRuns.find(({ call }) => call === action.call);
   if (run === undefined) return false;
   if (status === EXECUTION.done && exitStatus === 0) {
+    recordDeviceResult(turn, run.order.device, { ok: true });
     finishRun(turn, run, { ok: true });
   } else if (run.triesLeft > 0 && status !== EXECUTION.timeout && run.until > turn.env.now) {
     const { call: _, ...nextTry } = run;

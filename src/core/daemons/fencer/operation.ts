@@ -25,16 +25,15 @@ export function handleFenceRequest(
     operation => operation.target === target && isSufficient(operation.action) && !operation.targetRejoined,
   );
   const operation: FencingOperation = {
-    ...{
-      id,
-      target,
-      action,
-      client,
-      origin: from,
-      coordinator: from,
-      mergedRequests: [],
-      targetRejoined: false,
-    },
+    id,
+    target,
+    action,
+    client,
+    origin: from,
+    coordinator: from,
+    mergedRequests: [],
+    targetRejoined: false,
+    hasReceivedRequest: true,
   };
   setOperation(turn, operation);
   log(turn, 'notice', `${action} of ${target} was requested by ${client} on ${from}`);
@@ -60,7 +59,9 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   const { runResult: _, ...operation } = turn.state.operations.get(id) ?? {
     ...{ id, target, action, client, coordinator, origin: coordinator },
     mergedRequests: [],
-    targetRejoined: false,
+    // If the target is a member, an earlier step may have restarted it.
+    targetRejoined: turn.state.members.includes(target),
+    hasReceivedRequest: false,
   };
   setOperation(turn, { ...operation, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
@@ -142,7 +143,7 @@ export function handleResult(turn: Turn, entry: FencingEntry): void {
   const { id, target, action, ok, origin, client, delegate, completedAt } = entry;
   const refusal = entry.refusal ?? 'failed';
   log(turn, ok ? 'notice' : 'err', formatResult(entry));
-  const wasKnown = operation !== undefined || delegate === MANUAL_CONFIRMATION;
+  const wasKnown = operation?.hasReceivedRequest === true || delegate === MANUAL_CONFIRMATION;
   const body = {
     ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, wasKnown } as const),
     isTargetCurrent: operation?.targetRejoined === false,

@@ -1,5 +1,5 @@
 /** Requests of clients and of the controller. */
-import { type Duration, durationBetween, seconds } from '../../base/time.ts';
+import { durationBetween, seconds } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -13,15 +13,23 @@ import {
 } from '../../xml/element.ts';
 import { DENIED } from '../client-access.ts';
 import type { ClientEvent, FenceOrder } from '../daemon-messages.ts';
-import { getHostCheck, getTargets, getTimeout, type Parameters } from './device.ts';
+import { getHostCheck, getTargets, type Parameters } from './device.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
 import { requestMetadata } from './placement.ts';
+import { createDevicesElement } from './self-test.ts';
 import { CONTROLLER_CLIENT, type PendingRequest } from './state.ts';
-import { createNumber, getDevices, multicast, runAgent, type Turn, updateState, withoutKey } from './turn.ts';
+import {
+  createNumber,
+  getDevices,
+  multicast,
+  queryDevice,
+  type Turn,
+  updateState,
+  withoutKey,
+} from './turn.ts';
 
 const DEFAULT_TIMEOUT = seconds(60);
-const MONITOR_TIMEOUT = seconds(60);
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {
   requestFencing(
@@ -160,13 +168,6 @@ function confirmFencing(turn: Turn, { identity }: ClientEvent<FencerRequest>, ta
   multicast(turn, { kind: 'result', entry });
 }
 
-const createDevicesElement = ({ state }: Turn): XmlElement =>
-  element(
-    'devices',
-    {},
-    getDevices(state).map(({ id, agent }) => element('device', { id, agent })),
-  );
-
 function createHistoryElement({ state }: Turn, target: NodeName | undefined): XmlElement {
   const hasTarget = (fencing: { readonly target: NodeName }) =>
     target === undefined || fencing.target === target;
@@ -211,18 +212,11 @@ function runDeviceAgent(
     turn.effects.push({ kind: 'reply', client, request, reply });
     return;
   }
-  const call = createNumber(turn);
-  const timeout: Duration = getTimeout(device, action) ?? MONITOR_TIMEOUT;
+  const { call, timeout } = queryDevice(turn, device, action);
   const requester = { kind: 'client', client, request } as const;
   const pendingRequest: PendingRequest = { requester, target: turn.env.node.name, timeout, delay: 0 };
   const pendingRequests = new Map(turn.state.pendingRequests).set(`query ${call}`, pendingRequest);
   updateState(turn, { pendingRequests });
-  runAgent(turn, device, {
-    call,
-    operation: device.parameters[`pcmk_${action}_action`] ?? action,
-    timeout,
-    parameters: device.parameters,
-  });
 }
 
 /** The parameters are attributes of a child element `attributes`, or `nvpair` elements. */

@@ -34,7 +34,16 @@ export interface FencerState {
   /** Requests of this node's controller and clients that wait for a result, by fencing id. */
   readonly pendingRequests: ReadonlyMap<string, PendingRequest>;
   readonly history: readonly FencingEntry[];
+  /** Results of the runs on this node, by device. */
+  readonly deviceResults: ReadonlyMap<string, DeviceResults>;
+  readonly selfTestAt: Instant | undefined;
   readonly nextNumber: number;
+}
+
+interface DeviceResults {
+  readonly workedAt: Instant | undefined;
+  /** Present if the last run has failed. */
+  readonly problem?: string;
 }
 
 interface Placement {
@@ -65,6 +74,8 @@ export interface FencingOperation {
   readonly mergedRequests: readonly string[];
   /** The target joined the cluster after the request: a new request is for its next incarnation. */
   readonly targetRejoined: boolean;
+  /** False on a peer that joined after the request. */
+  readonly hasReceivedRequest: boolean;
   /** The last run that was ordered. */
   readonly run?: FenceRun;
   readonly runResult?: { readonly ok: boolean; readonly reason?: string };
@@ -142,5 +153,7 @@ export const INITIAL_STATE: FencerState = {
   localRuns: [],
   pendingRequests: new Map(),
   history: [],
+  deviceResults: new Map(),
+  selfTestAt: undefined,
   nextNumber: 1,
 };

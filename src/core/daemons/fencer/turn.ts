@@ -1,8 +1,8 @@
 /** The step in progress, and functions that all parts of the fencer use. */
-import { type Duration, milliseconds } from '../../base/time.ts';
+import { type Duration, milliseconds, seconds } from '../../base/time.ts';
 import type { FencerMessage } from '../../messages/fencer.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
-import { type Device, WATCHDOG_AGENT } from './device.ts';
+import { type Device, getTimeout, WATCHDOG_AGENT } from './device.ts';
 import type { FencerState } from './state.ts';
 
 export type FencerEffect = CommonEffect | EffectOf<'send-to-executor' | 'compute-device-placement' | 'panic'>;
@@ -79,4 +79,18 @@ export function runAgent({ effects }: Turn, device: Device, run: AgentRun): void
       action: { ...run, asker: 'fencer', resource: device.id, agent, interval: milliseconds(0) },
     },
   });
+}
+
+const MONITOR_TIMEOUT = seconds(60);
+
+/** Requests a run of the agent that concerns no target. */
+export function queryDevice(turn: Turn, device: Device, action: 'monitor' | 'list'): AgentRun {
+  const run = {
+    call: createNumber(turn),
+    operation: device.parameters[`pcmk_${action}_action`] ?? action,
+    timeout: getTimeout(device, action) ?? MONITOR_TIMEOUT,
+    parameters: device.parameters,
+  };
+  runAgent(turn, device, run);
+  return run;
 }

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { nodeName } from '../../model/names.ts';
+
+test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
+  for (const hasRestarted of [true, false]) {
+    const cluster = new FencerCluster();
+    cluster.requestFencing('n1', 'n3');
+    if (hasRestarted) cluster.states.delete(nodeName('n3'));
+    // After two failures, the next peer gets an order, which the target receives, too.
+    for (const exitStatus of [1, 1, 0]) cluster.finishAgent(exitStatus);
+    assert.deepEqual(cluster.fencedWhileRunning, hasRestarted ? [] : ['n3']);
+  }
+});
