@@ -56,7 +56,7 @@ export const CONTROLLER_BUGS = [
     {
       'no-follow-up': [
         'no scheduler run follows a transition',
-        "else if (verdict !== 'terminated' && activeTransition.graph.synapses.length > 0) requestFollowUp(turn);",
+        "else if (verdict !== 'terminated' && hasRealActions(activeTransition)) requestFollowUp(turn);",
         '',
       ],
     },

@@ -8,7 +8,7 @@ import { isFailure, readOperationRecords } from '../../history/operation-record.
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
 import { type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
-import { attribute, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
+import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
@@ -176,7 +176,8 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
     for (const resource of resourcesOf(state)) {
       const id = attribute(resource, 'id') ?? '';
       if (resources !== undefined && !resources.has(stripInstanceNumber(id))) continue;
-      if (body.failuresOnly === true && !hasMatchingFailure(resource, body)) continue;
+      if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
+        continue;
       histories.push({ state, id });
     }
   }
@@ -185,7 +186,8 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
 
 function deleteHistory(turn: Turn, state: XmlElement, id: string): void {
   const node = nodeName(attribute(state, 'uname') ?? '');
-  clearFailCounts(turn, { resource: stripInstanceNumber(id), node });
+  // Only the instances of a unique clone have their number in the name of the fail count.
+  for (const resource of new Set([id, stripInstanceNumber(id)])) clearFailCounts(turn, { resource, node });
   if (turn.state.view.peers.has(node)) {
     send(turn, node, { kind: 'lrm_delete', resource: resourceId(id) });
     return;
@@ -222,6 +224,13 @@ function hasMatchingFailure(resource: XmlElement, { failedOperation, interval }:
       (interval === undefined || record.interval === interval) &&
       isFailure(record),
   );
+}
+
+/** A fail count can outlast its failure in the history, for example if it was counted during a refresh. */
+function hasFailCount(state: XmlElement, id: string, { failedOperation, interval }: Refresh): boolean {
+  const attributes = child(state, 'transient_attributes');
+  if (attributes === undefined || failedOperation !== undefined || interval !== undefined) return false;
+  return [...walk(attributes)].some(pair => attribute(pair, 'name')?.startsWith(`fail-count-${id}#`));
 }
 
 function failResource(turn: Turn, resource: ReturnType<typeof resourceId>, node: NodeName): ClientReply {

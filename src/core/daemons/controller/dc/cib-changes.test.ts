@@ -64,11 +64,18 @@ const cases: readonly { title: string; before: XmlElement; after: XmlElement; ch
     after: cib(node(''), '<resources><primitive id="r"/></resources>'),
     changes: ['configuration'],
   },
+  {
+    title: 'a revoked ticket is reported',
+    before: cib('<tickets><ticket_state id="site" granted="true"/></tickets>'),
+    after: cib('<tickets><ticket_state id="site" granted="false"/></tickets>'),
+    changes: ['tickets'],
+  },
 ];
 
 function formatChange(change: CibChange): string {
   switch (change.kind) {
     case 'configuration':
+    case 'tickets':
       return change.kind;
     case 'attributes':
       return `${change.kind} ${change.node}`;

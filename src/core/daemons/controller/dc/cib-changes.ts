@@ -8,6 +8,7 @@ import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 /** `node` is a node's name. */
 export type CibChange =
   | { readonly kind: 'configuration' }
+  | { readonly kind: 'tickets' }
   | { readonly kind: 'attributes'; readonly node: string }
   /** A new or changed `lrm_rsc_op`. */
   | { readonly kind: 'result'; readonly node: string; readonly record: OperationRecord }
@@ -22,6 +23,7 @@ export function findCibChanges(before: XmlElement | undefined, after: XmlElement
   const oldStatus = before === undefined ? undefined : sectionOf(before, 'status');
   const newStatus = sectionOf(after, 'status');
   if (newStatus === undefined) return changes;
+  if (childOf(oldStatus, 'tickets') !== child(newStatus, 'tickets')) changes.push({ kind: 'tickets' });
   for (const [oldState, newState] of changedChildren(oldStatus, newStatus, 'node_state')) {
     const state = newState ?? oldState;
     const node = state === undefined ? undefined : attribute(state, 'uname');

@@ -36,6 +36,9 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
       case 'configuration':
         requestTransition(turn, 'the configuration changed');
         break;
+      case 'tickets':
+        requestTransition(turn, 'a ticket changed');
+        break;
       case 'attributes':
         if (!isFencedByTransition(turn, change.node)) {
           requestTransition(turn, `attributes of ${change.node} changed`);

@@ -133,9 +133,13 @@ function finishTransition(
   publishTransition(turn, id, verdict);
   if (activeTransition.completion === 'restart')
     requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
-  else if (verdict !== 'terminated' && activeTransition.graph.synapses.length > 0) requestFollowUp(turn);
+  else if (verdict !== 'terminated' && hasRealActions(activeTransition)) requestFollowUp(turn);
   scheduleRecheck(turn, activeTransition);
 }
+
+/** With a placement strategy, every graph has pseudo events such as `load_stopped_NODE`. */
+const hasRealActions = ({ index }: ActiveTransition): boolean =>
+  index.actions.some(({ kind }) => kind !== 'pseudo_event');
 
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   const { recheckInterval } = turn.state.options;
