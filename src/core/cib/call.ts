@@ -46,6 +46,7 @@ export type CibRefusal =
   | 'invalid'
   | 'schema'
   | 'denied'
+  | 'failed'
   | 'old-data'
   | 'diff-failed'
   | 'diff-resync'
@@ -69,6 +70,7 @@ const MESSAGES: Readonly<Record<CibRefusal, string>> = {
   invalid: 'Invalid argument',
   schema: 'Update does not conform to the configured schema',
   denied: 'Permission denied',
+  failed: 'Error',
   'old-data': 'Update was older than existing configuration',
   'diff-failed': 'Application of update diff failed',
   'diff-resync': 'Application of update diff failed, requesting full refresh',

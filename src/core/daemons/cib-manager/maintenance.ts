@@ -3,15 +3,13 @@
  * maintenance the cluster would start them on other nodes, too, because a node that has left in order counts as stopped.
  */
 import type { Instant } from '../../base/time.ts';
+import type { CibFailure } from '../../cib/call.ts';
 import { unpackNvpairs } from '../../cib/nvpairs.ts';
-import { performCall } from '../../cib/perform-call.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
 import { mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
 import { isTrue } from '../../model/boolean.ts';
-import { attribute, childrenNamed, type XmlElement } from '../../xml/element.ts';
-import type { Request } from './state.ts';
-import type { Turn } from './turn.ts';
+import { attribute, child, childrenNamed, walk, type XmlElement } from '../../xml/element.ts';
 
 interface CibChange {
   readonly before: XmlElement;
@@ -19,16 +17,11 @@ interface CibChange {
   readonly now: Instant;
 }
 
-/** Refuses a client's request that would end the maintenance although it is not safe. */
-export function refuseMaintenanceEnd(turn: Turn, { requester, body }: Request): boolean {
-  const { now } = turn.env;
-  if (requester.kind !== 'client' || body.force === true || !isInMaintenance(turn.cib, now)) return false;
-  const outcome = performCall(turn.cib, body, { validate: () => [] });
-  if (!outcome.ok) return false;
-  const reason = explainUnsafeMaintenanceEnd({ before: turn.cib, after: outcome.cib, now });
-  if (reason === undefined) return false;
-  turn.reply(requester, { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${reason}` });
-  return true;
+/** Refuses a change that would end the maintenance although it is not safe. */
+export function refuseMaintenanceEnd(change: CibChange): CibFailure | undefined {
+  const reason = explainUnsafeMaintenanceEnd(change);
+  if (reason === undefined) return undefined;
+  return { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${reason}` };
 }
 
 /** Why the maintenance must not end with this change, if it does. */
@@ -36,10 +29,10 @@ export function explainUnsafeMaintenanceEnd({ before, after, now }: CibChange): 
   if (sectionOf(before, 'crm_config') === sectionOf(after, 'crm_config')) return undefined;
   if (!isInMaintenance(before, now) || isInMaintenance(after, now)) return undefined;
   for (const state of childrenNamed(sectionOf(after, 'status') ?? after, 'node_state')) {
-    const service = hasLeftInOrder(state) ? findActiveService(state) : undefined;
+    const service = hasLeftInOrder(state) || isLeaving(state) ? findActiveService(state) : undefined;
     if (service === undefined) continue;
     const node = attribute(state, 'uname') ?? '';
-    return `${service} may still run on ${node}, which was stopped in maintenance mode: start Pacemaker there first, or, if the host is off, run: stonith_admin --confirm ${node}`;
+    return `${service} may still run on ${node}, which ${isLeaving(state) ? 'is being' : 'was'} stopped in maintenance mode: start Pacemaker there first, or, if the host is off, run: stonith_admin --confirm ${node}`;
   }
   return undefined;
 }
@@ -55,6 +48,15 @@ function isInMaintenance(cib: XmlElement, now: Instant): boolean {
 
 const hasLeftInOrder = (state: XmlElement): boolean =>
   attribute(state, 'crmd') !== 'online' && attribute(state, 'expected') === 'down';
+
+/** The DC may have ordered the exit of such a node already, without a stop of its services. */
+function isLeaving(state: XmlElement): boolean {
+  const attributes = child(state, 'transient_attributes');
+  if (attributes === undefined || attribute(state, 'crmd') !== 'online') return false;
+  return [...walk(attributes)].some(
+    pair => attribute(pair, 'name') === 'shutdown' && Number(attribute(pair, 'value')) > 0,
+  );
+}
 
 function findActiveService(state: XmlElement): string | undefined {
   const resources = findHistoryElement(state)?.children ?? [];

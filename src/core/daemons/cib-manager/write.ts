@@ -97,7 +97,7 @@ function prepareWrite(
   request: Request,
   before: XmlElement,
 ): { readonly write: CibWriteMessage; readonly after: XmlElement } | undefined {
-  if (refuseUnsavableChange(turn, request) || refuseMaintenanceEnd(turn, request)) return undefined;
+  if (refuseUnsavableChange(turn, request)) return undefined;
   const { requester, body, identity } = request;
   const call = turn.state.nextCall;
   const { now: sentAt, host } = turn.env;
@@ -206,7 +206,11 @@ function computeOutcome(
   const cached = byDocument.get(before);
   if (cached?.validate === validate) return cached.outcome;
   const caller = { user: userOf(write.identity), now: write.sentAt };
-  const outcome = performCall(before, write.request, createWriteContext(write, from, validate), caller);
+  const performed = performCall(before, write.request, createWriteContext(write, from, validate), caller);
+  const outcome =
+    performed.ok && write.request.force !== true
+      ? (refuseMaintenanceEnd({ before, after: performed.cib, now: write.sentAt }) ?? performed)
+      : performed;
   byDocument.set(before, { validate, outcome });
   return outcome;
 }
