@@ -8,7 +8,7 @@ import type {
 } from '../core/daemons/contract.ts';
 import type { ExecutorAction, ExecutorRequest, ExecutorResult } from '../core/messages/executor.ts';
 import { EXECUTION } from '../core/model/operation-status.ts';
-import type { XmlElement } from '../core/xml/element.ts';
+import { withChildren, type XmlElement } from '../core/xml/element.ts';
 import type { Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 
@@ -249,7 +249,32 @@ export const BUGS: readonly Bug[] = [
     supervisorEvent: (event, node) =>
       event.kind === 'message' && node.random.chance(0.02) ? [event, event] : [event],
   },
+  {
+    name: 'failure-not-counted',
+    description: 'failures do not reach the attribute managers',
+    faults: { 'end-service': 1 },
+    supervisorEffect: effect =>
+      effect.kind === 'multicast' && effect.message.body.kind === 'failure' ? [] : [effect],
+  },
+  {
+    name: 'attributes-not-saved',
+    description: 'a restart of pacemakerd on all nodes loses the transient attributes',
+    faults: { 'replace-pacemakerds': 1 },
+    supervisorEffect: effect => (effect.kind === 'save-attributes' ? [] : [effect]),
+  },
+  {
+    name: 'orderings-ignored',
+    description: 'the scheduler gets no ordering constraints',
+    faults: { 'end-service': 1 },
+    supervisorEffect: effect =>
+      effect.kind === 'compute-transition' ? [{ ...effect, cib: removeOrderings(effect.cib) }] : [effect],
+  },
 ];
+
+const removeOrderings = (xml: XmlElement): XmlElement =>
+  xml.name === 'status'
+    ? xml
+    : withChildren(xml, xml.children.filter(({ name }) => name !== 'rsc_order').map(removeOrderings));
 
 const previousCibs = new WeakMap<object, XmlElement>();
 const recurringByNode = new WeakMap<SimNode, Map<string, ExecutorAction>>();

@@ -5,21 +5,11 @@ import type { CibRequest, ClientReply, ClientRequest } from '../core/messages/cl
 import { type NodeName, resourceId } from '../core/model/names.ts';
 import { element, type XmlElement } from '../core/xml/element.ts';
 import { primitiveElement, TICKET } from './configuration.ts';
+import { ATTRIBUTE_COUNTER, COUNTERS, type Counter, writeCounter } from './counters.ts';
 import { drawDelay, pickWeighted } from './faults.ts';
 import { CLIENT_ACTIONS, type ClientAction, type PrimitiveSpec, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 import type { World } from './world/world.ts';
-
-/** Clients increment these counters in the CIB. `DurabilityChecker` checks that no increment is lost. */
-export const COUNTER_COUNT = 3;
-export const counterName = (counter: number): string => `counter-${counter}`;
-
-export interface Counter {
-  /** Last value that a client has sent. */
-  lastSent: number;
-  /** The reply to the last value is pending. */
-  isPending: boolean;
-}
 
 export interface WriteAcknowledgement {
   readonly quorate: boolean;
@@ -28,7 +18,7 @@ export interface WriteAcknowledgement {
 }
 
 export interface AcknowledgementListener {
-  readonly acknowledged: (counter: number, value: number, by: WriteAcknowledgement) => void;
+  readonly acknowledged: (counter: Counter, value: number, by: WriteAcknowledgement) => void;
 }
 
 const RETRY_MS = 2000;
@@ -36,10 +26,10 @@ const RETRY_MS = 2000;
 const NO_MEMBERSHIP = { quorate: false, peers: [], configuredNodes: [] } as const;
 
 export class Clients {
-  readonly counters: readonly Counter[] = [...Array(COUNTER_COUNT)].map(() => ({
-    lastSent: 0,
-    isPending: false,
-  }));
+  /** Last value that a client has sent for each counter. */
+  readonly lastSent = new Map<Counter, number>();
+  readonly #pendingCounters = new Set<Counter>();
+  #lastAttributeValue = 0;
   readonly #world: World;
   readonly #random: Random;
   readonly #listener: AcknowledgementListener;
@@ -63,25 +53,22 @@ export class Clients {
 
   /** After the repair: ends maintenance mode and standby, and starts all resources. */
   restoreConfiguration(): void {
-    this.#endMaintenance();
     for (const request of restoreRequests(this.#world.settings)) this.#sendUntilAccepted(request);
-  }
-
-  #endMaintenance(): void {
-    const request = setMaintenance(this.#world, false);
-    if (request !== undefined) this.#sendUntilAccepted(request);
-    else this.#world.queue.schedule(RETRY_MS, () => this.#endMaintenance());
   }
 
   cleanUpFailures(): void {
     this.#sendUntilAccepted({ kind: 'controller', operation: 'refresh', failuresOnly: true });
   }
 
+  /** Before all nodes have joined, a change may be replaced by the CIB of another partition. */
   #sendUntilAccepted(request: ClientRequest): void {
-    this.send(request, reply => {
-      if (reply !== 'lost' && (reply.ok || reply.refusal === 'no-such-object')) return;
-      this.#world.queue.schedule(RETRY_MS, () => this.#sendUntilAccepted(request));
-    });
+    const retry = () => this.#world.queue.schedule(RETRY_MS, () => this.#sendUntilAccepted(request));
+    if (!this.#world.isComplete) retry();
+    else {
+      this.send(request, reply => {
+        if (reply === 'lost' || (!reply.ok && reply.refusal !== 'no-such-object')) retry();
+      });
+    }
   }
 
   /** Sends a request to a random running node. The reply is `lost` if there is none, or if it ends before replying. */
@@ -98,30 +85,35 @@ export class Clients {
   }
 
   #perform(action: ClientAction): void {
-    if (action === 'counter') this.#incrementCounter();
-    else {
+    if (action !== 'counter') {
       const request = this.#drawRequest(action);
       if (request !== undefined) this.send(request, () => {});
-    }
+    } else if (this.#random.chance(0.2)) this.#incrementAttribute();
+    else this.#incrementCounter();
+  }
+
+  #incrementAttribute(): void {
+    this.#lastAttributeValue += 1;
+    const value = String(this.#lastAttributeValue);
+    this.send({ kind: 'attribute', operation: 'update', name: ATTRIBUTE_COUNTER, value }, () => {});
   }
 
   #incrementCounter(): void {
-    const index = this.#random.below(COUNTER_COUNT);
-    const counter = this.counters[index] as Counter;
-    if (counter.isPending) return;
-    counter.lastSent += 1;
-    const value = counter.lastSent;
-    counter.isPending = true;
-    this.send(setProperty('counters', counterName(index), value), (reply, from) => {
-      counter.isPending = false;
+    const counter = this.#random.pick(COUNTERS);
+    const value = (this.lastSent.get(counter) ?? 0) + 1;
+    const request = writeCounter(counter, value);
+    if (request === undefined || this.#pendingCounters.has(counter)) return;
+    this.lastSent.set(counter, value);
+    this.#pendingCounters.add(counter);
+    this.send(request, (reply, from) => {
+      this.#pendingCounters.delete(counter);
       if (reply === 'lost' || !reply.ok) return;
-      const event = from?.supervisor?.membership;
-      const membership = event?.kind === 'membership' ? event : NO_MEMBERSHIP;
+      const membership = from?.supervisor?.membership ?? NO_MEMBERSHIP;
       const { peers, configuredNodes } = membership;
       const isOnOneDisk = configuredNodes.length === 2 && hasFailingDisk(this.#world);
       const quorate = membership.quorate && hasMajority(peers, configuredNodes) && !isOnOneDisk;
-      this.#listener.acknowledged(index, value, { quorate, peers });
-      this.#world.note(`${counterName(index)} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
+      this.#listener.acknowledged(counter, value, { quorate, peers });
+      this.#world.note(`counter ${counter} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
     });
   }
 
@@ -155,7 +147,7 @@ export class Clients {
         return { kind: 'fencer', operation: 'fence', target, action: random.pick(['reboot', 'off']) };
       }
       case 'maintenance':
-        return setMaintenance(this.#world, random.chance(0.3));
+        return setMaintenance(random.chance(0.3));
       case 'add-resource':
         return createObject('resources', primitiveElement(extraPrimitive(extra), []));
       case 'remove-resource':
@@ -216,14 +208,8 @@ const setTicket = (granted: boolean): CibRequest =>
     element('status', {}, [element('tickets', {}, [element('ticket_state', { id: TICKET, granted })])]),
   );
 
-/**
- * Returns undefined instead of ending maintenance mode while a node is shutting down: the CIB does not show yet that its
- * services continue.
- */
-function setMaintenance({ nodes }: World, on: boolean): CibRequest | undefined {
-  if (!on && nodes.some(node => node.isLeaving)) return undefined;
-  return setProperty('cib-bootstrap-options', 'maintenance-mode', on);
-}
+const setMaintenance = (on: boolean): CibRequest =>
+  setProperty('cib-bootstrap-options', 'maintenance-mode', on);
 
 function setStandby(node: number, on: boolean): CibRequest {
   const set = `nodes-${node}`;
@@ -266,6 +252,7 @@ function setParameter({ resources }: Settings, random: Random): CibRequest | und
 function restoreRequests(settings: Settings): readonly ClientRequest[] {
   const nodes = [...Array(settings.nodes).keys()].map(index => index + 1);
   return [
+    setMaintenance(false),
     ...nodes.map(node => setStandby(node, false)),
     ...settings.resources.map(({ id }) => setMeta(settings, id, 'Started')),
     ...(settings.features.ticketLossPolicy === 'none' ? [] : [setTicket(true)]),

@@ -1,5 +1,6 @@
 /** Creates the initial CIB of a simulated cluster. */
 import { attribute, element, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
+import { INITIAL_COUNTERS } from './counters.ts';
 import type { ConstraintSpec, Features, PrimitiveSpec, ResourceSpec, Settings } from './settings.ts';
 import type { CopyLimit } from './world/ground-truth.ts';
 
@@ -9,7 +10,7 @@ export function buildCib(settings: Settings): XmlElement {
   const nodes = [...Array(settings.nodes).keys()].map(index => index + 1);
   return element('cib', { 'validate-with': 'pacemaker-3.9', admin_epoch: 0, epoch: 1, num_updates: 0 }, [
     element('configuration', {}, [
-      element('crm_config', {}, [propertySet(settings)]),
+      element('crm_config', {}, [propertySet(settings), INITIAL_COUNTERS]),
       element(
         'nodes',
         {},
@@ -71,7 +72,7 @@ function utilization(owner: string, size: number): XmlElement {
 }
 
 /** Each node can run all services: where they compete for space, the scheduler may exchange them again and again. */
-const MAX_SERVICES = 9;
+const MAX_SERVICES = 10;
 
 export const TICKET = 'site';
 
@@ -107,10 +108,20 @@ function nodeElement({ resources, nodes, features }: Settings, number: number): 
   ]);
 }
 
-function resourceElement(spec: ResourceSpec, { clonesGroup }: Features): XmlElement {
+const UNIQUE_CLONE = [
+  ['globally-unique', true],
+  ['clone-node-max', 2],
+] as const;
+
+function resourceElement(spec: ResourceSpec, { clonesGroup, isCloneUnique }: Features): XmlElement {
   switch (spec.kind) {
     case 'primitive':
       return primitiveElement(spec, []);
+    case 'bundle':
+      return element('bundle', { id: spec.id }, [
+        element('podman', { image: 'service', replicas: spec.replicas }),
+        element('network', { 'ip-range-start': '192.0.2.1' }),
+      ]);
     case 'group': {
       const group = element(
         'group',
@@ -120,7 +131,8 @@ function resourceElement(spec: ResourceSpec, { clonesGroup }: Features): XmlElem
       return clonesGroup ? element('clone', { id: spec.id }, [group]) : group;
     }
     case 'clone': {
-      const meta = cloneMeta(spec.id, spec.max, spec.notify, [['interleave', spec.interleave]]);
+      const options = isCloneUnique ? UNIQUE_CLONE : [];
+      const meta = cloneMeta(spec.id, spec.max, spec.notify, [['interleave', spec.interleave], ...options]);
       return element('clone', { id: spec.id }, [meta, primitiveElement(spec.child, [])]);
     }
     case 'promotable': {
@@ -137,7 +149,7 @@ function cloneMeta(
   id: string,
   max: number | undefined,
   notify: boolean,
-  options: readonly (readonly [string, boolean])[],
+  options: readonly (readonly [string, boolean | number])[],
 ): XmlElement {
   const set = `${id}-meta`;
   return element('meta_attributes', { id: set }, [
@@ -248,7 +260,7 @@ function constraintElement({ kind, first, second, score }: ConstraintSpec, index
   }
 }
 
-/** Number of copies of each service that the configuration allows. */
+/** Number of copies of each service that the configuration allows. Instances of unique clones and bundles have one. */
 export function copyLimitsOf({ resources, nodes, features }: Settings): ReadonlyMap<string, CopyLimit> {
   const limits = new Map<string, CopyLimit>();
   const singleCopy: CopyLimit = { copies: 1, promoted: 0 };

@@ -5,6 +5,7 @@ import { sectionOf } from '../core/cib/sections.ts';
 import { hasMajority } from '../core/cluster/votes.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
 import { ALL_FAULTS, type FaultKind } from './settings.ts';
+import { DISK_ERRORS } from './world/disk.ts';
 import { RELEASED_PROTOCOL, type SimNode } from './world/node.ts';
 import type { World } from './world/world.ts';
 
@@ -73,9 +74,9 @@ const COROSYNC_INJECTORS = {
 } satisfies Readonly<Partial<Record<FaultKind, Injector>>>;
 
 const HOST_INJECTORS = {
-  'fill-disk': (world, random) => {
+  'fail-disk': (world, random) => {
     const { disk } = pickNode(world, random, () => true) ?? {};
-    disk?.fill();
+    disk?.fail(random.pick(DISK_ERRORS));
     world.queue.schedule(random.pick([1000, 10_000, 60_000]), () => disk?.repair());
   },
   'hang-disk': (world, random) =>
@@ -171,11 +172,7 @@ const INJECTORS: Readonly<Record<FaultKind, Injector>> = {
   },
   // One node after the other: only when all nodes are in the cluster.
   'upgrade-corosync': (world, random) => {
-    const isComplete = world.nodes.every(({ supervisor }) => {
-      const membership = supervisor?.membership;
-      return membership?.kind === 'membership' && membership.peers.length === world.nodes.length;
-    });
-    if (isComplete) pickNode(world, random, isUp)?.restartCorosync('stopped', random.within(100, 4000));
+    if (world.isComplete) pickNode(world, random, isUp)?.restartCorosync('stopped', random.within(100, 4000));
   },
   ...COROSYNC_INJECTORS,
   ...HOST_INJECTORS,

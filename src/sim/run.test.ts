@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { BUGS } from './bugs.ts';
-import { HARMLESS_FAULTS } from './checkers/unjustified-fencing.ts';
 import { run } from './run.ts';
-import type { FaultKind, ResourceSpec, Settings } from './settings.ts';
+import { type FaultKind, HARMLESS_FAULTS, type ResourceSpec, type Settings } from './settings.ts';
 import { NO_FAILURES } from './world/agents.ts';
 
 const regressionSeeds = readFileSync(new URL('seeds.txt', import.meta.url), 'utf8')
@@ -22,6 +21,9 @@ const SEEDS_BY_BUG: Readonly<Record<string, number>> = {
   'message-duplicated': 10,
   'failure-not-reported': 40,
   'two-dcs': 60,
+  'failure-not-counted': 60,
+  'attributes-not-saved': 60,
+  'orderings-ignored': 60,
 };
 
 function expectNoViolation(seed: number): void {
@@ -60,11 +62,12 @@ const KEEP_SERVICES: readonly FaultKind[] = [
   'crash-pacemakerd',
   'replace-pacemakerds',
   'step-clock',
-  'fill-disk',
+  'fail-disk',
   'hang-disk',
 ];
 
 const makeSticky = (resource: ResourceSpec): ResourceSpec => {
+  if (resource.kind === 'bundle') return resource;
   if (resource.kind === 'primitive') return { ...resource, stickiness: 100 };
   if (resource.kind === 'group')
     return { ...resource, members: resource.members.map(member => ({ ...member, stickiness: 100 })) };

@@ -3,6 +3,8 @@ import { Random } from '../core/base/random.ts';
 import { versionOf } from '../core/cib/version.ts';
 import type { Bug } from './bugs.ts';
 import { AgentInputChecker } from './checkers/agent-input.ts';
+import { AttributeChecker, ExactFailCountChecker } from './checkers/attributes.ts';
+import { ConstraintOrderChecker } from './checkers/constraint-order.ts';
 import { DurabilityChecker } from './checkers/durability.ts';
 import { ExclusivityChecker } from './checkers/exclusivity.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
@@ -14,13 +16,7 @@ import { UnjustifiedStopChecker } from './checkers/unjustified-stop.ts';
 import { Clients } from './clients.ts';
 import { copyLimitsOf } from './configuration.ts';
 import { injectFaults, repairAll, repairPeriodically } from './faults.ts';
-import {
-  describeSettings,
-  drawSettings,
-  type PrimitiveSpec,
-  type ResourceSpec,
-  type Settings,
-} from './settings.ts';
+import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import { Watchdog } from './world/watchdog.ts';
 import { CheckFailure, World } from './world/world.ts';
 
@@ -47,7 +43,8 @@ export interface Outcome {
 /** Times after the repair. */
 const REJOIN_MS = 30_000;
 const CLEAN_UP_AFTER_MS = 90_000;
-const MAX_SETTLE_MS = 30 * 60_000;
+/** Shorter than `cluster-recheck-interval`, which would hide a missing transition. */
+const MAX_SETTLE_MS = 12 * 60_000;
 const QUERY_INTERVAL_MS = 5000;
 /** The cluster must stay unchanged for this time. */
 const STABLE_MS = 60_000;
@@ -85,6 +82,8 @@ class Simulation {
   readonly #clients: Clients;
   readonly #durabilityChecker: DurabilityChecker;
   readonly #failCountChecker: FailCountChecker;
+  readonly #exactFailCountChecker: ExactFailCountChecker;
+  readonly #attributeChecker: AttributeChecker;
   readonly #monitorChecker: MonitorChecker;
   readonly #settledChecker: SettledChecker;
 
@@ -95,14 +94,16 @@ class Simulation {
     this.#durabilityChecker = new DurabilityChecker(world);
     this.#clients = new Clients(world, this.#random.fork(), this.#durabilityChecker);
     this.#failCountChecker = new FailCountChecker(world);
+    this.#exactFailCountChecker = new ExactFailCountChecker(world);
+    this.#attributeChecker = new AttributeChecker(world);
     this.#monitorChecker = new MonitorChecker(world);
     this.#settledChecker = new SettledChecker(world);
     // Before ExclusivityChecker, because it needs the possibly active nodes before the action.
     world.addChecker(this.#failCountChecker);
-    // Without quorum, partitions may start the same service: the configuration accepts that.
-    if (settings.noQuorumPolicy !== 'ignore') {
-      world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
-    }
+    world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
+    world.addChecker(new ConstraintOrderChecker(world));
+    world.addChecker(this.#attributeChecker);
+    world.addChecker(this.#exactFailCountChecker);
     world.addChecker(new DcChecker(world));
     world.addChecker(new DispatchChecker(world));
     world.addChecker(new GroupOrderChecker(world, settings.resources));
@@ -125,7 +126,6 @@ class Simulation {
     repairPeriodically(world, this.#random.fork());
     this.#runUntil(() => world.now >= faultFreeTime + this.#settings.faultDuration);
     repairAll(world);
-    // Before the partitions have merged, a change may be replaced by the CIB of another partition.
     world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
       this.#checkFailCounts();
@@ -153,8 +153,9 @@ class Simulation {
         settledSince ??= world.now;
         this.#expectNone(
           'durability',
-          this.#durabilityChecker.findWrongCounters(cib, this.#clients.counters),
+          this.#durabilityChecker.findWrongCounters(cib, this.#clients.lastSent),
         );
+        this.#expectNone('attributes', this.#attributeChecker.findLostValues(cib));
         this.#expectNone('fail-counts', this.#failCountChecker.findExcessiveCounts(cib));
       } else settledSince = undefined;
       if (settledSince !== undefined && world.now - settledSince > STABLE_MS) break;
@@ -173,7 +174,9 @@ class Simulation {
   #checkFailCounts(): void {
     for (const { supervisor } of this.#world.nodes) {
       const cib = supervisor?.process.state.cib.cib;
-      if (cib !== undefined) this.#expectNone('fail-counts', this.#failCountChecker.findExcessiveCounts(cib));
+      if (cib === undefined) continue;
+      this.#expectNone('fail-counts', this.#failCountChecker.findExcessiveCounts(cib));
+      this.#expectNone('fail-counts', this.#exactFailCountChecker.findWrongCounts(cib));
     }
   }
 
@@ -197,11 +200,7 @@ class Simulation {
 
 /** Interval of the monitor of each service, in milliseconds. */
 function monitorIntervals({ resources }: Settings): ReadonlyMap<string, number> {
-  const primitives = (spec: ResourceSpec): readonly PrimitiveSpec[] => {
-    if (spec.kind === 'group') return spec.members;
-    return spec.kind === 'primitive' ? [spec] : [spec.child];
-  };
   // The monitor of the second role has a longer interval, see `primitiveElement`.
-  const specs = resources.flatMap(primitives);
+  const specs = resources.flatMap(primitivesOf);
   return new Map(specs.map(({ id, monitorInterval }) => [id, monitorInterval + 1000]));
 }

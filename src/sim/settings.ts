@@ -34,9 +34,21 @@ const COROSYNC_FAULTS = [
 /** Drawn after all other settings, so that older seeds keep theirs. */
 const UPGRADE_FAULTS = ['replace-pacemakerds', 'upgrade-corosync'] as const;
 /** Faults of disks and processes, and a power cut of all nodes at once: only the disks have the CIB then. */
-const HOST_FAULTS = ['fill-disk', 'hang-disk', 'hang-executor', 'cut-power', 'fail-fork'] as const;
+const HOST_FAULTS = ['fail-disk', 'hang-disk', 'hang-executor', 'cut-power', 'fail-fork'] as const;
 export const ALL_FAULTS = [...FAULTS, ...COROSYNC_FAULTS, ...UPGRADE_FAULTS, ...HOST_FAULTS] as const;
 export type FaultKind = (typeof ALL_FAULTS)[number];
+
+/** Faults after which every node still runs, reaches the others, and has its `pacemakerd` back within seconds. */
+export const HARMLESS_FAULTS: readonly FaultKind[] = [
+  'crash-pacemakerd',
+  'replace-pacemakerds',
+  'upgrade-corosync',
+  'heal-network',
+  'step-clock',
+  'stop-node',
+  'fail-disk',
+  'hang-disk',
+];
 
 export const CLIENT_ACTIONS = [
   'counter',
@@ -67,6 +79,8 @@ export interface PrimitiveSpec {
 
 export type ResourceSpec =
   | PrimitiveSpec
+  /** Containers with an address each. */
+  | { readonly kind: 'bundle'; readonly id: string; readonly replicas: number }
   | { readonly kind: 'group'; readonly id: string; readonly members: readonly PrimitiveSpec[] }
   | {
       readonly kind: 'clone';
@@ -83,6 +97,13 @@ export type ResourceSpec =
       readonly max: number | undefined;
       readonly notify: boolean;
     };
+
+/** The configured primitives. Those of a bundle are implicit. */
+export function primitivesOf(spec: ResourceSpec): readonly PrimitiveSpec[] {
+  if (spec.kind === 'bundle') return [];
+  if (spec.kind === 'group') return spec.members;
+  return spec.kind === 'primitive' ? [spec] : [spec.child];
+}
 
 export interface ConstraintSpec {
   readonly kind: 'location' | 'colocation' | 'order';
@@ -111,6 +132,8 @@ export interface Features {
   readonly avoidsLoad: boolean;
   /** The first resource needs a ticket, which clients grant and revoke. */
   readonly ticketLossPolicy: 'none' | 'stop' | 'freeze' | 'demote';
+  /** The instances of the clone are different services, and a node can run two of them. */
+  readonly isCloneUnique: boolean;
 }
 
 export interface Settings {
@@ -179,7 +202,22 @@ export function drawSettings(seed: number, nodes?: number): Settings {
   const upgradeFaults = drawWeights(random, UPGRADE_FAULTS);
   // In some simulations only, so that older seeds keep their history.
   const hostFaults = random.chance(0.4) ? drawWeights(random, HOST_FAULTS) : {};
-  return { ...settings, quorum, faults: { ...faults, ...upgradeFaults, ...hostFaults } };
+  const drawn = { ...settings, quorum, faults: { ...faults, ...upgradeFaults, ...hostFaults } };
+  const complete = random.chance(0.1) ? addBundle(drawn, random) : drawn;
+  return random.chance(0.15) ? keepNodesTogether(complete) : complete;
+}
+
+const addBundle = (settings: Settings, random: Random): Settings => ({
+  ...settings,
+  resources: [...settings.resources, { kind: 'bundle', id: 'bundle', replicas: random.within(1, 2) }],
+});
+
+/** The strictest checks apply only until the first node is lost, which otherwise happens within seconds. */
+function keepNodesTogether(settings: Settings): Settings {
+  const { fence: _, ...clients } = settings.clients;
+  const kinds: readonly string[] = [...HARMLESS_FAULTS, 'end-service'];
+  const faults = Object.entries(settings.faults).filter(([kind]) => kinds.includes(kind));
+  return { ...settings, clients, faults: Object.fromEntries(faults) };
 }
 
 const drawFeatures = (random: Random): Features => ({
@@ -192,6 +230,7 @@ const drawFeatures = (random: Random): Features => ({
   onFail: random.pick(['default', 'default', 'default', 'default', 'standby', 'demote']),
   clonesGroup: random.chance(0.2),
   ticketLossPolicy: random.pick(['none', 'none', 'none', 'none', 'none', 'none', 'stop', 'freeze', 'demote']),
+  isCloneUnique: random.chance(0.25),
 });
 
 function drawWeights<Kind extends string>(

@@ -5,17 +5,18 @@ import { NO_DC } from '../../core/history/transition-key.ts';
 import type { ExecutorRequest } from '../../core/messages/executor.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { element } from '../../core/xml/element.ts';
+import { COUNTERS } from '../counters.ts';
 import { drawSettings, type PrimitiveSpec } from '../settings.ts';
 import { CheckFailure, World } from '../world/world.ts';
 import { AgentInputChecker } from './agent-input.ts';
-import { DurabilityChecker, readCounters } from './durability.ts';
+import { DurabilityChecker } from './durability.ts';
 import { ExclusivityChecker } from './exclusivity.ts';
 import { GroupOrderChecker } from './group-order.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './operations.ts';
 import { UnjustifiedFencingChecker } from './unjustified-fencing.ts';
 
 const [n1, n2, n3] = ['n1', 'n2', 'n3'].map(nodeName) as [never, never, never];
-const createWorld = () => new World({ settings: drawSettings(1, 3) });
+const createWorld = () => new World({ settings: { ...drawSettings(1, 3), noQuorumPolicy: 'stop' } });
 const agentRun = (node: typeof n1, action: string, service = 'web') => ({
   node,
   service,
@@ -156,7 +157,7 @@ const cibWithCounter = (value: number) =>
     element('configuration', {}, [
       element('crm_config', {}, [
         element('cluster_property_set', { id: 'counters' }, [
-          element('nvpair', { id: 'counters-counter-1', name: 'counter-1', value }),
+          element('nvpair', { id: 'modify', name: 'modify', value }),
         ]),
       ]),
     ]),
@@ -165,10 +166,9 @@ const cibWithCounter = (value: number) =>
 test('a change acknowledged with quorum must not be lost unless a majority has lost it', () => {
   const world = createWorld();
   const checker = new DurabilityChecker(world);
-  const counters = [...Array(3)].map(() => ({ lastSent: 5, isPending: false }));
-  assert.deepEqual(readCounters(cibWithCounter(4)), [0, 4, 0]);
-  checker.acknowledged(1, 3, { quorate: true, peers: [n1, n2] });
-  checker.acknowledged(1, 4, { quorate: false, peers: [n3] });
+  const counters = new Map(COUNTERS.map(counter => [counter, 5]));
+  checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n2] });
+  checker.acknowledged('modify', 4, { quorate: false, peers: [n3] });
   assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, 1);
   assert.deepEqual(checker.findWrongCounters(cibWithCounter(3), counters), []);
   assert.equal(checker.findWrongCounters(cibWithCounter(6), counters).length, 1);
@@ -184,7 +184,7 @@ test('a change acknowledged with quorum must not be lost unless a majority has l
 
 test('with changed clocks, a change may be lost if its majority needed a node with a lost disk', () => {
   const settings = drawSettings(1, 3);
-  const counters = [0, 6, 0].map(lastSent => ({ lastSent, isPending: false }));
+  const counters = new Map(COUNTERS.map(counter => [counter, 6]));
   for (const clocksAgree of [true, false]) {
     const { 'step-clock': _, ...faults } = settings.faults;
     const world = new World({
@@ -192,9 +192,9 @@ test('with changed clocks, a change may be lost if its majority needed a node wi
     });
     const checker = new DurabilityChecker(world);
     checker.diskLost(2);
-    checker.acknowledged(1, 3, { quorate: true, peers: [n1, n3] });
+    checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, clocksAgree ? 1 : 0);
-    checker.acknowledged(1, 4, { quorate: true, peers: [n1, n2, n3] });
+    checker.acknowledged('modify', 4, { quorate: true, peers: [n1, n2, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(3), counters).length, 1);
   }
 });

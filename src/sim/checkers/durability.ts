@@ -1,26 +1,10 @@
 import { hasMajority } from '../../core/cluster/votes.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { attribute, walk } from '../../core/xml/element.ts';
-import { COUNTER_COUNT, type Counter, counterName, type WriteAcknowledgement } from '../clients.ts';
+import type { WriteAcknowledgement } from '../clients.ts';
+import { COUNTERS, type Counter, readCounter } from '../counters.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
-
-/** Values of the clients' counters in this CIB. 0 if a counter is missing. */
-export function readCounters(cib: XmlElement): readonly number[] {
-  const values = Array<number>(COUNTER_COUNT).fill(0);
-  const configuration = cib.children.find(({ name }) => name === 'configuration');
-  const options = configuration?.children.find(({ name }) => name === 'crm_config');
-  if (options === undefined) return values;
-  for (const element of walk(options)) {
-    if (element.name !== 'nvpair') continue;
-    for (let counter = 0; counter < COUNTER_COUNT; counter += 1) {
-      if (attribute(element, 'name') === counterName(counter))
-        values[counter] = Number(attribute(element, 'value'));
-    }
-  }
-  return values;
-}
 
 /**
  * No acknowledged change of the CIB is lost. Changes are counters that clients increment. Exceptions:
@@ -33,7 +17,7 @@ export function readCounters(cib: XmlElement): readonly number[] {
 export class DurabilityChecker extends Checker {
   readonly #world: World;
   /** The minimum value of each counter at the end. */
-  readonly #requiredValues: number[] = Array<number>(COUNTER_COUNT).fill(0);
+  readonly #requiredValues = new Map<Counter, number>();
   /** Nodes that lost their disk at least once. */
   readonly #nodesWithLostDisk = new Set<NodeName>();
 
@@ -42,9 +26,8 @@ export class DurabilityChecker extends Checker {
     this.#world = world;
   }
 
-  acknowledged(counter: number, value: number, { quorate, peers }: WriteAcknowledgement): void {
-    if (quorate && this.#canRecognizeNewest(peers))
-      this.#requiredValues[counter] = Math.max(this.#requiredValues[counter] ?? 0, value);
+  acknowledged(counter: Counter, value: number, { quorate, peers }: WriteAcknowledgement): void {
+    if (quorate && this.#canRecognizeNewest(peers)) this.#requiredValues.set(counter, value);
   }
 
   /** Whether these peers can recognize the newest CIB: see exception 3. */
@@ -59,32 +42,30 @@ export class DurabilityChecker extends Checker {
 
   override diskLost(lost: number): void {
     this.#nodesWithLostDisk.add(this.#world.node(lost).member.name);
-    const storedCounters = this.#world.nodes
-      .filter(({ index }) => index !== lost)
-      .map(({ disk, member }) => ({
+    const { nodes, network } = this.#world;
+    const remaining = nodes.filter(({ index }) => index !== lost);
+    for (const [counter, requiredValue] of this.#requiredValues) {
+      const stored = remaining.map(({ disk, member }) => ({
         name: member.name,
-        values: disk.durable === undefined ? [] : readCounters(disk.durable),
+        value: readCounter(disk.durable, counter),
       }));
-    this.#requiredValues.forEach((requiredValue, counter) => {
-      const isOnMajority = (value: number) =>
+      const isOnMajority = (minimum: number) =>
         hasMajority(
-          storedCounters.filter(({ values }) => (values[counter] ?? 0) >= value).map(({ name }) => name),
-          this.#world.network.configuredNodes,
+          stored.filter(({ value }) => value >= minimum).map(({ name }) => name),
+          network.configuredNodes,
         );
-      const values = storedCounters.map(stored => stored.values[counter] ?? 0).filter(isOnMajority);
-      this.#requiredValues[counter] = Math.min(requiredValue, Math.max(0, ...values));
-    });
+      const values = stored.map(({ value }) => value).filter(isOnMajority);
+      this.#requiredValues.set(counter, Math.min(requiredValue, Math.max(0, ...values)));
+    }
   }
 
   /** Returns a message for each counter with a lost change or with a value that no client has sent. */
-  findWrongCounters(cib: XmlElement, counters: readonly Counter[]): readonly string[] {
-    const values = readCounters(cib);
-    return this.#requiredValues.flatMap((requiredValue, counter) => {
-      const value = values[counter] ?? 0;
-      const { lastSent = 0 } = counters[counter] ?? {};
-      const name = counterName(counter);
-      if (value < requiredValue) return [`${name} is ${value}, but ${requiredValue} was acknowledged`];
-      return value > lastSent ? [`${name} is ${value}, but the last value sent is ${lastSent}`] : [];
+  findWrongCounters(cib: XmlElement, lastSent: ReadonlyMap<Counter, number>): readonly string[] {
+    return COUNTERS.flatMap(counter => {
+      const value = readCounter(cib, counter);
+      const [minimum, maximum] = [this.#requiredValues.get(counter) ?? 0, lastSent.get(counter) ?? 0];
+      if (value < minimum) return [`counter ${counter} is ${value}, but ${minimum} was acknowledged`];
+      return value > maximum ? [`counter ${counter} is ${value}, but the last value sent is ${maximum}`] : [];
     });
   }
 }

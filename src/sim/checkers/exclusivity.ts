@@ -5,16 +5,24 @@ import { Checker } from '../world/checker.ts';
 import type { ActiveRole, CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
 
+/** Time after a partition in which nodes join, and hanging agents reach their timeouts. */
+const MERGE_MS = 90_000;
+
 const SINGLE_COPY: CopyLimit = { copies: 1, promoted: 1 };
 
 /**
  * 1. Never more copies of a service are active or promoted than its configuration allows.
  * 2. No node starts or promotes a service while too many other nodes are possibly active: nodes that have started it, and
  *    for which no successful stop, no probe and no fencing proves that it is stopped.
+ *
+ * With `no-quorum-policy=ignore`, each side of a partition may start a service. The copies must be stopped soon after the
+ * sides have merged.
  */
 export class ExclusivityChecker extends Checker {
   readonly #world: World;
   readonly #copyLimits: ReadonlyMap<string, CopyLimit>;
+  #wasPartitioned = false;
+  #mergeEnd = 0;
 
   constructor(world: World, copyLimits: ReadonlyMap<string, CopyLimit>) {
     super();
@@ -56,6 +64,12 @@ export class ExclusivityChecker extends Checker {
     }
   }
 
+  override membershipReported(): void {
+    const { isPartitioned, now } = this.#world;
+    if (this.#wasPartitioned) this.#mergeEnd = now + MERGE_MS;
+    this.#wasPartitioned = isPartitioned;
+  }
+
   override serviceChanged(service: string): void {
     const active = this.#world.truth.activeOn(service);
     const { copies, promoted } = this.#limitOf(service);
@@ -81,8 +95,10 @@ export class ExclusivityChecker extends Checker {
     return this.#copyLimits.get(service) ?? SINGLE_COPY;
   }
 
-  #fail(text: string): never {
-    return this.#world.fail('exclusivity', text);
+  #fail(text: string): void {
+    const { settings, isPartitioned, now } = this.#world;
+    if (settings.noQuorumPolicy === 'ignore' && (isPartitioned || now < this.#mergeEnd)) return;
+    this.#world.fail('exclusivity', text);
   }
 }
 

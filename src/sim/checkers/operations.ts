@@ -1,6 +1,7 @@
 /** Checkers of the operations that the cluster runs: duplicate actions, wrong fail counts, missing monitors. */
 import { NO_DC, parseTransitionKey } from '../../core/history/transition-key.ts';
 import type { ExecutorRequest } from '../../core/messages/executor.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { AgentRun } from '../world/agents.ts';
@@ -81,6 +82,8 @@ export class FailCountChecker extends Checker {
 
 /** Of a monitor, including the duration of the previous one. */
 const MAX_DELAY_MS = 2000;
+/** Of the containers and addresses of a bundle. No other monitor has a longer one. */
+const IMPLICIT_INTERVAL_MS = 60_000;
 
 /** In the end, every active service is monitored at its interval. */
 export class MonitorChecker extends Checker {
@@ -99,8 +102,9 @@ export class MonitorChecker extends Checker {
 
   /** Returns a message for each active service whose last monitor was longer ago than its interval in milliseconds. */
   findUnmonitored(intervals: ReadonlyMap<string, number>): readonly string[] {
-    return [...intervals].flatMap(([service, interval]) =>
+    return this.#world.truth.services().flatMap(service =>
       [...this.#world.truth.activeOn(service).keys()].flatMap(node => {
+        const interval = intervals.get(stripInstanceNumber(service)) ?? IMPLICIT_INTERVAL_MS;
         const age = this.#world.now - (this.#lastMonitors.get(`${service} ${node}`) ?? 0);
         return age > interval + MAX_DELAY_MS
           ? [`the last monitor of ${service} on ${node} was ${age} ms ago`]

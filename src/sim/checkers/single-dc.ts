@@ -18,7 +18,7 @@ export class DcChecker extends Checker {
 
   override transitionRequested(node: NodeName, index: number): void {
     const { layer, membership } = this.#world.node(index).supervisor ?? {};
-    if (membership?.kind !== 'membership' || layer === undefined || layer.view === '') return;
+    if (membership === undefined || layer === undefined || layer.view === '') return;
     // Before a membership with nodes that rejoin, one without them is reported.
     const key = `${layer.view} ${membership.peers.join()}`;
     const dcs = this.#dcs.get(key) ?? [];

@@ -1,22 +1,10 @@
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
-import type { FaultKind } from '../settings.ts';
+import { type FaultKind, HARMLESS_FAULTS } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
-
-/** Faults after which every node still runs, reaches the others, and has its `pacemakerd` back within seconds. */
-export const HARMLESS_FAULTS: readonly FaultKind[] = [
-  'crash-pacemakerd',
-  'replace-pacemakerds',
-  'upgrade-corosync',
-  'heal-network',
-  'step-clock',
-  'stop-node',
-  'fill-disk',
-  'hang-disk',
-];
 
 /**
  * No node is fenced before the first event that can require it: a harmful fault, a failed agent, or a client's request.

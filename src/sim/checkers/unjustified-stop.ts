@@ -1,16 +1,14 @@
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { OCF } from '../../core/model/operation-status.ts';
-import type { FaultKind, ResourceSpec } from '../settings.ts';
+import { ATTRIBUTE_COUNTER } from '../counters.ts';
+import { type FaultKind, HARMLESS_FAULTS, primitivesOf, type ResourceSpec } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
-import { HARMLESS_FAULTS } from './unjustified-fencing.ts';
 
 /** Without stickiness, the scheduler may choose another node whenever it runs. */
-function isSticky(resource: ResourceSpec): boolean {
-  if (resource.kind === 'group') return resource.members.every(isSticky);
-  return resource.kind === 'primitive' ? resource.stickiness > 0 : isSticky(resource.child);
-}
+const isSticky = (resource: ResourceSpec): boolean =>
+  resource.kind !== 'bundle' && primitivesOf(resource).every(({ stickiness }) => stickiness > 0);
 
 /** Before that, nodes that have just joined may take over services. */
 const START_MS = 60_000;
@@ -37,6 +35,7 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   override clientRequested(request: ClientRequest): void {
+    if (request.kind === 'attribute' && request.name === ATTRIBUTE_COUNTER) return;
     this.#isJustified ||= request.kind !== 'cib' || request.section !== 'crm_config';
   }
 

@@ -1,5 +1,6 @@
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
-import type { ExecutorRequest } from '../../core/messages/executor.ts';
+import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { FaultKind } from '../settings.ts';
 import type { AgentRun } from './agents.ts';
@@ -12,6 +13,12 @@ export class Checker {
   actionEnded(_run: AgentRun, _status: number | undefined): void {}
   /** The service may have been started, stopped, promoted or demoted on some node. */
   serviceChanged(_service: string): void {}
+  /** Some `pacemakerd` receives a membership. */
+  membershipReported(_membership: EventOf<'membership'>): void {}
+  /** An executor sends a result to its `pacemakerd`, maybe for the second time. */
+  resultReported(_node: NodeName, _result: ExecutorResult): void {}
+  /** The node has lost its power, or was shut down. */
+  nodeLeft(_node: NodeName): void {}
   faultInjected(_kind: FaultKind): void {}
   /** A fence device switches the node off. */
   powerSwitchedOff(_target: NodeName): void {}

@@ -48,9 +48,9 @@ test('an erased disk has no CIB', () => {
 test('a full disk keeps its content, also in a crash', () => {
   for (let seed = 0; seed < 20; seed += 1) {
     const disk = new Disk(storedCib(1).cib);
-    disk.fill();
+    disk.fail('ENOSPC');
     disk.startWrite(2, storedCib(2));
-    assert.equal(disk.finishWrite(2), 'failed');
+    assert.equal(disk.finishWrite(2), 'ENOSPC');
     disk.startWrite(3, storedCib(3));
     disk.interrupt(new Random(seed));
     assert.deepEqual(disk.read().cib, storedCib(1).cib);

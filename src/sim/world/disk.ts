@@ -12,6 +12,10 @@ interface PendingWrite {
   readonly effect: number;
 }
 
+/** Full, read-only, defective. */
+export const DISK_ERRORS = ['ENOSPC', 'EROFS', 'EIO'] as const;
+type DiskError = (typeof DISK_ERRORS)[number];
+
 export interface DiskContents extends Partial<StoredCib> {
   readonly problems: readonly string[];
 }
@@ -24,7 +28,7 @@ export class Disk {
   #durable: StoredCib | undefined;
   #pendingWrites: PendingWrite[] = [];
   #isTorn = false;
-  #isFull = false;
+  #error: DiskError | undefined;
   #hangsUntil = 0;
 
   constructor(initialCib: XmlElement | undefined) {
@@ -36,8 +40,8 @@ export class Disk {
   }
 
   /** From now on, all writes fail. */
-  fill(): void {
-    this.#isFull = true;
+  fail(error: DiskError): void {
+    this.#error = error;
   }
 
   /** Writes end only after this virtual time. */
@@ -46,7 +50,7 @@ export class Disk {
   }
 
   repair(): void {
-    this.#isFull = false;
+    this.#error = undefined;
     this.#hangsUntil = 0;
   }
 
@@ -59,20 +63,20 @@ export class Disk {
     this.#pendingWrites.push({ effect, stored: stored });
   }
 
-  /** Makes a write durable, unless the disk is full. */
-  finishWrite(effect: number): 'durable' | 'failed' | 'interrupted' {
+  /** Makes a write durable, unless the disk fails. After EIO, the data may be on the disk nevertheless. */
+  finishWrite(effect: number): 'durable' | 'interrupted' | DiskError {
     const index = this.#pendingWrites.findIndex(pending => pending.effect === effect);
     const pending = this.#pendingWrites[index];
     if (pending === undefined) return 'interrupted';
     this.#pendingWrites.splice(index, 1);
-    if (this.#isFull) return 'failed';
-    this.#durable = pending.stored;
-    return 'durable';
+    if (this.#error === undefined || (this.#error === 'EIO' && effect % 2 === 0))
+      this.#durable = pending.stored;
+    return this.#error ?? 'durable';
   }
 
   /** A crash of the process or the node: a random number of the pending writes becomes durable. */
   interrupt(random: Random): void {
-    const isIdle = this.#pendingWrites.length === 0 || this.#isFull;
+    const isIdle = this.#pendingWrites.length === 0 || this.#error !== undefined;
     const completed = isIdle ? 0 : random.below(this.#pendingWrites.length + 1);
     const last = this.#pendingWrites[completed - 1];
     if (last !== undefined) this.#durable = last.stored;

@@ -93,6 +93,8 @@ export class ExecutorProcess {
     const supervisor = this.#client;
     if (supervisor === undefined) return;
     const node = this.#node;
+    if (reply.kind === 'result')
+      node.world.notifyCheckers(checker => checker.resultReported(node.member.name, reply.result));
     this.#lastReplyTime = Math.max(node.world.now + node.random.within(0, 3), this.#lastReplyTime);
     node.schedule(this.#lastReplyTime - node.world.now, () => {
       if (node.supervisor === supervisor && supervisor.executor === this) {

@@ -102,11 +102,6 @@ export class SimNode {
     return this.#leftServicesRunning && membership?.phase !== 'joined';
   }
 
-  /** `pacemakerd` is shutting down. */
-  get isLeaving(): boolean {
-    return this.#supervisor?.process.state.controller.shutdown !== undefined;
-  }
-
   /** After each boot, processes get the same ids again. */
   createPid(): number {
     this.#lastPid += 1;
@@ -174,6 +169,7 @@ export class SimNode {
     this.attributes = [];
     this.disk.interrupt(this.random);
     this.world.truth.handlePowerLoss(this.member.name);
+    this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
   }
 
   freeze(): void {
@@ -242,6 +238,7 @@ export class SimNode {
     this.attributes = [];
     const { truth } = this.world;
     truth.handleCleanLeave(this.member.name);
+    this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
     this.#leftServicesRunning = truth.isAnythingActiveOn(this.member.name);
   }
 

@@ -7,6 +7,7 @@ import type {
   SupervisorEnv,
   SupervisorEvent,
 } from '../../core/daemons/contract.ts';
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import * as supervisor from '../../core/daemons/supervisor/supervisor.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
@@ -46,7 +47,7 @@ export class SupervisorProcess {
   #lastClient = 0;
   #isStarted = false;
   #lastSendTime = 0;
-  #membership: SupervisorEvent | undefined;
+  #membership: EventOf<'membership'> | undefined;
 
   constructor(node: SimNode) {
     this.#node = node;
@@ -97,7 +98,7 @@ export class SupervisorProcess {
   get isStarted(): boolean {
     return this.#isStarted;
   }
-  get membership(): SupervisorEvent | undefined {
+  get membership(): EventOf<'membership'> | undefined {
     return this.#membership;
   }
   get executor(): ExecutorProcess | undefined {
@@ -112,7 +113,10 @@ export class SupervisorProcess {
 
   handle(event: SupervisorEvent): void {
     for (const supervisorEvent of this.#node.world.bug?.supervisorEvent?.(event, this.#node) ?? [event]) {
-      if (supervisorEvent.kind === 'membership') this.#membership = supervisorEvent;
+      if (supervisorEvent.kind === 'membership') {
+        this.#membership = supervisorEvent;
+        this.#node.world.notifyCheckers(checker => checker.membershipReported(supervisorEvent));
+      }
       this.process.handle(supervisorEvent);
     }
   }
@@ -212,6 +216,7 @@ function findIncompleteResources(cib: XmlElement): readonly Problem[] {
 
 function isComplete(resource: XmlElement): boolean {
   if (resource.name === 'primitive') return attribute(resource, 'type') !== undefined;
+  if (resource.name === 'bundle') return resource.children.some(({ name }) => name === 'podman');
   const members = resource.children.filter(({ name }) => name === 'primitive' || name === 'group');
   return members.length > 0 && members.every(isComplete);
 }
@@ -238,7 +243,7 @@ const PERFORMERS: Performers = {
     process.schedule(end - now, () => {
       const outcome = node.disk.finishWrite(effect);
       if (outcome === 'durable') process.handle({ kind: 'cib-stored', effect });
-      if (outcome === 'failed') process.handle({ kind: 'cib-not-stored', effect, reason: 'disk full' });
+      else if (outcome !== 'interrupted') process.handle({ kind: 'cib-not-stored', effect, reason: outcome });
     });
   },
   'save-attributes': (_process, node, { attributes }) => {

@@ -108,6 +108,23 @@ export class World {
     return this.#isRepaired;
   }
 
+  /** `pacemakerd` runs on all nodes, and each has all others as peers. */
+  get isComplete(): boolean {
+    return this.nodes.every(({ supervisor }) => supervisor?.membership?.peers.length === this.nodes.length);
+  }
+
+  /** Some `pacemakerd` has a membership without a node that has power. */
+  get isPartitioned(): boolean {
+    const powered = this.nodes.filter(({ isPowered }) => isPowered);
+    return powered.some(({ supervisor }) => {
+      const members = supervisor?.membership?.members;
+      return (
+        members !== undefined &&
+        powered.some(({ member }) => !members.some(({ name }) => name === member.name))
+      );
+    });
+  }
+
   node(index: number): SimNode {
     return expectDefined(this.nodes[index], `node ${index}`);
   }
@@ -148,9 +165,13 @@ export class World {
       : fencing;
   }
 
-  /** The service of a resource: instances of a clone are the same service on different nodes. */
+  /** The service of a resource: instances of an anonymous clone are the same service on different nodes. */
   serviceOf(resource: string): string {
-    return stripInstanceNumber(resource);
+    const { features, resources } = this.settings;
+    const service = stripInstanceNumber(resource);
+    const isUnique =
+      features.isCloneUnique && resources.some(spec => spec.kind === 'clone' && spec.child.id === service);
+    return isUnique ? resource : service;
   }
 
   readonly canMigrate = (from: NodeName, to: NodeName): boolean => {
