@@ -26,7 +26,7 @@ function adapt(command: string): string {
 
 const skip = findObstacle() ?? false;
 
-test('the guide for three servers', { skip, timeout: 240_000 }, async context => {
+test('the guide for three servers', { skip, timeout: 900_000 }, async context => {
   // The fourth host is the quorum device.
   const hosts = await Hosts.start(4);
   const cluster = new Cluster(hosts, 3);

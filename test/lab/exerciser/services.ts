@@ -5,16 +5,16 @@ import { join } from 'node:path';
 /** The configuration in crm syntax. `folder` is shared by all hosts. */
 export function formatConfiguration(folder: string): string {
   const service = (name: string, rest = ''): string =>
-    `primitive ${name} ocf:lab:ExclusiveService params folder=${folder} ${rest || 'op monitor interval=2s'}`;
+    `primitive ${name} ocf:lab:ExclusiveService params folder=${folder} ${rest || 'op monitor interval=6s'}`;
   return `
 property stonith-enabled=true priority-fencing-delay=2s
 primitive power stonith:fence_lab op monitor interval=30s
 ${service('storage')}
-${service('web', 'op monitor interval=2s meta priority=10')}
+${service('web', 'op monitor interval=6s meta priority=10')}
 ${service('search')}
 ${service('backup')}
 ${service('log')}
-${service('database', 'op monitor interval=2s role=Unpromoted op monitor interval=1s role=Promoted')}
+${service('database', 'op monitor interval=6s role=Unpromoted op monitor interval=5s role=Promoted')}
 ${service('client')}
 group site storage web
 clone logs log
