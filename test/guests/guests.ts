@@ -1,6 +1,6 @@
 /**
  * Emulated computers with a Linux kernel of their own. Unlike the hosts of test/lab, they have the kernel modules of
- * DRBD, IPVS and the watchdog. Without KVM, a guest starts in one to two minutes.
+ * DRBD, IPVS and the watchdog. Emulation is slow: a guest starts in one to two minutes.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -77,7 +77,7 @@ export class Guests {
     writeFileSync(data, '');
     truncateSync(data, DATA_BYTES);
     const options = [
-      ['-accel', 'kvm', '-accel', 'tcg', '-cpu', 'max', '-m', '1024', '-nodefaults', '-display', 'none'],
+      ['-accel', 'tcg', '-cpu', 'max', '-m', '1024', '-nodefaults', '-display', 'none'],
       ['-kernel', image.kernel, '-initrd', image.initialDisk],
       ['-append', `root=/dev/vda rw console=ttyS0 mitigations=off quiet systemd.hostname=${name}`],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
