@@ -43,7 +43,7 @@ is_true() {
 # check_state FILE: creates the folder of a state file. Fails if it is not writable.
 check_state() {
     folder=${1%/*}
-    mkdir -p "$folder" 2>/dev/null
+    [ -d "$folder" ] || mkdir -p "$folder" 2>/dev/null
     [ -d "$folder" ] && [ -w "$folder" ] || fail $OCF_ERR_PERM "cannot write the state file $1"
 }
 
@@ -58,7 +58,7 @@ cluster_command() {
     fi
 }
 
-# run_action ACTION: calls the function action_ACTION, with underscores instead of dashes.
+# run_action ACTION: calls the function action_ACTION, with an underscore instead of a dash.
 run_action() {
     case ${1:-} in
         meta-data) meta_data; exit $OCF_SUCCESS ;;
@@ -68,6 +68,9 @@ run_action() {
         *" ${1:-none} "*) ;;
         *) echo "usage: ${0##*/} {$ACTIONS}" >&2; exit $OCF_ERR_UNIMPLEMENTED ;;
     esac
-    "$(echo "action_$1" | tr - _)"
+    case $1 in
+        *-*) "action_${1%-*}_${1#*-}" ;;
+        *) "action_$1" ;;
+    esac
     exit $?
 }
