@@ -72,7 +72,7 @@ function utilization(owner: string, size: number): XmlElement {
 }
 
 /** Each node can run all services: where they compete for space, the scheduler may exchange them again and again. */
-const MAX_SERVICES = 10;
+const MAX_SERVICES = 9;
 
 export const TICKET = 'site';
 
@@ -108,11 +108,6 @@ function nodeElement({ resources, nodes, features }: Settings, number: number): 
   ]);
 }
 
-const UNIQUE_CLONE = [
-  ['globally-unique', true],
-  ['clone-node-max', 2],
-] as const;
-
 function resourceElement(spec: ResourceSpec, { clonesGroup, isCloneUnique }: Features): XmlElement {
   switch (spec.kind) {
     case 'primitive':
@@ -131,8 +126,10 @@ function resourceElement(spec: ResourceSpec, { clonesGroup, isCloneUnique }: Fea
       return clonesGroup ? element('clone', { id: spec.id }, [group]) : group;
     }
     case 'clone': {
-      const options = isCloneUnique ? UNIQUE_CLONE : [];
-      const meta = cloneMeta(spec.id, spec.max, spec.notify, [['interleave', spec.interleave], ...options]);
+      const meta = cloneMeta(spec.id, spec.max, spec.notify, [
+        ['interleave', spec.interleave],
+        ['globally-unique', isCloneUnique],
+      ]);
       return element('clone', { id: spec.id }, [meta, primitiveElement(spec.child, [])]);
     }
     case 'promotable': {
@@ -149,7 +146,7 @@ function cloneMeta(
   id: string,
   max: number | undefined,
   notify: boolean,
-  options: readonly (readonly [string, boolean | number])[],
+  options: readonly (readonly [string, boolean])[],
 ): XmlElement {
   const set = `${id}-meta`;
   return element('meta_attributes', { id: set }, [

@@ -132,7 +132,7 @@ export interface Features {
   readonly avoidsLoad: boolean;
   /** The first resource needs a ticket, which clients grant and revoke. */
   readonly ticketLossPolicy: 'none' | 'stop' | 'freeze' | 'demote';
-  /** The instances of the clone are different services, and a node can run two of them. */
+  /** The instances of the clone are different services. */
   readonly isCloneUnique: boolean;
 }
 

@@ -6,6 +6,14 @@ import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 
+/** A target with a new `pacemakerd` may have been fenced already, so that its loss afterwards needs another fencing. */
+const RESTARTS: readonly FaultKind[] = [
+  'crash-pacemakerd',
+  'replace-pacemakerds',
+  'upgrade-corosync',
+  'stop-node',
+];
+
 /**
  * No node is fenced before the first event that can require it: a harmful fault, a failed agent, or a client's request.
  * Each request fences the node once, and once more for each `pacemakerd` that ends before it has the agent's result.
@@ -28,6 +36,8 @@ export class UnjustifiedFencingChecker extends Checker {
 
   override faultInjected(kind: FaultKind): void {
     this.#faults.add(kind);
+    if (RESTARTS.includes(kind))
+      for (const [target, count] of this.#allowed) if (count > 0) this.#allowFencing(target);
     // A node that stops while its Corosync restarts cannot tell the others.
     const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
     this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
@@ -46,6 +56,8 @@ export class UnjustifiedFencingChecker extends Checker {
     // A fencing that seems to have failed is repeated.
     if (failureShare + hangShare + lostReplyShare > 0) this.#isJustified = true;
     this.#allowFencing(request.target);
+    if (!this.#world.isComplete && RESTARTS.some(kind => this.#faults.has(kind)))
+      this.#allowFencing(request.target);
   }
 
   /** Another peer repeats the fencing, and the running agent switches the target off, too. */

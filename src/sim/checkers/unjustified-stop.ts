@@ -31,7 +31,10 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   override faultInjected(kind: FaultKind): void {
-    this.#isJustified ||= kind === 'stop-node' || !HARMLESS_FAULTS.includes(kind);
+    // Quorum may depend on a single node with several votes.
+    const canEndQuorum =
+      kind === 'upgrade-corosync' && this.#world.settings.quorum.votes.some(votes => votes > 1);
+    this.#isJustified ||= canEndQuorum || kind === 'stop-node' || !HARMLESS_FAULTS.includes(kind);
   }
 
   override clientRequested(request: ClientRequest): void {

@@ -31,7 +31,7 @@ export function recordPeerWithoutDc(turn: Turn, peer: NodeName): void {
 export function startElectionIfDue(turn: Turn): void {
   const { dc, dcDeadline, view, peersWithoutDc, configuredNodes } = turn.state;
   if (dc !== undefined || dcDeadline === undefined || turn.state.election.kind !== 'none') return;
-  const isComplete = view.peers.size >= configuredNodes;
+  const isComplete = view.peers.size >= Math.max(1, configuredNodes.length);
   const hasNobodyDc = [...view.peers].every(name => peersWithoutDc.has(name));
   if ((isComplete && hasNobodyDc) || dcDeadline <= turn.env.now) startElection(turn);
 }
@@ -87,10 +87,11 @@ export function stepElection(turn: Turn, event: election.Event): void {
 function becomeDc(turn: Turn): void {
   const { view, fencedNodes } = turn.state;
   log(turn, 'notice', 'this node is the DC');
-  updateState(turn, { dcDeadline: undefined, join: undefined });
   const fencedMembers = new Set([...fencedNodes].filter(name => view.members.has(name)));
   updateState(turn, {
     dc: turn.env.node.name,
+    dcDeadline: undefined,
+    join: undefined,
     dcState: { ...createDcState(createUuid(turn), turn.env.now), nodesToWipe: fencedNodes, fencedMembers },
     fencedNodes: new Set(),
     peersWithoutDc: new Set(),
@@ -116,7 +117,11 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
     return;
   }
   stepElection(turn, { kind: 'settled' });
-  updateState(turn, { dcDeadline: undefined });
   if (dc !== from) log(turn, 'notice', `the DC is ${from}`);
-  updateState(turn, { dc: from, join: { id: joinId, phase: 'offered' }, peersWithoutDc: new Set() });
+  updateState(turn, {
+    dc: from,
+    dcDeadline: undefined,
+    join: { id: joinId, phase: 'offered' },
+    peersWithoutDc: new Set(),
+  });
 }

@@ -30,7 +30,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     joined.includes(name) || (view.members.has(name) && !previousView.members.has(name));
   updateState(turn, {
     view,
-    configuredNodes: event.configuredNodes.length,
+    configuredNodes: event.configuredNodes,
     hasHadQuorum: turn.state.hasHadQuorum || view.quorate,
     quorumMembers: findQuorumMembers(turn.state, view),
     peersWithoutDc: new Set(

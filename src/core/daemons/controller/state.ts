@@ -3,6 +3,7 @@ import type { Instant } from '../../base/time.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
 import { EMPTY_VIEW, type View } from '../../cluster/view.ts';
+import type { ConfiguredNode } from '../../cluster/votes.ts';
 import type { ReloadRules } from '../../history/format-record.ts';
 import type { OperationRecord } from '../../history/operation-record.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
@@ -17,7 +18,7 @@ export interface ControllerState {
   readonly startedAt: Instant | undefined;
   readonly lastStepAt: Instant | undefined;
   readonly view: View;
-  readonly configuredNodes: number;
+  readonly configuredNodes: readonly ConfiguredNode[];
   /** Since the start of this controller. */
   readonly hasHadQuorum: boolean;
   /**
@@ -273,7 +274,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
 
 export const INITIAL_STATE: ControllerState = {
   view: EMPTY_VIEW,
-  configuredNodes: 1,
+  configuredNodes: [],
   hasHadQuorum: false,
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,

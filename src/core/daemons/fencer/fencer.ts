@@ -160,7 +160,9 @@ function handleMembership(turn: Turn, { members, peers: unsorted }: EventOf<'mem
   );
   for (const operation of turn.state.operations.values()) {
     const { target } = operation;
-    if (names.includes(target) && !previousMembers.includes(target))
+    // A host can be back before its loss is noticed. Then only its new pacemakerd shows that it restarted.
+    const isNewPeer = peers.includes(target) && !previousPeers.includes(target);
+    if (isNewPeer || (names.includes(target) && !previousMembers.includes(target)))
       setOperation(turn, { ...operation, targetRejoined: true });
   }
   const hasNewPeer = peers.some(peer => !previousPeers.includes(peer));

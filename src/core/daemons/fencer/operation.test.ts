@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { nodeName } from '../../model/names.ts';
+import { nodeId, nodeName } from '../../model/names.ts';
 
 test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
   for (const hasRestarted of [true, false]) {
@@ -11,5 +11,17 @@ test('a target that has restarted before the last step of its fencing does not c
     // After two failures, the next peer gets an order, which the target receives, too.
     for (const exitStatus of [1, 1, 0]) cluster.finishAgent(exitStatus);
     assert.deepEqual(cluster.fencedWhileRunning, hasRestarted ? [] : ['n3']);
+  }
+});
+
+test('a target has rejoined if it has a new pacemakerd, even if its loss was never reported', () => {
+  const cluster = new FencerCluster();
+  const { nodes } = cluster;
+  cluster.requestFencing('n1', 'n3');
+  const members = nodes.map(name => ({ id: nodeId(name.slice(1)), name }));
+  for (const peers of [nodes.slice(0, 2), nodes]) {
+    cluster.feed(nodeName('n1'), { kind: 'membership', members, peers, quorate: true, configuredNodes: [] });
+    const [operation] = cluster.states.get(nodeName('n1'))?.operations.values() ?? [];
+    assert.equal(operation?.targetRejoined, peers === nodes);
   }
 });

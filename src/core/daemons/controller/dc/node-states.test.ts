@@ -6,7 +6,7 @@ import { nodeId } from '../../../model/names.ts';
 import { type AttributeValues, attribute, element } from '../../../xml/element.ts';
 import type { DcState, Join } from '../state.ts';
 import { updateState } from '../turn.ts';
-import { writeNodeStates } from './node-states.ts';
+import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 
 const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
 
@@ -104,4 +104,23 @@ test('a fenced node counts as offline even while it is a member, and its history
     'delete transient_attributes',
     'delete lrm',
   ]);
+});
+
+test('a stopped node counts as never seen when a partition without a majority regains quorum', () => {
+  const isDeleted = ({ hadQuorum = 0, votes = 1, expected = 'down' }): boolean => {
+    const turn = createDcTurn();
+    updateState(turn, {
+      view: { ...turn.state.view, members: new Map([[a, nodeId('1')]]), peers: new Set([a]) },
+      configuredNodes: [
+        { name: a, votes },
+        { name: b, votes: 1 },
+      ],
+    });
+    const status = element('status', {}, [element('node_state', { id: 2, uname: 'b', expected })]);
+    return deleteOutdatedNodeStates(turn, element('cib', { 'have-quorum': hadQuorum }, [status]));
+  };
+  assert.equal(isDeleted({}), true);
+  assert.equal(isDeleted({ hadQuorum: 1 }), false);
+  assert.equal(isDeleted({ votes: 2 }), false);
+  assert.equal(isDeleted({ expected: 'member' }), false, 'a lost node keeps its history');
 });

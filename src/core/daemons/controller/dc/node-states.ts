@@ -8,6 +8,7 @@
  * 4. A fenced node counts as offline, even while the cluster layer still reports it as a member.
  */
 import { sectionOf } from '../../../cib/sections.ts';
+import { hasMajority } from '../../../cluster/votes.ts';
 import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
@@ -138,10 +139,29 @@ function deleteUnjoinedNodes(turn: Turn, cib: XmlElement, nodes: readonly Node[]
     const nodeState = nodeStateOf(cib, id);
     return nodeState !== undefined && hasNeverJoined(nodeState);
   });
-  for (const { id } of unjoinedNodes) {
+  return deleteNodeStates(turn, unjoinedNodes);
+}
+
+/**
+ * A quorum device can pass the quorum between two partitions without a common node. A node that this CIB has as stopped may
+ * then run services in the other one, so it counts as never seen. Must run before the CIB has the new quorum.
+ */
+export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
+  const { view, configuredNodes } = turn.state;
+  if (!view.quorate || attribute(cib, 'have-quorum') !== '0') return false;
+  if (hasMajority(view.members.keys(), configuredNodes)) return false;
+  const stoppedNodes = nodesOf(turn.state, cib).filter(({ name, id }) => {
+    const nodeState = nodeStateOf(cib, id);
+    return !view.members.has(name) && nodeState !== undefined && attribute(nodeState, 'expected') === 'down';
+  });
+  return deleteNodeStates(turn, stoppedNodes);
+}
+
+function deleteNodeStates(turn: Turn, nodes: readonly Node[]): boolean {
+  for (const { id } of nodes) {
     writeClusterState(turn, { operation: 'delete', xpath: `/cib/status/node_state[@id=${quoteXPath(id)}]` });
   }
-  return unjoinedNodes.length > 0;
+  return nodes.length > 0;
 }
 
 /** Deletes the transient attributes of nodes that have left, in the CIB and in the attribute managers. */

@@ -24,7 +24,7 @@ import { dispatchAction } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins } from './joins.ts';
 import { limitsFor } from './limits.ts';
-import { writeNodeStates } from './node-states.ts';
+import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { enforceActionTimeouts } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -55,6 +55,7 @@ function prepareCib(turn: Turn): boolean {
   if (!cibAgreed || cib === undefined || isWriting(pendingWrites)) return false;
   if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
   if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
+  if (deleteOutdatedNodeStates(turn, cib)) return false;
   const haveWritten = [writeClusterProperties(turn), writeNodeStates(turn)].includes(true);
   return !haveWritten && !isAnyNodeJoining;
 }

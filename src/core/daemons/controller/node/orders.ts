@@ -1,7 +1,7 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import { createRecords } from '../../../history/format-record.ts';
-import { isLastFailure, isRecurring } from '../../../history/operation-record.ts';
+import { isLastFailure, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
@@ -58,8 +58,9 @@ export function deleteResourceHistory(turn: Turn, resource: string): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
   sendToExecutor(turn, { kind: 'forget', resource });
+  // A stop that the DC has already planned needs the parameters of the active service.
   const runningParameters = new Map(turn.state.local.runningParameters);
-  runningParameters.delete(resource);
+  if (!mayBeActive([...(history.get(resource)?.records.values() ?? [])])) runningParameters.delete(resource);
   updateLocal(turn, { history: withPendingMigrationOnly(history, resource), runningParameters });
   writeResourceHistory(turn, resource, []);
   reportDroppedMonitors(turn, resource);
