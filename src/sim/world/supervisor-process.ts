@@ -151,7 +151,7 @@ export class SupervisorProcess {
   }
 
   /** Connects a client, which sends one request and disconnects after the reply. */
-  request(body: ClientRequest, name: string, answer: ReplyCallback): void {
+  request(body: ClientRequest, name: string, answer: ReplyCallback, user = 'root'): void {
     this.#lastClient += 1;
     const client = this.#lastClient;
     const settled: ReplyCallback = reply => {
@@ -165,7 +165,7 @@ export class SupervisorProcess {
     this.handle({
       kind: 'client-connected',
       client,
-      identity: { user: 'root', groups: ['haclient'], name },
+      identity: { user, groups: ['haclient'], name },
     });
     this.#node.world.notifyCheckers(checker => checker.clientRequested(body));
     this.handle({ kind: 'client-request', client, request: 1, body });

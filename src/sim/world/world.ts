@@ -37,6 +37,8 @@ export class CheckFailure extends Error {
 
 export interface WorldOptions {
   readonly settings: Settings;
+  /** Replaces the configuration of the settings. */
+  readonly cluster?: { readonly cib: XmlElement; readonly members: readonly Member[] };
   readonly bug?: Bug;
   readonly print?: (line: string) => void;
 }
@@ -67,15 +69,17 @@ export class World {
   #isRepaired = false;
   #previousHistories: ScheduleInput['previousHistories'];
 
-  constructor({ settings, bug, print }: WorldOptions) {
+  constructor({ settings, cluster, bug, print }: WorldOptions) {
     this.settings = settings;
     this.bug = bug;
     this.history = new History(print);
     const random = new Random(settings.seed ^ 0x5eed);
-    const members: readonly Member[] = [...Array(settings.nodes).keys()].map(index => ({
-      id: nodeId(String(index + 1)),
-      name: nodeName(nodeNameAt(index + 1)),
-    }));
+    const members: readonly Member[] =
+      cluster?.members ??
+      [...Array(settings.nodes).keys()].map(index => ({
+        id: nodeId(String(index + 1)),
+        name: nodeName(nodeNameAt(index + 1)),
+      }));
     this.network = new Network({
       queue: this.queue,
       random: random.fork(),
@@ -84,7 +88,7 @@ export class World {
       times: settings.times,
       note: line => this.note(line),
     });
-    const cib = buildCib(settings);
+    const cib = cluster?.cib ?? buildCib(settings);
     this.nodes = members.map(
       (member, index) =>
         new SimNode({
