@@ -1,9 +1,9 @@
 import { removeElementAt, updateElementAt } from '../../xml/edit.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../../xml/element.ts';
+import { attribute, child, childrenNamed, withAttribute, type XmlElement } from '../../xml/element.ts';
 import type { TreePath } from '../../xml/select.ts';
 import { type CibFailure, refuse } from '../call.ts';
 import { matchesDigestOnWire } from '../digest.ts';
-import { compareVersions, VERSION_ATTRIBUTES, versionOf } from '../version.ts';
+import { compareVersions, formatConfigurationVersion, VERSION_ATTRIBUTES, versionOf } from '../version.ts';
 import { findChildIndex, matchesRootStep, parsePatchPath } from './path.ts';
 
 export interface PatchOptions {
@@ -39,7 +39,15 @@ export function applyPatchset(
   return result;
 }
 
+const CONDITION = 'if-configuration';
+
+/** Restricts a patchset to the configuration of a CIB. Unlike a source version, this permits changes of the status. */
+export const requireConfiguration = (patchset: XmlElement, cib: XmlElement): XmlElement =>
+  withAttribute(patchset, CONDITION, formatConfigurationVersion(cib));
+
 function checkSource(cib: XmlElement, patchset: XmlElement): CibFailure | undefined {
+  const required = attribute(patchset, CONDITION);
+  if (required !== undefined && required !== formatConfigurationVersion(cib)) return refuse('old-data');
   const version = child(patchset, 'version');
   const source = version && child(version, 'source');
   if (source === undefined) return undefined;
