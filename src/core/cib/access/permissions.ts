@@ -26,12 +26,19 @@ const KINDS: Readonly<Record<string, PermissionKind>> = { read: 'read', write: '
 
 export const isUnrestricted = (userName: string): boolean => UNRESTRICTED_USERS.has(userName);
 
+/**
+ * The user `role:ID` has the permissions of one `acl_role`, also without `enable-acl`: a token of the HTTP API. No account
+ * has a colon in its name.
+ */
+export const ROLE_USER_PREFIX = 'role:';
+
 /** Returns the permissions of a user, or `undefined` if ACLs do not restrict the user. */
 export function readPermissions(
   cib: XmlElement,
   user: CibUser,
   now: Instant,
 ): readonly Permission[] | undefined {
+  if (user.name.startsWith(ROLE_USER_PREFIX)) return readRole(cib, user.name.slice(ROLE_USER_PREFIX.length));
   if (user.name === '' || isUnrestricted(user.name) || !areAclsEnabled(cib, now)) return undefined;
   const acls = sectionOf(cib, 'acls');
   if (acls === undefined) return [];
@@ -40,7 +47,13 @@ export function readPermissions(
     .flatMap(entry => readEntry(entry, acls, new Set()));
 }
 
-function areAclsEnabled(cib: XmlElement, now: Instant): boolean {
+function readRole(cib: XmlElement, id: string): readonly Permission[] {
+  const acls = sectionOf(cib, 'acls');
+  const role = acls && child(acls, 'acl_role', id);
+  return acls === undefined || role === undefined ? [] : readEntry(role, acls, new Set([id]));
+}
+
+export function areAclsEnabled(cib: XmlElement, now: Instant): boolean {
   const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
     setName: 'cluster_property_set',
     context: { now },

@@ -3,6 +3,7 @@ import { idOf, type XmlElement } from '../../xml/element.ts';
 import {
   accessOf,
   type CibUser,
+  type Permission,
   type PermissionKind,
   readPermissions,
   type SelectedElements,
@@ -15,10 +16,13 @@ import {
  */
 export function selectReadablePart(cib: XmlElement, user: CibUser, now: Instant): XmlElement | undefined {
   const permissions = readPermissions(cib, user, now);
-  return permissions === undefined
+  return permissions === undefined || permitsAll(permissions)
     ? cib
     : removeUnreadable(cib, 'deny', selectPermittedElements(cib, permissions));
 }
+
+const permitsAll = (permissions: readonly Permission[]): boolean =>
+  permissions.some(({ xpath }) => xpath === '/cib') && permissions.every(({ kind }) => kind !== 'deny');
 
 function removeUnreadable(
   element: XmlElement,

@@ -1,6 +1,8 @@
 import type { Instant } from '../../base/time.ts';
+import { updateElementAt } from '../../xml/edit.ts';
 import { attribute, attributePairs, COMMENT, type XmlElement } from '../../xml/element.ts';
 import { pairChildren } from '../patchset/pairing.ts';
+import { ensureSection, pathOfSection } from '../sections.ts';
 import {
   accessOf,
   type CibUser,
@@ -25,6 +27,16 @@ export function isChangePermitted(
     selectPermittedElements(before, permissions),
     selectPermittedElements(after, permissions),
   ).permits(before, after, { old: 'deny', new: 'deny' });
+}
+
+/** Whether a user has the permission to write a section itself, not only parts of it. */
+export function canWriteSection(cib: XmlElement, section: string, user: CibUser, now: Instant): boolean {
+  const before = ensureSection(cib, section);
+  const after = updateElementAt(before, pathOfSection(before, section) ?? [], element => ({
+    ...element,
+    attributes: [...element.attributes, 'changed', 'true'],
+  }));
+  return isChangePermitted(before, after, user, now);
 }
 
 /** The access to the parent of an element, in the old and in the new CIB. */

@@ -1,6 +1,7 @@
 /** Requests of clients and of the controller. */
 import { durationBetween, seconds } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
+import { canWriteSection } from '../../cib/access/write-access.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
 import {
@@ -11,7 +12,7 @@ import {
   idOf,
   type XmlElement,
 } from '../../xml/element.ts';
-import { DENIED } from '../client-access.ts';
+import { DENIED, userOf } from '../client-access.ts';
 import type { ClientEvent, FenceOrder } from '../daemon-messages.ts';
 import { getHostCheck, getTargets, type Parameters } from './device.ts';
 import { startDeviceQuery } from './device-queries.ts';
@@ -62,10 +63,23 @@ const CONFIGURATION_OPERATIONS: ReadonlySet<string> = new Set<FencerRequest['ope
   'remove-level',
 ]);
 
+/** With ACLs, these need the permission to write the status: a user who can only read must not stop a node. */
+const STATUS_OPERATIONS: ReadonlySet<string> = new Set<FencerRequest['operation']>([
+  'fence',
+  'confirm',
+  'clear-history',
+]);
+
+function isPermitted({ state, env }: Turn, { body, identity }: ClientEvent<FencerRequest>): boolean {
+  if (isUnrestricted(identity.user)) return true;
+  if (!STATUS_OPERATIONS.has(body.operation)) return !CONFIGURATION_OPERATIONS.has(body.operation);
+  return state.cib !== undefined && canWriteSection(state.cib, 'status', userOf(identity), env.now);
+}
+
 export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): void {
   const { client, request, body } = event;
   const reply = (answer: ClientReply) => turn.effects.push({ kind: 'reply', client, request, reply: answer });
-  if (CONFIGURATION_OPERATIONS.has(body.operation) && !isUnrestricted(event.identity.user)) {
+  if (!isPermitted(turn, event)) {
     reply(DENIED);
     return;
   }
