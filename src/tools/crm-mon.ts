@@ -78,6 +78,7 @@ function createExternalAgent(values: Values, { environment }: Invocation): Exter
   const program = values['external-agent'];
   if (program === undefined) return undefined;
   return new ExternalAgent({
+    watchesFencing: values['watch-fencing'],
     recipient: values['external-recipient'],
     startProgram: variables => {
       const { spawn } = process.getBuiltinModule('node:child_process');
@@ -159,17 +160,22 @@ function showDisplay(
 ): Promise<ExitCode> {
   let settings = initialSettings;
   let isKeyHelpShown = false;
+  let connectionProblem = '';
   return runDisplay({
     interval,
     screen,
     connect: async () => {
       const source = await openSnapshotSource(invocation);
+      connectionProblem = typeof source === 'string' ? `${source}\n` : '';
       return typeof source === 'string' ? undefined : source;
     },
     format: snapshot => {
-      if (snapshot !== undefined) agent?.handleCib(snapshot.cib);
+      if (snapshot !== undefined) {
+        agent?.handleCib(snapshot.cib);
+        agent?.handleFencing(snapshot.fencing);
+      }
       if (isKeyHelpShown) return formatKeyHelp(settings);
-      if (snapshot === undefined) return 'Waiting for the cluster …\n';
+      if (snapshot === undefined) return `Waiting for the cluster …\n${connectionProblem}`;
       const options = getStatusOptions(snapshot, settings);
       return pageOptions === undefined ? formatStatusText(options) : formatStatusPage(options, pageOptions);
     },

@@ -97,6 +97,12 @@ export const definition = defineCommand({
       help: 'While the display is updated, run this program for each new operation result, which is in the environment variables CRM_notify_*',
       group: 'additional',
     },
+    'watch-fencing': {
+      short: 'W',
+      takes: 'nothing',
+      help: 'Also run the program of -E for the result of each fencing',
+      group: 'additional',
+    },
     'external-recipient': {
       short: 'e',
       takes: 'value',

@@ -48,3 +48,16 @@ test('the program is run for each new result, with the expected exit status', ()
     ['me', 'a', 'r'],
   );
 });
+
+test('with --watch-fencing, the program runs once for each fencing that ends', () => {
+  const calls: string[] = [];
+  const agent = new ExternalAgent({
+    recipient: undefined,
+    watchesFencing: true,
+    startProgram: variables => calls.push(`${variables.CRM_notify_node} ${variables.CRM_notify_rc}`),
+  });
+  const earlier = { target: 'a', action: 'off', state: 'failed', client: 'c', origin: 'o' } as const;
+  for (const state of ['pending', 'failed', 'failed'] as const)
+    agent.handleFencing([earlier, { ...earlier, target: 'b', state }]);
+  assert.deepEqual(calls, ['b 1']);
+});

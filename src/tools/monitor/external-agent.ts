@@ -8,10 +8,12 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { type OperationRecord, readOperationRecords } from '../../core/history/operation-record.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../core/model/operation-status-text.ts';
+import type { FencingEvent } from '../../core/report/fencing-history.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 
 export interface ExternalAgentOptions {
   readonly recipient: string | undefined;
+  readonly watchesFencing?: boolean;
   /** Starts the program with additional environment variables. */
   readonly startProgram: (variables: Readonly<Record<string, string>>) => void;
 }
@@ -20,6 +22,7 @@ export class ExternalAgent {
   readonly #options: ExternalAgentOptions;
   /** The previous result of each record in the CIB. */
   #results: ReadonlyMap<string, string> | undefined;
+  #endedFencings: ReadonlySet<string> | undefined;
 
   constructor(options: ExternalAgentOptions) {
     this.#options = options;
@@ -39,15 +42,40 @@ export class ExternalAgent {
     this.#results = results;
   }
 
+  handleFencing(history: readonly FencingEvent[]): void {
+    if (!this.#options.watchesFencing) return;
+    const getKey = ({ target, action, completed }: FencingEvent) => `${target} ${action} ${completed}`;
+    const ended = history.filter(({ state }) => state !== 'pending');
+    for (const event of ended)
+      if (this.#endedFencings?.has(getKey(event)) === false) this.#reportFencing(event);
+    this.#endedFencings = new Set(ended.map(getKey));
+  }
+
+  #reportFencing({ target, action, state }: FencingEvent): void {
+    this.#startProgram({
+      CRM_notify_node: target,
+      CRM_notify_task: 'st_notify_fence',
+      CRM_notify_desc: `${action} of ${target}: ${state}`,
+      CRM_notify_rc: state === 'failed' ? '1' : '0',
+      CRM_notify_target_rc: '0',
+      CRM_notify_status: '0',
+    });
+  }
+
+  #startProgram(variables: Readonly<Record<string, string>>): void {
+    const { recipient } = this.#options;
+    this.#options.startProgram(
+      recipient === undefined ? variables : { CRM_notify_recipient: recipient, ...variables },
+    );
+  }
+
   #reportResult(node: string, resource: string, record: OperationRecord): void {
     const { operation = '', exitStatus, executionStatus } = record;
     const expectedExitStatus = Math.max(record.expectedExitStatus, OCF.ok);
     const isDone = executionStatus === EXECUTION.done;
     if (executionStatus < EXECUTION.done) return;
     if (isDone && exitStatus === expectedExitStatus && exitStatus === OCF.notRunning) return;
-    const { recipient, startProgram } = this.#options;
-    startProgram({
-      ...(recipient === undefined ? {} : { CRM_notify_recipient: recipient }),
+    this.#startProgram({
       CRM_notify_node: node,
       CRM_notify_rsc: resource,
       CRM_notify_task: operation,

@@ -96,5 +96,6 @@ export const formatKeyHelp = (settings: Settings): string =>
     ...Object.entries(KEYS).map(
       ([key, { description, isOn }]) => `${isOn(settings) ? '*' : ' '} ${key}: ${description}\n`,
     ),
+    '\narrows, page up, page down, space, home, end: scroll',
     '\nq: quit; any other key: return to the status\n',
   ].join('');

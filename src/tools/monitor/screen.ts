@@ -1,5 +1,7 @@
 /** The outputs of a continuously updated display: a terminal, a pipe or a file. */
+
 import { renameSync, writeFileSync } from 'node:fs';
+import { formatWindow, getScrollDistance, splitKeys } from './window.ts';
 
 export interface Screen {
   /** Replaces the displayed text. */
@@ -12,30 +14,42 @@ const OPEN_ALTERNATE_SCREEN = '\x1b[?1049h\x1b[?25l';
 const CLOSE_ALTERNATE_SCREEN = '\x1b[?25h\x1b[?1049l';
 const CURSOR_HOME = '\x1b[H';
 const CLEAR_LINE = '\x1b[K';
-const CLEAR_BELOW = '\x1b[J';
 
 /** Uses the alternate screen of the terminal, so that `close` restores the previous content. */
 export function openTerminalScreen(): Screen {
   const { stdout, stdin } = process;
+  let text = '';
+  let top = 0;
+  const redraw = () => {
+    const size = { rows: stdout.rows || 24, columns: stdout.columns || 80 };
+    const window = formatWindow(text, { ...size, top, hasColors: stdout.hasColors() });
+    top = window.top;
+    stdout.write(`${CURSOR_HOME}${window.lines.map(line => `${CLEAR_LINE}${line}`).join('\r\n')}`);
+  };
   stdout.write(OPEN_ALTERNATE_SCREEN);
+  stdout.on('resize', redraw);
   return {
-    draw: text => {
-      const lines = text.split('\n').slice(0, Math.max(1, (stdout.rows ?? 24) - 1));
-      const width = stdout.columns ?? 80;
-      const content = lines.map(line => `${line.replaceAll('\t', ' ').slice(0, width)}${CLEAR_LINE}\r\n`);
-      stdout.write(`${CURSOR_HOME}${content.join('')}${CLEAR_BELOW}`);
+    draw: newText => {
+      text = newText;
+      redraw();
     },
     onKey: listener => {
       if (!stdin.isTTY) return;
       stdin.setRawMode(true);
       stdin.setEncoding('utf8');
       stdin.on('data', keys => {
-        for (const key of String(keys)) listener(key);
+        for (const key of splitKeys(String(keys))) {
+          const distance = getScrollDistance(key, stdout.rows);
+          top = key === '?' ? 0 : top + (distance ?? 0);
+          if (distance === undefined) listener(key);
+          else redraw();
+        }
       });
     },
     close: () => {
       if (stdin.isTTY) stdin.setRawMode(false);
       stdin.pause();
+      stdout.off('resize', redraw);
       stdout.write(CLOSE_ALTERNATE_SCREEN);
     },
   };
