@@ -52,25 +52,33 @@ export function performCall(
 ): CibOutcome {
   if (call.operation === 'query') return queryAsCaller(cib, call, caller);
   const changedCib = applyChange(cib, call);
-  if ('refusal' in changedCib) return changedCib;
+  if ('refusal' in changedCib) {
+    // The reason would reveal which elements exist.
+    const isHidden = changedCib.refusal === 'schema' && caller !== undefined && !hasPermissions(cib, caller);
+    return isHidden ? refuseForUser(cib, call, caller) : changedCib;
+  }
   const newCib = reuseEqualBranches(cib, changedCib);
   if (caller !== undefined && !isChangePermitted(cib, newCib, caller.user, caller.now)) {
     return refuseForUser(cib, call, caller);
   }
-  const keepVersion = isMoveToVersion(call) && compareVersions(versionOf(newCib), versionOf(cib)) > 0;
+  const keepVersion = hasVersionOnlyInHeader(call) && compareVersions(versionOf(newCib), versionOf(cib)) > 0;
   return finalizeChange(cib, newCib, writeContext, { keepVersion });
 }
 
-/** Pacemaker raises the version after a patchset with a version, too, unless all its changes are moves. */
-const isMoveToVersion = ({ operation, input }: CibCall): boolean =>
+/** If a patchset modifies the root element, Pacemaker raises the version beyond the target of the patchset. */
+const hasVersionOnlyInHeader = ({ operation, input }: CibCall): boolean =>
   operation === 'patch' &&
   input !== undefined &&
-  childrenNamed(input, 'change').every(change => attribute(change, 'operation') === 'move');
+  childrenNamed(input, 'change').every(
+    change => attribute(change, 'operation') !== 'modify' || attribute(change, 'path') !== '/cib',
+  );
+
+const hasPermissions = (cib: XmlElement, { user, now }: Caller): boolean =>
+  readPermissions(cib, user, now)?.length !== 0;
 
 /** Like Pacemaker, names the object only if the user has no permissions at all. */
 function refuseForUser(cib: XmlElement, { operation, section, input }: CibCall, caller: Caller): CibFailure {
-  const hasPermissions = readPermissions(cib, caller.user, caller.now)?.length !== 0;
-  if (operation !== 'create' || input === undefined || hasPermissions) return refuse('denied');
+  if (operation !== 'create' || input === undefined || hasPermissions(cib, caller)) return refuse('denied');
   const object = input.name === section ? input.children[0] : input;
   return refuse('denied', object === undefined ? {} : { output: failedUpdate(object, 'Permission denied') });
 }

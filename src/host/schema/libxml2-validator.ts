@@ -26,7 +26,10 @@ export async function describeSchemaProblems(
   } catch (error) {
     if (!(error instanceof XmlValidateError)) throw error;
     const hasLines = source !== undefined;
-    return error.details.slice(0, MAX_PROBLEMS).map(detail => toProblem(detail, cib, hasLines));
+    const details = error.details.slice(0, MAX_PROBLEMS);
+    return details
+      .filter(detail => !blamesSibling(detail, details))
+      .map(detail => toProblem(detail, cib, hasLines));
   } finally {
     for (const object of [validator, document, grammar]) object.dispose();
   }
@@ -36,6 +39,17 @@ interface Detail {
   readonly message: string;
   readonly line: number;
   readonly xpath?: string;
+}
+
+/** After the errors in an element, libxml2 calls the first element of the same list extra content, although that can be valid. */
+function blamesSibling({ message, xpath = '' }: Detail, details: readonly Detail[]): boolean {
+  const firstPath = `${details[0]?.xpath}/`;
+  const parentPath = xpath.replace(/[^/]*$/, '');
+  return (
+    message.includes('has extra content') &&
+    firstPath.startsWith(parentPath) &&
+    !firstPath.startsWith(`${xpath}/`)
+  );
 }
 
 function toProblem({ message, line, xpath }: Detail, cib: XmlElement, hasLines: boolean): Problem {

@@ -1,7 +1,7 @@
 /** Validates a CIB against the RelaxNG schema that its `validate-with` names. */
 import type { Problem } from '../../core/cib/call.ts';
 import type { WriteContext } from '../../core/cib/finalize-change.ts';
-import { omitUnchangedObjects } from '../../core/cib/schema/omit-unchanged.ts';
+import { omitStatus, omitUnchangedObjects } from '../../core/cib/schema/omit-unchanged.ts';
 import { parseGrammar } from '../../core/cib/schema/relax-ng/parse-grammar.ts';
 import type { Pattern } from '../../core/cib/schema/relax-ng/pattern.ts';
 import { findSchemaProblem } from '../../core/cib/schema/relax-ng/validate.ts';
@@ -35,7 +35,7 @@ export class SchemaValidator {
     const isComparable = lastValid !== undefined && attribute(lastValid, 'validate-with') === schema;
     const problem = findSchemaProblem(
       this.#getPattern(schema),
-      isComparable ? omitUnchangedObjects(cib, lastValid) : cib,
+      omitStatus(isComparable ? omitUnchangedObjects(cib, lastValid) : cib),
     );
     if (problem !== undefined) return [problem];
     this.#lastValidCib = cib;

@@ -72,13 +72,23 @@ interface Changes {
 }
 
 function compareElements(source: XmlElement, target: XmlElement, path: string, changes: Changes): void {
-  if (source === target) return;
+  if (isIdentical(source, target)) return;
   if (changes.withAttributeOrder || !isEqualExceptChildren(source, target)) {
     const attributeChanges = compareAttributes(source, target, changes);
     if (attributeChanges.length > 0) changes.others.push(modificationOf(target, path, attributeChanges));
   }
   if (source.children !== target.children) compareChildren(source, target, path, changes);
 }
+
+/** Much faster than pairing the children, for documents that share no objects. */
+const isIdentical = (source: XmlElement, target: XmlElement): boolean =>
+  source === target ||
+  (source.children.length === target.children.length &&
+    source.name === target.name &&
+    source.text === target.text &&
+    source.attributes.length === target.attributes.length &&
+    source.attributes.every((text, i) => text === target.attributes[i]) &&
+    source.children.every((child, i) => isIdentical(child, target.children[i] as XmlElement)));
 
 function compareAttributes(
   source: XmlElement,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { formatXml } from '../../xml/format.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { performCall } from '../perform-call.ts';
-import { omitUnchangedObjects } from './omit-unchanged.ts';
+import { omitStatus, omitUnchangedObjects } from './omit-unchanged.ts';
 
 test('objects of the valid CIB are omitted', () => {
   const parsed = parseXml(
@@ -14,7 +14,7 @@ test('objects of the valid CIB are omitted', () => {
   const outcome = performCall(parsed.root, { operation: 'modify', input }, { validate: () => [] });
   assert.ok(outcome.ok);
   assert.equal(
-    formatXml(omitUnchangedObjects(outcome.cib, parsed.root)),
+    formatXml(omitUnchangedObjects(omitStatus(outcome.cib), parsed.root)),
     '<cib epoch="2" num_updates="0"><configuration><crm_config/><resources><p id="a"><x id="x" v="1"/></p></resources></configuration><status/></cib>',
   );
 });

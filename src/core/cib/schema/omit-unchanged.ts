@@ -19,12 +19,13 @@ export function omitUnchangedObjects(cib: XmlElement, validCib: XmlElement): Xml
   const reducedConfiguration = withChildren(configuration, sections);
   return withChildren(
     cib,
-    cib.children.map(child =>
-      child === configuration
-        ? reducedConfiguration
-        : child.name === 'status'
-          ? withChildren(child, [])
-          : child,
-    ),
+    cib.children.map(child => (child === configuration ? reducedConfiguration : child)),
   );
 }
+
+/** The schema allows any element in the status, which is the largest part of a CIB. */
+export const omitStatus = (cib: XmlElement): XmlElement =>
+  withChildren(
+    cib,
+    cib.children.map(child => (child.name === 'status' ? withChildren(child, []) : child)),
+  );
