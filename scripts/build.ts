@@ -121,7 +121,7 @@ const TYPICAL_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
   crm_master: ['-G', '-r', 'res-Mysql', '-N', 'n1'],
   crm_mon: ['-1'],
   crm_node: ['-l'],
-  crm_resource: ['-L'],
+  crm_resource: ['--ban', '-r', 'res-Mysql', '-N', 'n2'],
   crm_rule: ['-c', '-r', 'rule'],
   crm_simulate: ['-L', '-S', '-s'],
   crm_standby: ['-G', '-N', 'n1'],

@@ -40,11 +40,19 @@ function cibFilePath(environment: Environment): string | undefined {
   return file === '' ? undefined : file;
 }
 
+/** A change that is meant for another cluster must not reach the local one. */
+const NO_REMOTE_ACCESS: OpenResult = {
+  ok: false,
+  error: 'ECONNREFUSED',
+  target: 'cluster',
+  message: 'CIB_server and CIB_port are not supported; run the command on a node, over ssh',
+};
+
 /** Opens the CIB file if the environment names one, otherwise connects to the cluster. */
 export async function openConnection(options: OpenOptions): Promise<OpenResult> {
   const { environment, loadWriteContext } = options;
   const path = cibFilePath(environment);
-  if (path === undefined) return connectToCluster(options);
+  if (path === undefined) return environment.CIB_port ? NO_REMOTE_ACCESS : connectToCluster(options);
   const reading = readCibFile(path);
   if (!reading.ok) return { ...reading, target: 'file' };
   const { CIB_user: name } = environment;

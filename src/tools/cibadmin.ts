@@ -15,7 +15,7 @@ import { now } from '../host/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
 import { ConnectionError, formatProblem, type Session, withCib } from './session.ts';
 import { COMMON_OPTIONS, type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
-import { readInput } from './xml-input.ts';
+import { formatParseError, readInput } from './xml-input.ts';
 
 function commandOption(short: string, help: string) {
   return { short, takes: 'nothing', group: 'commands', help } as const;
@@ -282,7 +282,9 @@ function readElement(values: Values): XmlElement | undefined {
   const input = readInput(values);
   if (input === undefined) return undefined;
   if (input.parsed.ok) return input.parsed.root;
-  throw new ToolError('config', `Couldn't parse input from ${input.description}.`, { bare: true });
+  throw new ToolError('config', `${formatParseError(input)}Couldn't parse input from ${input.description}.`, {
+    bare: true,
+  });
 }
 
 async function performRequest(

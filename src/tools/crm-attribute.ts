@@ -347,7 +347,8 @@ async function deleteAttributes(context: CommandContext): Promise<ExitCode> {
   const type = scope === 'nodes' || scope === 'status' ? 'attribute' : 'option';
   for (const { id, name } of pairs) {
     await session.changeCib({ operation: 'delete', xpath: `//nvpair[@id='${id}']` });
-    report.line(`Deleted ${scope} ${type}: id=${id} name=${name}`);
+    // Pacemaker prints only an id that it had to look up.
+    report.line(`Deleted ${scope} ${type}: id=${values.id === undefined ? id : '(null)'} name=${name}`);
   }
   return 'ok';
 }

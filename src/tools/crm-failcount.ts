@@ -15,7 +15,7 @@ const definition = defineCommand({
   script: { usageExit: 'usage' },
   options: {
     ...COMMON_OPTIONS,
-    quiet: { short: 'q', takes: 'nothing', help: 'Print only the fail count' },
+    quiet: { short: 'q', takes: 'nothing', help: 'Print only the fail count', aliases: ['Q'] },
     query: {
       short: 'G',
       takes: 'nothing',

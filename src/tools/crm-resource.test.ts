@@ -216,3 +216,9 @@ test('every query of an unknown node fails', async () => {
     assert.match(err, /Node 'n9' not found/);
   }
 });
+
+test('--element reads and sets an XML attribute of the resource', async () => {
+  assert.equal((await runCrmResource('-r', 'b', '--element', '-g', 'type')).out, 'Dummy\n');
+  const { cib } = await runCrmResource('-r', 'b', '--element', '-p', 'description', '-v', 'shop');
+  assert.match(cib, /<primitive id="b"[^>]* description="shop"/);
+});

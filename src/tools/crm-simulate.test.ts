@@ -125,7 +125,7 @@ test('an unknown schema is an error', async () => {
   try {
     writeFileSync(file, STOPPED.replace('pacemaker-3.9', 'pacemaker-9.9'));
     const { exit, err } = await runToolOnCib(tool, STOPPED, '-x', file);
-    assert.deepEqual([exit, err], ['config', `crm_simulate: ${file}: unknown schema pacemaker-9.9\n`]);
+    assert.deepEqual([exit, err], ['error', `crm_simulate: ${file}: unknown schema pacemaker-9.9\n`]);
   } finally {
     rmSync(folder, { recursive: true });
   }

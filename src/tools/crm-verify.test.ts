@@ -20,3 +20,14 @@ test('a schema error names the element', async () => {
   assert.equal(exit, 'no-input');
   assert.match(err, /^element foo: Relax-NG validity error : .*foo/);
 });
+
+test('a schema error is not blamed on the valid resource before it', async () => {
+  const resources =
+    '<resources><primitive id="a" class="lsb" type="x"/>\n<primitive id="b" class="lsb"/></resources>';
+  const { err } = await runToolOnCib(tool, '', '-X', createCib({}).replace('<resources/>', resources));
+  assert.deepEqual([...new Set(err.match(/line \d+/g))], ['line 4']);
+});
+
+test('a syntax error has its line', async () => {
+  assert.match((await runToolOnCib(tool, '', '-X', '<cib>\n<a></cib>')).err, /^input string, line 2: /);
+});

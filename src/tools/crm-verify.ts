@@ -21,7 +21,7 @@ import {
   type Tool,
   ToolError,
 } from './tool.ts';
-import { readInput } from './xml-input.ts';
+import { formatParseError, readInput } from './xml-input.ts';
 
 const definition = defineCommand({
   name: 'crm_verify',
@@ -78,7 +78,6 @@ interface CheckedCib {
 
 export const tool: Tool<typeof definition.options> = {
   definition,
-  formats: ['text', 'xml'],
   perform: async ({ values }, report, invocation) => {
     const checked = await readCheckedCib(values, invocation);
     const path = values['save-xml'];
@@ -96,6 +95,7 @@ async function readCheckedCib(values: Values, invocation: Invocation): Promise<C
     return { cib: await readLiveCib(invocation), libxmlName: 'Entity' };
   }
   const { parsed, libxmlName, text, description } = input;
+  if (!parsed.ok) invocation.writeError(formatParseError(input));
   if (values['xml-file'] !== undefined && !parsed.ok) {
     throw new ToolError('error', `Couldn't parse input file: ${description}`);
   }

@@ -1,5 +1,4 @@
 /** The fence agents that are installed on this host, and their metadata. */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { amendFenceMetadata } from '../core/report/fence-metadata.ts';
 import { runAgent } from './resource/run-agent.ts';
@@ -14,7 +13,7 @@ function runPluginCommand(...args: readonly string[]): string | undefined {
   if (!existsSync(PLUGIN_COMMAND)) return undefined;
   try {
     const options = { encoding: 'utf8', timeout: METADATA_TIMEOUT_MS, stdio: 'pipe' } as const;
-    return execFileSync(PLUGIN_COMMAND, args, options);
+    return process.getBuiltinModule('node:child_process').execFileSync(PLUGIN_COMMAND, args, options);
   } catch {
     return undefined;
   }

@@ -15,7 +15,7 @@ import { localTimeZone } from '../host/clock.ts';
 import type { OptionValues } from './command-line.ts';
 import { readFenceAgentMetadata } from './fence-agents.ts';
 import { definition } from './fencing/definition.ts';
-import { listInstalledFenceAgents } from './resource/agents.ts';
+import { listInstalledFenceAgents } from './installed-agents.ts';
 import { runAgent } from './resource/run-agent.ts';
 import { type Session, withCluster } from './session.ts';
 import { type Invocation, main, operationError, type Report, type Tool, ToolError } from './tool.ts';

@@ -27,6 +27,10 @@ export function readInput(options: InputOptions): XmlInput | undefined {
   return isPiped ? parseInput('Entity', 'STDIN', () => readFileSync(STANDARD_INPUT, 'utf8')) : undefined;
 }
 
+/** A line with the place and the reason, to precede Pacemaker's message. Empty for valid XML. */
+export const formatParseError = ({ parsed, description }: XmlInput): string =>
+  parsed.ok ? '' : `${description}${parsed.line > 0 ? `, line ${parsed.line}` : ''}: ${parsed.message}\n`;
+
 function parseInput(libxmlName: string, description: string, read: () => string): XmlInput {
   try {
     const text = read();

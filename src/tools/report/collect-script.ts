@@ -83,6 +83,8 @@ collect_status() {
   save corosync.dump corosync-cmapctl
   save corosync.quorum corosync-quorumtool -s -i
   save corosync.links corosync-cfgtool -s
+  save dlm_dump.txt dlm_tool dump
+  save drbd_info.txt drbdsetup status --verbose
 }
 
 collect_inputs() {

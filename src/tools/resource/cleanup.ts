@@ -3,10 +3,12 @@ import type { ControllerRequest } from '../../core/messages/client.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
+import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { operationError, ToolError } from '../tool.ts';
 import {
   type CommandContext,
   getConfiguredId,
+  getPrimitives,
   getRootResource,
   getSelectedNode,
   getSelectedResource,
@@ -42,8 +44,20 @@ export async function cleanUp(
     return 'ok';
   }
   await session.requestOutput(request);
-  if (!values.quiet) report.line(`Cleaned up ${resourceText} on ${node?.name ?? 'all nodes'}`);
+  if (!values.quiet) printCleanedResources(context, resource);
   return 'ok';
+}
+
+function printCleanedResources(context: CommandContext, resource: ResourceStatus | undefined): void {
+  const { report, status } = context;
+  const node = getSelectedNode(context);
+  if (resource === undefined) {
+    report.line(`Cleaned up all resources on ${node?.name ?? 'all nodes'}`);
+    return;
+  }
+  const nodes = node === undefined ? status.nodes.filter(({ online }) => online) : [node];
+  for (const id of new Set(getPrimitives(resource).map(getConfiguredId)))
+    for (const { name } of nodes) report.line(`Cleaned up ${id} on ${name}`);
 }
 
 export async function reportFailure(context: CommandContext): Promise<ExitCode> {

@@ -248,6 +248,10 @@ export const definition = defineCommand({
       short: 'm',
       ...flag('additional', 'Use a meta-attribute instead of a resource parameter (with -p, -g and -d)'),
     },
+    element: flag(
+      'additional',
+      'Use an XML attribute of the resource, such as its description (with -p, -g and -d)',
+    ),
     utilization: {
       short: 'z',
       ...flag(

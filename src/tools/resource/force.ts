@@ -12,8 +12,8 @@ import { FEATURE_SET } from '../../core/model/version.ts';
 import { readParameters } from '../../core/status/attribute-sets.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
+import { isAgentInstalled } from '../installed-agents.ts';
 import { operationError, ToolError } from '../tool.ts';
-import { isAgentInstalled } from './agents.ts';
 import {
   type CommandContext,
   getConfiguredId,
@@ -87,7 +87,7 @@ export function forceAgentAction(
   if (standard === 'stonith' && provider !== undefined) {
     throw new ToolError('usage', 'stonith does not support providers');
   }
-  if (!isAgentInstalled(context, agent)) {
+  if (!isAgentInstalled(context.invocation.environment, agent)) {
     throw new ToolError(
       'usage',
       standard === 'stonith'

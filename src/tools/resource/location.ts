@@ -9,7 +9,15 @@ import {
 } from '../../core/model/iso8601.ts';
 import { getActiveNodes } from '../../core/report/resource-properties.ts';
 import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
-import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
+import {
+  attribute,
+  child,
+  childrenNamed,
+  element,
+  idOf,
+  walk,
+  type XmlElement,
+} from '../../core/xml/element.ts';
 import { operationError, ToolError } from '../tool.ts';
 import {
   type CommandContext,
@@ -108,8 +116,15 @@ function checkPromoted(context: CommandContext, resource: ResourceStatus): Comma
   return { ...context, values: { ...values, promoted: false } };
 }
 
-async function saveConstraint({ session }: CommandContext, constraint: Constraint): Promise<void> {
-  const input = element('constraints', {}, [constraintElement(constraint)]);
+async function saveConstraint({ cib, session }: CommandContext, constraint: Constraint): Promise<void> {
+  const location = constraintElement(constraint);
+  const section = sectionOf(cib, 'constraints');
+  // Merging a ban that has a lifetime with one that has none would violate the schema.
+  if (constraint.score === '-INFINITY' && section && child(section, 'rsc_location', idOf(location))) {
+    await session.changeCib({ operation: 'replace', section: 'constraints', input: location });
+    return;
+  }
+  const input = element('constraints', {}, [location]);
   await session.changeCib({ operation: 'modify', section: 'constraints', input, allowCreate: true });
 }
 

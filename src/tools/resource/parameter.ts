@@ -3,7 +3,15 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseScore } from '../../core/model/score.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
-import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
+import {
+  attribute,
+  childrenNamed,
+  element,
+  idOf,
+  walk,
+  withAttribute,
+  type XmlElement,
+} from '../../core/xml/element.ts';
 import { formatNvpairId, type Nvpair, readSet } from '../attribute-location.ts';
 import { operationError, ToolError } from '../tool.ts';
 import { type CommandContext, getConfiguredId, getRootResource, getSelectedResource } from './context.ts';
@@ -106,12 +114,33 @@ export async function setParameter(context: CommandContext): Promise<ExitCode> {
   const name = context.values['set-parameter'] ?? '';
   const value = context.values['parameter-value'];
   if (value === undefined) throw new ToolError('usage', 'You need to supply a value with the -v option');
+  if (context.values.element) return changeElement(context, name, value);
   rejectMetaAttribute(context, name);
   printSimilarPairs(context, name);
   const changedIds = new Set<string>();
   for (const resource of getAffectedResources(context, name, 'update')) {
     await saveWithDependents(context, resource, { name, value }, changedIds);
   }
+  return 'ok';
+}
+
+/** Sets an XML attribute of the resource, or deletes it if there is no value. */
+async function changeElement(
+  context: CommandContext,
+  name: string,
+  value: string | undefined,
+): Promise<ExitCode> {
+  const { cib, session, report } = context;
+  const resource = findResourceElement(cib, getConfiguredId(getSelectedResource(context)));
+  if (resource === undefined) throw operationError('no-such-object');
+  await session.changeCib({
+    operation: 'replace',
+    section: 'resources',
+    input: withAttribute(resource, name, value),
+  });
+  report.line(
+    value === undefined ? `Deleted attribute: ${name}` : `Set attribute: name=${name} value=${value}`,
+  );
   return 'ok';
 }
 
@@ -184,6 +213,7 @@ async function saveNvpair(context: CommandContext, id: string, { name, value }: 
 export async function deleteParameter(context: CommandContext): Promise<ExitCode> {
   const { values, cib, session, report } = context;
   const name = values['delete-parameter'] ?? '';
+  if (values.element) return changeElement(context, name, undefined);
   printSimilarPairs(context, name);
   const resources = values.meta
     ? getAffectedResources(context, name, 'delete')

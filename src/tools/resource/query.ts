@@ -1,4 +1,5 @@
 /** The commands of `crm_resource` that print the status or the configuration of resources. */
+
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { formatOutline, formatSections, type Outline, section } from '../../core/report/outline.ts';
 import { resourceLine } from '../../core/report/resource-line.ts';
@@ -130,6 +131,7 @@ function findParameter(
   name: string,
   { values, status }: CommandContext,
 ): string | undefined {
+  if (values.element) return attribute(resource.xml, name);
   if (values.meta) return resource.meta.get(name);
   if (values.utilization) return resource.utilization.get(name);
   return readParameters(status, resource, resource.activeOn[0]).get(name);

@@ -1,12 +1,12 @@
 /** Runs an agent on this host like the executor, but without the cluster. */
+
 import { join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import type { AgentReference, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
-import { AgentRunner } from '../../host/agents/agent-runner.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
 import { findProjectFolder } from '../../host/project-folder.ts';
-import { findLocalStores } from '../secret/copy-secrets.ts';
+import { findNodeFolders } from '../node-folders.ts';
 
 export interface AgentCall {
   readonly agent: AgentReference;
@@ -23,10 +23,16 @@ export type AgentOutcome =
   | { readonly kind: 'timed-out' }
   | { readonly kind: 'not-run'; readonly error: string };
 
-export function runAgent(call: AgentCall, environment: Environment): Promise<AgentOutcome> {
+export async function runAgent(call: AgentCall, toolEnvironment: Environment): Promise<AgentOutcome> {
+  // The tool has read its standard input, so the commands in an agent cannot read the CIB there.
+  const environment: Environment =
+    toolEnvironment.CIB_file === '-' ? { ...toolEnvironment, CIB_file: undefined } : toolEnvironment;
+  // These modules load `node:child_process`, which takes a fifth of the time of a command that runs no agent.
+  const { AgentRunner } = await import('../../host/agents/agent-runner.ts');
+  const { findLocalStores } = await import('../secret/copy-secrets.ts');
   const root = findProjectFolder();
   const effect = 1;
-  const folder = environment[NODE_FOLDER_VARIABLE];
+  const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
   return new Promise(resolve => {
     const finish = (outcome: AgentOutcome) => {
       clearTimeout(timer);

@@ -101,16 +101,15 @@ export function transferStatus(simulated: XmlElement, before: XmlElement, origin
   });
 }
 
-/** The simulation needs the name of the node in its records to sort them. Pacemaker's have none. */
+/** The simulation needs the name of the node in its records to sort them. Pacemaker neither adds nor changes it. */
 function omitNewNodeNames(section: XmlElement, original: XmlElement | undefined): XmlElement {
   if (section === original) return section;
   const children = section.children.map(part => {
     const earlier = original === undefined ? undefined : child(original, part.name, attribute(part, 'id'));
     return omitNewNodeNames(part, earlier);
   });
-  const hasNewName =
-    section.name === 'lrm_rsc_op' && (original === undefined || attribute(original, 'on_node') === undefined);
-  return { ...(hasNewName ? withAttribute(section, 'on_node', undefined) : section), children };
+  if (section.name !== 'lrm_rsc_op') return { ...section, children };
+  return withAttribute(section, 'on_node', original && attribute(original, 'on_node'));
 }
 
 export const readCibFile = (path: string): XmlElement => parseCib(readText(path), path);
@@ -136,7 +135,7 @@ function parseCib(text: string, sourceName: string): XmlElement {
   if (parsed.root.name !== 'cib') throw new ToolError('bad-data', `${sourceName}: not a CIB`);
   const schema = attribute(parsed.root, 'validate-with') ?? 'none';
   if (schema !== 'none' && !isSchema(schema)) {
-    throw new ToolError('config', `${sourceName}: unknown schema ${schema}`);
+    throw new ToolError('error', `${sourceName}: unknown schema ${schema}`);
   }
   return parsed.root;
 }

@@ -1,0 +1,115 @@
+/** The agents that are installed on this host, and their metadata. */
+import { accessSync, constants, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Environment } from '../client/open.ts';
+import type { AgentReference } from '../core/daemons/contract.ts';
+import { defaultAgentFolders, resolveAgent } from '../host/agents/resolve.ts';
+import { findProjectFolder } from '../host/project-folder.ts';
+import { listFencePlugins, readFenceAgentMetadata } from './fence-agents.ts';
+import { runAgent } from './resource/run-agent.ts';
+
+const METADATA_TIMEOUT_MS = 30_000;
+
+const getAgentFolders = (environment: Environment) => defaultAgentFolders(findProjectFolder(), environment);
+
+/** Folders with a subfolder for each provider of OCF agents. */
+const getProviderParents = (environment: Environment): readonly string[] => {
+  const { project, ocfRoot } = getAgentFolders(environment);
+  return [join(project, 'ocf'), join(ocfRoot, 'resource.d')];
+};
+
+function listNames(folder: string, isIncluded: (path: string) => boolean): readonly string[] {
+  try {
+    return readdirSync(folder).filter(name => !name.startsWith('.') && isIncluded(join(folder, name)));
+  } catch {
+    return [];
+  }
+}
+
+export const isFolder = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+
+function isProgram(path: string): boolean {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
+  try {
+    accessSync(path, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
+
+export const listProviderNames = (environment: Environment): readonly string[] =>
+  sortUnique(getProviderParents(environment).flatMap(folder => listNames(folder, isFolder)));
+
+export function listAgentTypes(
+  environment: Environment,
+  standard: string,
+  provider?: string,
+): readonly string[] {
+  const { project, fence, initScripts } = getAgentFolders(environment);
+  switch (standard) {
+    case 'ocf': {
+      const providers = provider === undefined ? listProviderNames(environment) : [provider];
+      return sortUnique(
+        getProviderParents(environment).flatMap(folder =>
+          providers.flatMap(name => listNames(join(folder, name), isProgram)),
+        ),
+      );
+    }
+    case 'stonith':
+      return listFenceAgents(project, fence);
+    case 'lsb':
+      return sortUnique(listNames(initScripts, isProgram));
+    case 'service':
+      return sortUnique([...listNames(initScripts, isProgram), ...listUnits()]);
+    case 'systemd':
+      return listUnits();
+    default:
+      return [];
+  }
+}
+
+const UNIT_FOLDERS = ['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'].map(
+  root => `${root}/systemd/system`,
+);
+
+const listUnits = (): readonly string[] =>
+  sortUnique(
+    UNIT_FOLDERS.flatMap(folder => listNames(folder, path => path.endsWith('.service'))).map(name =>
+      name.slice(0, -'.service'.length),
+    ),
+  );
+
+const listFenceAgents = (projectFolder: string, systemFolders: readonly string[]): readonly string[] => [
+  ...listFencePlugins(),
+  ...sortUnique(
+    [join(projectFolder, 'fence'), ...systemFolders].flatMap(folder =>
+      listNames(folder, isProgram).filter(name => name.startsWith('fence_')),
+    ),
+  ),
+];
+
+export function listInstalledFenceAgents(environment: Environment): readonly string[] {
+  const { project, fence } = defaultAgentFolders(findProjectFolder(), environment);
+  return listFenceAgents(project, fence);
+}
+
+export function isAgentInstalled(environment: Environment, agent: AgentReference): boolean {
+  return resolveAgent(agent, getAgentFolders(environment)).kind !== 'none';
+}
+
+/** Returns nothing if there is no such agent, or if it prints no metadata. */
+export async function readAgentMetadata(
+  agent: AgentReference,
+  environment: Environment,
+): Promise<string | undefined> {
+  if (agent.standard === 'stonith') return readFenceAgentMetadata(agent.type, environment);
+  const outcome = await runAgent(
+    { agent, action: 'meta-data', timeout: METADATA_TIMEOUT_MS, resource: agent.type },
+    environment,
+  );
+  return outcome.kind === 'ended' && outcome.status === 0 ? outcome.stdout : undefined;
+}
