@@ -1,7 +1,7 @@
 import { lookUp } from '../core/base/table.ts';
-import { isTrue } from '../core/model/boolean.ts';
 import { DISPLAYS } from './language/style.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './shell/session.ts';
+import { changeSetting, findSetting } from './shell/settings.ts';
 
 export interface ShellArguments {
   readonly options: ShellOptions;
@@ -60,9 +60,12 @@ interface ParsedOptions {
 }
 
 /** Parses the command line. The first word that is not an option begins the command. */
-export function parseArguments(args: readonly string[]): ShellArguments | { readonly problem: string } {
+export function parseArguments(
+  args: readonly string[],
+  defaults = DEFAULT_OPTIONS,
+): ShellArguments | { readonly problem: string } {
   const parsed: ParsedOptions = {
-    options: { ...DEFAULT_OPTIONS },
+    options: { ...defaults },
     values: {},
   };
   let index = 0;
@@ -133,12 +136,9 @@ function applyOption({ options, values }: ParsedOptions, name: string, value: st
     if (display === undefined) return `invalid value "${value}" for --display; valid: ${DISPLAYS.join(', ')}`;
     options.display = display;
   } else if (name === '--opt') {
-    const [, setting, settingValue] = /^(?:core\.)?([\w-]+)=(.*)$/.exec(value) ?? [];
-    if (setting === 'force') options.force = isTrue(settingValue);
-    if (setting === 'wait') options.wait = isTrue(settingValue);
-    if (setting === 'sort_elements' || setting === 'sort-elements') {
-      options.sortElements = isTrue(settingValue);
-    }
+    const [, setting = '', text = ''] = /^([^=]+)=(.*)$/.exec(value) ?? [];
+    // Scripts can set options that only crmsh has.
+    if (findSetting(setting) !== undefined) return changeSetting(options, setting, text);
   } else if (name === '--history') options.historySource = value;
   else values[name] = value;
   return undefined;

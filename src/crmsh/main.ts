@@ -11,6 +11,7 @@ import { runCommand } from '../host/remote/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
 import { planCommand, refuseCommand } from './shell/plan.ts';
 import { Session } from './shell/session.ts';
+import { readSavedOptions } from './shell/settings.ts';
 import { Shell } from './shell/shell.ts';
 
 /** Loads the schema validator, which only changes of a CIB file need. */
@@ -49,7 +50,7 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
 }
 
 async function main(): Promise<number> {
-  const args = parseArguments(process.argv.slice(2));
+  const args = parseArguments(process.argv.slice(2), readSavedOptions(process.env));
   if ('problem' in args) {
     process.stderr.write(`crm: ${args.problem}\n${USAGE}`);
     return 64;

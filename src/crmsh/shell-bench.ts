@@ -7,7 +7,7 @@ import type { TestContext } from 'node:test';
 import { openConnection } from '../client/open.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { DEFAULT_OPTIONS, Session } from './shell/session.ts';
+import { DEFAULT_OPTIONS, Session, type ShellIo } from './shell/session.ts';
 import { Shell } from './shell/shell.ts';
 
 interface ShellBench {
@@ -22,7 +22,10 @@ interface ShellBench {
 }
 
 /** Creates shells that work on a new CIB file with an empty configuration. */
-export function createBench(context: TestContext): ShellBench {
+export function createBench(
+  context: TestContext,
+  { environment = {}, ...io }: Partial<ShellIo> = {},
+): ShellBench {
   const folder = mkdtempSync(join(tmpdir(), 'crm-'));
   context.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'cib.xml');
@@ -33,7 +36,7 @@ export function createBench(context: TestContext): ShellBench {
     new Shell(
       new Session(
         {
-          environment: { CIB_file: file, CIB_shadow_dir: folder },
+          environment: { CIB_file: file, CIB_shadow_dir: folder, HOME: folder, ...environment },
           writeOutput: text => {
             output += text;
           },
@@ -52,6 +55,7 @@ export function createBench(context: TestContext): ShellBench {
           runCommand: async () => ({ status: 255, output: '', errors: 'no other host' }),
           readStandardInput: async () => standardInput,
           isTerminal: false,
+          ...io,
         },
         { ...DEFAULT_OPTIONS },
       ),

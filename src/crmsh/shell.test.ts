@@ -172,16 +172,16 @@ configure
   assert.equal(await runLines(createShell(), createInput(text), { isInteractive: false }), false);
   assert.equal(
     takeErrors(),
-    'ERROR: unknown command "nonsense" in level configure; "help" lists the commands\n',
+    'ERROR: line 5: unknown command "nonsense" in level configure; "help" lists the commands\n',
   );
   assert.match(readFileSync(file, 'utf8'), /id="a".*id="b"/s);
 });
 
 test('commands can be abbreviated, and completion includes resources and options', async context => {
   const { crm, takeOutput, createShell } = createBench(context);
-  assert.ok(await crm('cfg', 'prim', 'address', 'IPaddr2'));
+  assert.ok(await crm('cfg', 'prim', 'address', 'Dummy'));
   assert.ok(await crm('conf', 'show', 'address'));
-  assert.equal(takeOutput(), 'primitive address IPaddr2\n');
+  assert.equal(takeOutput(), 'primitive address Dummy\n');
   const shell = createShell();
   assert.deepEqual(await completeLine(shell, 'reso'), [['resource '], 'reso']);
   assert.deepEqual(await completeLine(shell, 'resource st'), [['start ', 'status ', 'stop '], 'st']);
@@ -205,7 +205,7 @@ test('an xml statement can be one argument or several, and the schema validates 
 test('passwords are hidden by show, kept when that text is loaded, and written by save', async context => {
   const { crm, file, takeErrors, takeOutput, createShell } = createBench(context);
   assert.ok(
-    await crm('configure', 'primitive', 'f', 'stonith:fence_x', 'params', 'passwd=secret', 'ip=a'),
+    await crm('configure', 'primitive', 'f', 'systemd:x', 'params', 'passwd=secret', 'ip=a'),
     takeErrors(),
   );
   assert.ok(await crm('configure', 'show'));

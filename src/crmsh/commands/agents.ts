@@ -1,160 +1,13 @@
-import { execFile } from 'node:child_process';
-import { accessSync, constants, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import type { AgentReference } from '../../core/daemons/contract.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import { listAgentTypes, listProviderNames } from '../../tools/installed-agents.ts';
+import { findProviders, formatAgent, listAgentNames, parseAgent, readMetadata } from '../agents/installed.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
-
-const DEFAULT_OCF_ROOT = '/usr/lib/ocf';
-const FENCE_AGENT_FOLDER = '/usr/sbin';
-const INIT_SCRIPT_FOLDER = '/etc/init.d';
-const UNIT_FOLDERS = [
-  '/etc/systemd/system',
-  '/run/systemd/system',
-  '/usr/lib/systemd/system',
-  '/lib/systemd/system',
-];
-const METADATA_TIMEOUT_MS = 30_000;
-
-const getOcfRoot = (session: Session): string => session.environment.OCF_ROOT ?? DEFAULT_OCF_ROOT;
-
-/** The folder with a subfolder for each provider of OCF agents. */
-const getOcfFolder = (session: Session): string => join(getOcfRoot(session), 'resource.d');
-
-/** Returns nothing if the folder does not exist. */
-function listFolder(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
-}
-
-const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
-
-const listPrograms = (folder: string): readonly string[] =>
-  listFolder(folder)
-    .filter(name => !name.startsWith('.') && !name.endsWith('.metadata') && isProgram(join(folder, name)))
-    .sort();
-
-function isProgram(path: string): boolean {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function listProviders(session: Session): readonly string[] {
-  try {
-    return readdirSync(getOcfFolder(session), { withFileTypes: true })
-      .filter(entry => !entry.isFile())
-      .map(entry => entry.name)
-      .sort();
-  } catch {
-    return [];
-  }
-}
-
-/** Lists the providers of an OCF agent. */
-const findProviders = (session: Session, type: string): readonly string[] =>
-  listProviders(session).filter(provider => isProgram(join(getOcfFolder(session), provider, type)));
-
-/** The provider of an OCF agent that is given without one: heartbeat, pacemaker or the first other provider. */
-export function findDefaultProvider(session: Session, type: string): string | undefined {
-  const providers = findProviders(session, type);
-  return ['heartbeat', 'pacemaker'].find(provider => providers.includes(provider)) ?? providers[0];
-}
+import { runTool } from './tool.ts';
 
 const AGENT_CLASSES = ['lsb', 'ocf', 'service', 'stonith', 'systemd'];
-
-/** Without a provider, lists the OCF agents of all providers. */
-function listAgents(session: Session, agentClass: string, provider?: string): readonly string[] {
-  switch (agentClass) {
-    case 'ocf': {
-      const providers = provider === undefined ? listProviders(session) : [provider];
-      return sortUnique(providers.flatMap(name => listPrograms(join(getOcfFolder(session), name))));
-    }
-    case 'stonith':
-      return listPrograms(FENCE_AGENT_FOLDER).filter(
-        name => name.startsWith('fence_') && name !== 'fence_legacy',
-      );
-    case 'lsb':
-      return listPrograms(INIT_SCRIPT_FOLDER).filter(name => name !== 'README' && name !== 'skeleton');
-    case 'systemd':
-      return sortUnique(
-        UNIT_FOLDERS.flatMap(listFolder)
-          .filter(name => name.endsWith('.service') && !name.includes('@'))
-          .map(name => name.slice(0, -'.service'.length)),
-      );
-    case 'service':
-      return [...listAgents(session, 'systemd'), ...listAgents(session, 'lsb')];
-    default:
-      return [];
-  }
-}
-
-/** Lists the agents in the form that the statement `primitive` expects, for completion. */
-export const listAgentNames = (session: Session): readonly string[] => [
-  ...listProviders(session).flatMap(provider =>
-    listAgents(session, 'ocf', provider).map(type => `ocf:${provider}:${type}`),
-  ),
-  ...listAgents(session, 'ocf', 'heartbeat'),
-  ...listAgents(session, 'stonith').map(type => `stonith:${type}`),
-  'systemd:',
-  'lsb:',
-];
-
-interface Agent {
-  readonly agentClass: string;
-  readonly provider?: string;
-  readonly type: string;
-}
-
-/** Parses `[CLASS:[PROVIDER:]]TYPE`. */
-function parseAgent(session: Session, text: string): Agent {
-  const parts = text.split(':');
-  const type = parts.at(-1) as string;
-  if (parts.length === 3) return { agentClass: parts[0] as string, provider: parts[1] as string, type };
-  if (parts.length === 2 && parts[0] !== 'ocf') return { agentClass: parts[0] as string, type };
-  const provider = findDefaultProvider(session, type);
-  if (provider !== undefined) return { agentClass: 'ocf', provider, type };
-  return type.startsWith('fence_')
-    ? { agentClass: 'stonith', type }
-    : { agentClass: 'ocf', provider: 'heartbeat', type };
-}
-
-/** Reads the metadata of an OCF or fence agent. Returns nothing if the agent does not exist or has no metadata. */
-async function readMetadata(session: Session, agent: Agent): Promise<XmlElement | undefined> {
-  const { agentClass, provider = '', type } = agent;
-  if (agentClass !== 'ocf' && agentClass !== 'stonith') return undefined;
-  const isOcf = agentClass === 'ocf';
-  const program = isOcf ? join(getOcfFolder(session), provider, type) : join(FENCE_AGENT_FOLDER, type);
-  if (!isProgram(program)) return undefined;
-  const env = {
-    ...process.env,
-    OCF_ROOT: getOcfRoot(session),
-    OCF_RESOURCE_TYPE: type,
-    OCF_RESOURCE_PROVIDER: provider,
-  };
-  const output = await new Promise<string>(resolve => {
-    const args = isOcf ? ['meta-data'] : ['-o', 'metadata'];
-    execFile(program, args, { env, timeout: METADATA_TIMEOUT_MS }, (_error, stdout) => resolve(stdout));
-  });
-  const parsed = parseXml(output);
-  return parsed.ok ? parsed.root : undefined;
-}
-
-/** Lists the parameters of an agent, for completion. */
-export async function listParameterNames(session: Session, agentText: string): Promise<readonly string[]> {
-  const metadata = await readMetadata(session, parseAgent(session, agentText));
-  const parameters = metadata === undefined ? undefined : child(metadata, 'parameters');
-  return parameters === undefined
-    ? []
-    : childrenNamed(parameters, 'parameter').map(parameter => attribute(parameter, 'name') ?? '');
-}
+const VALIDATE_USAGE = '[CLASS:[PROVIDER:]]TYPE [NAME=VALUE …]';
 
 export const AGENTS_LEVEL: Level = {
   name: 'ra',
@@ -164,7 +17,9 @@ export const AGENTS_LEVEL: Level = {
       summary: 'list the classes of agents and the providers of OCF agents',
       run: session => {
         for (const agentClass of AGENT_CLASSES) {
-          session.writeLine(agentClass === 'ocf' ? `ocf / ${listProviders(session).join(' ')}` : agentClass);
+          session.writeLine(
+            agentClass === 'ocf' ? `ocf / ${listProviderNames(session.environment).join(' ')}` : agentClass,
+          );
         }
         return true;
       },
@@ -178,11 +33,11 @@ export const AGENTS_LEVEL: Level = {
         if (!AGENT_CLASSES.includes(agentClass)) {
           return session.error(`unknown class "${agentClass}"; valid: ${AGENT_CLASSES.join(', ')}`);
         }
-        for (const type of listAgents(session, agentClass, provider)) session.writeLine(type);
+        for (const type of listAgentTypes(session.environment, agentClass, provider)) session.writeLine(type);
         return true;
       },
       complete: (session, words) =>
-        words.length === 1 ? AGENT_CLASSES : words.length === 2 ? listProviders(session) : [],
+        words.length === 1 ? AGENT_CLASSES : words.length === 2 ? listProviderNames(session.environment) : [],
     },
     providers: {
       usage: 'TYPE',
@@ -201,8 +56,29 @@ export const AGENTS_LEVEL: Level = {
       run: (session, { words }) => printDescription(session, words.slice(1)),
       complete: listAgentNames,
     },
+    validate: {
+      usage: VALIDATE_USAGE,
+      summary: 'let an agent check parameters on this host',
+      run: (session, { words: [, agentText, ...parameters] }) =>
+        agentText === undefined
+          ? session.error(`usage: validate ${VALIDATE_USAGE}`)
+          : validateParameters(session, parseAgent(session, agentText), parameters),
+      complete: listAgentNames,
+    },
   },
 };
+
+/** Runs the action `validate-all` of an agent. Each parameter is `NAME=VALUE`. */
+export function validateParameters(
+  session: Session,
+  { standard, provider, type }: AgentReference,
+  parameters: readonly string[],
+): Promise<boolean> {
+  const args = ['--validate', `--agent=${type}`, ...parameters.map(parameter => `--option=${parameter}`)];
+  if (standard === 'stonith') return runTool(session, 'stonith_admin', args);
+  const providerArgs = provider === undefined ? [] : [`--provider=${provider}`];
+  return runTool(session, 'crm_resource', [...args, `--class=${standard}`, ...providerArgs]);
+}
 
 /** Also accepts the operands of older crmsh versions: `TYPE CLASS [PROVIDER]`. */
 async function printDescription(session: Session, operands: readonly string[]): Promise<boolean> {
@@ -220,12 +96,11 @@ async function printDescription(session: Session, operands: readonly string[]): 
 const getText = (parent: XmlElement, name: string): string =>
   child(parent, name)?.text?.replace(/\s+/g, ' ').trim() ?? '';
 
-function formatDescription({ agentClass, provider, type }: Agent, metadata: XmlElement): string {
-  const agentText = [agentClass, provider, type].filter(part => part !== undefined).join(':');
+function formatDescription(agent: AgentReference, metadata: XmlElement): string {
   const longDescription = child(metadata, 'longdesc')?.text?.trim() ?? '';
   const parameters = child(metadata, 'parameters');
   const actions = child(metadata, 'actions');
-  const lines = [`${getText(metadata, 'shortdesc')} (${agentText})`, '', longDescription, ''];
+  const lines = [`${getText(metadata, 'shortdesc')} (${formatAgent(agent)})`, '', longDescription, ''];
   if (parameters !== undefined) {
     lines.push('Parameters (*: required, []: default):', '');
     for (const parameter of childrenNamed(parameters, 'parameter')) lines.push(...formatParameter(parameter));

@@ -14,6 +14,7 @@ import { describeFailure, quoteForShell } from '../../host/remote/host-command.t
 import { readHostFile, writeHostFile } from '../../host/remote/host-files.ts';
 import { getCorosyncPath, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import type { Level } from '../shell/command.ts';
+import { getEditor, getPager } from '../shell/programs.ts';
 import type { Session } from '../shell/session.ts';
 import { compareFile, copyFile } from './files-on-hosts.ts';
 
@@ -117,7 +118,7 @@ An empty VALUE removes the setting.`,
         if (path === undefined)
           return session.error('no log file is configured; see "journalctl -u corosync"');
         const usesTerminal = session.io.isTerminal;
-        const script = `${usesTerminal ? (session.environment.PAGER ?? 'less') : 'cat'} ${quoteForShell(path)}`;
+        const script = `${usesTerminal ? getPager(session) : 'cat'} ${quoteForShell(path)}`;
         return printCommand(session, script, { usesTerminal });
       },
     },
@@ -247,7 +248,7 @@ async function pullConfiguration(session: Session, words: readonly string[]): Pr
 }
 
 async function editConfiguration(session: Session): Promise<boolean> {
-  const editor = session.environment.EDITOR ?? session.environment.VISUAL ?? 'vi';
+  const editor = getEditor(session);
   const path = quoteForShell(getCorosyncPath(session));
   const isEdited = await printCommand(session, `${editor} ${path}`, { usesTerminal: true });
   return isEdited && (await printCommand(session, `corosync -t -c ${path}`));

@@ -128,6 +128,12 @@ async function readInput(
   }
 }
 
+async function printStatus(session: Session, history: History, word: string | undefined): Promise<boolean> {
+  if (word === 'live') return runTool(session, 'crm_simulate', ['--live-check']);
+  const input = findInput(session, history, word);
+  return input !== undefined && runTool(session, 'crm_simulate', ['--xml-file', input.path]);
+}
+
 const selectSection = (cib: XmlElement, isStatus: boolean): XmlElement =>
   withChildren(cib, [sectionOf(cib, isStatus ? 'status' : 'configuration') ?? element('configuration')]);
 
@@ -153,6 +159,7 @@ async function printDifference(
 /** Options of `crm_simulate` for the words of `transition`. */
 const TRANSITION_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   nograph: [],
+  showdot: ['--quiet', '--save-dotfile', '-'],
   scores: ['--show-scores'],
   utilization: ['--show-utilization'],
   actions: ['--verbose'],
@@ -163,18 +170,22 @@ async function printTransition(
   history: History,
   operands: readonly string[],
 ): Promise<boolean> {
-  const options = operands.filter(word => Object.hasOwn(TRANSITION_OPTIONS, word));
-  const [word, ...others] = operands.filter(word => !options.includes(word));
-  if (others.length > 0) return session.error(`usage: transition ${TRANSITION_USAGE}`);
+  const why = operands.indexOf('why');
+  const words = why < 0 ? operands : operands.toSpliced(why, 2);
+  const options = words.filter(word => Object.hasOwn(TRANSITION_OPTIONS, word) || /^v+$/.test(word));
+  const [word, ...others] = words.filter(word => !options.includes(word));
+  if (others.length > 0 || operands.at(-1) === 'why')
+    return session.error(`usage: transition ${TRANSITION_USAGE}`);
   const input = findInput(session, history, word);
   if (input === undefined) return false;
   const args = options.flatMap(option => lookUp(TRANSITION_OPTIONS, option) ?? []);
-  return runTool(session, 'crm_simulate', ['--simulate', '--xml-file', input.path, ...args]);
+  const mode = why < 0 ? '--simulate' : `--why=${operands[why + 1]}`;
+  return runTool(session, 'crm_simulate', [mode, '--xml-file', input.path, ...args]);
 }
 
 const INPUT_HELP =
   'INPUT is the number of a scheduler input, its name, or its position from the end: -1 is the last one.';
-const TRANSITION_USAGE = '[INPUT] [scores] [utilization] [actions]';
+const TRANSITION_USAGE = '[INPUT] [why RSC] [scores] [utilization] [actions] [showdot]';
 
 // Settings
 
@@ -307,7 +318,11 @@ export const HISTORY_LEVEL: Level = {
         ),
     ),
     transition: createCommand(
-      { usage: TRANSITION_USAGE, summary: 'show what the scheduler decided on an input', help: INPUT_HELP },
+      {
+        usage: TRANSITION_USAGE,
+        summary: 'show what the scheduler decided on an input, or its reasons for a resource',
+        help: INPUT_HELP,
+      },
       printTransition,
     ),
     graph: createCommand(
@@ -319,8 +334,14 @@ export const HISTORY_LEVEL: Level = {
       },
     ),
     show: createCommand(
-      { usage: '[INPUT | live]', summary: 'show the configuration in an input', help: INPUT_HELP },
-      async (session, history, [word]) => {
+      {
+        usage: '[INPUT | live] [status]',
+        summary: 'show the configuration, or the status, in an input',
+        help: INPUT_HELP,
+      },
+      async (session, history, words) => {
+        const word = words.find(word => word !== 'status');
+        if (words.includes('status')) return printStatus(session, history, word);
         const cib = await readInput(session, history, word);
         if (cib === undefined) return false;
         session.write(formatConfiguration(cib, { style: session.style, isIncluded: () => true }));

@@ -2,9 +2,8 @@ import { isTrue } from '../../core/model/boolean.ts';
 import { getAttributeValue } from '../language/attribute-values.ts';
 import { isResource, listObjects } from '../language/objects.ts';
 import type { Command, Level } from '../shell/command.ts';
-import { changeConfiguration } from './configure/commit.ts';
 import { listResources } from './list-ids.ts';
-import { setMetaAttribute } from './resource.ts';
+import { changeMetaAttribute } from './resource.ts';
 import { runTool } from './tool.ts';
 
 const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
@@ -13,7 +12,7 @@ const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
   run: (session, { words: [, id] }) =>
     id === undefined
       ? runTool(session, 'crm_attribute', ['--name', 'maintenance-mode', '--update', value])
-      : changeConfiguration(session, cib => setMetaAttribute(cib, [id], { name: 'maintenance', value })),
+      : changeMetaAttribute(session, [id], { name: 'maintenance', value }),
   complete: listResources,
 });
 
@@ -31,8 +30,8 @@ export const MAINTENANCE_LEVEL: Level = {
       usage: ACTION_USAGE,
       summary: 'run an action of a resource in maintenance on this node, without the cluster',
       help: `ACTION is one of ${ACTIONS.join(', ')}. Before the end of the maintenance, bring the resource back to the state that the cluster expects.`,
-      run: async (session, { words: [, id, action = ''] }) => {
-        if (id === undefined || !ACTIONS.includes(action))
+      run: async (session, { words: [, id, action = '', ...rest] }) => {
+        if (id === undefined || !ACTIONS.includes(action) || rest.length > 0)
           return session.error(`usage: action ${ACTION_USAGE}; actions: ${ACTIONS.join(', ')}`);
         const cib = await session.queryCib();
         if (cib === undefined) return false;

@@ -1,62 +1,43 @@
-import { lookUp } from '../../core/base/table.ts';
-import { parseBoolean } from '../../core/model/boolean.ts';
-import { DISPLAYS, type Display } from '../language/style.ts';
 import type { Command, Level } from '../shell/command.ts';
-import type { Session, ShellOptions } from '../shell/session.ts';
+import { DEFAULT_OPTIONS, type Session } from '../shell/session.ts';
+import {
+  changeSetting,
+  describeUnknownSetting,
+  findSetting,
+  formatSettings,
+  getUserPath,
+  readSavedOptions,
+  SETTINGS,
+  type Setting,
+  writeUserFile,
+} from '../shell/settings.ts';
 
-interface Setting {
-  readonly summary: string;
-  readonly values: readonly string[];
-  readonly get: (options: ShellOptions) => string;
-  readonly set: (options: ShellOptions, value: string) => void;
+function setOption(session: Session, [name = '', ...words]: readonly string[]): boolean {
+  const problem = changeSetting(session.options, name, words.join(' '));
+  if (problem !== undefined) return session.error(problem);
+  // The session of a single command ends now, so only a saved value has an effect.
+  return !session.isSingleCommand || saveOptions(session, setting => setting === findSetting(name));
 }
 
-const createBooleanSetting = (name: 'force' | 'sortElements' | 'wait', summary: string): Setting => ({
-  summary,
-  values: ['yes', 'no'],
-  get: options => (options[name] ? 'yes' : 'no'),
-  set: (options, value) => {
-    options[name] = value === 'yes';
-  },
-});
-
-const SETTINGS: Readonly<Record<string, Setting>> = {
-  force: createBooleanSetting('force', 'skip confirmations and ignore warnings'),
-  output: {
-    summary: 'style of the printed configuration',
-    values: DISPLAYS,
-    get: options => options.display,
-    set: (options, value) => {
-      options.display = value as Display;
-    },
-  },
-  'sort-elements': createBooleanSetting('sortElements', 'sort the printed configuration by id'),
-  wait: createBooleanSetting('wait', 'after each change, wait until the cluster has no pending actions'),
-};
-
-function changeSetting(session: Session, name: string, value = ''): boolean {
-  const setting = lookUp(SETTINGS, name.replace(/^core\./, '').replaceAll('_', '-'));
-  if (setting === undefined) {
-    return session.error(`unknown option "${name}"; valid: ${Object.keys(SETTINGS).join(', ')}`);
-  }
-  const isYes = parseBoolean(value);
-  const newValue = setting.values.includes(value) || isYes === undefined ? value : isYes ? 'yes' : 'no';
-  if (!setting.values.includes(newValue)) {
-    return session.error(`invalid value "${value}" for ${name}; valid: ${setting.values.join(', ')}`);
-  }
-  setting.set(session.options, newValue);
-  return true;
+/** Saves the present values of the selected settings, and keeps the saved values of the others. */
+function saveOptions(session: Session, isSelected: (setting: Setting) => boolean = () => true): boolean {
+  const { environment, options } = session;
+  const text =
+    formatSettings(readSavedOptions(environment), setting => !isSelected(setting)) +
+    formatSettings(options, isSelected);
+  const problem = writeUserFile(getUserPath(environment, 'options'), text);
+  return problem === undefined || session.error(problem);
 }
 
 const SETTING_COMMANDS: Readonly<Record<string, Command>> = Object.fromEntries(
-  Object.entries(SETTINGS).map(([name, setting]) => [
+  Object.entries(SETTINGS).map(([name, { usage, summary, values }]) => [
     name,
     {
-      usage: `{${setting.values.join(' | ')}}`,
+      usage,
       aliases: name.includes('-') ? [name.replaceAll('-', '_')] : [],
-      summary: setting.summary,
-      run: (session, { words }) => changeSetting(session, name, words[1]),
-      complete: () => setting.values,
+      summary,
+      run: (session, { words }) => setOption(session, words),
+      complete: () => values,
     } satisfies Command,
   ]),
 );
@@ -68,23 +49,37 @@ export const OPTIONS_LEVEL: Level = {
     show: {
       usage: '[all | OPTION]',
       summary: 'show the values of the options',
-      run: (session, { words }) => {
-        const [, selectedName = 'all'] = words;
-        for (const [name, setting] of Object.entries(SETTINGS)) {
-          if (selectedName === 'all' || selectedName === name) {
-            session.writeLine(`${name} = ${setting.get(session.options)}`);
-          }
-        }
-        return true;
+      run: (session, { words: [, name = 'all'] }) => {
+        const text = formatSettings(
+          session.options,
+          setting => name === 'all' || setting === findSetting(name),
+        );
+        session.write(text);
+        return text !== '' || session.error(describeUnknownSetting(name));
       },
       complete: () => Object.keys(SETTINGS),
     },
     set: {
       usage: 'OPTION VALUE',
       summary: 'change the value of an option',
-      run: (session, { words }) => changeSetting(session, words[1] ?? '', words[2]),
-      complete: (_, words) =>
-        words.length === 1 ? Object.keys(SETTINGS) : (lookUp(SETTINGS, words[1] ?? '')?.values ?? []),
+      run: (session, { words }) => setOption(session, words.slice(1)),
+      complete: (_, [, name]) =>
+        name === undefined ? Object.keys(SETTINGS) : (findSetting(name)?.values ?? []),
+    },
+    save: {
+      usage: '',
+      summary: 'keep the options for later sessions',
+      help: 'A single command, such as "crm options editor nano", saves its option itself.',
+      run: session => saveOptions(session),
+    },
+    reset: {
+      usage: '',
+      summary: 'set all options to their defaults',
+      run: session => {
+        for (const { field } of Object.values(SETTINGS))
+          Object.assign(session.options, { [field]: DEFAULT_OPTIONS[field] });
+        return !session.isSingleCommand || saveOptions(session);
+      },
     },
   },
 };

@@ -1,4 +1,5 @@
 import { isTrue } from '../../core/model/boolean.ts';
+import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { getAttributeValue, setAttributeValue } from '../language/attribute-values.ts';
 import {
@@ -15,6 +16,7 @@ import { createAttributeCommand } from './attribute-command.ts';
 import { changeConfiguration } from './configure/commit.ts';
 import { FAIL_COUNT_USAGE, runFailCount } from './fail-count.ts';
 import { listNodes, listResources } from './list-ids.ts';
+import { parseLifetime, reportMoveConstraints } from './move-constraints.ts';
 import { runTool, waitIfRequested } from './tool.ts';
 import { TRACE_COMMANDS } from './trace.ts';
 
@@ -32,16 +34,35 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
-    return changeConfiguration(session, cib => setMetaAttribute(cib, ids, metaAttribute));
+    return changeMetaAttribute(session, ids, metaAttribute);
   },
   complete: listResources,
 });
 
-/** Sets the attribute of the resources or, for members of clones, of their clones. Deletes other values of members. */
-export function setMetaAttribute(
+/** Sets a meta attribute. The option `manage-children` decides about other values of members. */
+export const changeMetaAttribute = (
+  session: Session,
+  ids: readonly string[],
+  metaAttribute: MetaAttribute,
+): Promise<boolean> =>
+  changeConfiguration(session, async cib => {
+    const { manageChildren } = session.options;
+    const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
+    if (manageChildren === 'always' || 'problem' in withMembers) return withMembers;
+    const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
+    if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib))
+      return alone;
+    return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
+      ? withMembers
+      : alone;
+  });
+
+/** Sets the attribute of the resources or, for members of clones, of their clones. */
+function setMetaAttribute(
   cib: XmlElement,
   ids: readonly string[],
   { name, value, promotable }: MetaAttribute,
+  { changesMembers }: { readonly changesMembers: boolean },
 ): ChangeResult {
   const set = 'meta_attributes';
   let changedCib = cib;
@@ -52,7 +73,7 @@ export function setMetaAttribute(
     const target = findClone(resource, objects) ?? resource;
     if (promotable && !isPromotable(target)) return { problem: `${id} is not a promotable clone` };
     changedCib = setAttributeValue(changedCib, { kind: target.kind, object: target.id, set, name }, value);
-    for (const member of listNestedMembers(target, objects)) {
+    for (const member of changesMembers ? listNestedMembers(target, objects) : []) {
       const memberValue = getAttributeValue(member.element, set, name);
       if (memberValue === undefined || memberValue === value) continue;
       const location = { kind: member.kind, object: member.id, set, name };
@@ -86,10 +107,12 @@ interface ToolCommand {
   readonly aliases?: readonly string[];
   /** Returns the arguments of `crm_resource`, or nothing if the operands are invalid. */
   readonly createArgs: (operands: readonly string[]) => readonly string[] | undefined;
+  /** Prints more information after `crm_resource` has succeeded. */
+  readonly report?: (session: Session, resource: string) => Promise<void>;
 }
 
 /** Creates a command that runs `crm_resource`. The operand `force` becomes the option `--force`. */
-const createToolCommand = ({ createArgs, ...description }: ToolCommand): Command => ({
+const createToolCommand = ({ createArgs, report, ...description }: ToolCommand): Command => ({
   ...description,
   run: async (session, { words }) => {
     const [command, ...operands] = words;
@@ -98,6 +121,7 @@ const createToolCommand = ({ createArgs, ...description }: ToolCommand): Command
     if (args === undefined) return session.error(`usage: ${command} ${description.usage}`);
     const isForced = session.options.force || operands.some(isForce);
     const ok = await runTool(session, 'crm_resource', isForced ? [...args, '--force'] : args);
+    if (ok) await report?.(session, operands.find(word => !isForce(word)) ?? '');
     return ok && waitIfRequested(session);
   },
   complete: completeResourceThenNode,
@@ -111,20 +135,16 @@ async function completeResourceThenNode(
   return words.length === 2 ? listNodes(session) : [];
 }
 
-const isLifetime = (word: string): boolean => /^PT?\d|^\d{4}-|^\d+[YMDHW]/.test(word);
-
 /** Converts the operands `RSC [NODE] [LIFETIME]` to arguments of `crm_resource`. */
 function createLocationArgs(
   action: '--move' | '--ban',
   [resource, ...operands]: readonly string[],
 ): readonly string[] | undefined {
   if (resource === undefined || operands.length > 2) return undefined;
-  const lifetime = operands.find(isLifetime);
+  const lifetime = operands.find(word => parseLifetime(word) !== undefined);
   const node = operands.find(word => word !== lifetime);
-  const args = [action, ...createSelectionArgs(resource, node)];
-  if (lifetime === undefined) return args;
-  const isComplete = lifetime.startsWith('P') || lifetime.includes('-');
-  return [...args, '--lifetime', isComplete ? lifetime : `P${lifetime}`];
+  const args = [action, '--quiet', ...createSelectionArgs(resource, node)];
+  return lifetime === undefined ? args : [...args, `--lifetime=${parseLifetime(lifetime)}`];
 }
 
 /** Converts the operands `[RSC] [NODE]` to arguments of `crm_resource`. */
@@ -143,7 +163,7 @@ function createSelectionArgs(resource: string | undefined, node: string | undefi
   ];
 }
 
-const LIFETIME_HELP = `LIFETIME is an ISO 8601 duration such as PT5M. Without it, the constraint does not expire.`;
+const LIFETIME_HELP = `LIFETIME is a duration such as 90s, 30m, 2h, 1d, or PT5M (ISO 8601). Without it, the constraint does not expire.`;
 
 const SECRET_ACTIONS = ['set', 'stash', 'unstash', 'delete', 'show', 'check'];
 const SECRET_USAGE =
@@ -183,7 +203,7 @@ export const RESOURCE_LEVEL: Level = {
           return session.error(`usage: maintenance ${MAINTENANCE_USAGE}`);
         }
         const metaAttribute = { name: 'maintenance', value: String(isTrue(state)) };
-        return changeConfiguration(session, cib => setMetaAttribute(cib, [id], metaAttribute));
+        return changeMetaAttribute(session, [id], metaAttribute);
       },
       complete: (session, words) => (words.length === 1 ? listResources(session) : ['on', 'off']),
     },
@@ -206,12 +226,14 @@ export const RESOURCE_LEVEL: Level = {
       help: LIFETIME_HELP,
       aliases: ['migrate'],
       createArgs: operands => createLocationArgs('--move', operands),
+      report: reportMoveConstraints,
     }),
     ban: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'ban a resource from a node, by a constraint that remains until "clear"',
       help: LIFETIME_HELP,
       createArgs: operands => createLocationArgs('--ban', operands),
+      report: reportMoveConstraints,
     }),
     clear: createToolCommand({
       usage: 'RSC [NODE]',

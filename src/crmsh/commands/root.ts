@@ -31,6 +31,13 @@ const STATUS_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   simple: ['--simple-status'],
 };
 
+/** Options of `crm_report` for those that crmsh names otherwise. */
+const REPORT_OPTIONS: Readonly<Record<string, readonly string[]>> = {
+  '-E': ['--logfile'],
+  '-v': ['--verbose'],
+  '-Q': [],
+};
+
 async function printStatus(session: Session, words: readonly string[]): Promise<boolean> {
   const options: string[] = [];
   for (const word of words) {
@@ -60,7 +67,8 @@ export const ROOT_LEVEL: Level = {
       usage: '[-f TIME] [-t TIME] [DEST]',
       summary: 'collect logs, configuration and status of all nodes in one archive',
       help: 'Runs crm_report; "crm_report --help" shows all options. Without TIME, the report begins 12 hours ago.',
-      run: (session, { words: [, ...args] }) => {
+      run: (session, { words: [, ...words] }) => {
+        const args = words.flatMap(word => lookUp(REPORT_OPTIONS, word) ?? word);
         const hasBegin = args.some(word => /^(-f|--from)/.test(word));
         return runTool(session, 'crm_report', hasBegin ? args : ['--from', '12 hours ago', ...args]);
       },

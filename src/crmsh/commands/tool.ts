@@ -15,6 +15,7 @@ const TOOLS = {
   crm_report: async call => executeTool((await import('../../tools/crm-report.ts')).tool, call),
   crm_simulate: async call => executeTool((await import('../../tools/crm-simulate.ts')).tool, call),
   crm_ticket: async call => executeTool((await import('../../tools/crm-ticket.ts')).tool, call),
+  stonith_admin: async call => executeTool((await import('../../tools/stonith-admin.ts')).tool, call),
 } as const satisfies Readonly<Record<string, ToolRunner>>;
 
 type ToolName = keyof typeof TOOLS;

@@ -24,22 +24,40 @@ export const PLAIN_STYLE: TextStyle = {
   score: keepUnchanged,
 };
 
-/** `code` is the color's number in the terminal's escape sequence. */
-const createColor =
-  (code: number) =>
-  (word: string): string =>
-    `\u001b[${code}m${word}\u001b[0m`;
+/** In the order of their numbers in the escape sequences of terminals. */
+export const COLORS = ['black', 'red', 'green', 'yellow', 'blue', 'magenta', 'cyan', 'white'];
 
-const COLOR_STYLE: TextStyle = {
-  keyword: createColor(33),
-  id: keepUnchanged,
-  name: createColor(36),
-  value: createColor(31),
-  reference: createColor(32),
-  score: createColor(35),
-};
+function createColorStyle(scheme: string): TextStyle {
+  const createColor = (position: number) => {
+    const color = COLORS.indexOf(scheme.split(',')[position] ?? '');
+    return color < 0 ? keepUnchanged : (word: string) => `\u001b[3${color}m${word}\u001b[0m`;
+  };
+  return {
+    keyword: createColor(0),
+    id: createColor(1),
+    name: createColor(2),
+    value: createColor(3),
+    reference: createColor(4),
+    score: createColor(5),
+  };
+}
 
-export function getTextStyle(display: Display, isTerminal: boolean): TextStyle {
-  if (display === 'uppercase') return { ...PLAIN_STYLE, keyword: word => word.toUpperCase() };
-  return display === 'color-always' || (display === 'color' && isTerminal) ? COLOR_STYLE : PLAIN_STYLE;
+interface StyleOptions {
+  readonly display: Display;
+  /** A color or `normal` for each part of `TextStyle`, separated by commas. */
+  readonly colorScheme: string;
+  readonly addQuotes: boolean;
+}
+
+export function getTextStyle(
+  { display, colorScheme, addQuotes }: StyleOptions,
+  isTerminal: boolean,
+): TextStyle {
+  const hasColors = display === 'color-always' || (display === 'color' && isTerminal);
+  const style = hasColors ? createColorStyle(colorScheme) : PLAIN_STYLE;
+  return {
+    ...style,
+    keyword: display === 'uppercase' ? word => word.toUpperCase() : style.keyword,
+    value: word => style.value(addQuotes && !word.startsWith('"') ? `"${word}"` : word),
+  };
 }

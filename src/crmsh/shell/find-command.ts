@@ -25,8 +25,9 @@ export function findCommand(level: Level, word: string): CommandMatch {
 }
 
 const getSublevels = (level: string): readonly string[] => {
-  if (level === ROOT) return Object.keys(LEVELS).filter(name => name !== 'assist');
-  return level === 'configure' ? ['assist', 'cib', 'cibstatus', 'ra'] : [];
+  if (level === ROOT) return Object.keys(LEVELS).filter(name => name !== 'assist' && name !== 'template');
+  if (level === 'cib') return ['cibstatus'];
+  return level === 'configure' ? ['assist', 'cib', 'cibstatus', 'ra', 'template'] : [];
 };
 
 /** Names of the commands and sublevels that help and completion show. */

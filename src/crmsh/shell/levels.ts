@@ -55,7 +55,7 @@ export const LEVELS: Readonly<Record<string, LevelEntry>> = {
     load: async () => (await import('../commands/node.ts')).NODE_LEVEL,
   },
   options: {
-    summary: 'settings of this shell session',
+    summary: 'settings of this shell',
     aliases: [],
     load: async () => (await import('../commands/options.ts')).OPTIONS_LEVEL,
   },
@@ -78,6 +78,11 @@ export const LEVELS: Readonly<Record<string, LevelEntry>> = {
     summary: 'tickets, which decide at which site of a geo cluster resources run',
     aliases: [],
     load: async () => (await import('../commands/site.ts')).SITE_LEVEL,
+  },
+  template: {
+    summary: 'prepare the configuration of common services in files, and apply it',
+    aliases: [],
+    load: async () => (await import('../commands/template.ts')).TEMPLATE_LEVEL,
   },
 };
 

@@ -26,6 +26,14 @@ export interface ShellOptions {
   display: Display;
   sortElements: boolean;
   answerNo: boolean;
+  addQuotes: boolean;
+  checkFrequency: 'always' | 'on-verify' | 'never';
+  checkMode: 'strict' | 'relaxed';
+  manageChildren: 'ask' | 'always' | 'never';
+  colorScheme: string;
+  /** Empty: the program that the environment names. */
+  editor: string;
+  pager: string;
   /** Show the effects of a command instead of changing the cluster. */
   plan?: boolean;
   /** Path of a report for the level `history`. Default: the running cluster. */
@@ -39,6 +47,13 @@ export const DEFAULT_OPTIONS: ShellOptions = {
   display: 'color',
   sortElements: true,
   answerNo: false,
+  addQuotes: false,
+  checkFrequency: 'always',
+  checkMode: 'strict',
+  manageChildren: 'always',
+  colorScheme: 'yellow,normal,cyan,red,green,magenta',
+  editor: '',
+  pager: '',
 };
 
 /** State that all levels of the shell share: the connection, the options and the uncommitted changes. */
@@ -53,6 +68,8 @@ export class Session {
   promptUser: ((question: string) => Promise<string>) | undefined;
   /** For a single command from the command line: commits its changes without confirmation. */
   isSingleCommand = false;
+  /** The line of a file or pipe at which the current command begins. */
+  inputLine: number | undefined;
   #connection: Promise<Connection> | undefined;
 
   constructor(io: ShellIo, options: ShellOptions) {
@@ -62,7 +79,7 @@ export class Session {
   }
 
   get style(): TextStyle {
-    return getTextStyle(this.options.display, this.io.isTerminal);
+    return getTextStyle(this.options, this.io.isTerminal);
   }
 
   get environment(): Record<string, string | undefined> {
@@ -85,7 +102,8 @@ export class Session {
 
   /** Prints an error. Returns false, the result of a failed command. */
   error(message: string): false {
-    this.io.writeError(`ERROR: ${message}\n`);
+    const location = this.inputLine === undefined ? '' : `line ${this.inputLine}: `;
+    this.io.writeError(`ERROR: ${location}${message}\n`);
     return false;
   }
 

@@ -27,7 +27,7 @@ export function reportProblems(
   return problems.length === 0;
 }
 
-/** Checks references, options and schema and prints the findings. Returns whether there are no errors. */
+/** Checks references, options, schema and, except for a commit, agents. Prints the findings. Returns whether there are no errors. */
 export async function verifyDraft(session: Session, { isCommit = false } = {}): Promise<boolean> {
   const draft = await openDraft(session);
   if (draft === undefined) return false;
@@ -37,7 +37,9 @@ export async function verifyDraft(session: Session, { isCommit = false } = {}): 
     else session.warn(`${object}: ${message}`);
   }
   for (const message of await session.validate(draft.cib)) ok = session.error(message);
-  return ok;
+  if (isCommit) return ok;
+  const { checkAllAgents } = await import('../../agents/check.ts');
+  return (await checkAllAgents(session, draft.cib)) && ok;
 }
 
 /** Verifies the draft and sends its changes to the cluster. */
@@ -64,11 +66,11 @@ export async function commitDraft(
 /** Changes the configuration directly, without the draft of `configure`. */
 export async function changeConfiguration(
   session: Session,
-  change: (cib: XmlElement) => ChangeResult,
+  change: (cib: XmlElement) => ChangeResult | Promise<ChangeResult>,
 ): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
-  const result = change(cib);
+  const result = await change(cib);
   if ('problem' in result) return session.error(result.problem);
   const draft = new Draft(cib);
   draft.cib = result.cib;

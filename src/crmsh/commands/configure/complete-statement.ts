@@ -59,7 +59,7 @@ const OPERATIONS = ['start', 'stop', 'monitor', 'promote', 'demote', 'notify', '
 
 async function completePrimitive(session: Session, operands: readonly string[]): Promise<readonly string[]> {
   if (operands.length === 0) return [];
-  const { listAgentNames, listParameterNames } = await import('../agents.ts');
+  const { listAgentNames, listParameterNames } = await import('../../agents/installed.ts');
   if (operands.length === 1) return listAgentNames(session);
   if (operands.at(-1) === 'op') return OPERATIONS;
   switch (operands.findLast(word => PRIMITIVE_KEYWORDS.includes(word))) {

@@ -1,11 +1,13 @@
 import { lookUp } from '../../../core/base/table.ts';
+import { checkChangedAgents } from '../../agents/check.ts';
+import { findDefaultProvider } from '../../agents/installed.ts';
 import type { Draft } from '../../language/draft.ts';
 import { type CrmObject, getMemberIds, isContainer, listObjects } from '../../language/objects.ts';
 import { STATEMENT_KEYWORDS } from '../../language/parse-configuration.ts';
 import { redirectConstraints } from '../../language/rename-object.ts';
 import type { Command, InputLine, Level } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
-import { findDefaultProvider } from '../agents.ts';
+import { AGENT_COMMANDS } from './agent-commands.ts';
 import { commitDraft, openDraft, reportProblems, verifyDraft } from './commit.ts';
 import { EDIT_COMMANDS } from './edit.ts';
 import { LOAD_COMMANDS } from './load.ts';
@@ -20,12 +22,22 @@ const createStatementCommand = (keyword: string): Command => ({
     (await import('./complete-statement.ts')).completeStatement(session, words),
 });
 
-async function defineObject(session: Session, { text }: InputLine): Promise<boolean> {
+async function defineObject(session: Session, { text, words }: InputLine): Promise<boolean> {
   const draft = await openDraft(session);
   if (draft === undefined) return false;
+  const before = draft.cib;
   const earlierIds = new Set(listObjects(draft.cib).map(object => object.id));
   const problems = draft.load(text, 'create', type => findDefaultProvider(session, type));
   if (problems.length > 0) return reportProblems(session, problems);
+  const fitsAgent = await checkChangedAgents(
+    session,
+    { before, after: draft.cib },
+    words[0] === 'xml' ? 'warning' : 'error',
+  );
+  if (!fitsAgent && !(await session.confirm('Accept the statement anyway'))) {
+    draft.cib = before;
+    return session.error('nothing was changed; "crm --force" accepts the statement');
+  }
   for (const object of listObjects(draft.cib)) {
     if (isContainer(object.kind) && !earlierIds.has(object.id)) {
       moveConstraintsToContainer(session, draft, object);
@@ -63,6 +75,7 @@ export const CONFIGURE_LEVEL: Level = {
     ...SHOW_COMMANDS,
     ...EDIT_COMMANDS,
     ...LOAD_COMMANDS,
+    ...AGENT_COMMANDS,
     commit: {
       usage: '[force]',
       summary: 'verify the changes and send them to the cluster',

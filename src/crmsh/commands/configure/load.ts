@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { COMMENT, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
 import { withTemporaryFolder } from '../../../host/disk/temporary-folder.ts';
+import { checkChangedAgents } from '../../agents/check.ts';
+import { findDefaultProvider } from '../../agents/installed.ts';
 import { applyStatements, type LoadMethod } from '../../language/apply-statements.ts';
 import { Draft } from '../../language/draft.ts';
 import { listObjects } from '../../language/objects.ts';
@@ -13,8 +15,8 @@ import { removeObjects } from '../../language/remove-objects.ts';
 import type { SyntaxProblem } from '../../language/statement.ts';
 import { PLAIN_STYLE } from '../../language/style.ts';
 import type { Command } from '../../shell/command.ts';
+import { editFile } from '../../shell/programs.ts';
 import type { Session } from '../../shell/session.ts';
-import { findDefaultProvider } from '../agents.ts';
 import { openDraft, reportProblems } from './commit.ts';
 import { selectObjects } from './select.ts';
 import { formatSelection } from './show.ts';
@@ -37,7 +39,7 @@ If the text has an error, nothing is loaded.`,
   },
   edit: {
     usage: '[xml] [ID | changed …]',
-    summary: 'edit objects in a text editor ($EDITOR, default: vi)',
+    summary: 'edit objects in a text editor ("options editor")',
     help: 'Objects that are removed from the text are deleted.',
     run: (session, { words }) => changeText(session, words.slice(1), text => runEditor(session, text)),
   },
@@ -65,7 +67,7 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   const draft = await openDraft(session);
   const text = draft === undefined ? undefined : await readSource(session, source);
   if (draft === undefined || text === undefined) return false;
-  const problems = loadText(session, draft, { text, isXml, method: method ?? 'update' });
+  const problems = await loadText(session, draft, { text, isXml, method: method ?? 'update' });
   return reportProblems(session, problems, source === '-' ? 'standard input' : source);
 }
 
@@ -82,23 +84,29 @@ async function readSource(session: Session, source: string): Promise<string | un
   return undefined;
 }
 
-function loadText(
+async function loadText(
   session: Session,
   draft: Draft,
   { text, isXml, method }: { readonly text: string; readonly isXml: boolean; readonly method: LoadMethod },
-): readonly SyntaxProblem[] {
-  return isXml || text.trimStart().startsWith('<')
-    ? loadXml(draft, text, method)
-    : draft.load(text, method, type => findDefaultProvider(session, type));
+): Promise<readonly SyntaxProblem[]> {
+  const before = draft.cib;
+  const problems =
+    isXml || text.trimStart().startsWith('<')
+      ? loadXml(draft, text, method)
+      : draft.load(text, method, type => findDefaultProvider(session, type));
+  // A saved configuration must also load on a host whose agents are not installed yet.
+  await checkChangedAgents(session, { before, after: draft.cib }, 'warning');
+  return problems;
 }
 
 /** Adds statements in crm syntax to the draft. Returns their errors, or nothing if there is no configuration. */
 export async function loadStatements(
   session: Session,
   text: string,
+  method: LoadMethod = 'create',
 ): Promise<readonly SyntaxProblem[] | undefined> {
   const draft = await openDraft(session);
-  return draft && loadText(session, draft, { text, isXml: false, method: 'create' });
+  return draft && loadText(session, draft, { text, isXml: false, method });
 }
 
 const SECTIONS_WITH_OBJECTS = ['crm_config', 'nodes', 'resources', 'constraints', 'tags', 'acls', 'alerts'];
@@ -137,7 +145,7 @@ async function changeText(
   const originalCib = draft.cib;
   const selection = selectObjects(draft, isXml ? selectionWords.slice(1) : selectionWords);
   const selectedIds = 'missingIds' in selection ? [] : [...selection.objects].map(object => object.id);
-  const problems = loadText(session, draft, { text: newText, isXml, method: 'edit' });
+  const problems = await loadText(session, draft, { text: newText, isXml, method: 'edit' });
   if (problems.length > 0) return reportProblems(session, problems, 'edited text');
   const definedIds = listDefinedIds(originalCib, newText);
   const deletedIds = selectedIds.filter(id => !definedIds.has(id));
@@ -181,14 +189,6 @@ async function runEditor(session: Session, text: string): Promise<string | undef
   return withTemporaryFolder(async folder => {
     const file = join(folder, 'configuration.crm');
     writeFileSync(file, text);
-    const editor = session.environment.EDITOR ?? 'vi';
-    const status = await new Promise<number | null>(resolve => {
-      const child = spawn('/bin/sh', ['-c', `${editor} "$1"`, 'sh', file], { stdio: 'inherit' });
-      child.on('error', () => resolve(127));
-      child.on('close', resolve);
-    });
-    if (status === 0) return readFileSync(file, 'utf8');
-    session.error(`${editor}: exit status ${status}; nothing was changed`);
-    return undefined;
+    return editFile(session, file) ? readFileSync(file, 'utf8') : undefined;
   });
 }

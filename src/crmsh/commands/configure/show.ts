@@ -7,6 +7,7 @@ import { formatXml } from '../../../core/xml/format.ts';
 import { withTemporaryFolder } from '../../../host/disk/temporary-folder.ts';
 import { getAttributeValue } from '../../language/attribute-values.ts';
 import { formatConfiguration } from '../../language/format-configuration.ts';
+import { formatGraph } from '../../language/format-graph.ts';
 import { hideValues } from '../../language/hidden-values.ts';
 import {
   type CrmObject,
@@ -18,6 +19,7 @@ import {
 } from '../../language/objects.ts';
 import { PLAIN_STYLE, type TextStyle } from '../../language/style.ts';
 import type { Command } from '../../shell/command.ts';
+import { writePaged } from '../../shell/programs.ts';
 import type { Session } from '../../shell/session.ts';
 import { runTool } from '../tool.ts';
 import { openDraft } from './commit.ts';
@@ -52,6 +54,19 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     help: SELECTION_HELP,
     run: (session, { words }) => saveObjects(session, words.slice(1)),
   },
+  graph: {
+    usage: '[dot [FILE]]',
+    summary: 'print resources and constraints as a DOT graph',
+    help: 'For a picture: crm configure graph | dot -Tsvg > cluster.svg',
+    run: async (session, { words: [, type = 'dot', file, ...rest] }) => {
+      if (type !== 'dot' || rest.length > 0) return session.error('usage: graph [dot [FILE]]');
+      const draft = await openDraft(session);
+      if (draft === undefined) return false;
+      if (file !== undefined) return saveText(session, file, formatGraph(draft.cib));
+      session.write(formatGraph(draft.cib));
+      return true;
+    },
+  },
   'get-property': {
     usage: '[-t | --true] [NAME]',
     summary: 'show the value of a cluster property or its default',
@@ -77,7 +92,7 @@ const SECRET_PARAMETERS = [/^passw/];
 async function printObjects(session: Session, words: readonly string[]): Promise<boolean> {
   const text = await formatSelection(session, words, { style: session.style, hidesSecrets: true });
   if (text === undefined) return false;
-  session.write(text);
+  writePaged(session, text);
   return true;
 }
 
@@ -86,7 +101,10 @@ async function saveObjects(session: Session, words: readonly string[]): Promise<
   if (file === undefined || file === 'xml') return session.error('usage: save [xml] [ID …] FILE');
   const selectionWords = words.slice(0, -1);
   const text = await formatSelection(session, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false });
-  if (text === undefined) return false;
+  return text !== undefined && saveText(session, file, text);
+}
+
+async function saveText(session: Session, file: string, text: string): Promise<boolean> {
   try {
     await writeFile(file, text);
     return true;

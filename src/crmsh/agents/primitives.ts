@@ -1,0 +1,67 @@
+/** The primitives of a configuration with everything that they inherit, whatever the node and the time. */
+import { sectionOf } from '../../core/cib/sections.ts';
+import type { AgentReference } from '../../core/daemons/contract.ts';
+import { expandTemplate } from '../../core/status/templates.ts';
+import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
+import { getAttributeValue } from '../language/attribute-values.ts';
+import { getName } from './installed.ts';
+
+export interface Primitive {
+  readonly id: string;
+  readonly agent: AgentReference;
+  /** Names of the parameters of the primitive and its template. */
+  readonly parameters: readonly string[];
+  /** Names of the parameters of its group, clone or bundle, which can be meant for other members. */
+  readonly inheritedParameters: readonly string[];
+  readonly operations: readonly XmlElement[];
+  /** For operations without a timeout of their own. */
+  readonly defaultTimeout: string;
+}
+
+const DEFAULT_TIMEOUT = '20s';
+
+export function listPrimitives(cib: XmlElement): readonly Primitive[] {
+  const resources = sectionOf(cib, 'resources');
+  const defaults = sectionOf(cib, 'op_defaults');
+  const defaultTimeout =
+    (defaults && getAttributeValue(defaults, 'meta_attributes', 'timeout')) ?? DEFAULT_TIMEOUT;
+  const listEntries = createSetReader(sectionOf(cib, 'configuration') ?? cib);
+  const visit = (parent: XmlElement, inheritedParameters: readonly string[]): readonly Primitive[] => {
+    const resource = expandTemplate(parent, resources);
+    if (resource === undefined) return [];
+    const parameters = listEntries(resource, 'instance_attributes').map(getName);
+    if (parent.name !== 'primitive')
+      return parent.children.flatMap(member => visit(member, [...inheritedParameters, ...parameters]));
+    const operations = listEntries(resource, 'operations');
+    const id = idOf(parent) ?? '';
+    return [{ id, agent: readAgent(resource), parameters, inheritedParameters, operations, defaultTimeout }];
+  };
+  return resources === undefined ? [] : visit(resources, []);
+}
+
+/** The returned function lists the pairs or operations in the sets of a resource, and follows `id-ref`. */
+function createSetReader(
+  configuration: XmlElement,
+): (resource: XmlElement, tag: string) => readonly XmlElement[] {
+  const byId = new Map([...walk(configuration)].map(element => [idOf(element), element]));
+  const resolve = (element: XmlElement) =>
+    getName(element) === '' ? (byId.get(attribute(element, 'id-ref') ?? '') ?? element) : element;
+  return (resource, tag) =>
+    childrenNamed(resource, tag)
+      .flatMap(set => resolve(set).children.map(resolve))
+      .filter(entry => getName(entry) !== '');
+}
+
+function readAgent(resource: XmlElement): AgentReference {
+  const provider = attribute(resource, 'provider');
+  return {
+    standard: attribute(resource, 'class') ?? '',
+    type: attribute(resource, 'type') ?? '',
+    ...(provider === undefined ? {} : { provider }),
+  };
+}
+
+export const getTimeout = ({ defaultTimeout }: Primitive, operation: XmlElement | undefined): string =>
+  (operation &&
+    (attribute(operation, 'timeout') ?? getAttributeValue(operation, 'meta_attributes', 'timeout'))) ??
+  defaultTimeout;

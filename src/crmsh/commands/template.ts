@@ -1,0 +1,126 @@
+/** The level `configure template`. A CONFIG is a form in the user's home folder. */
+import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { NAME_VALUE } from '../language/words.ts';
+import type { Command, Level } from '../shell/command.ts';
+import { editFile } from '../shell/programs.ts';
+import type { Session } from '../shell/session.ts';
+import { getUserPath, readUserFile, writeUserFile } from '../shell/settings.ts';
+import { createForm, fillForm } from '../templates/form.ts';
+import { TEMPLATES } from '../templates/templates.ts';
+import { reportProblems } from './configure/commit.ts';
+import { loadStatements } from './configure/load.ts';
+
+const NEW_USAGE = '[CONFIG] TEMPLATE … [params NAME=VALUE …]';
+const KEYWORDS = ['replace', 'update', 'force'];
+
+/** The form for commands that name none. */
+const currentForms = new WeakMap<Session, string>();
+
+const getPath = ({ environment }: Session, name = ''): string =>
+  getUserPath(environment, `templates/${name}`);
+
+const listForms = (session: Session): readonly string[] =>
+  existsSync(getPath(session)) ? readdirSync(getPath(session)).sort() : [];
+
+function saveNewForm(session: Session, words: readonly string[]): boolean {
+  const [name = '', ...templates] = words.filter(word => word !== 'params' && !NAME_VALUE.test(word));
+  if (!/^\w[\w.-]*$/.test(name) || KEYWORDS.includes(name)) return session.error(`usage: new ${NEW_USAGE}`);
+  if (listForms(session).includes(name)) return session.error(`${name} exists; "edit ${name}" changes it`);
+  const pairs = words.map(word => NAME_VALUE.exec(word)?.slice(1)).filter(pair => pair !== undefined);
+  const form = createForm(templates.length > 0 ? templates : [name], {
+    id: name,
+    ...Object.fromEntries(pairs),
+  });
+  const problem = form.ok ? writeUserFile(getPath(session, name), form.text) : form.problem;
+  if (problem !== undefined) return session.error(problem);
+  currentForms.set(session, name);
+  return true;
+}
+
+/** Returns the crm syntax for a form. Prints an error if the form is incomplete. */
+function readStatements(session: Session, name: string): string | undefined {
+  const filled = fillForm(readUserFile(getPath(session, name)) ?? '');
+  if (filled.ok) return filled.text;
+  session.error(`${name}: ${filled.problem}; "edit ${name}" changes the values`);
+  return undefined;
+}
+
+/** Creates a command for an existing form. */
+const createCommand = (
+  description: Pick<Command, 'usage' | 'summary' | 'help'>,
+  run: (session: Session, name: string, words: readonly string[]) => boolean | Promise<boolean>,
+): Command => ({
+  ...description,
+  complete: listForms,
+  run: (session, { words: [command, ...words] }) => {
+    const name = words.find(word => !KEYWORDS.includes(word)) ?? currentForms.get(session);
+    if (name === undefined) return session.error(`${command} needs a CONFIG; "list configs" lists them`);
+    if (!listForms(session).includes(name)) return session.error(`${name} does not exist; "new" creates it`);
+    return run(session, name, words);
+  },
+});
+
+export const TEMPLATE_LEVEL: Level = {
+  name: 'template',
+  commands: {
+    list: {
+      usage: '[templates | configs]',
+      summary: 'list the templates, and the configurations that "new" has created',
+      run: (session, { words: [, kind] }) => {
+        if (kind !== 'configs') session.writeLine(`Templates: ${Object.keys(TEMPLATES).join(' ')}`);
+        if (kind !== 'templates') session.writeLine(`Configurations: ${listForms(session).join(' ')}`);
+        return true;
+      },
+      complete: () => ['templates', 'configs'],
+    },
+    new: {
+      usage: NEW_USAGE,
+      summary: 'create a configuration from templates, and select it',
+      run: (session, { words }) => saveNewForm(session, words.slice(1)),
+      complete: () => [...Object.keys(TEMPLATES), 'params'],
+    },
+    load: createCommand(
+      { usage: 'CONFIG', summary: 'select the configuration for the next commands' },
+      (session, name) => {
+        currentForms.set(session, name);
+        return true;
+      },
+    ),
+    edit: createCommand(
+      { usage: '[CONFIG]', summary: 'edit the values of a configuration' },
+      (session, name) => editFile(session, getPath(session, name)),
+    ),
+    show: createCommand(
+      { usage: '[CONFIG]', summary: 'show a configuration in crm syntax' },
+      (session, name) => {
+        const text = readStatements(session, name);
+        session.write(text ?? '');
+        return text !== undefined;
+      },
+    ),
+    apply: createCommand(
+      {
+        usage: '[update | replace] [CONFIG]',
+        summary: 'load a configuration, like "configure load"',
+        help: 'The default is "update". "replace" deletes all other objects except the nodes.',
+      },
+      async (session, name, words) => {
+        const text = readStatements(session, name);
+        if (text === undefined) return false;
+        const problems = await loadStatements(
+          session,
+          text,
+          words.includes('replace') ? 'replace' : 'update',
+        );
+        return problems !== undefined && reportProblems(session, problems);
+      },
+    ),
+    delete: createCommand(
+      { usage: 'CONFIG', summary: 'delete the file of a configuration' },
+      (session, name) => {
+        rmSync(getPath(session, name));
+        return true;
+      },
+    ),
+  },
+};
