@@ -23,7 +23,7 @@ DocumentRoot /srv/web
 SetHandler server-status
 </Location>
 END
-cat > /srv/haproxy.cfg <<END
+cat > /etc/haproxy/haproxy.cfg <<END
 defaults
   mode http
   timeout connect 1s
@@ -45,3 +45,33 @@ su postgres -c '/usr/lib/postgresql/*/bin/initdb -D /srv/pg' > /srv/pg.log 2>&1
 chown mysql /srv/db
 mariadb-install-db --user=mysql --datadir=/srv/db > /srv/db.log 2>&1
 chown redis /srv/redis /run/redis
+cp -a /srv/db /srv/galera
+printf 'version: 2.1\nuuid: 11111111-1111-1111-1111-111111111111\nseqno: 0\nsafe_to_bootstrap: 1\n' > /srv/galera/grastate.dat
+chown mysql /srv/galera/grastate.dat
+cat > /srv/galera.cnf <<END
+[mysqld]
+binlog_format=ROW
+wsrep_on=ON
+wsrep_provider=/usr/lib/galera/libgalera_smm.so
+wsrep_provider_options=gcache.size=4M
+END
+# A script stands in for the commands of Db2: a standby database that can take over. The agent only checks that ksh exists.
+ln -sf /bin/sh /usr/bin/ksh
+useradd --create-home --home-dir /srv/db2 db2inst
+mkdir -p /srv/db2/sqllib/bin
+cd /srv/db2/sqllib
+echo 'export DB2INSTANCE=db2inst PATH=/srv/db2/sqllib/bin:$PATH' > db2profile
+cat > bin/db2 <<'END'
+#!/bin/sh
+role=/srv/db2/role
+case ${0##*/}:$1 in
+  db2start:*) echo Standby > $role ;;
+  db2stop:*) rm $role ;;
+  db2nps:*) if [ -e $role ]; then printf 'db2inst  1 db2%s\n' sysc wdog ckpwd acd; fi ;;
+  db2pd:*) printf 'Role State\n%s Peer\n' "$(cat $role)" ;;
+  db2:get) printf 'HADR database role = STANDBY\nHADR_TIMEOUT = 60\nHADR_PEER_WINDOW = 60\n' ;;
+  db2:takeover) echo Primary > $role ;;
+esac
+END
+chmod +x db2profile bin/db2
+for command in db2start db2stop db2nps db2pd; do ln -s db2 bin/$command; done
