@@ -13,7 +13,7 @@ import { KNOWN_DIFFERENCES } from './known-differences.ts';
 const RECORDS =
   process.env.PACEMAKER_CONFORMANCE ?? join(import.meta.dirname, '../../../../shared/conformance');
 const CHECKER = join(RECORDS, 'cli/check.mjs');
-const SAMPLE_INTERVAL = 10;
+const SAMPLE_INTERVAL = process.env.PACEMAKER_ALL_RECORDS === '1' ? 1 : 10;
 
 interface Verdict {
   readonly id: string;
@@ -32,10 +32,19 @@ const skip = !existsSync(CHECKER) && `${CHECKER} is missing`;
 test('the commands answer like those of Pacemaker', { skip }, context => {
   const verdicts = checkCommands();
   assert.notEqual(verdicts.length, 0);
+  context.diagnostic(`${verdicts.filter(agrees).length} of ${verdicts.length} records agree`);
   for (const verdict of verdicts.filter(verdict => agrees(verdict) && isKnown(verdict)))
     context.diagnostic(`agrees now, delete it from known-differences.ts: ${describeVerdict(verdict)}`);
   const differences = verdicts.filter(verdict => !agrees(verdict) && !isKnown(verdict));
   assert.deepEqual(differences.map(describeVerdict), [], `new differences; see "node ${CHECKER} --show ID"`);
+});
+
+test('each known difference has a row in docs/differences.md', () => {
+  const rows = readFileSync(join(import.meta.dirname, '../../../docs/differences.md'), 'utf8');
+  assert.deepEqual(
+    Object.values(KNOWN_DIFFERENCES).filter(subject => !rows.includes(`\n| ${subject} |`)),
+    [],
+  );
 });
 
 function checkCommands(): readonly Verdict[] {
