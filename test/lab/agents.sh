@@ -45,6 +45,8 @@ su postgres -c '/usr/lib/postgresql/*/bin/initdb -D /srv/pg' > /srv/pg.log 2>&1
 chown mysql /srv/db
 mariadb-install-db --user=mysql --datadir=/srv/db > /srv/db.log 2>&1
 chown redis /srv/redis /run/redis
+# The agent galera queries the server only at the default socket.
+install -d -o mysql /run/mysqld
 cp -a /srv/db /srv/galera
 printf 'version: 2.1\nuuid: 11111111-1111-1111-1111-111111111111\nseqno: 0\nsafe_to_bootstrap: 1\n' > /srv/galera/grastate.dat
 chown mysql /srv/galera/grastate.dat
