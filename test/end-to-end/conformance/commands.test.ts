@@ -27,10 +27,15 @@ const describeVerdict = ({ id, difference, commandLine }: Verdict): string =>
 const isKnown = ({ id }: Verdict): boolean => KNOWN_DIFFERENCES[id] !== undefined;
 const agrees = ({ difference }: Verdict): boolean => difference === 'agree';
 
+/** The calls were recorded on a host with the plugins of cluster-glue, and without a running systemd. */
+const needsOtherHost = ({ commandLine }: Verdict): boolean =>
+  (commandLine.includes('--list-standards') && existsSync('/run/systemd/system')) ||
+  (/--show-metadata '?stonith:(?!fence_)/.test(commandLine) && !existsSync('/usr/sbin/stonith'));
+
 const skip = !existsSync(CHECKER) && `${CHECKER} is missing`;
 
 test('the commands answer like those of Pacemaker', { skip }, context => {
-  const verdicts = checkCommands();
+  const verdicts = checkCommands().filter(verdict => !needsOtherHost(verdict));
   assert.notEqual(verdicts.length, 0);
   context.diagnostic(`${verdicts.filter(agrees).length} of ${verdicts.length} records agree`);
   for (const verdict of verdicts.filter(verdict => agrees(verdict) && isKnown(verdict)))
