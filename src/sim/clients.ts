@@ -5,7 +5,7 @@ import type { CibRequest, ClientReply, ClientRequest } from '../core/messages/cl
 import { type NodeName, resourceId } from '../core/model/names.ts';
 import { element, type XmlElement } from '../core/xml/element.ts';
 import { primitiveElement, TICKET } from './configuration.ts';
-import { ATTRIBUTE_COUNTER, COUNTERS, type Counter, writeCounter } from './counters.ts';
+import { ATTRIBUTE_COUNTER, COUNTERS, type Counter, readCounter, writeCounter } from './counters.ts';
 import { drawDelay, pickWeighted } from './faults.ts';
 import { CLIENT_ACTIONS, type ClientAction, type PrimitiveSpec, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
@@ -108,6 +108,8 @@ export class Clients {
     this.send(request, (reply, from) => {
       this.#pendingCounters.delete(counter);
       if (reply === 'lost' || !reply.ok) return;
+      // A deletion also succeeds in a CIB without the counters, which clients have configured on an empty disk.
+      if (counter === 'delete' && readCounter(from?.supervisor?.process.state.cib.cib, counter) === 0) return;
       const membership = from?.supervisor?.membership ?? NO_MEMBERSHIP;
       const { peers, configuredNodes } = membership;
       const isOnOneDisk = configuredNodes.length === 2 && hasFailingDisk(this.#world);

@@ -57,13 +57,14 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   const { id, target, requestedAction: action, client } = order;
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
   const { runResult: _, ...operation } = turn.state.operations.get(id) ?? {
-    ...{ id, target, action, client, coordinator, origin: coordinator },
+    ...{ id, target, action, client, origin: coordinator },
     mergedRequests: [],
     // If the target is a member, an earlier step may have restarted it.
     targetRejoined: turn.state.members.includes(target),
     hasReceivedRequest: false,
   };
-  setOperation(turn, { ...operation, run: order });
+  // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
+  setOperation(turn, { ...operation, coordinator, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
 }
 
