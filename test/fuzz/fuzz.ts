@@ -45,17 +45,20 @@ export async function fuzz(options: FuzzOptions): Promise<FuzzResult> {
   const problems: string[] = [];
   const result = { problems, acceptedRequests: 0, acceptedMessages: 0 };
   const random = new Random(seed);
-  let heap: number | undefined;
+  const heaps: number[] = [];
   const runBatches = (count: number, run: (fuzzed: FuzzCluster, inputs: number) => void): void => {
     for (let done = 0; done < count; done += INPUTS_PER_CLUSTER) {
       run(createFuzzCluster(problems), Math.min(INPUTS_PER_CLUSTER, count - done));
       if (done % 10_000 !== 0 || done === 0) continue;
       const used = measureHeap();
-      heap ??= used;
+      heaps.push(used);
       log(
         `${done} of ${count}, ${problems.length} problems, ${Math.round(used / 1e6)} MB, ${problems.at(-1) ?? ''}`,
       );
-      if (used > heap + MAX_GROWTH) problems.push(`memory grew from ${heap} to ${used} bytes`);
+      // One reading can include a large document of the last cluster. A leak is in the next one, too.
+      const [heap = used] = heaps;
+      if (Math.min(...heaps.slice(-2)) > heap + MAX_GROWTH)
+        problems.push(`memory grew from ${heap} to ${used} bytes`);
     }
   };
   runBatches(requests, (fuzzed, inputs) => {

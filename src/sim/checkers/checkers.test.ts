@@ -249,7 +249,9 @@ test('a requested fencing may be repeated only if its result was lost', () => {
   for (const lostResults of [0, 1]) {
     const settings = drawSettings(1, 3);
     const fencing = { ...settings.fencing, failureShare: 0, hangShare: 0, lostReplyShare: 0 };
-    const world = new World({ settings: { ...settings, fencing, noQuorumPolicy: 'stop', watchdogs: false } });
+    const world = new World({
+      settings: { ...settings, fencing, fenceDevices: 'one', noQuorumPolicy: 'stop', watchdogs: false },
+    });
     const checker = new UnjustifiedFencingChecker(world);
     world.findNode(n2)?.powerOn();
     const timeout = milliseconds(60_000);

@@ -55,6 +55,10 @@ export class UnjustifiedFencingChecker extends Checker {
     const { failureShare, hangShare, lostReplyShare } = this.#world.settings.fencing;
     // A fencing that seems to have failed is repeated.
     if (failureShare + hangShare + lostReplyShare > 0) this.#isJustified = true;
+    // A repair can switch the target on between two devices. The second one, and the DC, then switch it off again.
+    const { fenceDevices, features } = this.#world.settings;
+    if (fenceDevices === 'two-levels' && features.needsBothDevices)
+      this.#allowed.set(request.target, Number.POSITIVE_INFINITY);
     this.#allowFencing(request.target);
     if (!this.#world.isComplete && RESTARTS.some(kind => this.#faults.has(kind)))
       this.#allowFencing(request.target);
