@@ -14,7 +14,7 @@ export interface SocketConnectionOptions {
   readonly path: string;
   /** Name of the command-line tool, for logs and for the CIB attribute `update-client`. */
   readonly name: string;
-  /** The user of the requests. Only root and hacluster can name another user. */
+  /** The user of the requests. Only root, hacluster and the account of the daemon can name another user. */
   readonly user?: User;
   /** Maximum time to wait for a reply. Default: no limit. */
   readonly timeout?: Duration;

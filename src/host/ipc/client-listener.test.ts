@@ -53,6 +53,7 @@ test('only root and hacluster can act for another user', () => {
     name: 'web',
   });
   assert.equal(identify(greeting, 'bob'), undefined);
+  assert.equal(identifyClient(greeting, { user: 'bob', groups: [] }, 'bob')?.user, 'alice');
   assert.equal(identify('{"hello":"web","for":"alice"}', 'hacluster'), undefined);
   assert.equal(identify('{"hello":"web"}', 'bob')?.user, 'bob');
 });

@@ -20,7 +20,7 @@ import {
 
 import { decodeMessage, encodeMessage } from '../../core/messages/json.ts';
 import { LineChannel } from './line-channel.ts';
-import { authenticate } from './peer-credentials.ts';
+import { authenticate, readOwnUser } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
 
 const MAX_CLIENTS = 1000;
@@ -47,6 +47,7 @@ export class ClientListener {
   readonly #receivers = new Map<ClientId, Receiver>();
   readonly #server: Server;
   #lastClient = 0;
+  #ownUser: string | undefined;
 
   constructor(post: (event: ClientEvent) => void) {
     this.#post = post;
@@ -109,6 +110,7 @@ export class ClientListener {
   }
 
   async #accept(socket: Socket): Promise<void> {
+    this.#ownUser ??= await readOwnUser();
     const identity = await authenticate(socket, 'clients');
     if (identity === undefined || this.#receivers.size >= MAX_CLIENTS) {
       socket.destroy();
@@ -122,7 +124,7 @@ export class ClientListener {
           this.#handleRequest(client, channel, line);
           return;
         }
-        const clientIdentity = identifyClient(line, identity);
+        const clientIdentity = identifyClient(line, identity, this.#ownUser);
         if (clientIdentity === undefined) {
           channel.abort('greeting for another user');
           return;
@@ -171,15 +173,20 @@ const MAX_NAME_LENGTH = 64;
 
 /**
  * Reads the first line of a client: its name and, in `for`, the user of its requests. `pacemaker-web` names its logged-in user. Returns
- * nothing if the process has no permission to act for other users.
+ * nothing if the process has no permission to act for other users. The daemon's own account has it, as in a demo without root.
  */
-export function identifyClient(line: string, peer: ClientIdentity): ClientIdentity | undefined {
+export function identifyClient(
+  line: string,
+  peer: ClientIdentity,
+  ownUser?: string,
+): ClientIdentity | undefined {
   const decoded = decodeMessage(line);
   const greeting: { readonly hello?: unknown; readonly for?: unknown } =
     decoded.ok && decoded.value instanceof Object ? decoded.value : {};
   const name = typeof greeting.hello === 'string' ? greeting.hello.slice(0, MAX_NAME_LENGTH) : '';
   const identity = { ...peer, name: name === '' || TEXT.check(name) !== undefined ? 'unknown' : name };
   if (greeting.for === undefined) return identity;
-  const isAllowed = isUnrestricted(peer.user) && USER.check(greeting.for) === undefined;
+  const isAllowed =
+    (isUnrestricted(peer.user) || peer.user === ownUser) && USER.check(greeting.for) === undefined;
   return isAllowed ? { ...identity, ...(greeting.for as User) } : undefined;
 }

@@ -109,3 +109,10 @@ function fileDescriptorOf(socket: Socket): number {
   assert(handle?.fd !== undefined && handle.fd >= 0, 'a connected socket has a descriptor');
   return handle.fd;
 }
+
+/** The account of this process, named like that of a peer. */
+export async function readOwnUser(): Promise<string> {
+  libc ??= loadLibc();
+  const uid = process.getuid?.() ?? 0;
+  return (await libc).userOf(uid) ?? String(uid);
+}
