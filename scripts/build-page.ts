@@ -1,32 +1,60 @@
-/** `build-page.ts FOLDER`: writes the web page, its worker and its font to a folder. */
-import { copyFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { build } from 'esbuild';
+/** `build-page.ts FOLDER`: writes the web page, its worker, its font and the playground to a folder. */
+import { hash } from 'node:crypto';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type BuildOptions, build } from 'esbuild';
 
 const ROOT = join(import.meta.dirname, '..');
 const SOURCE = join(ROOT, 'src/page');
-const FONT = 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
+const FONT = join(ROOT, 'node_modules/@fontsource-variable/inter/files/inter-latin-wght-normal.woff2');
+
+const OPTIONS = {
+  absWorkingDir: SOURCE,
+  bundle: true,
+  platform: 'browser',
+  format: 'esm',
+  target: 'es2024',
+  jsx: 'automatic',
+  minify: true,
+  define: { 'process.env.NODE_ENV': '"production"' },
+  external: ['inter.woff2'],
+  logLevel: 'warning',
+} satisfies BuildOptions;
 
 export async function buildPage(folder: string): Promise<void> {
-  await build({
-    entryPoints: {
-      page: join(SOURCE, 'page.tsx'),
-      planner: join(SOURCE, 'planner/worker.ts'),
-      style: join(SOURCE, 'page.css'),
-    },
-    outdir: folder,
-    bundle: true,
-    platform: 'browser',
-    format: 'esm',
-    target: 'es2024',
-    jsx: 'automatic',
-    minify: true,
-    define: { 'process.env.NODE_ENV': '"production"' },
-    external: ['inter.woff2'],
-    logLevel: 'warning',
-  });
+  const [playground] = await Promise.all([
+    build({ ...OPTIONS, entryPoints: ['playground/playground.tsx'], write: false }),
+    build({
+      ...OPTIONS,
+      entryPoints: { page: 'page.tsx', style: 'page.css' },
+      splitting: true,
+      outdir: folder,
+    }),
+    build({ ...OPTIONS, entryPoints: { planner: 'data/worker.ts' }, outdir: folder }),
+  ]);
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(SOURCE, file), join(folder, file));
-  copyFileSync(join(ROOT, FONT), join(folder, 'inter.woff2'));
+  copyFileSync(FONT, join(folder, 'inter.woff2'));
+  writeFileSync(join(folder, 'playground.html'), embedFiles(folder, playground.outputFiles[0]?.text ?? ''));
 }
 
-if (import.meta.main) await buildPage(process.argv[2] as string);
+/** One file that works without a server. Its policy forbids all connections. */
+function embedFiles(folder: string, code: string): string {
+  const read = (name: string, encoding: BufferEncoding = 'utf8'): string =>
+    readFileSync(join(folder, name), encoding);
+  // In a script element, the begin of an HTML comment changes the parsing.
+  const script = code.replaceAll('<!--', '\\x3c!--');
+  const style = read('style.css').replace(
+    'inter.woff2',
+    `data:font/woff2;base64,${read('inter.woff2', 'base64')}`,
+  );
+  const policy = `default-src 'none'; script-src 'sha256-${hash('sha256', script, 'base64')}'; style-src 'unsafe-inline'; font-src data:; img-src data:`;
+  return read('index.html')
+    .replace('icon.svg', `data:image/svg+xml;base64,${read('icon.svg', 'base64')}`)
+    .replace(
+      /<link rel="stylesheet".*/,
+      () => `<meta http-equiv="Content-Security-Policy" content="${policy}"><style>${style}</style>`,
+    )
+    .replace(/<script.*/, () => `<script type="module">${script}</script>`);
+}
+
+if (import.meta.main) await buildPage(resolve(process.argv[2] as string));

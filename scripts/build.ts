@@ -47,6 +47,7 @@ const PROGRAMS: readonly Program[] = [
   ...tools,
   ...daemons.map(name => ({ name, source: createEntryPoint(`./src/host/main/${name}.ts`) })),
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
+  { name: 'planner-worker', source: `import './src/host/main/planner-worker.ts';` },
   { name: 'crm', source: `import './src/crmsh/main.ts';` },
   { name: 'pacemaker-demo', source: `import './src/demo/main.ts';` },
   { name: 'fence-bus', source: `import './src/demo/fence-bus.ts';` },

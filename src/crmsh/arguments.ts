@@ -7,6 +7,8 @@ export interface ShellArguments {
   readonly options: ShellOptions;
   readonly file?: string;
   readonly shadow?: string;
+  /** Of the plan that the command must still have. */
+  readonly token?: string;
   /** The folder of a node, or a folder with subfolders for several nodes. */
   readonly nodeFolder?: string;
   readonly show?: 'help' | 'version';
@@ -25,6 +27,7 @@ Executes a command of the cluster shell. Without a command, starts an interactiv
   -F, --force          skip confirmations and ignore warnings
   -n, --no             answer all confirmations with no
   -p, --plan           show what the command would start, stop and move, and change nothing
+      --token TOKEN    commit the change only if --plan would still print this token; both can also end a command
   -w, --wait           after each change, wait until the cluster has no pending actions
   -o, --opt NAME=VALUE set an option of the shell (see "crm options help")
       --history PATH   use the report PATH for "crm history"
@@ -50,7 +53,7 @@ const OPTIONS_WITH_VALUE: Readonly<Record<string, string>> = {
   '-o': '--opt',
   '-X': '--profile',
 };
-const LONG_OPTIONS_WITH_VALUE = [...Object.values(OPTIONS_WITH_VALUE), '--history', '--scriptdir'];
+const LONG_OPTIONS_WITH_VALUE = [...Object.values(OPTIONS_WITH_VALUE), '--history', '--scriptdir', '--token'];
 
 interface ParsedOptions {
   readonly options: ShellOptions;
@@ -89,6 +92,7 @@ export function parseArguments(
     ...(values['--file'] === undefined ? {} : { file: values['--file'] }),
     ...(values['--cib'] === undefined ? {} : { shadow: values['--cib'] }),
     ...(values['--host'] === undefined ? {} : { nodeFolder: values['--host'] }),
+    ...(values['--token'] === undefined ? {} : { token: values['--token'] }),
     ...(show === undefined ? {} : { show }),
   };
 }

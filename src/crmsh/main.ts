@@ -9,7 +9,6 @@ import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
 import { runCommand } from '../host/remote/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
-import { planCommand, refuseCommand } from './shell/plan.ts';
 import { Session } from './shell/session.ts';
 import { readSavedOptions } from './shell/settings.ts';
 import { Shell } from './shell/shell.ts';
@@ -38,7 +37,7 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
     {
       environment,
       connect,
-      runCommand: options.plan ? refuseCommand : runCommand,
+      runCommand,
       writeOutput: text => void process.stdout.write(text),
       writeError: text => void process.stderr.write(text),
       readStandardInput: () => readAll(process.stdin),
@@ -64,8 +63,11 @@ async function main(): Promise<number> {
     const { selectShadow } = await import('./commands/cib.ts');
     if (!(await selectShadow(session, args.shadow))) return 1;
   }
-  const run = () => runCommands(new Shell(session), args);
-  const ok = await (args.options.plan ? planCommand(session, run) : run());
+  const run = (target: Session) => runCommands(new Shell(target), args);
+  const isPlanned = args.options.plan || args.token !== undefined;
+  const ok = await (isPlanned
+    ? (await import('./shell/plan.ts')).planCommand(session, run, args.token)
+    : run(session));
   await session.close();
   return ok ? 0 : 1;
 }

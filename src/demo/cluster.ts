@@ -28,7 +28,7 @@ export class DemoError extends Error {
 export class DemoCluster {
   readonly #layout: Layout;
   readonly #programFolder: string;
-  readonly #machines: readonly Machine[];
+  readonly machines: readonly Machine[];
   readonly #controlServer: Server;
   #hub: ChildProcess | undefined;
   #isRunning = false;
@@ -36,7 +36,7 @@ export class DemoCluster {
   constructor(layout: Layout, programFolder: string) {
     this.#layout = layout;
     this.#programFolder = programFolder;
-    this.#machines = layout.nodes.map(
+    this.machines = layout.nodes.map(
       name => new Machine({ name, folder: nodeFolder(layout, name), programFolder }),
     );
     this.#controlServer = createServer(socket => {
@@ -55,14 +55,14 @@ export class DemoCluster {
     removeStaleSocket(controlSocket(this.#layout));
     this.#controlServer.listen(socketPath(controlSocket(this.#layout)));
     await once(this.#controlServer, 'listening');
-    for (const machine of this.#machines) machine.switchOn();
+    for (const machine of this.machines) machine.switchOn();
   }
 
   /** Ends all processes of the cluster and removes its sockets. */
   async stop(): Promise<void> {
     this.#isRunning = false;
     this.#controlServer.close();
-    for (const machine of this.#machines) machine.switchOff();
+    for (const machine of this.machines) machine.switchOff();
     const hub = this.#hub;
     if (hub !== undefined && hub.exitCode === null && hub.signalCode === null) {
       hub.kill();
@@ -120,14 +120,14 @@ export class DemoCluster {
       case 'heal':
         return this.#partition([]);
       case 'machines':
-        return `ok ${this.#machines.map(({ name, power }) => `${name}=${power}`).join(' ')}`;
+        return `ok ${this.machines.map(({ name, power }) => `${name}=${power}`).join(' ')}`;
       default:
         return `error unknown command ${command}`;
     }
   }
 
   async #power(name: string, action: string): Promise<string> {
-    const machine = this.#machines.find(machine => machine.name === name);
+    const machine = this.machines.find(machine => machine.name === name);
     if (machine === undefined) return `error there is no node ${name}`;
     switch (action) {
       case 'on':

@@ -12,7 +12,7 @@ export function formatGuide({
   readonly layout: Layout;
   readonly endpoint: Endpoint;
   /** Address of the web page. */
-  readonly page: string;
+  readonly page: string | undefined;
 }): string {
   const folder = relative(process.cwd(), layout.folder) || '.';
   const bin = relative(process.cwd(), findProjectFolder()) || '.';
@@ -20,7 +20,7 @@ export function formatGuide({
   const width = Math.max(...examples.map(([description]) => description.length)) + 2;
   return [
     '',
-    `The cluster is running. Its web page: ${page}`,
+    `The cluster is running.${page === undefined ? '' : ` Its web page: ${page}`}`,
     '',
     'For the command line, open another terminal in this folder and type:',
     '',

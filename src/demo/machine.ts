@@ -1,5 +1,5 @@
 /**
- * A simulated machine: a node with a power switch and an init system. The init system starts the node's two daemons and
+ * A simulated machine: a node with a power switch and an init system. The init system starts the node's daemons and
  * restarts them after a failure. Switching off the power kills all processes of the node.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -11,8 +11,7 @@ import { killNodeProcesses } from '../host/node-processes.ts';
 
 export type Power = 'on' | 'off';
 
-const DAEMONS = ['pacemaker-execd', 'pacemakerd'] as const;
-type Daemon = (typeof DAEMONS)[number];
+type Daemon = 'pacemaker-execd' | 'pacemakerd' | 'pacemaker-web';
 
 /** Delay before restarting a daemon that ran for less than this time. */
 export const RESTART_DELAY_MS = 1000;
@@ -21,6 +20,11 @@ export class Machine {
   readonly name: NodeName;
   readonly #folder: string;
   readonly #programFolder: string;
+  /** The daemons that start at each boot, with their arguments. */
+  readonly #enabled = new Map<Daemon, readonly string[]>([
+    ['pacemaker-execd', []],
+    ['pacemakerd', []],
+  ]);
   readonly #daemons = new Map<Daemon, ChildProcess>();
   readonly #restartTimers = new Set<NodeJS.Timeout>();
   #power: Power = 'off';
@@ -35,12 +39,17 @@ export class Machine {
     return this.#power;
   }
 
+  enable(daemon: Daemon, args: readonly string[]): void {
+    this.#enabled.set(daemon, args);
+    if (this.#power === 'on') this.#start(daemon);
+  }
+
   switchOn(): void {
     if (this.#power === 'on') return;
     this.#power = 'on';
     // As a boot empties /run.
     rmSync(pathsOf(this.#folder).agentStateFolder, { recursive: true, force: true });
-    for (const daemon of DAEMONS) this.#start(daemon);
+    for (const daemon of this.#enabled.keys()) this.#start(daemon);
   }
 
   /** Returns false if some processes could not be killed. */
@@ -56,7 +65,7 @@ export class Machine {
     mkdirSync(join(this.#folder, 'log'), { recursive: true });
     const errorLog = openSync(join(this.#folder, 'log', `${daemon}.stderr`), 'a');
     const startedAt = performance.now();
-    const child = spawn(join(this.#programFolder, daemon), [], {
+    const child = spawn(join(this.#programFolder, daemon), this.#enabled.get(daemon) ?? [], {
       // A process group of its own, so that Ctrl-C in the terminal signals only the demo.
       detached: true,
       stdio: ['ignore', 'ignore', errorLog],

@@ -27,7 +27,7 @@ import {
   sharedFolder,
 } from './layout.ts';
 import { findDc, listPendingConditions } from './readiness.ts';
-import { WebPage } from './web-page.ts';
+import { startWebPages } from './web-page.ts';
 
 const runProgram = promisify(execFile);
 const programFolder = join(findProjectFolder(), 'bin');
@@ -51,6 +51,7 @@ Options:
       --nodes N       number of nodes, 1 to ${MAX_NODES} (default: 3)
       --port PORT     port of the web server (default: 8088, or the next free port)
       --check         exit when all resources run: status 0 if the start was successful
+      --no-page       do not start pacemaker-web on the nodes
   -h, --help          show this help
 
 Commands:
@@ -64,6 +65,7 @@ interface Settings {
   readonly layout: Layout;
   readonly endpoint: Endpoint;
   readonly check: boolean;
+  readonly hasPage: boolean;
 }
 
 async function main(): Promise<number> {
@@ -81,7 +83,7 @@ async function main(): Promise<number> {
   if (reply !== undefined) throw new DemoError(`a demo is already running in ${folder}`);
   const address = chooseAddress(layout);
   const port = await findFreePort(address, firstPort);
-  return runDemo({ layout, endpoint: { address, port }, check: values.check });
+  return runDemo({ layout, endpoint: { address, port }, check: values.check, hasPage: !values['no-page'] });
 }
 
 function readArguments() {
@@ -93,6 +95,7 @@ function readArguments() {
         dir: { type: 'string', short: 'd', default: '.demo' },
         port: { type: 'string', default: '8088' },
         check: { type: 'boolean', default: false },
+        'no-page': { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
       },
     });
@@ -119,7 +122,7 @@ async function sendCommand(folder: string, words: readonly string[]): Promise<nu
   return 0;
 }
 
-async function runDemo({ layout, endpoint, check }: Settings): Promise<number> {
+async function runDemo({ layout, endpoint, check, hasPage }: Settings): Promise<number> {
   // When the terminal is closed, writing to it fails, but the cluster must still be stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const cluster = new DemoCluster(layout, programFolder);
@@ -131,19 +134,19 @@ async function runDemo({ layout, endpoint, check }: Settings): Promise<number> {
   createFolders(layout);
   mkdirSync(join(sharedFolder(layout), 'web'));
   writeFileSync(join(sharedFolder(layout), 'web', 'index.html'), WEB_PAGE);
-  let page: WebPage | undefined;
   try {
     const outcome = await Promise.race([interrupted, startCluster(cluster, layout, endpoint)]);
     if (outcome === 'interrupted') return 130;
     process.stdout.write(await readStatus(layout));
     if (check) return 0;
-    page = await WebPage.start(layout, programFolder, await findFreePort(LOOPBACK, PAGE_PORT));
-    process.stdout.write(formatGuide({ layout, endpoint, page: page.url }));
+    const page = hasPage
+      ? await startWebPages(cluster, layout, await findFreePort(LOOPBACK, PAGE_PORT))
+      : undefined;
+    process.stdout.write(formatGuide({ layout, endpoint, page }));
     await interrupted;
     return 0;
   } finally {
     process.stdout.write('Stopping the cluster …\n');
-    page?.stop();
     await cluster.stop();
   }
 }

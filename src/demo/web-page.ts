@@ -1,44 +1,42 @@
-/** The web page of the demo: `pacemaker-web`, connected to any node that answers. */
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+/** The web page of the demo: `pacemaker-web` on each machine, at a loopback address of its own. */
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
+import { pathsOf } from '../core/model/node-paths.ts';
 import { findProjectFolder } from '../host/project-folder.ts';
-import { DemoError } from './cluster.ts';
-import type { Layout } from './layout.ts';
+import { type DemoCluster, DemoError } from './cluster.ts';
+import { type Layout, nodeFolder } from './layout.ts';
 
-const run = promisify(execFile);
+const POLL_MS = 50;
+const START_TIMEOUT_MS = 120_000;
 
-export class WebPage {
-  /** Address with the key of the page. */
-  readonly url: string;
-  readonly #server: ChildProcess;
-
-  private constructor(url: string, server: ChildProcess) {
-    this.url = url;
-    this.#server = server;
+/** Returns the address of the first node's page, with its key. */
+export async function startWebPages(cluster: DemoCluster, layout: Layout, port: number): Promise<string> {
+  const pageFolder = join(layout.folder, 'page');
+  const secret = randomBytes(32);
+  const paths = layout.nodes.map(node => pathsOf(nodeFolder(layout, node)));
+  await promisify(execFile)(process.execPath, [
+    join(findProjectFolder(), 'scripts/build-page.ts'),
+    pageFolder,
+  ]);
+  for (const { webSecretFile } of paths) writeFileSync(webSecretFile, secret, { mode: 0o600 });
+  for (const [index, machine] of cluster.machines.entries())
+    machine.enable('pacemaker-web', [
+      '--address',
+      `127.0.0.${index + 1}`,
+      '--port',
+      String(port),
+      '--page',
+      pageFolder,
+    ]);
+  const file = paths[0]?.webAddressFile ?? '';
+  for (let elapsed = 0; !existsSync(file); elapsed += POLL_MS) {
+    if (elapsed > START_TIMEOUT_MS)
+      throw new DemoError(`pacemaker-web did not start: see ${paths[0]?.logFolder}`);
+    await wait(POLL_MS);
   }
-
-  static async start({ folder }: Layout, programFolder: string, port: number): Promise<WebPage> {
-    const pageFolder = join(folder, 'page');
-    await run(process.execPath, [join(findProjectFolder(), 'scripts/build-page.ts'), pageFolder]);
-    const options = ['--port', String(port), '--page', pageFolder];
-    const server = spawn(join(programFolder, 'pacemaker-web'), options, {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, [NODE_FOLDER_VARIABLE]: folder },
-    });
-    const started = once(server.stdout, 'data').then(() =>
-      readFileSync(pathsOf(folder).webAddressFile, 'utf8').trim(),
-    );
-    const ended = once(server, 'exit').then(() => {
-      throw new DemoError('pacemaker-web did not start');
-    });
-    return new WebPage(await Promise.race([started, ended]), server);
-  }
-
-  stop(): void {
-    this.#server.kill();
-  }
+  return readFileSync(file, 'utf8').trim();
 }

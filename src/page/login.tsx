@@ -1,42 +1,40 @@
 import { type FormEvent, type ReactNode, useState } from 'react';
-import { connect } from './live.ts';
+import { connect, server } from './data/server.ts';
 
 /** For members of the group haclient. */
-export function LoginPage(): ReactNode {
-  const [message, setMessage] = useState('');
+export function LoginPage({ reason = '' }): ReactNode {
+  const [message, setMessage] = useState(reason);
   const [isWaiting, setWaiting] = useState(false);
   const logIn = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
     const { user, password } = Object.fromEntries(new FormData(event.currentTarget));
     setWaiting(true);
-    const response = await fetch('/api/v1/login', {
-      method: 'POST',
-      headers: { 'Content-Type': 'application/json' },
-      body: JSON.stringify({ user, password }),
-    });
+    await server
+      .request('POST login', { body: { user, password } })
+      .then(connect, (error: Error) => setMessage(error.message));
     setWaiting(false);
-    if (response.ok) connect();
-    else setMessage(((await response.json()) as { message: string }).message);
   };
   return (
-    <form className="sheet login" onSubmit={event => void logIn(event)}>
-      <h1>Cluster</h1>
-      <label>
-        User
-        <input name="user" autoComplete="username" required />
-      </label>
-      <label>
-        Password
-        <input name="password" type="password" autoComplete="current-password" required />
-      </label>
-      <button type="submit" className="main" disabled={isWaiting}>
-        {isWaiting ? 'Checking …' : 'Log in'}
-      </button>
-      <p role="alert">{message}</p>
-      <p className="hint">
-        With an account of this host that belongs to the group haclient. Or open the address that{' '}
-        <code>pacemaker-web --show-address</code> prints there.
-      </p>
-    </form>
+    <main>
+      <form className="sheet login" onSubmit={event => void logIn(event)}>
+        <h1>Cluster</h1>
+        <label>
+          User
+          <input name="user" autoComplete="username" required />
+        </label>
+        <label>
+          Password
+          <input name="password" type="password" autoComplete="current-password" required />
+        </label>
+        <button type="submit" className="button main" disabled={isWaiting}>
+          {isWaiting ? 'Checking …' : 'Log in'}
+        </button>
+        <p role="alert">{message}</p>
+        <p className="hint">
+          With an account of this host that belongs to the group haclient. Or open the address that{' '}
+          <code>pacemaker-web --show-address</code> prints there.
+        </p>
+      </form>
+    </main>
   );
 }

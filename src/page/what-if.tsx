@@ -1,172 +1,170 @@
 /** The recovery after assumed failures, simulated on this page. */
-import { type ReactNode, useState } from 'react';
-import type { Assumptions, NodeLoss } from '../core/rehearsal/node-loss.ts';
-import type { Overview } from '../core/report/overview/overview.ts';
-import { EffectItem, LossCell } from './effects.tsx';
-import { Matrix } from './matrix.tsx';
-import type { Forecast } from './planner/questions.ts';
-import { usePlanner } from './planner/use-planner.ts';
-import { select, useSelection } from './selection.ts';
-import { StateSymbol } from './symbols.tsx';
+import type { ReactNode } from 'react';
+import { groupNodes } from '../core/rehearsal/node-groups.ts';
+import { formatNames } from '../planning/names.ts';
+import { usePlanner, useSeries } from './data/queries.ts';
+import { select, splitList, useSelection } from './data/selection.ts';
+import { Matrix } from './overview/matrix.tsx';
+import {
+  Button,
+  Choice,
+  Link,
+  type PageProps,
+  Pending,
+  Sheet,
+  State,
+  Table,
+  Tabs,
+  Title,
+} from './parts/controls.tsx';
+import { Effects, LossCell, listLosableNodes } from './parts/effects.tsx';
 
-export function WhatIfPage({ overview }: { readonly overview: Overview }): ReactNode {
+const NOTHING = { lost: '', standby: '', revoked: '', failed: '' };
+
+export function WhatIfPage({ overview }: PageProps): ReactNode {
   const selection = useSelection();
-  const { assumptions } = selection;
-  const { answer, error } = usePlanner(overview.version, { kind: 'forecast', assumptions });
+  const { answer, error } = usePlanner('forecast', {
+    lostNodes: splitList(selection.lost),
+    standbyNodes: splitList(selection.standby),
+    revokedTickets: splitList(selection.revoked),
+    failedResources: splitList(selection.failed),
+  });
   return (
-    <main>
+    <div className="page">
+      <Title text="What if" hint="simulated in this browser; the cluster is not touched">
+        <Button onClick={() => select(NOTHING)}>Assume nothing</Button>
+      </Title>
       <div className="columns">
         <div>
-          <AssumptionForm overview={overview} tickets={answer?.tickets ?? []} assumptions={assumptions} />
-          {error !== undefined && <p role="alert">{error}.</p>}
-          {answer !== undefined && <Effects {...answer} />}
+          <AssumptionForm overview={overview} tickets={answer?.tickets ?? []} />
+          <Sweep overview={overview} />
         </div>
-        <Losses version={overview.version} />
+        <div>
+          <Sheet
+            title="What the cluster does"
+            hint={
+              answer?.overview.cluster.quorate === false && (
+                <State name="failed">Too few nodes remain for quorum.</State>
+              )
+            }
+          >
+            {answer === undefined ? <Pending error={error} /> : <Effects effects={answer.effects} />}
+          </Sheet>
+          {answer !== undefined && (
+            <>
+              <h3 className="caption">Afterwards</h3>
+              <Matrix overview={answer.overview} selection={selection} places={undefined} />
+            </>
+          )}
+        </div>
       </div>
-      {answer !== undefined && (
-        <>
-          <h2 className="afterwards">Afterwards</h2>
-          <Matrix overview={answer.overview} selection={selection} places={undefined} />
-        </>
-      )}
-    </main>
+    </div>
   );
 }
 
-type NodeAssumption = 'none' | 'lost' | 'standby';
+const UNCHANGED = ['', 'stays as it is'] as const;
+const NODE_OPTIONS = [UNCHANGED, ['lost', 'fails'], ['standby', 'is put in standby']] as const;
+const TICKET_OPTIONS = [UNCHANGED, ['revoked', 'is revoked']] as const;
 
-const NODE_OPTIONS: Readonly<Record<NodeAssumption, string>> = {
-  none: 'stays as it is',
-  lost: 'fails',
-  standby: 'is put in standby',
-};
-
-interface FormProps {
-  readonly overview: Overview;
-  readonly tickets: readonly string[];
-  readonly assumptions: Assumptions;
-}
-
-function AssumptionForm({ overview, tickets, assumptions }: FormProps): ReactNode {
-  const { lostNodes, standbyNodes, revokedTickets } = assumptions;
-  const change = (changes: Partial<Assumptions>): void =>
-    select({ assumptions: { ...assumptions, ...changes } });
-  const assume = (node: string, assumption: NodeAssumption): void => {
-    const others = (nodes: readonly string[]): readonly string[] => nodes.filter(other => other !== node);
-    change({
-      lostNodes: [...others(lostNodes), ...(assumption === 'lost' ? [node] : [])],
-      standbyNodes: [...others(standbyNodes), ...(assumption === 'standby' ? [node] : [])],
-    });
-  };
-  const toggleTicket = (ticket: string, isRevoked: boolean): void =>
-    change({
-      revokedTickets: [...revokedTickets.filter(other => other !== ticket), ...(isRevoked ? [ticket] : [])],
-    });
+function AssumptionForm({
+  overview,
+  tickets,
+}: PageProps & { readonly tickets: readonly string[] }): ReactNode {
+  const { failed } = useSelection();
+  const primitives = overview.resources
+    .filter(({ kind }) => kind === 'primitive')
+    .map(({ id }) => [id, id] as const);
   return (
-    <section className="sheet">
-      <h2>What happens if …</h2>
-      <ul>
-        {overview.nodes.map(({ name }) => (
-          <li key={name}>
-            <label className="assumption">
-              <strong>{name}</strong>
-              <select
-                value={lostNodes.includes(name) ? 'lost' : standbyNodes.includes(name) ? 'standby' : 'none'}
-                onChange={({ target }) => assume(name, target.value as NodeAssumption)}
-              >
-                {Object.entries(NODE_OPTIONS).map(([value, text]) => (
-                  <option key={value} value={value}>
-                    {text}
-                  </option>
-                ))}
-              </select>
-            </label>
-          </li>
+    <Sheet title="Assume that">
+      <div className="form">
+        {overview.nodes
+          .filter(({ kind }) => kind !== 'guest')
+          .map(({ name }) => (
+            <Assumption key={name} name={name} options={NODE_OPTIONS} />
+          ))}
+        {tickets.map(name => (
+          <Assumption key={name} name={name} options={TICKET_OPTIONS} />
         ))}
-        {tickets.map(ticket => (
-          <li key={ticket}>
-            <label>
-              <input
-                type="checkbox"
-                checked={revokedTickets.includes(ticket)}
-                onChange={({ target }) => toggleTicket(ticket, target.checked)}
-              />{' '}
-              ticket <strong>{ticket}</strong> is revoked
-            </label>
-          </li>
-        ))}
-      </ul>
-    </section>
+        <Choice
+          label="This resource fails"
+          value={failed}
+          options={[['', 'none'], ...primitives]}
+          onChange={({ target }) => select({ failed: target.value })}
+        />
+      </div>
+    </Sheet>
   );
 }
 
-const Effects = ({ overview, effects }: Forecast): ReactNode => (
-  <section className="sheet">
-    <h2>What the cluster does</h2>
-    <ul>
-      {!overview.cluster.quorate && (
-        <li>
-          <StateSymbol name="failed" /> Too few nodes remain for quorum.
-        </li>
-      )}
-      {effects.length === 0 && (
-        <li>
-          <StateSymbol name="running" /> Nothing is started, stopped or moved.
-        </li>
-      )}
-      {effects.map(effect => (
-        <EffectItem key={effect.text} {...effect} />
-      ))}
-    </ul>
-  </section>
-);
-
-const byDamage = (left: NodeLoss, right: NodeLoss): number => right.inactive.length - left.inactive.length;
-
-/** The loss of each node, and on request of each pair of nodes, the worst first. */
-function Losses({ version }: { readonly version: string }): ReactNode {
-  const [includesPairs, setIncludesPairs] = useState(false);
-  const { answer: single } = usePlanner(version, { kind: 'losses', lost: 'node' });
-  const { answer: pairs } = usePlanner(version, includesPairs ? { kind: 'losses', lost: 'pair' } : undefined);
-  const losses = [...(single ?? []), ...(pairs ?? [])].toSorted(byDamage);
+/** Each option is a list in the address, and the name is in one of them at most. */
+function Assumption({
+  name,
+  options,
+}: {
+  readonly name: string;
+  readonly options: typeof NODE_OPTIONS | typeof TICKET_OPTIONS;
+}): ReactNode {
+  const selection = useSelection();
+  const lists = options.flatMap(([field]) =>
+    field === '' ? [] : { field, names: splitList(selection[field]) },
+  );
+  const change = (chosen: string): void =>
+    select(
+      Object.fromEntries(
+        lists.map(({ field, names }) => [
+          field,
+          (field === chosen ? [...names, name] : names.filter(other => other !== name)).join(),
+        ]),
+      ),
+    );
   return (
-    <section className="sheet">
-      <h2>Loss of each node</h2>
-      <table>
-        <thead>
-          <tr>
-            <th scope="col">Without</th>
-            <th scope="col">Services</th>
-          </tr>
-        </thead>
-        <tbody>
-          {losses.map(({ nodes, inactive }) => (
-            <tr key={nodes.join()}>
+    <Choice
+      label={name}
+      options={options}
+      value={lists.find(({ names }) => names.includes(name))?.field ?? ''}
+      onChange={({ target }) => change(target.value)}
+    />
+  );
+}
+
+const SWEEPS = { '': 'Each node', pairs: 'Each pair' };
+
+/** The results appear during the run, the worst first. */
+function Sweep({ overview }: PageProps): ReactNode {
+  const { view } = useSelection();
+  const groups = groupNodes(listLosableNodes(overview), view === 'pairs' ? 'pair' : 'node');
+  const losses = useSeries('loss', view, () => groups.map(nodes => ({ nodes })));
+  const weakPoints = losses.filter(({ inactive }) => inactive.length > 0).map(({ nodes }) => nodes.join());
+  const isDone = losses.length === groups.length;
+  return (
+    <Sheet
+      title="Sweep"
+      hint={
+        <span aria-busy={!isDone}>
+          {losses.length} of {groups.length} tried
+        </span>
+      }
+      tools={<Tabs options={SWEEPS} value={view} onChange={view => select({ view })} />}
+    >
+      <Table columns={['Without', 'Services']}>
+        {losses
+          .toSorted((left, right) => right.inactive.length - left.inactive.length)
+          .map(loss => (
+            <tr key={loss.nodes.join()}>
               <th scope="row">
-                <button
-                  type="button"
-                  className="subject"
-                  onClick={() =>
-                    select({ assumptions: { lostNodes: nodes, standbyNodes: [], revokedTickets: [] } })
-                  }
-                >
-                  {nodes.join(' and ')}
-                </button>
+                <Link to={{ ...NOTHING, lost: loss.nodes.join() }}>{loss.nodes.join(' and ')}</Link>
               </th>
-              <LossCell inactive={inactive} />
+              <LossCell loss={loss} />
             </tr>
           ))}
-        </tbody>
-      </table>
-      <p>
-        {includesPairs ? (
-          pairs === undefined && 'The loss of each pair is simulated …'
-        ) : (
-          <button type="button" className="subject" onClick={() => setIncludesPairs(true)}>
-            Also simulate the loss of each pair of nodes
-          </button>
-        )}
-      </p>
-    </section>
+      </Table>
+      {isDone && view === '' && (
+        <footer>
+          {weakPoints.length === 0
+            ? 'No node is a single point of failure.'
+            : `Services are down without ${formatNames(weakPoints)}. Their cells in the overview have the reasons.`}
+        </footer>
+      )}
+    </Sheet>
   );
 }

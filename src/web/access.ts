@@ -1,87 +1,129 @@
 /**
- * Access to the API requires a login, or the key of the server. The key changes at each start, and only root and the group
- * haclient can read its file: the accounts that can also use the command-line tools.
+ * Access to the API requires a session, a token, or the key of the server. The key has the permissions of the server's
+ * account, and only root and that account can read its file.
  */
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
+
+import { hash, timingSafeEqual } from 'node:crypto';
+import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
-import type { ClusterSource } from './cluster.ts';
-import { SESSION_SECONDS, type Sessions } from './sessions.ts';
+import { readPermissions } from '../core/cib/access/permissions.ts';
+import { canWriteSection } from '../core/cib/access/write-access.ts';
+import type { User } from '../core/messages/client.ts';
+import { type ClusterState, NO_CONNECTION } from './cluster.ts';
+import { ApiError } from './errors.ts';
+import type { Services } from './services.ts';
+import { createSession, SESSION_SECONDS, type Session } from './sessions.ts';
+import { findTokenUser } from './tokens.ts';
 
-/** Set for each request that has passed `requireLogin`. */
-export interface Access {
-  readonly Variables: {
-    /** The cluster as the user may see and change it. */
-    readonly cluster: ClusterSource;
-    /** Empty for the key of the server. */
-    readonly user: string;
-  };
+/** A request with a verified user. */
+export interface Caller extends Services {
+  readonly context: Context;
+  readonly user: User;
+  /** Absent for a token and for the key. */
+  readonly session?: Session;
 }
 
 const COOKIE = 'pacemaker-web';
 
-export const createKey = (): string => randomBytes(24).toString('base64url');
-
-export function setSessionCookie(context: Context, value: string): void {
-  setCookie(context, COOKIE, value, {
+/** Without a session, deletes the cookie. */
+export async function setSessionCookie(
+  context: Context,
+  { sessions }: Services,
+  session?: Session,
+): Promise<void> {
+  setCookie(context, COOKIE, session === undefined ? '' : await sessions.sign(session, 'cookie'), {
     httpOnly: true,
     sameSite: 'Strict',
     secure: new URL(context.req.url).protocol === 'https:',
-    maxAge: value === '' ? 0 : SESSION_SECONDS,
+    maxAge: session === undefined ? 0 : SESSION_SECONDS,
     path: '/',
   });
 }
 
-export const getSessionToken = (context: Context): string => getCookie(context, COOKIE) ?? '';
-
-/** `?key=KEY` in any address sets the cookie, and leads to the same address without the key. */
-export function acceptKey(key: string): MiddlewareHandler {
-  const isKey = createComparison(key);
-  return async (context, next) => {
-    if (!isKey(context.req.query('key') ?? '')) return next();
-    setSessionCookie(context, key);
+/** `/?key=KEY` opens a session, `/?key=TICKET` continues one. Both lead to the same address without the key. */
+export const acceptKey =
+  (services: Services): MiddlewareHandler =>
+  async (context, next) => {
     const url = new URL(context.req.url);
+    const key = url.searchParams.get('key');
+    if (key === null) return next();
+    const session = isKey(services, key)
+      ? createSession(services.account)
+      : await services.sessions.read(key, 'ticket');
+    if (session !== undefined) await setSessionCookie(context, services, session);
     url.searchParams.delete('key');
-    return context.redirect(`${url.pathname}${url.search}`);
+    return context.redirect(`/${url.search}`);
   };
+
+/** The time of the comparison does not depend on the text. */
+const isKey = ({ key }: Services, text: string): boolean =>
+  timingSafeEqual(hash('sha256', text, 'buffer'), hash('sha256', key, 'buffer'));
+
+export const findClientAddress = (context: Context): string =>
+  (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.remoteAddress ?? '';
+
+/** Accepts a session in the cookie, and a token or the key as `Authorization: Bearer …`. */
+export async function authenticate(context: Context, services: Services): Promise<Caller> {
+  const secret = /^Bearer (\S+)$/.exec(context.req.header('Authorization') ?? '')?.[1];
+  if (secret === undefined) {
+    const session =
+      (await services.sessions.read(getCookie(context, COOKIE) ?? '', 'cookie')) ?? refuseLogin();
+    return { ...services, context, session, user: { user: session.user, groups: session.groups } };
+  }
+  const address = findClientAddress(context);
+  const user = isKey(services, secret)
+    ? services.account
+    : findTokenUser(requireCib(services), { secret, address });
+  return { ...services, context, user: user ?? refuseLogin() };
 }
 
-interface AccessOptions {
-  readonly key: string;
-  readonly cluster: ClusterSource;
-  readonly sessions: Sessions;
-}
-
-/** Accepts the key and the token of a session, in the cookie or as `Authorization: Bearer KEY`. */
-export function requireLogin({ key, cluster, sessions }: AccessOptions): MiddlewareHandler<Access> {
-  const isKey = createComparison(key);
-  return async (context, next) => {
-    const bearer = /^Bearer (\S+)$/.exec(context.req.header('Authorization') ?? '')?.[1];
-    const token = bearer ?? getSessionToken(context);
-    const session = isKey(token) ? { cluster, user: '' } : sessions.find(token);
-    if (session === undefined) {
-      const message = 'Log in, or open the address that "pacemaker-web --show-address" prints on the host';
-      return context.json({ code: 'no-login', message }, 401);
-    }
-    context.set('cluster', session.cluster);
-    context.set('user', session.user);
-    return next();
-  };
+function refuseLogin(): never {
+  throw new ApiError(
+    401,
+    'no-login',
+    'Log in, or open the address that "pacemaker-web --show-address" prints on the host',
+  );
 }
 
 /** A page of another site must not change anything with the cookie of this one. */
-export const refuseForeignPages: MiddlewareHandler = async (context, next) => {
-  const { req: request } = context;
+export const refuseForeignPages: MiddlewareHandler = async ({ req: request }, next) => {
   const origin = request.header('Origin');
   if (request.method === 'GET' || origin === undefined || origin === new URL(request.url).origin)
     return next();
-  const message = `Requests from pages of ${origin} are refused`;
-  return context.json({ code: 'foreign-origin', message, problems: [] }, 403);
+  throw new ApiError(403, 'foreign-origin', `Requests from pages of ${origin} are refused`);
 };
 
-/** The time of the comparison does not depend on the text. */
-function createComparison(expected: string): (text: string) => boolean {
-  const computeDigest = (text: string): Buffer => createHash('sha256').update(text).digest();
-  const digest = computeDigest(expected);
-  return text => timingSafeEqual(computeDigest(text), digest);
+/** The whole CIB, regardless of any user. */
+export function requireCib({ cluster }: Services) {
+  if (cluster.cib === undefined) throw new ApiError(503, NO_CONNECTION.refusal, NO_CONNECTION.message);
+  return cluster.cib;
+}
+
+export function readState(caller: Caller): ClusterState {
+  requireCib(caller);
+  return caller.cluster.readState(caller.user) ?? deny(caller, 'read the configuration');
+}
+
+/** For replies that ACLs cannot filter. */
+export function readWholeState(caller: Caller): ClusterState {
+  const state = readState(caller);
+  return state.cib === caller.cluster.cib ? state : deny(caller, 'read the whole configuration');
+}
+
+/** For programs that the server runs itself. */
+export function requireWriteAccess(caller: Caller, section: string): void {
+  const { user: name, groups } = caller.user;
+  if (!canWriteSection(requireCib(caller), section, { name, groups }, caller.cluster.clock().now))
+    deny(caller, `write the section ${section}`);
+}
+
+export function requireAnyWriteAccess(caller: Caller): void {
+  const { user: name, groups } = caller.user;
+  const permissions = readPermissions(requireCib(caller), { name, groups }, caller.cluster.clock().now);
+  if (permissions?.every(({ kind }) => kind !== 'write')) deny(caller, 'change the cluster');
+}
+
+function deny({ user }: Caller, action: string): never {
+  throw new ApiError(403, 'denied', `${user.user} has no permission to ${action}`);
 }

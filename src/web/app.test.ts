@@ -1,241 +1,211 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import type { Hono } from 'hono';
-import { instant } from '../core/base/time.ts';
-import type { ClientRequest, User } from '../core/messages/client.ts';
-import { createOverview } from '../core/report/overview/overview.ts';
-import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import { expectDefined } from '../core/base/assert.ts';
+import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { parseXml } from '../core/xml/parse.ts';
-import { createApp } from './app.ts';
-import type { ClusterSource, ClusterState, LocalNode } from './cluster.ts';
-import type { CheckPassword } from './login.ts';
-import { OVERVIEW } from './openapi.ts';
+import { CibCopy } from '../planning/cib-copy.ts';
+import type { JournalEntry } from '../planning/journal.ts';
+import { readXml } from '../planning/planner.ts';
+import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/web/simulated-server.ts';
+import { History } from './history.ts';
 
-const KEY = 'a-key';
-const LOGIN = { headers: { Authorization: `Bearer ${KEY}` } };
+const LOGIN = { Authorization: `Bearer ${KEY}` };
 
-const CIB = `<cib epoch="3" num_updates="1" admin_epoch="0" have-quorum="1" dc-uuid="n1"><configuration><crm_config/>
-<nodes><node id="n1" uname="n1"/></nodes><resources><clone id="databases"><meta_attributes id="m"><nvpair id="m-p"
-name="promotable" value="true"/></meta_attributes><primitive id="db" class="ocf" provider="pacemaker" type="Dummy">
-<instance_attributes id="i"><nvpair id="i-p" name="password" value="hunter2"/></instance_attributes></primitive></clone>
-</resources><constraints/></configuration><status><node_state id="n1" uname="n1" in_ccm="true" crmd="online" join="member"
-expected="member"><lrm id="n1"><lrm_resources><lrm_resource id="db" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op
-id="db_last_0" operation_key="db_promote_0" operation="promote" transition-key="1:1:0:x" transition-magic="0:0;1:1:0:x"
-call-id="1" rc-code="0" op-status="0" interval="0"/></lrm_resource></lrm_resources></lrm></node_state></status></cib>`;
+const findNodes = ({ simulation }: SimulatedServer, id: string): readonly string[] => [
+  ...simulation.world.truth.activeOn(id).keys(),
+];
+const getCib = ({ services }: SimulatedServer) => expectDefined(services.cluster.cib, 'CIB');
+const listPlaces = (actions: readonly TimedAction[]) =>
+  actions
+    .filter(isChanging)
+    .map(({ resource, operation, node }) => `${resource} ${operation} ${node}`)
+    .sort();
 
-function readState(text = CIB): ClusterState {
-  const parsed = parseXml(text);
-  assert.ok(parsed.ok);
-  const status = readClusterStatus({ cib: parsed.root, now: instant(1_700_000_000_000) });
-  return { cib: parsed.root, overview: createOverview(status, []) };
-}
+test('the status is sent again only after a change', async context => {
+  const { call } = await startServer(context);
+  const headers = { ...LOGIN, 'If-None-Match': (await call('GET status')).headers.get('ETag') ?? '' };
+  assert.equal((await call('GET status', { headers })).status, 304);
+  await call('POST nodes/trug/standby');
+  assert.equal((await call('GET status', { headers })).status, 200);
+});
 
-const HEALTHY: LocalNode = { name: 'n1', quorate: true, hasDc: true };
-
-function createTestApp(
-  state: ClusterState | undefined = readState(),
-  localNode: LocalNode | undefined = HEALTHY,
-  pageFolder = tmpdir(),
-) {
-  const listeners = new Set<() => void>();
-  const requests: ClientRequest[] = [];
-  const cluster: { -readonly [Key in keyof ClusterSource]: ClusterSource[Key] } = {
-    state,
-    onChange: listener => {
-      listeners.add(listener);
-      return () => void listeners.delete(listener);
-    },
-    readLocalNode: async () => localNode,
-    request: async request => {
-      requests.push(request);
-      return { ok: true };
-    },
-  };
-  const users: User[] = [];
-  const openCluster = (user: User) => {
-    users.push(user);
-    return { ...cluster, state, close: () => void users.splice(users.indexOf(user), 1) };
-  };
-  const app = createApp({ cluster, key: KEY, pageFolder, checkPassword, openCluster });
-  const change = (next: ClusterState | undefined): void => {
-    cluster.state = next;
-    for (const listener of listeners) listener();
-  };
-  return { app, change, requests, users };
-}
-
-const ALICE: User = { user: 'alice', groups: ['haclient'] };
-
-const checkPassword: CheckPassword = async ({ password }) =>
-  password === 'right' ? { ok: true, user: ALICE } : { ok: false, status: 401, message: 'Login refused' };
-
-const logIn = (app: Hono, password: string, headers: object = {}) =>
-  app.request('/api/v1/login', {
-    method: 'POST',
-    body: JSON.stringify({ user: 'alice', password }),
-    headers,
+test('passwords do not leave the server, and a text with asterisks keeps them', async context => {
+  const server = await startServer(
+    context,
+    startCluster('primitive db ocf:test:Echo params password=hunter2'),
+  );
+  const { body: text, headers } = await server.call('GET configuration');
+  const body = text.replace('params password=', 'params word=x password=');
+  const commit = await server.call('PUT configuration', {
+    body,
+    headers: { ...LOGIN, 'If-Match': `W/${headers.get('ETag')}` },
   });
-
-test('a user with the right password has a session with the permissions of the account', async () => {
-  const { app, users } = createTestApp();
-  assert.equal((await logIn(app, 'wrong')).status, 401);
-  assert.deepEqual(users, []);
-  const reply = await logIn(app, 'right');
-  assert.equal(reply.status, 200);
-  assert.deepEqual(users, [ALICE]);
-  const headers = { Cookie: reply.headers.get('Set-Cookie')?.split(';')[0] ?? '' };
-  assert.deepEqual(await (await app.request('/api/v1/session', { headers })).json(), { user: 'alice' });
-  assert.equal((await app.request('/api/v1/status', { headers })).status, 200);
-  await app.request('/api/v1/logout', { method: 'POST', headers });
-  assert.deepEqual(users, []);
-  assert.equal((await app.request('/api/v1/status', { headers })).status, 401);
-});
-
-test('after ten wrong passwords, an address has to wait, even with the right one', async () => {
-  const { app } = createTestApp();
-  for (let count = 0; count < 10; count += 1) assert.equal((await logIn(app, 'wrong')).status, 401);
-  assert.equal((await logIn(app, 'right')).status, 429);
-});
-
-test('a page of another site cannot log in', async () => {
-  const { app, users } = createTestApp();
-  assert.equal((await logIn(app, 'right', { Origin: 'http://elsewhere' })).status, 403);
-  assert.deepEqual(users, []);
-});
-
-test('without a login or the key, the API answers nothing', async () => {
-  const { app } = createTestApp();
-  for (const path of [
-    '/api/v1/session',
-    '/api/v1/openapi.json',
-    '/api/v1/nothing',
-    '/api/v1/status',
-    '/api/v1/cib',
-    '/api/v1/events',
-    '/api/v1/configuration',
-  ]) {
-    assert.equal((await app.request(path)).status, 401, path);
-    assert.equal((await app.request(`${path}?key=wrong`)).status, 401, path);
-  }
-});
-
-test('the address with the key opens a session', async () => {
-  const { app } = createTestApp();
-  const opened = await app.request(`/?key=${KEY}&resource=db`);
-  assert.equal(opened.status, 302);
-  assert.equal(opened.headers.get('Location'), '/?resource=db');
-  const cookie = opened.headers.get('Set-Cookie') ?? '';
-  assert.match(cookie, /HttpOnly; SameSite=Strict/);
-  const [session = ''] = cookie.split(';');
-  assert.equal((await app.request('/api/v1/status', { headers: { Cookie: session } })).status, 200);
-});
-
-test('the overview agrees with its published schema, and is sent again only after a change', async () => {
-  const { app } = createTestApp();
-  const response = await app.request('/api/v1/status', LOGIN);
-  OVERVIEW.parse(await response.json());
-  const headers = { ...LOGIN.headers, 'If-None-Match': response.headers.get('ETag') ?? '' };
-  assert.equal((await app.request('/api/v1/status', { headers })).status, 304);
-  const description = await (await app.request('/api/v1/openapi.json', LOGIN)).json();
-  for (const [path, methods] of Object.entries((description as { paths: object }).paths)) {
-    if (!('get' in methods)) continue;
-    const { status, body } = await app.request(path, LOGIN);
-    await body?.cancel();
-    assert.equal(status, 200, path);
-  }
-});
-
-test('passwords do not leave the server', async () => {
-  const { app } = createTestApp();
-  for (const path of ['cib', 'configuration', 'configuration?as=xml']) {
-    const text = await (await app.request(`/api/v1/${path}`, LOGIN)).text();
-    assert.match(text, /password/);
-    assert.doesNotMatch(text, /hunter2/);
-  }
-});
-
-test('only a node with quorum and a DC confirms a role', async () => {
-  const ask = async (path: string, state?: ClusterState, node?: LocalNode): Promise<number> =>
-    (await createTestApp(state, node).app.request(path)).status;
-  assert.equal(await ask('/role/databases/promoted'), 200);
-  assert.equal(await ask('/role/databases/running'), 200);
-  assert.equal(await ask('/role/databases/unpromoted'), 503);
-  assert.equal(await ask('/role/databases/primary'), 404);
-  assert.equal(await ask('/role/databases/promoted', readState(), { ...HEALTHY, quorate: false }), 503);
-  assert.equal(await ask('/role/databases/promoted', readState(), { ...HEALTHY, hasDc: false }), 503);
-  assert.equal(await ask('/role/databases/promoted', readState(), { ...HEALTHY, name: 'n2' }), 503);
-  const leaving = readState(
-    CIB.replace(
-      '<lrm id',
-      '<transient_attributes id="n1"><instance_attributes id="s"><nvpair id="s-s" name="shutdown" value="1"/></instance_attributes></transient_attributes><lrm id',
+  await server.settle();
+  assert.match(formatXml(getCib(server)), /name="word" value="x".*hunter2/);
+  const input = `history/${server.services.history.journal.entries.at(-1)?.id}/input`;
+  const replies = await Promise.all(
+    ['cib', 'configuration', 'configuration?as=xml', 'history', input].map(path =>
+      server.call(`GET ${path}`),
     ),
   );
-  assert.equal(await ask('/role/databases/promoted', leaving), 503);
+  for (const reply of [commit, ...replies]) {
+    assert.match(JSON.stringify(reply.body), /password/);
+    assert.doesNotMatch(JSON.stringify(reply.body), /hunter2/);
+  }
 });
 
-test('while pacemakerd does not answer, the server says so', async () => {
-  const { app, change } = createTestApp();
-  change(undefined);
-  assert.equal((await app.request('/api/v1/status', LOGIN)).status, 503);
+test('a text needs the version that it is based on, and its errors have lines', async context => {
+  const { call } = await startServer(context);
+  const { body: xml, headers: replyHeaders } = await call('GET configuration?as=xml');
+  const headers = { ...LOGIN, 'If-Match': replyHeaders.get('ETag') ?? '' };
+  assert.equal((await call('PUT configuration', { body: xml })).status, 428);
+  assert.deepEqual((await call('PUT configuration', { body: xml, headers })).body.plan.differences, []);
+  assert.equal(
+    (await call('PUT configuration', { body: '\nprimitive db\n', headers })).body.problems[0].line,
+    2,
+  );
+  assert.equal(
+    (await call('PATCH configuration?plan', { body: 'primitive db Dummy op monitor interval=1 on-fail=cry' }))
+      .status,
+    422,
+  );
+  assert.equal((await call('PATCH configuration', { body: 'primitive db Dummy', headers })).status, 200);
+  assert.equal((await call('PUT configuration', { body: xml, headers })).status, 412);
+});
+
+test('a token commits its plan, but not after a failure has changed the plan', async context => {
+  const server = await startServer(context);
+  const { call, settle, simulation } = server;
+  const stop = (await call('POST resources/res-Backup/stop?plan')).body.plan;
+  simulation.world.keptPoweredOff.add(3);
+  simulation.world.node(3).powerOff();
+  await settle();
+  assert.equal((await call(`POST resources/res-Backup/stop?token=${stop.token}`)).body.code, 'plan-differs');
+  const target = findNodes(server, 'res-Mail').includes('punnet') ? 'hamper' : 'punnet';
+  const { plan } = (await call(`POST resources/res-Mail/move?node=${target}&plan`)).body;
+  await settle();
+  assert.notDeepEqual(findNodes(server, 'res-Mail'), [target]);
+  assert.equal((await call(`POST resources/res-Mail/move?node=${target}&token=${plan.token}`)).status, 200);
+  await settle();
+  assert.deepEqual(findNodes(server, 'res-Mail'), [target]);
+});
+
+test('of two commits from the same version on different nodes, the CIB manager accepts one', async context => {
+  const first = await startServer(context);
+  const second = await startServer(context, first.simulation, 1);
+  const replies = await Promise.all([
+    first.call('POST nodes/trug/standby'),
+    second.call('POST nodes/hamper/standby'),
+  ]);
+  assert.deepEqual(replies.map(({ status }) => status).sort(), [200, 409]);
+});
+
+test('a restart stops and starts the resource, and leaves the configuration as it was', async context => {
+  const { call, settle, services } = await startServer(context);
+  const { secret } = (
+    await call('POST tokens', { body: { name: 'a', role: 'operate', expires: '2100-01-01T00:00:00Z' } })
+  ).body;
+  const before = (await call('GET configuration')).body;
+  const reply = call('POST resources/res-Apache/restart', { headers: { Authorization: `Bearer ${secret}` } });
+  while ((await Promise.race([reply, wait(50)])) === undefined) await settle();
+  await settle();
+  const actions = services.history.journal.entries.flatMap(entry => entry.actions);
+  assert.deepEqual(
+    actions.map(({ operation }) => operation),
+    ['stop', 'start'],
+  );
+  assert.deepEqual(listPlaces((await reply).body.plan.actions), listPlaces(actions));
+  assert.equal((await call('GET configuration')).body, before);
+});
+
+test('the history has the request, the change and the transition, whose replay has the same actions', async context => {
+  const server = await startServer(context);
+  const { call, settle, services, folder } = server;
+  await call('POST nodes/pannier/standby?reason=new%20disk');
+  await settle();
+  const entries: readonly JournalEntry[] = (await call('GET history?of=pannier')).body;
+  assert.deepEqual(
+    entries.slice(0, 3).map(({ kind }) => kind),
+    ['request', 'configuration', 'transition'],
+  );
+  assert.match(entries[0]?.details ?? '', /new disk/);
+  const { id, actions } = expectDefined(entries[2], 'transition');
+  const { plan } = (await call(`GET history/${id}/replay`)).body;
+  assert.deepEqual(listPlaces(plan.actions), listPlaces(actions));
+  appendFileSync(join(folder, 'journal.jsonl'), '{"id": 99, "ti');
+  assert.deepEqual(new History(services.cluster, folder).journal.entries, services.history.journal.entries);
+});
+
+test('fencing appears in the history, in the list of the fencer and in the metrics', async context => {
+  const { call, settle, app } = await startServer(context);
+  assert.equal((await call('POST nodes/trug/fence')).status, 200);
+  await settle();
+  const texts = (await call('GET history?of=trug')).body.map(({ text }: JournalEntry) => text);
+  for (const text of ['trug was fenced', 'trug joined']) assert.ok(texts.includes(text), texts.join());
+  const { nodes, history } = (await call('GET fencing')).body;
+  assert.deepEqual([nodes[0].devices, history[0].state], [['fence-pdu'], 'success']);
+  await app.request('/metrics');
+  const metrics = await (await app.request('/metrics')).text();
+  assert.match(metrics, /^pacemaker_fencing_total\{target="trug",result="success"\} 1$/m);
+  assert.match(metrics, /^pacemaker_single_point_of_failure\{resource="res-Backup",node="trug"\} 1$/m);
+  assert.match(metrics, /^pacemaker_operation_seconds_count\{operation="start"\} [1-9]/m);
+  const exported = await (await app.request('/metrics?names=ha_cluster_exporter')).text();
+  assert.match(exported, /^ha_cluster_pacemaker_nodes\{node="trug",type="member",status="online"\} 1$/m);
+});
+
+test('agents are described and validate parameters; a path is not an agent', async context => {
+  const { call } = await startServer(context);
+  assert.deepEqual((await call('GET agents/ocf:test:Echo')).body.operations, [
+    'op monitor interval=5s timeout=9s',
+  ]);
+  assert.equal((await call('GET agents/lsb:%2Fsbin%2Freboot')).status, 404);
+  const body = { update: 'primitive a ocf:test:Echo\nprimitive b ocf:test:Echo params word=x' };
+  assert.deepEqual((await call('POST validation', { body })).body, [{ object: 'a', message: 'no word' }]);
+});
+
+test('a copy of the CIB follows by patchsets', async context => {
+  const { call, settle, node } = await startServer(context);
+  const first = await call('GET cib');
+  await call('POST nodes/pannier/standby');
+  await settle();
+  const second = await call(`GET cib?since=${first.headers.get('Cib-Copy')}`);
+  assert.match(second.body, /^<diff/);
+  const copy = new CibCopy();
+  for (const { body } of [first, second]) copy.receive(readXml(body));
+  assert.equal(copy.getPlanner({ now: node.clock() }).text('crm'), (await call('GET configuration')).body);
+});
+
+test('events are the overview, then its changes, then the loss of pacemakerd', {
+  timeout: 120_000,
+}, async context => {
+  const { app, call, node, simulation } = await startServer(context);
+  const { body } = await app.request('/api/v1/events', { headers: LOGIN });
+  const reader = expectDefined(body?.pipeThrough(new TextDecoderStream()).getReader(), 'stream');
+  // The timers of the server do not keep the process alive.
+  const timer = setInterval(() => undefined, 1000);
+  context.after(() => clearInterval(timer));
+  const readUntil = async (pattern: RegExp): Promise<void> => {
+    while (!pattern.test(expectDefined((await reader.read()).value, 'event')));
+  };
+  await readUntil(/^event: overview\n.*"orchard"/);
+  await call('POST nodes/trug/standby');
+  await readUntil(/^event: change\n(?!.*orchard).*"standby"/);
+  node.powerOff();
+  simulation.run(1);
+  await readUntil(/^event: disconnected/);
+  await reader.cancel();
+  assert.equal((await call('GET status')).status, 503);
   assert.equal((await app.request('/health/cluster')).status, 503);
   assert.match(await (await app.request('/metrics')).text(), /^pacemaker_up 0$/m);
 });
 
-test('events are the overview, then its changes', async () => {
-  const { app, change } = createTestApp();
-  const { body } = await app.request('/api/v1/events', LOGIN);
-  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-  const read = async (): Promise<string> => (await reader?.read())?.value ?? '';
-  assert.match(await read(), /^event: overview\ndata: \{"version":"0\.3\.1"/);
-  change(readState(CIB.replace('num_updates="1"', 'num_updates="2"')));
-  assert.equal(await read(), 'event: change\ndata: {"version":"0.3.2"}\n\n');
-  change(undefined);
-  assert.match(await read(), /^event: disconnected/);
-  await reader?.cancel();
-});
-
-test('a new configuration replaces the version that it is based on, and keeps hidden passwords', async () => {
-  const { app, requests } = createTestApp();
-  const { headers: replyHeaders, text } = await readConfiguration(app);
-  const put = (body: string, headers: object) =>
-    app.request('/api/v1/configuration', { method: 'PUT', body, headers: { ...LOGIN.headers, ...headers } });
-  const basis = { 'If-Match': replyHeaders.get('ETag') ?? '' };
-  assert.equal((await put(text, {})).status, 428);
-  assert.equal((await put(text, { 'If-Match': '"0.2"' })).status, 412);
-  assert.equal((await put(text, { ...basis, Origin: 'http://elsewhere' })).status, 403);
-  assert.equal((await put(text, { ...basis, Authorization: '' })).status, 401);
-  const refusal = await put('primitive db\n', basis);
-  assert.equal(refusal.status, 422);
-  assert.equal(((await refusal.json()) as { problems: { line: number }[] }).problems[0]?.line, 1);
-  assert.deepEqual(await (await put(text, basis)).json(), { isChanged: false });
-  assert.equal(requests.length, 0);
-  const changed = text.replace('params password', 'params fake=x password');
-  assert.deepEqual(await (await put(changed, basis)).json(), { isChanged: true });
-  const [request] = requests;
-  assert.ok(request?.kind === 'cib' && request.operation === 'patch' && request.input !== undefined);
-  const patchset = formatXml(request.input);
-  assert.match(patchset, /name="fake" value="x"/);
-  assert.doesNotMatch(patchset, /\*\*\*/);
-});
-
-async function readConfiguration(app: ReturnType<typeof createTestApp>['app']) {
-  const response = await app.request('/api/v1/configuration', LOGIN);
-  return { headers: response.headers, text: await response.text() };
-}
-
-test('the page is served with a policy against foreign scripts', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'page-'));
-  try {
-    writeFileSync(join(folder, 'index.html'), '<!doctype html>');
-    const { app } = createTestApp(undefined, undefined, folder);
-    const response = await app.request('/', LOGIN);
-    assert.equal(await response.text(), '<!doctype html>');
-    assert.match(response.headers.get('Content-Security-Policy') ?? '', /script-src 'self'/);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+test('the page is served with a policy against foreign scripts', async context => {
+  const { app, folder } = await startServer(context);
+  writeFileSync(join(folder, 'index.html'), '<!doctype html>');
+  const response = await app.request('/');
+  assert.equal(await response.text(), '<!doctype html>');
+  assert.match(response.headers.get('Content-Security-Policy') ?? '', /script-src 'self'/);
 });

@@ -1,18 +1,21 @@
 /** The state of the cluster, as `pacemakerd` of this host reports it. */
+
+import { EventEmitter } from 'node:events';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Connection } from '../client/connection.ts';
-import { connectToCluster, type Environment } from '../client/open.ts';
-import { milliseconds } from '../core/base/time.ts';
+import { selectReadablePart } from '../core/cib/access/read-access.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import type { ClientReply, ClientRequest, Notification, User } from '../core/messages/client.ts';
 import { type FencingEvent, readFencingHistory } from '../core/report/fencing-history.ts';
 import { createOverview, type Overview } from '../core/report/overview/overview.ts';
-import type { ClusterStatusInput } from '../core/status/cluster-status.ts';
+import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
 
 export interface ClusterState {
   readonly cib: XmlElement;
+  readonly status: ClusterStatus;
   readonly overview: Overview;
 }
 
@@ -23,19 +26,25 @@ export interface LocalNode {
   readonly hasDc: boolean;
 }
 
-type Clock = () => Pick<ClusterStatusInput, 'now' | 'timeZone'>;
-
 export interface ClusterOptions {
-  readonly environment: Environment;
-  readonly clock: Clock;
-  /** The user of the connection. Default: the account of the server, which ACLs do not restrict. */
-  readonly user?: User;
+  /** Without a user, the connection has the account of the server, which ACLs do not restrict. */
+  readonly connect: (user?: User) => Promise<Connection | undefined>;
+  readonly clock: () => Pick<ClusterStatusInput, 'now' | 'timeZone'>;
+}
+
+interface ClusterEvents {
+  /** `state` has changed. Changes in quick succession are one event. */
+  update: [];
+  cib: [before: XmlElement, after: XmlElement];
+  fencing: [history: readonly FencingEvent[]];
 }
 
 const RECONNECT_DELAY_MS = 1000;
-/** Several changes within this time are one update. */
-const CHANGE_DELAY_MS = 100;
-const REQUEST_TIMEOUT_MS = 2000;
+const UPDATE_INTERVAL_MS = 50;
+/** The pause between two updates is at least this multiple of the time to compute one. */
+const PAUSE_FACTOR = 6;
+const MAX_PAUSE_MS = 250;
+const NODE_TIMEOUT_MS = 2000;
 
 export const NO_CONNECTION = {
   ok: false,
@@ -43,44 +52,68 @@ export const NO_CONNECTION = {
   message: 'pacemakerd of this host does not answer',
 } as const satisfies ClientReply;
 
-/** The part of `Cluster` that answers requests. */
-export type ClusterSource = Pick<Cluster, 'state' | 'onChange' | 'readLocalNode' | 'request'>;
-
-export class Cluster {
-  readonly #options: ClusterOptions;
-  readonly #listeners = new Set<() => void>();
+export class Cluster extends EventEmitter<ClusterEvents> {
+  readonly clock: ClusterOptions['clock'];
+  readonly #connect: ClusterOptions['connect'];
   #connection: Connection | undefined;
   #cib: XmlElement | undefined;
+  /** Patchsets that arrive while the CIB is read. */
+  #backlog: XmlElement[] | undefined;
   #fencing: readonly FencingEvent[] = [];
   #histories: ClusterStatusInput['previousHistories'];
   #state: ClusterState | undefined;
-  #changeTimer: NodeJS.Timeout | undefined;
-  /** ACLs hide the changes of the CIB from most users, so it has to be read again. */
-  #isCibOutdated = false;
+  #updateTimer: NodeJS.Timeout | undefined;
+  #nextUpdateAt = 0;
+  #pauseMs = UPDATE_INTERVAL_MS;
   #isClosed = false;
 
-  constructor(options: ClusterOptions) {
-    this.#options = options;
+  constructor({ connect, clock }: ClusterOptions) {
+    super();
+    this.setMaxListeners(0);
+    this.#connect = connect;
+    this.clock = clock;
   }
 
-  /** `undefined` while `pacemakerd` does not answer. Without readers, changes of the CIB cost nothing more. */
+  /** `undefined` while `pacemakerd` does not answer. */
+  get cib(): XmlElement | undefined {
+    return this.#cib;
+  }
+
+  get fencing(): readonly FencingEvent[] {
+    return this.#fencing;
+  }
+
+  /** Computed on demand: without readers, changes of the CIB cost nothing more. */
   get state(): ClusterState | undefined {
     if (this.#cib !== undefined) this.#state ??= this.#createState(this.#cib);
     return this.#state;
   }
 
-  /** Calls a function after each change of `state`. Returns a function that ends this. */
-  onChange(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => void this.#listeners.delete(listener);
+  /** The part that the ACLs permit a user to read, by the function that `pacemakerd` uses for its queries. */
+  readState({ user: name, groups }: User): ClusterState | undefined {
+    const cib = this.#cib && selectReadablePart(this.#cib, { name, groups }, this.clock().now);
+    return cib === this.#cib ? this.state : cib && this.#createState(cib);
   }
 
   /** Connects, and connects again after each failure. Resolves after `close`. */
   async run(): Promise<void> {
     while (!this.#isClosed) {
-      const hasConnected = await this.#connect();
-      if (!hasConnected && !this.#isClosed) await wait(RECONNECT_DELAY_MS, undefined, { ref: false });
+      const connection = await this.#connect();
+      if (connection !== undefined) await this.follow(connection);
+      if (!this.#isClosed) await wait(RECONNECT_DELAY_MS, undefined, { ref: false });
     }
+  }
+
+  /** Resolves when the connection is closed. */
+  async follow(connection: Connection): Promise<void> {
+    const isClosed = new Promise<void>(resolve => connection.onClose(resolve));
+    this.#connection = connection;
+    connection.onNotification(notification => this.#handleNotification(notification));
+    await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing'] });
+    await Promise.all([this.#readCib(), this.#readFencing()]);
+    await isClosed;
+    this.#connection = undefined;
+    this.#setCib(undefined);
   }
 
   close(): void {
@@ -88,13 +121,24 @@ export class Cluster {
     this.#connection?.close();
   }
 
-  async request(request: ClientRequest): Promise<ClientReply> {
-    return (await this.#connection?.request(request)) ?? NO_CONNECTION;
+  /** Sends a request in the name of a user: `pacemakerd` enforces the user's ACLs. */
+  async request(request: ClientRequest, user: User): Promise<ClientReply> {
+    const connection = await this.#connect(user);
+    const reply = await connection?.request(request);
+    connection?.close();
+    return reply ?? NO_CONNECTION;
   }
 
-  /** `undefined` if `pacemakerd` does not answer. */
-  async readLocalNode(): Promise<LocalNode | undefined> {
-    const node = await this.#query({ kind: 'controller', operation: 'quorum' });
+  /** Sends a request of the server itself. Returns nothing after a refusal. */
+  async query(request: ClientRequest): Promise<XmlElement | undefined> {
+    const reply = await this.#connection?.request(request);
+    return reply?.ok ? reply.output : undefined;
+  }
+
+  /** `undefined` if `pacemakerd` does not answer in time. */
+  async readLocalNode(timeoutMs = NODE_TIMEOUT_MS): Promise<LocalNode | undefined> {
+    const reply = this.query({ kind: 'controller', operation: 'quorum' });
+    const node = await Promise.race([reply, wait(timeoutMs, undefined, { ref: false })]);
     if (node === undefined) return undefined;
     return {
       name: attribute(node, 'node') ?? '',
@@ -103,79 +147,62 @@ export class Cluster {
     };
   }
 
-  /** Resolves when the connection is closed. Returns whether there was one. */
-  async #connect(): Promise<boolean> {
-    const { environment, user } = this.#options;
-    const timeout = milliseconds(REQUEST_TIMEOUT_MS);
-    const opened = await connectToCluster({
-      environment,
-      name: 'pacemaker-web',
-      timeout,
-      ...(user && { user }),
-    });
-    if (!opened.ok) return false;
-    const { connection } = opened;
-    const isClosed = new Promise<void>(resolve => connection.onClose(resolve));
-    this.#connection = connection;
-    connection.onNotification(notification => this.#handleNotification(notification));
-    await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing', 'membership'] });
-    await Promise.all([this.#readCib(), this.#readFencing()]);
-    this.#update();
-    await isClosed;
-    this.#connection = undefined;
-    this.#cib = undefined;
-    this.#update();
-    return true;
-  }
-
   #handleNotification({ topic, body }: Notification): void {
     if (topic === 'cib') this.#applyPatchset(body);
-    if (topic === 'fencing') void this.#readFencing().then(() => this.#scheduleUpdate());
-    this.#scheduleUpdate();
+    if (topic === 'fencing') void this.#readFencing();
   }
 
   #applyPatchset(patchset: XmlElement): void {
-    if (this.#cib === undefined) return;
-    if (patchset.children.length === 0) this.#isCibOutdated = true;
-    const changed = applyPatchset(this.#cib, patchset);
-    if ('name' in changed) this.#cib = changed;
-    else if (changed.refusal !== 'old-data') this.#isCibOutdated = true;
+    if (this.#backlog !== undefined) this.#backlog.push(patchset);
+    else if (this.#cib !== undefined) {
+      const changed = applyPatchset(this.#cib, patchset);
+      if ('name' in changed) this.#setCib(changed);
+      else if (changed.refusal !== 'old-data') void this.#readCib();
+    }
   }
 
   async #readCib(): Promise<void> {
-    this.#isCibOutdated = false;
-    this.#cib = await this.#query({ kind: 'cib', operation: 'query', local: true });
+    const backlog: XmlElement[] = [];
+    this.#backlog = backlog;
+    const cib = await this.query({ kind: 'cib', operation: 'query', local: true });
+    this.#backlog = undefined;
+    if (cib === undefined) return this.#connection?.close();
+    this.#setCib(this.#cib === undefined ? cib : reuseEqualBranches(this.#cib, cib));
+    for (const patchset of backlog) this.#applyPatchset(patchset);
   }
 
   async #readFencing(): Promise<void> {
-    this.#fencing = readFencingHistory(await this.#query({ kind: 'fencer', operation: 'history' }));
+    this.#fencing = readFencingHistory(await this.query({ kind: 'fencer', operation: 'history' }));
+    this.emit('fencing', this.#fencing);
+    this.#scheduleUpdate();
   }
 
-  async #query(request: ClientRequest): Promise<XmlElement | undefined> {
-    const reply = await this.request(request);
-    return reply.ok ? reply.output : undefined;
+  #setCib(cib: XmlElement | undefined): void {
+    const before = this.#cib;
+    this.#cib = cib;
+    this.#scheduleUpdate();
+    if (before !== undefined && cib !== undefined) this.emit('cib', before, cib);
   }
 
   #scheduleUpdate(): void {
-    this.#changeTimer ??= setTimeout(async () => {
-      if (this.#isCibOutdated) await this.#readCib();
-      this.#update();
-    }, CHANGE_DELAY_MS).unref();
-  }
-
-  #update(): void {
-    clearTimeout(this.#changeTimer);
-    this.#changeTimer = undefined;
     this.#state = undefined;
-    for (const listener of this.#listeners) listener();
-    // Changed while it was read.
-    if (this.#isCibOutdated) this.#scheduleUpdate();
+    const update = (): void => {
+      this.#updateTimer = undefined;
+      this.#nextUpdateAt = performance.now() + this.#pauseMs;
+      this.emit('update');
+    };
+    this.#updateTimer ??= setTimeout(update, Math.max(this.#nextUpdateAt - performance.now(), 0)).unref();
   }
 
   #createState(cib: XmlElement): ClusterState {
-    const previousHistories = this.#histories;
-    const status = readClusterStatus({ cib, ...this.#options.clock(), previousHistories });
+    const startedAt = performance.now();
+    const status = readClusterStatus({ cib, ...this.clock(), previousHistories: this.#histories });
     this.#histories = status.nodeHistories;
-    return { cib, overview: createOverview(status, this.#fencing) };
+    const overview = createOverview(status, this.#fencing);
+    this.#pauseMs = Math.min(
+      Math.max(PAUSE_FACTOR * (performance.now() - startedAt), UPDATE_INTERVAL_MS),
+      MAX_PAUSE_MS,
+    );
+    return { cib, status, overview };
   }
 }

@@ -3,7 +3,7 @@ import type { Context, Hono } from 'hono';
 import { lookUp } from '../core/base/table.ts';
 import type { Overview } from '../core/report/overview/overview.ts';
 import type { CellState } from '../core/report/overview/rows.ts';
-import type { ClusterSource, LocalNode } from './cluster.ts';
+import type { Cluster, LocalNode } from './cluster.ts';
 
 const ROLES: Readonly<Record<string, readonly CellState[]>> = {
   promoted: ['promoted'],
@@ -11,23 +11,36 @@ const ROLES: Readonly<Record<string, readonly CellState[]>> = {
   running: ['running', 'promoted', 'unpromoted'],
 };
 
-export function addHealthAddresses(app: Hono, cluster: ClusterSource): void {
+/** HAProxy sends OPTIONS by default. */
+const METHODS = ['GET', 'OPTIONS'];
+
+export function addHealthAddresses(app: Hono, cluster: Cluster): void {
   const answer = (context: Context, isTrue: boolean, text: string): Response =>
     context.text(`${text}\n`, isTrue ? 200 : 503);
-  app.get('/health/live', context => answer(context, true, 'the server runs'));
-  app.get('/health/ready', async context => {
+  app.on(METHODS, '/health/live', context => answer(context, true, 'the server runs'));
+  // A page whose server has failed looks here for another one.
+  app.on(METHODS, '/health/member', async context => {
+    const isMember = (await readAnsweringNode(cluster)) !== undefined;
+    context.header('Access-Control-Allow-Origin', '*');
+    return answer(
+      context,
+      isMember,
+      isMember ? 'the node has quorum and a DC' : 'the node has no quorum or no DC',
+    );
+  });
+  app.on(METHODS, '/health/ready', async context => {
     const node = await readAnsweringNode(cluster);
     const isReady = node !== undefined && findNodeState(cluster.state?.overview, node) === 'online';
     return answer(context, isReady, isReady ? 'the node accepts resources' : 'the node accepts no resources');
   });
-  app.get('/health/cluster', context => {
+  app.on(METHODS, '/health/cluster', context => {
     const overview = cluster.state?.overview;
     const problem = overview?.problems.find(({ severity }) => severity === 'failed');
     const text =
       overview === undefined ? 'pacemakerd does not answer' : (problem?.text ?? 'all services run');
     return answer(context, overview !== undefined && problem === undefined, text);
   });
-  app.get('/role/:resource/:role', async context => {
+  app.on(METHODS, '/role/:resource/:role', async context => {
     const { resource, role } = context.req.param();
     if (lookUp(ROLES, role) === undefined)
       return context.text(`unknown role ${role}: use ${Object.keys(ROLES).join(', ')}\n`, 404);
@@ -40,7 +53,7 @@ export function addHealthAddresses(app: Hono, cluster: ClusterSource): void {
  * Whether this node has the resource in the role. A load balancer must not use a former primary, so each request asks
  * `pacemakerd`: a node that hangs, has lost quorum or is leaving the cluster has no role.
  */
-async function hasLocalRole(cluster: ClusterSource, resource: string, role: string): Promise<boolean> {
+async function hasLocalRole(cluster: Cluster, resource: string, role: string): Promise<boolean> {
   const node = await readAnsweringNode(cluster);
   // Read after the reply: the state can have changed meanwhile.
   const overview = cluster.state?.overview;
@@ -50,7 +63,7 @@ async function hasLocalRole(cluster: ClusterSource, resource: string, role: stri
   return cell !== undefined && lookUp(ROLES, role)?.includes(cell) === true;
 }
 
-async function readAnsweringNode(cluster: ClusterSource): Promise<LocalNode | undefined> {
+async function readAnsweringNode(cluster: Cluster): Promise<LocalNode | undefined> {
   const node = await cluster.readLocalNode();
   return node?.quorate === true && node.hasDc ? node : undefined;
 }

@@ -1,12 +1,9 @@
 /** Login with the name and the password of an account of the host. */
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
-import type { HttpBindings } from '@hono/node-server';
-import type { Context, Hono } from 'hono';
 import { z } from 'zod';
 import { USER, type User } from '../core/messages/client.ts';
-import { getSessionToken, setSessionCookie } from './access.ts';
-import type { Sessions } from './sessions.ts';
+import { ApiError } from './errors.ts';
 
 export const CREDENTIALS = z.strictObject({
   user: z.string().min(1).max(256),
@@ -20,54 +17,30 @@ type LoginReply =
 
 export type CheckPassword = (credentials: Credentials) => Promise<LoginReply>;
 
-export function addLoginAddresses(app: Hono, sessions: Sessions, checkPassword: CheckPassword): void {
-  const attempts = new FailedAttempts();
-  app.post('/api/v1/login', async context => {
-    const refuse = (status: 400 | 401 | 429 | 503, message: string): Response =>
-      context.json({ code: 'login-refused', message }, status);
-    const credentials = CREDENTIALS.safeParse(await context.req.json().catch(() => undefined));
-    if (!credentials.success) return refuse(400, 'Send {"user": …, "password": …} as JSON');
-    const address = findClientAddress(context);
-    if (attempts.isBlocked(address))
-      return refuse(429, 'Too many failed logins from your address: try again in ten minutes');
-    const reply = await checkPassword(credentials.data);
-    if (!reply.ok) {
-      if (reply.status === 401) attempts.add(address);
-      return refuse(reply.status, reply.message);
-    }
-    setSessionCookie(context, sessions.open(reply.user));
-    return context.json({ user: reply.user.user });
-  });
-  app.post('/api/v1/logout', context => {
-    sessions.close(getSessionToken(context));
-    setSessionCookie(context, '');
-    return context.json({});
-  });
-}
-
-const findClientAddress = (context: Context): string =>
-  (context.env as Partial<HttpBindings> | undefined)?.incoming?.socket.remoteAddress ?? '';
-
-const MAX_FAILURES = 10;
+/** One address alone cannot lock an account. */
+const MAX_FAILURES = { address: 10, account: 30 };
 const BLOCK_MS = 10 * 60 * 1000;
 
+type Attempt = Readonly<Record<keyof typeof MAX_FAILURES, string>>;
+
 /** Limits the guessing of passwords. */
-class FailedAttempts {
-  readonly #counts = new Map<string, number>();
+export class LoginLimit {
+  readonly #attempts = new Set<Attempt>();
 
-  isBlocked(address: string): boolean {
-    return (this.#counts.get(address) ?? 0) >= MAX_FAILURES;
-  }
-
-  /** Each failure counts for ten minutes. */
-  add(address: string): void {
-    const change = (difference: number): void => {
-      const count = (this.#counts.get(address) ?? 0) + difference;
-      if (count === 0) this.#counts.delete(address);
-      else this.#counts.set(address, count);
-    };
-    change(1);
-    setTimeout(() => change(-1), BLOCK_MS).unref();
+  /** Counts an attempt for ten minutes, or until the result is called. Parallel attempts count before their check. */
+  count(attempt: Attempt): () => void {
+    for (const key of ['address', 'account'] as const) {
+      if ([...this.#attempts].filter(other => other[key] === attempt[key]).length >= MAX_FAILURES[key])
+        throw new ApiError(
+          429,
+          'login-refused',
+          `Too many failed logins for this ${key}: try again in ten minutes`,
+        );
+    }
+    const release = (): void => void this.#attempts.delete(attempt);
+    this.#attempts.add(attempt);
+    setTimeout(release, BLOCK_MS).unref();
+    return release;
   }
 }
 

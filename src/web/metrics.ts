@@ -1,66 +1,120 @@
-/** Metrics in the OpenMetrics format, computed from the overview at each request. */
-import { Gauge, Registry } from 'prom-client';
-import type { NodeState, Overview } from '../core/report/overview/overview.ts';
+/** Metrics in the OpenMetrics format. Gauges are computed at each request; counters follow the journal. */
+import { Counter, Gauge, Histogram, Registry } from 'prom-client';
+import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
+import { getEnd, listInterruptions } from '../core/rehearsal/timeline.ts';
+import type { JournalEntry } from '../planning/journal.ts';
+import type { ClusterState } from './cluster.ts';
+import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
+import type { Services } from './services.ts';
 
-const NODE_STATES: readonly NodeState[] = [
-  'online',
-  'pending',
-  'leaving',
-  'standby',
-  'maintenance',
-  'offline',
-  'lost',
-];
+const BUCKETS = [0.1, 0.5, 1, 5, 15, 60, 300];
+/** A sweep of a large cluster takes seconds. */
+const SWEEP_INTERVAL_MS = 10 * 60_000;
 
 export class Metrics {
-  readonly #registry = new Registry();
-  readonly #isUp = this.#createGauge('pacemaker_up', 'Whether pacemakerd of this host answers');
-  readonly #isQuorate = this.#createGauge('pacemaker_quorate', 'Whether the partition has quorum');
-  readonly #nodeState = this.#createGauge('pacemaker_node_state', 'State of each node', 'node', 'state');
-  readonly #activeResources = this.#createGauge(
-    'pacemaker_resource_active',
-    'Whether a resource is active on a node',
-    'resource',
-    'node',
-    'role',
+  readonly #services: Services;
+  readonly #operations = new Histogram({
+    name: 'pacemaker_operation_seconds',
+    help: 'Duration of starts, stops and role changes',
+    labelNames: ['operation'],
+    buckets: BUCKETS,
+    registers: [],
+  });
+  readonly #transitionTimes = new Histogram({
+    name: 'pacemaker_transition_seconds',
+    help: 'Duration of transitions that change resources',
+    buckets: BUCKETS,
+    registers: [],
+  });
+  readonly #transitions = createCounter(
+    'pacemaker_transitions',
+    'Transitions that change resources',
+    'result',
   );
-  readonly #isDown = this.#createGauge(
-    'pacemaker_resource_down',
-    'Whether a resource that should run is not active on any node',
+  readonly #fencings = createCounter('pacemaker_fencing', 'Finished fencing actions', 'target', 'result');
+  readonly #interruptions = createCounter(
+    'pacemaker_interrupted_seconds',
+    'Time between a stop and the start in the same transition',
     'resource',
   );
-  readonly #problems = this.#createGauge('pacemaker_problems', 'Problems by severity', 'severity');
+  /** The last transition, which can get more actions, and the id of the last counted one. */
+  #transition: JournalEntry | undefined;
+  #countedId = 0;
+  #sweep = { version: '', startedAt: 0, losses: [] as readonly NodeLoss[] };
 
-  readonly contentType = Registry.OPENMETRICS_CONTENT_TYPE;
-
-  constructor() {
-    this.#registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE as never);
+  constructor(services: Services) {
+    this.#services = services;
+    services.history.on('entry', entry => this.#handleEntry(entry));
+    for (const result of ['success', 'failed']) this.#transitions.inc({ result }, 0);
   }
 
-  async format(overview: Overview | undefined): Promise<string> {
-    this.#registry.resetMetrics();
-    this.#isUp.set(overview === undefined ? 0 : 1);
-    if (overview !== undefined) this.#setValues(overview);
-    return this.#registry.metrics();
-  }
-
-  #setValues({ cluster, nodes, resources, problems }: Overview): void {
-    this.#isQuorate.set(cluster.quorate ? 1 : 0);
-    for (const { name, state } of nodes) {
-      for (const other of NODE_STATES)
-        this.#nodeState.set({ node: name, state: other }, state === other ? 1 : 0);
+  async respond(names: string | undefined): Promise<Response> {
+    const { state } = this.#services.cluster;
+    const registry = new Registry();
+    registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE as never);
+    if (names === 'ha_cluster_exporter') addGauges(registry, listExporterGauges(state));
+    else {
+      if (state !== undefined && state.overview.resources.every(row => row.state !== 'busy'))
+        this.#handleIdle(state);
+      addGauges(registry, listGauges(state, this.#sweep.losses));
+      for (const metric of [
+        this.#operations,
+        this.#transitionTimes,
+        this.#transitions,
+        this.#fencings,
+        this.#interruptions,
+      ])
+        registry.registerMetric(metric);
     }
-    for (const { id, kind, state, cells } of resources) {
-      if (kind !== 'primitive') continue;
-      const active = Object.entries(cells);
-      this.#isDown.set({ resource: id }, state === 'failed' && active.length === 0 ? 1 : 0);
-      for (const [node, role] of active) this.#activeResources.set({ resource: id, node, role }, 1);
-    }
-    for (const severity of ['failed', 'attention', 'note'])
-      this.#problems.set({ severity }, problems.filter(problem => problem.severity === severity).length);
+    return new Response(await registry.metrics(), { headers: { 'Content-Type': registry.contentType } });
   }
 
-  #createGauge(name: string, help: string, ...labelNames: readonly string[]): Gauge {
-    return new Gauge({ name, help, labelNames, registers: [this.#registry] });
+  #handleEntry(entry: JournalEntry): void {
+    if (entry.kind === 'fencing')
+      this.#fencings.inc({ target: entry.subjects.join(), result: getResult(entry) });
+    const action = entry.actions.at(-1);
+    if (action === undefined) return;
+    this.#operations.observe({ operation: action.operation }, action.durationMs / 1000);
+    if (entry.id !== this.#transition?.id) this.#countTransition();
+    this.#transition = entry;
+  }
+
+  #countTransition(): void {
+    const entry = this.#transition;
+    if (entry === undefined || entry.id === this.#countedId) return;
+    this.#countedId = entry.id;
+    this.#transitions.inc({ result: getResult(entry) });
+    this.#transitionTimes.observe(Math.max(...entry.actions.map(getEnd)) / 1000);
+    for (const { resource, durationMs } of listInterruptions(entry.actions))
+      this.#interruptions.inc({ resource }, (durationMs ?? 0) / 1000);
+  }
+
+  /** A later request gets the result of the sweep. */
+  #handleIdle({ cib, overview: { version } }: ClusterState): void {
+    this.#countTransition();
+    if (version === this.#sweep.version || Date.now() - this.#sweep.startedAt < SWEEP_INTERVAL_MS) return;
+    this.#sweep.startedAt = Date.now();
+    this.#services.queryPlanner(cib, 'sweep', 'node').then(
+      losses => Object.assign(this.#sweep, { version, losses }),
+      () => undefined,
+    );
+  }
+}
+
+const getResult = ({ isProblem }: JournalEntry): string => (isProblem ? 'failed' : 'success');
+
+function createCounter(name: string, help: string, ...labelNames: readonly string[]): Counter {
+  return new Counter({ name, help, labelNames, registers: [] });
+}
+
+function addGauges(registry: Registry, gauges: readonly GaugeValues[]): void {
+  for (const { name, help, samples } of gauges) {
+    const gauge = new Gauge({
+      name,
+      help,
+      labelNames: Object.keys(samples[0]?.[0] ?? { none: '' }),
+      registers: [registry],
+    });
+    for (const [labels, value] of samples) gauge.set(labels, Number(value));
   }
 }

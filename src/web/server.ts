@@ -1,72 +1,116 @@
 /** `pacemaker-web`: serves the page and the API. */
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:https';
-import { dirname } from 'node:path';
-import { serve } from '@hono/node-server';
-import { createKey } from './access.ts';
-import { createApp } from './app.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
-import { type CheckPassword, checkPasswordAt } from './login.ts';
-
-/** The certificate with its chain, and its private key, as PEM. */
-export interface Certificate {
-  readonly cert: Buffer;
-  readonly key: Buffer;
-}
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import { createServer as createSecureServer } from 'node:https';
+import { type AddressInfo, isIPv6 } from 'node:net';
+import { hostname, networkInterfaces } from 'node:os';
+import { dirname, join } from 'node:path';
+import { getRequestListener } from '@hono/node-server';
+import type { NodePaths } from '../core/model/node-paths.ts';
+import { createApp, createMonitoringApp } from './app.ts';
+import type { Certificate } from './authority.ts';
+import { History } from './history.ts';
+import { checkPasswordAt } from './login.ts';
+import { Peers } from './peers.ts';
+import type { Services } from './services.ts';
+import { Sessions } from './sessions.ts';
 
 export interface ServerOptions {
-  readonly cluster: Cluster;
-  /** For the connections of users. */
-  readonly clusterOptions: ClusterOptions;
+  readonly services: Pick<Services, 'cluster' | 'agents' | 'queryPlanner' | 'validate' | 'account'>;
+  readonly paths: NodePaths;
   readonly address: string;
   readonly port: number;
-  /** The address with its key is saved here, for `--show-address`. */
-  readonly addressFile: string;
+  /** For load balancers and monitoring, without encryption. */
+  readonly plainPort?: number | undefined;
+  /** The host in the address of the page. Default: the address, or the host name for a server on all addresses. */
+  readonly name?: string | undefined;
   readonly pageFolder: string;
-  readonly loginSocket: string;
   readonly certificate?: Certificate | undefined;
 }
 
-/** Readable for the owner and the group haclient. */
-const ADDRESS_FILE_MODE = 0o640;
+const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/;
+const PEER_INTERVAL_MS = 5000;
+const RENEWAL_INTERVAL_MS = 7 * 86_400_000;
 
-/** Resolves with the address of the page, with its key. Rejects if the port is in use. */
-export function startServer(options: ServerOptions): Promise<string> {
-  const { cluster, clusterOptions, address: hostname, port, addressFile, pageFolder, certificate } = options;
-  const key = createKey();
-  const { fetch } = createApp({
-    cluster,
-    key,
-    pageFolder,
-    checkPassword: selectPasswordCheck(options),
-    openCluster: user => {
-      const userCluster = new Cluster({ ...clusterOptions, user });
-      void userCluster.run();
-      return userCluster;
-    },
-  });
-  return new Promise((resolve, reject) => {
-    const encryption = certificate === undefined ? {} : { createServer, serverOptions: certificate };
-    const server = serve({ fetch, hostname, port, ...encryption }, ({ port: usedPort }) => {
-      const protocol = certificate === undefined ? 'http' : 'https';
-      const url = `${protocol}://${hostname}:${usedPort}/?key=${key}`;
-      mkdirSync(dirname(addressFile), { recursive: true });
-      writeFileSync(addressFile, `${url}\n`, { mode: ADDRESS_FILE_MODE });
-      chmodSync(addressFile, ADDRESS_FILE_MODE);
-      resolve(url);
-    });
-    server.on('error', reject);
-  });
+/** Rejects if a port is in use. */
+export async function startServer(options: ServerOptions): Promise<Services> {
+  const {
+    paths,
+    address,
+    plainPort,
+    name = ['0.0.0.0', '::'].includes(address) ? hostname() : address,
+  } = options;
+  const secret = readSecret(paths);
+  const services = createServices(options, secret);
+  const monitoring = createMonitoringApp(services);
+  // Passwords must not cross the network in plain text.
+  const isPlain = options.certificate === undefined && LOOPBACK.test(address);
+  const server = isPlain ? createServer() : await createTlsServer(options, secret, name);
+  server.on('request', getRequestListener(createApp(services, monitoring, options.pageFolder).fetch));
+  const port = await listen(server, address, options.port);
+  if (plainPort !== undefined)
+    await listen(createServer(getRequestListener(monitoring.fetch)), address, plainPort);
+  const { peers, key, cluster } = services;
+  peers.origin = `${isPlain ? 'http' : 'https'}://${isIPv6(name) ? `[${name}]` : name}:${port}`;
+  writePrivateFile(paths.webAddressFile, `${peers.origin}/?key=${key}\n`);
+  cluster.once('update', () => void peers.exchange());
+  setInterval(() => void peers.exchange(), PEER_INTERVAL_MS).unref();
+  return services;
 }
 
-const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
+function createServices({ services, paths }: ServerOptions, secret: Buffer): Services {
+  const sessions = new Sessions(secret);
+  // systemd deletes the file when the server stops. In the demo, the printed address stays valid.
+  const oldKey =
+    existsSync(paths.webAddressFile) && URL.parse(readAddress(paths.webAddressFile))?.searchParams.get('key');
+  return {
+    ...services,
+    sessions,
+    key: oldKey || randomBytes(24).toString('base64url'),
+    peers: new Peers(services.cluster, sessions, secret),
+    history: new History(services.cluster, join(paths.webFolder, 'history')),
+    checkPassword: checkPasswordAt(paths.loginSocket),
+  };
+}
 
-/** Passwords must not cross the network in plain text. */
-function selectPasswordCheck({ address, certificate, loginSocket }: ServerOptions): CheckPassword {
-  if (certificate !== undefined || LOOPBACK.test(address)) return checkPasswordAt(loginSocket);
-  const message =
-    'Passwords are refused because the connection is not encrypted: start pacemaker-web with --certificate';
-  return async () => ({ ok: false, status: 503, message });
+/** Without a secret of the cluster, the node creates its own: sessions and the authority are then valid only there. */
+function readSecret({ webSecretFile, webFolder }: NodePaths): Buffer {
+  const file = existsSync(webSecretFile) ? webSecretFile : join(webFolder, 'secret');
+  if (!existsSync(file)) writePrivateFile(file, randomBytes(32).toString('hex'));
+  const secret = readFileSync(file);
+  if (secret.length < 32) throw new Error(`${file} has less than 32 bytes`);
+  return secret;
+}
+
+async function createTlsServer(
+  { certificate, paths }: ServerOptions,
+  secret: Buffer,
+  name: string,
+): Promise<Server> {
+  if (certificate !== undefined) return createSecureServer(certificate);
+  const { issueCertificate } = await import('./authority.ts');
+  const listAddresses = () =>
+    Object.values(networkInterfaces()).flatMap(list => list?.map(({ address }) => address) ?? []);
+  const issue = () =>
+    issueCertificate(secret, [...new Set([name, hostname(), 'localhost', ...listAddresses()])]);
+  const first = await issue();
+  writePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority ?? '');
+  const server = createSecureServer(first);
+  setInterval(async () => server.setSecureContext(await issue()), RENEWAL_INTERVAL_MS).unref();
+  return server;
+}
+
+async function listen(server: Server, address: string, port: number): Promise<number> {
+  await once(server.listen(port, address), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+function writePrivateFile(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
+  renameSync(`${path}.new`, path);
 }
 
 export const readAddress = (addressFile: string): string => readFileSync(addressFile, 'utf8').trim();

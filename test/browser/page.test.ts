@@ -1,151 +1,378 @@
-/**
- * The web page, in a browser, against the demo cluster. If the environment variable `SCREENSHOTS` names a folder, pictures of
- * the page are written there.
- */
+/** The web page, in a browser, against the cluster of `npm start`. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type TestContext, test } from 'node:test';
-import { type Browser, chromium, type Page } from 'playwright-core';
+import { test } from 'node:test';
+import type { Browser, Locator, Page } from 'playwright-core';
 import { RunningDemo } from '../end-to-end/running-demo.ts';
+import {
+  commit,
+  goTo,
+  inspect,
+  launchBrowser,
+  openPage,
+  press,
+  skip,
+  TIMEOUT_MS,
+  waitUntilComplete,
+} from './browsing.ts';
 
-const executablePath = ['/usr/bin/chromium', '/usr/bin/chromium-browser'].find(existsSync);
-const skip = executablePath === undefined && 'no chromium is installed (Debian: package chromium)';
-const TIMEOUT_MS = 30_000;
+interface Scene {
+  readonly demo: RunningDemo;
+  readonly browser: Browser;
+  readonly page: Page;
+}
 
-test('the web page shows the cluster as it changes', { skip, timeout: 300_000 }, async context => {
-  const demo = await RunningDemo.start();
-  const browser = await chromium.launch({ executablePath: executablePath as string, args: ['--no-sandbox'] });
-  try {
-    const page = await openPage(browser, demo.pageUrl);
-    await testPage(context, page, demo);
-    await saveScreenshots(browser, demo.pageUrl);
-  } finally {
-    await browser.close();
-    await demo.stop();
-    demo.remove();
+const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
+  'a killed service is a problem until its cleanup, and its event has a cost': killService,
+  'the forecast of a standby equals the transition, and its replay': putInStandby,
+  'the second of two users sees the first change, and none is lost': commitTwice,
+  'every cell has an explanation, and a committed remedy has its effect': applyRemedies,
+  'the keyboard alone searches, explains, changes and commits': useKeyboard,
+  'forms and completion come from the metadata of agents': useMetadata,
+  'assumed failures show the recovery': assumeFailures,
+  'fence devices and alerts are tested, and a token is created': administer,
+  'an export that is imported into the emptied cluster is exported with the same bytes': exportAndImport,
+  'without its node, the page loses its colours and continues on another node': loseServer,
+};
+
+test('the web page of the demo', { skip, timeout: 1_800_000 }, async context => {
+  const browser = await launchBrowser(context);
+  const demo = await RunningDemo.start({ hasPage: true });
+  context.after(() => demo.stop().then(() => demo.remove()));
+  // A failure that expires would change the plan of another scenario.
+  await demo.runTool('crm', ['configure', 'rsc_defaults', 'failure-timeout=0']);
+  await demo.waitUntil(
+    'all servers run',
+    async () => JSON.parse(await call(demo, 'session')).peers.length === 2,
+    TIMEOUT_MS,
+  );
+  for (const [title, run] of Object.entries(SCENARIOS)) {
+    await context.test(title, async () => {
+      await waitUntilIdle(demo);
+      const page = await openPage(browser, demo.pageUrl);
+      try {
+        await run({ demo, browser, page });
+        assert.deepEqual(await page.pageErrors(), []);
+      } catch (cause) {
+        throw new Error(`${await page.pageErrors()} The page shows: ${await page.innerText('body')}`, {
+          cause,
+        });
+      } finally {
+        await page.close();
+      }
+    });
   }
 });
 
-async function openPage(browser: Browser, url: string, options: object = {}): Promise<Page> {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
-  const page = await context.newPage();
-  page.setDefaultTimeout(TIMEOUT_MS);
-  await page.goto(url);
-  await page.getByRole('treegrid').waitFor();
-  return page;
+/** A request to the API of the first node, with its key. */
+async function call(demo: RunningDemo, path: string, body?: object): Promise<string> {
+  const { origin, searchParams } = new URL(demo.pageUrl);
+  const headers = { Authorization: `Bearer ${searchParams.get('key')}`, Connection: 'close' };
+  const response = await fetch(`${origin}/api/v1/${path}`, {
+    headers,
+    ...(body && { method: 'POST', body: JSON.stringify(body) }),
+  });
+  return response.text();
 }
 
-async function testPage(context: TestContext, page: Page, demo: RunningDemo): Promise<void> {
-  const errors: string[] = [];
-  page.on('pageerror', error => errors.push(error.message));
-
-  await context.test('a failed service is a problem until it is cleaned up', async () => {
-    const problem = page.getByRole('button', { name: /^res-Web failed on / });
-    assert.equal(await problem.count(), 0);
-    process.kill(demo.findWebServer()?.pid as number, 'SIGKILL');
-    await problem.waitFor();
-    await page.getByRole('gridcell', { name: /^res-Web on \w+: runs here$/ }).waitFor();
-    await demo.runTool('crm', ['resource', 'cleanup', 'res-Web']);
-    await problem.waitFor({ state: 'detached' });
-  });
-
-  await context.test('every cell has an explanation', async () => {
-    const cells = page.getByRole('gridcell');
-    const count = await cells.count();
-    assert.ok(count >= 3 * demo.nodes.length);
-    for (let index = 0; index < count; index += 1) {
-      const cell = cells.nth(index);
-      const label = (await cell.getAttribute('aria-label')) ?? '';
-      await cell.click();
-      const [, resource, node] = /^(\S+) on (\S+):/.exec(label) ?? [];
-      await page.getByRole('complementary', { name: resource as string }).waitFor();
-      await page.getByRole('heading', { name: new RegExp(`^Why( not)? on ${node}\\?$`) }).waitFor();
-      assert.notEqual(await page.locator('.answer').first().textContent(), '', label);
-    }
-  });
-
-  await context.test('the keyboard finds a resource and moves between its nodes', async () => {
-    await page.keyboard.press('Escape');
-    await page.keyboard.press('/');
-    await page.keyboard.type('res-Web-IP');
-    assert.deepEqual(await page.getByRole('row').count(), 2);
-    await page.getByRole('treegrid').focus();
-    for (const key of ['ArrowDown', 'ArrowDown', 'ArrowRight', 'ArrowRight']) await page.keyboard.press(key);
-    const [, second = ''] = demo.nodes.toSorted();
-    await page.getByRole('heading', { name: new RegExp(` on ${second}\\?$`) }).waitFor();
-    assert.equal(new URL(page.url()).search, `?resource=res-Web-IP&node=${second}&find=res-Web-IP`);
-    await page.keyboard.press('Escape');
-  });
-
-  await context.test('a draft tells its effects, and its commit has them', async () => {
-    const node = demo.findWebServer()?.node as string;
-    await page.getByRole('button', { name: 'Draft' }).click();
-    const field = page.getByRole('textbox', { name: 'Configuration in crm syntax' });
-    const text = await field.inputValue();
-    await field.fill(text.replace('group grp-Ip-Fs-Web', 'groop grp-Ip-Fs-Web'));
-    await page.getByRole('button', { name: /^Line \d+: / }).waitFor();
-    const location = `location away grp-Ip-Fs-Web -inf: ${node}\n`;
-    await field.fill(`${text}${location}`);
-    const effect = page.getByText(new RegExp(`^res-Web moves from ${node} to `));
-    await effect.waitFor();
-    const destination = (await effect.textContent())?.match(/ to (\w+)/)?.[1];
-    await page.getByRole('button', { name: /^Commit, interrupting \d+ resources$/ }).click();
-    await demo.waitUntil('the group has moved', () => demo.findWebServer()?.node === destination);
-    await page.getByRole('button', { name: 'Overview' }).click();
-    await page.getByRole('gridcell', { name: `res-Web on ${destination}: runs here` }).waitFor();
-  });
-
-  await context.test(
-    'an assumed loss of nodes shows the recovery, and its address opens the same view',
+/** No action is due or running, and the CIB has not changed during that check. */
+const waitUntilIdle = (demo: RunningDemo) =>
+  demo.waitUntil(
+    'the cluster is idle',
     async () => {
-      const node = demo.findWebServer()?.node as string;
-      await page.getByRole('button', { name: 'What if' }).click();
-      await page.getByRole('combobox', { name: node }).selectOption('fails');
-      await page.getByText(new RegExp(`^res-Web moves from ${node} to `)).waitFor();
-      await page
-        .getByRole('gridcell', { name: new RegExp(`^res-Web on (?!${node}).*: runs here$`) })
-        .waitFor();
-      assert.equal(new URL(page.url()).search, `?lost=${node}&what-if=`);
-      await page.getByText('Also simulate the loss of each pair').click();
-      await page.getByRole('button', { name: / and / }).first().click();
-      await page.getByText('Too few nodes remain for quorum.').waitFor();
-      await page.getByRole('button', { name: 'Overview' }).click();
+      const before = await call(demo, 'status');
+      if (before.includes('"busy"') || before.includes('not running"')) return false;
+      return (
+        JSON.parse(await call(demo, 'plan', {})).actions?.length === 0 &&
+        before === (await call(demo, 'status'))
+      );
     },
+    TIMEOUT_MS,
   );
 
-  await context.test('a lost node is shown, and its resources move', async () => {
-    const node = demo.findWebServer()?.node as string;
-    await demo.runDemoCommand('power', node, 'off');
-    await page.getByRole('gridcell', { name: new RegExp(`^res-Web on (?!${node}).*: runs here$`) }).waitFor();
-    await demo.runDemoCommand('power', node, 'on');
-    await page.getByRole('button', { name: new RegExp(`^${node}.* active$`) }).waitFor();
-  });
+const region = (page: Page, name: string): Locator => page.getByRole('region', { name, exact: true });
+const findActiveCell = (page: Page, place: string): Locator =>
+  page.getByRole('gridcell', { name: new RegExp(`^${place}: (runs here|promoted|unpromoted)$`) });
 
-  assert.deepEqual(errors, []);
+async function appendText(page: Page, text: string): Promise<void> {
+  await goTo(page, 'Configuration');
+  await page.getByRole('textbox', { name: 'Configuration' }).press('Control+End');
+  await page.keyboard.insertText(text);
 }
 
-async function saveScreenshots(browser: Browser, url: string): Promise<void> {
-  const folder = process.env.SCREENSHOTS;
-  if (folder === undefined) return;
-  for (const colorScheme of ['light', 'dark']) {
-    for (const width of [1440, 390]) {
-      const page = await openPage(browser, url, { colorScheme, viewport: { width, height: 900 } });
-      await page.screenshot({ path: join(folder, `overview-${width}-${colorScheme}.png`) });
-      await page.getByText('res-Web', { exact: true }).click();
-      await page.locator('.answer').first().waitFor();
-      await page.screenshot({ path: join(folder, `reasons-${width}-${colorScheme}.png`) });
-      await page.keyboard.press('Escape');
-      await page.getByRole('button', { name: 'Draft' }).click();
-      const field = page.getByRole('textbox', { name: 'Configuration in crm syntax' });
-      await field.fill((await field.inputValue()).replace(/^node [^\n]*/m, '$& attributes standby=on'));
-      await page.getByText('If a node dies afterwards').waitFor();
-      await page.screenshot({ path: join(folder, `draft-${width}-${colorScheme}.png`) });
-      await page.getByRole('button', { name: 'What if' }).click();
-      await page.getByRole('combobox').first().selectOption('fails');
-      await page.getByText('is fenced').waitFor();
-      await page.screenshot({ path: join(folder, `what-if-${width}-${colorScheme}.png`), fullPage: true });
-      await page.context().close();
-    }
+async function undo({ page, demo }: Scene): Promise<void> {
+  await waitUntilIdle(demo);
+  await goTo(page, 'Draft');
+  await press(page, 'Undo…');
+  await commit(page);
+  await waitUntilIdle(demo);
+}
+
+async function killService({ page, demo }: Scene): Promise<void> {
+  const problem = page.getByRole('button', { name: /^res-Web failed on / });
+  assert.equal(await problem.count(), 0);
+  process.kill(demo.findWebServer()?.pid as number, 'SIGKILL');
+  await problem.click();
+  await page.getByRole('link', { name: /res-Web restarted.* away/ }).waitFor();
+  await findActiveCell(page, 'res-Web on \\w+').waitFor();
+  await page
+    .getByRole('gridcell', { name: /^res-Web on \w+: (could|may)/ })
+    .first()
+    .click();
+  await page.locator('.remedy').waitFor();
+  await inspect(page, 'overview');
+  await waitUntilIdle(demo);
+  await press(page, 'Clear the failure…');
+  await commit(page);
+  await page.getByText('All is well').waitFor();
+}
+
+/** The starts, stops and role changes in the logs of the executors. */
+const readExecuted = (demo: RunningDemo): readonly string[] =>
+  demo.nodes.flatMap(node =>
+    readFileSync(join(demo.nodeFolder(node), 'log/pacemaker-execd.log'), 'utf8')
+      .split('\n')
+      .filter(line => / (start|stop|promote|demote) of \S+: ok/.test(line))
+      .map(line => `${line} on ${node}`),
+  );
+
+/** The agent of the replica changes promotion scores, which causes further transitions. So the node has no replica. */
+async function putInStandby(scene: Scene): Promise<void> {
+  const { page, demo } = scene;
+  const label = await page
+    .getByRole('gridcell', { name: /^ms-Data-R0 on \w+: (could|may)/ })
+    .getAttribute('aria-label');
+  const node = / on (\w+)/.exec(label ?? '')?.[1];
+  const update = `primitive a ocf:pacemaker:Dummy\nprimitive b ocf:pacemaker:Dummy\ngroup pair a b\nlocation near pair 500: ${node}`;
+  // No choice between equal nodes, which could differ after an aborted transition.
+  const preferences = ['pair', 'fence-bus'].map(
+    id => `\nlocation next-${id} ${id} 200: ${demo.findWebServer()?.node}`,
+  );
+  await call(demo, 'changes', { update: `${update}${preferences.join('')}` });
+  await findActiveCell(page, `b on ${node}`).waitFor();
+  await waitUntilIdle(demo);
+  await press(page, new RegExp(`^${node}.* active$`));
+  await press(page, 'Empty this node…');
+  await page.getByText('The cluster would accept').waitFor();
+  await inspect(page, 'draft');
+  await press(page, 'List');
+  const planned = await region(page, 'What will happen').getByRole('rowheader').allInnerTexts();
+  const earlier = new Set(readExecuted(demo));
+  await commit(page);
+  await page.getByText(`${planned.length} of ${planned.length} actions done`).waitFor();
+  await waitUntilIdle(demo);
+  const executed = readExecuted(demo)
+    .filter(line => !earlier.has(line))
+    .map(line => line.replace(/.* (\w+) of (\S+): .* on /, '$1 $2 on '));
+  assert.ok(planned.includes(`stop b on ${node}`));
+  assert.deepEqual(executed.sort(), planned.sort());
+  await goTo(page, 'History');
+  await page
+    .getByRole('link', { name: /b, a moved/ })
+    .last()
+    .click();
+  await page.getByText(`The scheduler plans the same ${planned.length} actions again.`).waitFor();
+  await inspect(page, 'history');
+  await undo(scene);
+  await call(demo, 'changes', {
+    steps: ['pair', 'a', 'b', 'next-fence-bus'].map(subject => ({ verb: 'delete', subject })),
+  });
+}
+
+async function commitTwice({ page, browser, demo }: Scene): Promise<void> {
+  const other = await openPage(browser, demo.pageUrl);
+  for (const [user, text] of [
+    [page, 'tag second res-Web'],
+    [other, 'tag first res-Web'],
+  ] as const) {
+    await appendText(user, text);
+    await goTo(user, 'Draft');
+    await user.getByText('The cluster would accept').waitFor();
   }
+  await commit(other);
+  await other.close();
+  await region(page, 'Committed meanwhile').getByText('tag first').waitFor();
+  await commit(page);
+  assert.match(await call(demo, 'configuration'), /tag first.*tag second/s);
+}
+
+/** Commits the remedies of two resources; with the environment variable `WEB_ALL_REMEDIES`, all of them. */
+async function applyRemedies(scene: Scene): Promise<void> {
+  const { page } = scene;
+  const cells = await page.getByRole('gridcell').all();
+  let committed = 0;
+  for (const cell of cells) {
+    await cell.click();
+    const [place = '', resource = '', node] =
+      /^(\S+) on (\w+)/.exec((await cell.getAttribute('aria-label')) ?? '') ?? [];
+    const panel = region(page, resource);
+    await panel.getByRole('heading', { name: new RegExp(`^Why( not)? on ${node}`) }).waitFor();
+    await panel.getByRole('listitem').first().waitFor();
+    await waitUntilComplete(page);
+    if (!process.env.WEB_ALL_REMEDIES && !['fence-bus', 'res-Web'].includes(resource)) continue;
+    if ((await panel.getByText('To run it there').count()) === 0) continue;
+    await press(page, 'Show the plan');
+    await commit(page);
+    await goTo(page, 'Overview');
+    await findActiveCell(page, place).waitFor();
+    await undo(scene);
+    await goTo(page, 'Overview');
+    committed += 1;
+  }
+  assert.ok(cells.length >= 21 && committed >= 2);
+}
+
+async function tabTo(page: Page, target: Locator): Promise<void> {
+  await target.waitFor();
+  for (let count = 0; (await target.and(page.locator(':focus')).count()) === 0; count += 1) {
+    assert.ok(count < 200, 'the key Tab does not reach the control');
+    await page.keyboard.press('Tab');
+  }
+}
+
+async function useKeyboard({ page, demo }: Scene): Promise<void> {
+  const { keyboard } = page;
+  const [first, second] = demo.nodes.toSorted();
+  await waitUntilComplete(page);
+  await keyboard.type(`/why fence-bus on ${first}\n`);
+  await keyboard.press('ArrowRight');
+  await page.getByRole('heading', { name: new RegExp(` on ${second}\\?$`) }).waitFor();
+  assert.equal(new URL(page.url()).search, `?resource=fence-bus&node=${second}&find=fence-bus`);
+  await keyboard.press('Escape');
+  for (const verb of ['unmanage', 'manage']) {
+    await keyboard.type(`/${verb} res-Web\n`);
+    await tabTo(page, page.getByRole('button', { name: 'Commit, interrupting nothing', disabled: false }));
+    await keyboard.press('Enter');
+    await region(page, 'Committed').waitFor();
+    await keyboard.type('go');
+    await page
+      .getByRole('treegrid')
+      .getByText('unmanaged')
+      .first()
+      .waitFor({ state: verb === 'manage' ? 'detached' : 'visible' });
+  }
+}
+
+async function useMetadata({ page }: Scene): Promise<void> {
+  await appendText(page, 'primitive extra ocf:pacemaker:ping params host_l');
+  await page.keyboard.press('Control+Space');
+  await page.getByRole('option', { name: /^host_list=/ }).click();
+  await page.keyboard.insertText('localhost ');
+  await inspect(page, 'configuration');
+  await page.getByLabel('Find an agent').fill('pacemaker:Dummy');
+  await press(page, /^Dummy/);
+  await page.getByLabel('Name', { exact: true }).fill('added');
+  await page.getByText(/\d+ optional/).click();
+  await page.getByLabel('fake').fill('one');
+  await inspect(page, 'add');
+  await press(page, 'Add to draft');
+  await press(page, 'Form');
+  await page.getByRole('combobox', { name: /^Resource/ }).selectOption('added');
+  await page.getByLabel('fake').fill('two');
+  await press(page, 'Difference');
+  for (const text of ['fake=two', 'host_list=localhost', 'The cluster would accept'])
+    await page.getByText(text).waitFor();
+}
+
+async function assumeFailures({ page, demo }: Scene): Promise<void> {
+  const node = demo.findWebServer()?.node as string;
+  await goTo(page, 'What if');
+  await page.getByRole('combobox', { name: node }).selectOption('fails');
+  await page.getByText(new RegExp(`^res-Web moves from ${node} to `)).waitFor();
+  await findActiveCell(page, `res-Web on (?!${node})\\w+`).waitFor();
+  assert.equal(new URL(page.url()).search, `?page=what-if&lost=${node}`);
+  await inspect(page, 'what-if');
+  await press(page, 'Each pair');
+  await page.getByRole('link', { name: / and / }).first().click();
+  await page.getByText('Too few nodes remain for quorum.').waitFor();
+}
+
+async function administer({ page, demo }: Scene): Promise<void> {
+  await goTo(page, 'Fencing');
+  await press(page, 'Test');
+  await page.getByText('The device answers').waitFor();
+  await inspect(page, 'fencing');
+  const [program, log] = [join(demo.folder, 'alert'), join(demo.folder, 'alerts.log')];
+  writeFileSync(program, '#!/bin/sh\necho "$CRM_alert_desc" >>"$CRM_alert_recipient"\n', { mode: 0o755 });
+  await goTo(page, 'Alerts');
+  await press(page, 'Add an alert…');
+  for (const [name, value] of Object.entries({ Name: 'to-file', Program: program, Recipient: log }))
+    await page.getByRole('textbox', { name }).fill(value);
+  await page.getByRole('combobox', { name: 'Events' }).selectOption('fencing');
+  await press(page, 'Add to draft');
+  await commit(page);
+  await goTo(page, 'Alerts');
+  await press(page, 'Send a test');
+  await page.getByText('The agent succeeded').waitFor();
+  assert.match(readFileSync(log, 'utf8'), /test of the alert/);
+  await inspect(page, 'alerts');
+  await goTo(page, 'Access');
+  await press(page, 'Create a token…');
+  await page.getByLabel('Name').fill('monitoring');
+  await press(page, 'Create');
+  const headers = { Authorization: `Bearer ${await page.getByText(/^pcmk_/).innerText()}` };
+  assert.equal((await fetch(new URL('/api/v1/status', demo.pageUrl), { headers })).status, 200);
+  assert.equal(
+    (await fetch(new URL('/api/v1/nodes/hamper/standby', demo.pageUrl), { headers, method: 'POST' })).status,
+    403,
+  );
+  await press(page, 'Close');
+  await page.getByRole('rowheader', { name: 'monitoring' }).waitFor();
+  await inspect(page, 'access');
+  await press(page, 'Log out');
+  await page.getByLabel('Password').waitFor();
+  await inspect(page, 'login');
+}
+
+async function exportAndImport({ page, demo }: Scene): Promise<void> {
+  const exportText = async (): Promise<string> => {
+    await page.goto(`${demo.pageUrl}&page=configuration`);
+    const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Export')]);
+    return readFileSync(await download.path(), 'utf8');
+  };
+  const importText = (text: string) =>
+    page
+      .locator('input[type="file"]')
+      .setInputFiles({ name: 'a.crm', mimeType: 'text/plain', buffer: Buffer.from(text) });
+  const exported = await exportText();
+  // Deleted resources stop in any order, and the file system cannot stop before the web server.
+  for (const id of ['grp-Ip-Fs-Web', 'ms-Data-R0'])
+    await call(demo, `resources/${id}/stop`, {}).then(() => waitUntilIdle(demo));
+  await exportText();
+  await importText('property stonith-enabled=false\n');
+  await press(page, /^Commit, stopping/);
+  await page.getByLabel(/^Type/).fill(/“(.+)”/.exec(await page.getByText(/^Type “/).innerText())?.[1] ?? '');
+  await press(page, 'Delete');
+  await region(page, 'Committed').waitFor();
+  await waitUntilIdle(demo);
+  assert.doesNotMatch(await exportText(), /primitive/);
+  await importText(exported);
+  await commit(page);
+  assert.equal(await exportText(), exported);
+  assert.match(exported, /primitive res-Web /);
+}
+
+async function loseServer({ page, demo }: Scene): Promise<void> {
+  await page.getByRole('banner').getByText('hacluster').waitFor();
+  await appendText(page, 'tag travels res-Web');
+  await goTo(page, 'Overview');
+  const { origin } = new URL(page.url());
+  // The other nodes become reachable after the check of the colours.
+  await page.route('**/health/member', route => route.abort());
+  await demo.runDemoCommand('power', demo.nodes[0] as string, 'off');
+  await page.getByText('No connection since').waitFor();
+  assert.equal(
+    await page.evaluate('getComputedStyle(document.querySelector(".cell")).filter'),
+    'grayscale(1)',
+  );
+  await page.unrouteAll();
+  await page.waitForURL(url => url.origin !== origin);
+  await goTo(page, 'Draft');
+  await page.getByText('tag travels').waitFor();
+  await goTo(page, 'History');
+  await page
+    .getByRole('link', { name: `${demo.nodes[0]} was fenced` })
+    .first()
+    .waitFor();
 }

@@ -23,6 +23,8 @@ export interface DemoOptions {
   readonly nodes?: number;
   /** Default: the folder `bin` of this project. */
   readonly programs?: string;
+  /** Start `pacemaker-web` on each node. */
+  readonly hasPage?: boolean;
 }
 
 export class RunningDemo {
@@ -51,9 +53,10 @@ export class RunningDemo {
   }
 
   /** Resolves when all resources are running. Rejects with the output of the demo if it fails. */
-  static async start({ nodes: count = 3, programs = BIN }: DemoOptions = {}): Promise<RunningDemo> {
+  static async start({ nodes: count = 3, programs = BIN, hasPage }: DemoOptions = {}): Promise<RunningDemo> {
     const folder = mkdtempSync(join(tmpdir(), 'demo-'));
-    const child = spawn(join(programs, 'pacemaker-demo'), ['--dir', folder, '--nodes', String(count)], {
+    const args = ['--dir', folder, '--nodes', String(count), ...(hasPage ? [] : ['--no-page'])];
+    const child = spawn(join(programs, 'pacemaker-demo'), args, {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, OCF_ROOT },
     });
@@ -92,7 +95,7 @@ export class RunningDemo {
   }
 
   /** Process id of a daemon, or undefined if it is not running. */
-  findDaemon(node: string, name: 'pacemakerd' | 'pacemaker-execd'): number | undefined {
+  findDaemon(node: string, name: 'pacemakerd' | 'pacemaker-execd' | 'pacemaker-web'): number | undefined {
     return listNodeProcesses(this.nodeFolder(node)).find(pid => {
       const [, program = ''] = readCommandLine(pid);
       return program.endsWith(`/${name}.ts`) || program.endsWith(`/${name}.cjs`);

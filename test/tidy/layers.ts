@@ -65,21 +65,26 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/xml',
     'core/model',
     'core/status',
+    'core/transition',
     'core/scheduler',
     'core/simulation',
     'core/report',
   ],
   client: ['core/*'],
   testing: ['core/*'],
+  'testing/web': ['core/*', 'client', 'planning', 'sim', 'web', 'host'],
   host: ['core/*'],
   // Entry points of the daemons, which have the same options as the tools.
-  'host/main': ['core/*', 'host', 'tools', 'web'],
+  'host/main': ['core/*', 'client', 'host', 'tools', 'web', 'planning'],
   sim: ['core/*', 'client'],
   tools: ['core/*', 'client', 'host'],
-  crmsh: ['core/*', 'client', 'host', 'tools', 'crmsh/language'],
+  crmsh: ['core/*', 'client', 'host', 'tools', 'crmsh/language', 'crmsh/templates', 'planning'],
+  'crmsh/templates': ['core/*'],
   'crmsh/language': ['core/*'],
-  web: ['core/*', 'client', 'crmsh/language'],
-  page: ['core/*', 'crmsh/language'],
+  planning: ['core/*', 'crmsh/language'],
+  web: ['core/*', 'client', 'crmsh/language', 'planning'],
+  page: ['core/*', 'crmsh/language', 'crmsh/templates', 'planning'],
+  'page/playground': ['core/*', 'crmsh/language', 'planning', 'page', 'sim'],
   demo: ['core/*', 'client', 'host'],
 };
 
@@ -87,8 +92,6 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   'core/base': ['re2js'],
   'core/cib': ['@noble/hashes'],
-  web: ['hono', '@hono/node-server', 'prom-client', 'zod'],
-  page: ['react', 'react-dom', '@tanstack/react-virtual', 'diff'],
 };
 
 /** Each machine is a room of its own: daemons meet only in `core/messages`. */

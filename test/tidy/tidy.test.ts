@@ -116,7 +116,7 @@ const IMPURE =
 
 test('core uses no clock, randomness, promises or Node.js modules', () => {
   const violations = sources
-    .filter(({ path }) => path.startsWith('core/') || path.startsWith('crmsh/language/'))
+    .filter(({ path }) => /^(?:core|crmsh\/language|planning)\//.test(path))
     .flatMap(({ path, text }) =>
       text.split('\n').flatMap((line, index) => {
         const code = line.replace(/^\s*(\*|\/\/|\/\*).*/, '').replace(/\s\/\/ .*/, '');

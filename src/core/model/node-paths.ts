@@ -16,6 +16,10 @@ export interface NodePaths {
   readonly secretFolder: string;
   /** Address of the web page with its key, while `pacemaker-web` runs. */
   readonly webAddressFile: string;
+  /** The secret that `pacemaker-web` shares with the other nodes. Its unit derives it from the key of Corosync. */
+  readonly webSecretFile: string;
+  /** History and certificate authority of `pacemaker-web`. */
+  readonly webFolder: string;
   /** On it, systemd starts a process that checks a password for `pacemaker-web`. */
   readonly loginSocket: string;
   /** Transient attributes, saved by `pacemakerd` for its successor; deleted when the host restarts. */
@@ -44,6 +48,8 @@ const SYSTEM_PATHS: NodePaths = {
   agentStateFolder: '/run/resource-agents',
   secretFolder: '/var/lib/pacemaker/lrm/secrets',
   webAddressFile: '/run/pacemaker-web/web-address',
+  webSecretFile: '/run/pacemaker-web-secret',
+  webFolder: '/var/lib/pacemaker-web',
   loginSocket: '/run/pacemaker-login.socket',
   attributeFolder: '/run/crm/attributes',
   bootIdFile: '/run/crm/boot-id',
@@ -63,6 +69,8 @@ export function pathsOf(folder: string | undefined): NodePaths {
     agentStateFolder: `${folder}/run`,
     secretFolder: `${folder}/secrets`,
     webAddressFile: `${folder}/web-address`,
+    webSecretFile: `${folder}/web-secret`,
+    webFolder: `${folder}/web`,
     loginSocket: `${folder}/login.socket`,
     attributeFolder: `${folder}/run/attributes`,
     bootIdFile: `${folder}/run/boot-id`,

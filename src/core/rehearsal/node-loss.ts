@@ -1,36 +1,64 @@
 /** Simulates the loss of nodes and tickets, and nodes in standby. */
+
+import { memoize } from '../base/memoize.ts';
+import { OCF } from '../model/operation-status.ts';
 import { listInactive } from '../report/overview/problems.ts';
 import { listRows } from '../report/overview/rows.ts';
+import type { ScheduleInput } from '../scheduler/schedule.ts';
 import { CibDraft } from '../simulation/cib-draft.ts';
 import { NO_INJECTIONS } from '../simulation/inject.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
-import { type SettledCluster, type SettleInput, settle } from './settle.ts';
+import type { XmlElement } from '../xml/element.ts';
+import { groupNodes } from './node-groups.ts';
+import { type SettledCluster, settle } from './settle.ts';
+import { injectChanges } from './simulate.ts';
 
 export interface Assumptions {
   /** These nodes fail at the same time. */
   readonly lostNodes: readonly string[];
   readonly standbyNodes: readonly string[];
   readonly revokedTickets: readonly string[];
+  /** These primitives fail on each node where they are active. */
+  readonly failedResources: readonly string[];
 }
 
-/** Simulates the recovery until the cluster has nothing more to do. `status` is that of the CIB. */
-export function simulateAssumptions(
-  input: SettleInput,
-  { lostNodes, standbyNodes, revokedTickets }: Assumptions,
-  status = readClusterStatus(input),
-): SettledCluster {
-  const draft = new CibDraft(input.cib);
-  for (const node of standbyNodes) draft.setTransientAttribute(node, 'standby', 'on');
-  return settle(
-    { ...input, cib: draft.toCib() },
-    {
-      ...NO_INJECTIONS,
-      ...(!keepsQuorum(status, lostNodes) && { quorum: false }),
-      [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes,
-      ticketsRevoked: revokedTickets,
-    },
-  );
+const NO_ASSUMPTIONS: Assumptions = {
+  lostNodes: [],
+  standbyNodes: [],
+  revokedTickets: [],
+  failedResources: [],
+};
+
+/** Simulates the recovery until the cluster has nothing more to do. */
+export function simulateAssumptions(input: ScheduleInput, assumptions: Partial<Assumptions>): SettledCluster {
+  return settle({ ...input, cib: applyAssumptions(readClusterStatus(input), assumptions) });
+}
+
+/** The CIB after the assumed events, before the recovery. */
+export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Assumptions>): XmlElement {
+  const { lostNodes, standbyNodes, revokedTickets, failedResources } = { ...NO_ASSUMPTIONS, ...assumptions };
+  const isNode = (name: string): boolean => status.nodeByName.has(name);
+  const draft = new CibDraft(status.cib);
+  for (const node of standbyNodes.filter(isNode)) draft.setTransientAttribute(node, 'standby', 'on');
+  const injections = {
+    ...NO_INJECTIONS,
+    ...(lostNodes.length > 0 && !keepsQuorum(status, lostNodes) && { quorum: false }),
+    [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes.filter(isNode),
+    ticketsRevoked: revokedTickets,
+    operations: failedResources.flatMap(id => listFailedMonitors(status, id)),
+  };
+  return injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib;
+}
+
+/** The configured monitor fails, so that its `on-fail` applies. */
+function listFailedMonitors(status: ClusterStatus, id: string): readonly string[] {
+  const nodes = Object.keys(listRows(status).find(row => row.id === id)?.cells ?? {});
+  return nodes.map(node => {
+    const history = status.nodeHistories.get(node)?.resources.find(resource => resource.id === id);
+    const interval = history?.records.findLast(record => record.interval > 0)?.interval ?? 0;
+    return `${id}_monitor_${interval}@${node}=${OCF.unknownError}`;
+  });
 }
 
 /**
@@ -50,18 +78,28 @@ export interface NodeLoss {
 }
 
 /** Simulates the failure of each online node, or of each pair of them at the same time. */
-export function simulateNodeLosses(input: SettleInput, lost: 'node' | 'pair' = 'node'): readonly NodeLoss[] {
-  const present = readClusterStatus(input);
-  const nodes = present.nodes
+export function simulateNodeLosses(
+  input: ScheduleInput,
+  lost: 'node' | 'pair' = 'node',
+): readonly NodeLoss[] {
+  const status = readClusterStatus(input);
+  const nodes = status.nodes
     .filter(({ kind, online }) => kind === 'cluster' && online)
     .map(({ name }) => name);
-  const groups =
-    lost === 'node'
-      ? nodes.map(node => [node])
-      : nodes.flatMap((first, index) => nodes.slice(index + 1).map(second => [first, second]));
-  return groups.map(lostNodes => {
-    const assumptions = { lostNodes, standbyNodes: [], revokedTickets: [] };
-    const { status } = simulateAssumptions(input, assumptions, present);
-    return { nodes: lostNodes, inactive: listInactive(listRows(status), lostNodes) };
-  });
+  return groupNodes(nodes, lost).map(group => simulateNodeLoss(input, status, group));
+}
+
+/** `present` is the status of the input. The simulation ends as soon as all resources run. */
+export function simulateNodeLoss(
+  input: ScheduleInput,
+  present: ClusterStatus,
+  nodes: readonly string[],
+): NodeLoss {
+  const findInactive = memoize((status: ClusterStatus) => listInactive(listRows(status), nodes));
+  const cib = applyAssumptions(present, { lostNodes: nodes });
+  const { status } = settle(
+    { ...input, cib, previousHistories: present.nodeHistories },
+    status => findInactive(status).length === 0,
+  );
+  return { nodes, inactive: findInactive(status) };
 }

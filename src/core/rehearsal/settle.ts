@@ -1,17 +1,15 @@
 /** Continues a simulation until the cluster has nothing more to do. */
-import type { Instant } from '../base/time.ts';
-import type { TimeZone } from '../model/calendar.ts';
-import { type Injections, NO_INJECTIONS } from '../simulation/inject.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
-import type { XmlElement } from '../xml/element.ts';
-import { type Effect, listEffects } from './effects.ts';
-import { runSimulation } from './simulate.ts';
 
-export interface SettleInput {
-  readonly cib: XmlElement;
-  readonly now: Instant;
-  readonly timeZone: TimeZone;
-}
+import { getAllIds } from '../report/resource-properties.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
+import { CibDraft } from '../simulation/cib-draft.ts';
+import { executeGraph } from '../simulation/execute.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import { readClusterStatus } from '../status/read-cluster-status.ts';
+import type { TransitionGraph } from '../transition/graph.ts';
+import { withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
+import { type Effect, listEffects } from './effects.ts';
+import { getExecutedGraph } from './executed-graph.ts';
 
 export interface SettledCluster {
   readonly status: ClusterStatus;
@@ -22,27 +20,48 @@ export interface SettledCluster {
 /** A promotion, for example, needs a second transition after the start. */
 const MAX_TRANSITIONS = 5;
 
-/** Executes transitions on paper until one is empty. */
-export function settle({ cib, now, timeZone }: SettleInput, firstInjections: Injections): SettledCluster {
-  const effects: Effect[] = [];
-  let injections = firstInjections;
-  let current = cib;
+/** Executes transitions on paper until one changes no resource, or until the status after one is sufficient. */
+export function settle(
+  first: ScheduleInput,
+  isSufficient: (status: ClusterStatus) => boolean = () => false,
+): SettledCluster {
+  const effects = new Map<string, Effect>();
+  let input = first;
   for (let count = 1; ; count += 1) {
-    const { before, schedule, execution, after } = runSimulation({
-      cib: current,
-      requestedTime: now,
-      currentTime: now,
-      timeZone,
-      injections,
-      failures: [],
-      lastStep: 'execute',
-      sanitized: true,
-    });
-    const newEffects = schedule === undefined ? [] : listEffects(schedule.changes);
-    effects.push(...newEffects);
-    if (execution === undefined || after === undefined) return { status: before, effects };
-    if (count === MAX_TRANSITIONS || newEffects.length === 0) return { status: after, effects };
-    current = execution.cib;
-    injections = NO_INJECTIONS;
+    const scheduled = schedule(input);
+    const previousCount = effects.size;
+    // A blocked change is part of each transition.
+    for (const effect of listEffects(scheduled.changes)) effects.set(effect.text, effect);
+    input = { ...input, cib: executeOnPaper(scheduled), previousHistories: scheduled.status.nodeHistories };
+    const status = readClusterStatus(input);
+    if (count === MAX_TRANSITIONS || effects.size === previousCount || isSufficient(status))
+      return { status, effects: [...effects.values()] };
   }
+}
+
+/** The CIB after all actions have succeeded. */
+export function executeOnPaper({ graph, status }: Schedule): XmlElement {
+  const ids = getAllIds(status.resources);
+  const cib = dropRestartDigests(status.cib, graph);
+  return executeGraph({
+    graph: getExecutedGraph(graph),
+    cib,
+    now: status.now,
+    failures: [],
+    isResource: id => ids.has(id),
+  }).cib;
+}
+
+/** A result on paper keeps these attributes of the earlier record, so a changed parameter would cause restart after restart. */
+function dropRestartDigests(cib: XmlElement, { synapses }: TransitionGraph): XmlElement {
+  const draft = new CibDraft(cib);
+  const drop = (record: XmlElement) =>
+    withAttributes(record, { 'op-restart-digest': undefined, 'op-force-restart': undefined });
+  for (const { operation, node, resource } of synapses.flatMap(({ actions }) => actions)) {
+    if (node === undefined || resource === undefined || !/^(?:start|migrate_from)$/.test(operation)) continue;
+    const history = draft.getHistory(node.name, resource.id);
+    if (history !== undefined)
+      draft.setHistory(node.name, resource.id, withChildren(history, history.children.map(drop)));
+  }
+  return draft.toCib();
 }

@@ -85,9 +85,9 @@ export function getEffectiveTime(
   return { now, isRecordedTime };
 }
 
-const injectChanges = (
+export const injectChanges = (
   status: ClusterStatus,
-  { cib, injections, currentTime }: SimulationInput,
+  { cib, injections, currentTime }: Pick<SimulationInput, 'cib' | 'injections' | 'currentTime'>,
 ): InjectionResult =>
   injectAll({
     cib,

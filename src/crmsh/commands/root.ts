@@ -73,6 +73,18 @@ export const ROOT_LEVEL: Level = {
         return runTool(session, 'crm_report', hasBegin ? args : ['--from', '12 hours ago', ...args]);
       },
     },
+    plan: {
+      usage: 'FILE [update]',
+      summary: 'show the difference, the actions and the interruptions if FILE became the configuration',
+      help: `With "update", objects that are not in FILE are kept.
+"configure load {replace | update} FILE --token TOKEN" commits the plan, unless the cluster has changed meanwhile.`,
+      run: async (session, { words: [, file, method = 'replace'] }) => {
+        if (file === undefined || session.options.plan)
+          return session.error('usage: plan FILE [update]; "configure load" commits the file');
+        const { Shell } = await import('../shell/shell.ts');
+        return new Shell(session).executeWords(['configure', 'load', method, file, '--plan']);
+      },
+    },
     sweep: {
       usage: '[pairs]',
       summary:

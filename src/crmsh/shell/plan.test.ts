@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync, renameSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { tool as simulate } from '../../tools/crm-simulate.ts';
 import { executeTool } from '../../tools/tool.ts';
 import { createBench } from '../shell-bench.ts';
-import { planCommand, printNodeLosses } from './plan.ts';
+import { printNodeLosses } from './plan.ts';
 
 async function createCluster(context: Parameters<typeof createBench>[0]) {
   const bench = createBench(context);
@@ -32,30 +32,55 @@ async function createCluster(context: Parameters<typeof createBench>[0]) {
   return bench;
 }
 
-test('a planned command tells its effects and changes nothing', async context => {
-  const { createShell, file, takeOutput, takeErrors } = await createCluster(context);
+const findToken = (output: string): string => /--token (\w+)/.exec(output)?.[1] ?? assert.fail(output);
+
+test('a planned command prints its difference, actions and interruptions, and changes nothing', async context => {
+  const { crm, file, takeOutput, takeErrors } = await createCluster(context);
   const before = readFileSync(file, 'utf8');
-  const plan = async (...words: readonly string[]): Promise<string> => {
-    const shell = createShell();
-    shell.session.isSingleCommand = true;
-    takeOutput();
-    const run = async () => (await shell.executeWords(words)) && shell.leaveAllLevels();
-    assert.ok(await planCommand(shell.session, run), takeErrors());
-    return takeOutput();
-  };
+  assert.ok(await crm('resource', 'move', 'web', 'n2', '--plan'), takeErrors());
   assert.match(
-    await plan('configure', 'primitive', 'new', 'ocf:pacemaker:Dummy'),
-    /^This would happen:\n {2}\* new starts on n[12]\n$/,
+    takeOutput(),
+    /\+ location cli-prefer-web .*web moves from n1 to n2.*stop web on n1\s+start web on n2.*web: at most 20 s/s,
   );
-  assert.match(
-    await plan('resource', 'stop', 'web'),
-    /\* web stops on n1 \(.+\)\nInterrupted: 1\. The cluster has not been changed\.\n$/,
-  );
-  assert.equal(
-    await plan('configure', 'property', 'cluster-name=x'),
-    'Nothing would be started, stopped or moved.\n',
-  );
+  assert.ok(await crm('configure', 'property', '--plan', 'cluster-name=x'), takeErrors());
+  assert.match(takeOutput(), /Nothing would be started, stopped or moved/);
   assert.equal(readFileSync(file, 'utf8'), before);
+});
+
+test('a token commits its plan, but not after another change', async context => {
+  const { crm, file, takeOutput, takeErrors } = await createCluster(context);
+  await crm('resource', 'stop', 'web', '--plan');
+  const outdated = findToken(takeOutput());
+  await crm('configure', 'property', 'cluster-name=x');
+  assert.equal(await crm('resource', 'stop', 'web', '--token', outdated), false);
+  assert.match(takeErrors(), /has changed since the plan/);
+  assert.equal(await crm('resource', 'stop', 'web', '--token'), false);
+  assert.doesNotMatch(readFileSync(file, 'utf8'), /Stopped/);
+  assert.ok(await crm('resource', 'stop', 'web', '--token', findToken(takeOutput())), takeErrors());
+  assert.match(readFileSync(file, 'utf8'), /Stopped/);
+});
+
+test('the uncommitted changes of configure stay after their plan', async context => {
+  const { createShell, file, takeOutput, takeErrors } = await createCluster(context);
+  const shell = createShell();
+  for (const line of ['configure', 'primitive mail ocf:pacemaker:Dummy', 'commit --plan'])
+    assert.ok(await shell.executeLine(line), takeErrors());
+  assert.doesNotMatch(readFileSync(file, 'utf8'), /mail/);
+  assert.ok(await shell.executeLine(`commit --token ${findToken(takeOutput())}`), takeErrors());
+  assert.match(readFileSync(file, 'utf8'), /mail/);
+});
+
+test('the plan of a file has the token for its load', async context => {
+  const { crm, file, takeOutput, takeErrors } = await createCluster(context);
+  writeFileSync(`${file}.crm`, 'primitive mail ocf:pacemaker:Dummy\nproperty stonith-enabled=false\n');
+  assert.ok(await crm('plan', `${file}.crm`), takeErrors());
+  const output = takeOutput();
+  assert.match(output, /mail starts on .*web stops on n1/s);
+  assert.ok(
+    await crm('configure', 'load', 'replace', `${file}.crm`, '--token', findToken(output)),
+    takeErrors(),
+  );
+  assert.match(readFileSync(file, 'utf8'), /mail/);
 });
 
 test('the loss of each node or pair of nodes is simulated', async context => {

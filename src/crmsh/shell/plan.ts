@@ -1,49 +1,116 @@
-/** `crm --plan COMMAND`: runs a command on a copy of the CIB, and prints the effects that its changes would have in the cluster. */
+/**
+ * `COMMAND --plan` runs a command on a copy of the CIB, and prints the plan of its changes. `COMMAND --token TOKEN` commits
+ * these changes if the plan is still the same.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Effect } from '../../core/rehearsal/effects.ts';
+import { diffLines } from 'diff';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
-import { rehearse } from '../../core/rehearsal/rehearse.ts';
+import { formatSpan, isChanging } from '../../core/rehearsal/timeline.ts';
+import { reuseEqualBranches } from '../../core/xml/edit.ts';
+import { child, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { hostTime } from '../../host/clock.ts';
 import { withTemporaryFolder } from '../../host/disk/temporary-folder.ts';
 import type { CommandRunner } from '../../host/remote/host-command.ts';
-import type { Session } from './session.ts';
+import { createWrite } from '../../planning/change.ts';
+import { createPlan, type Plan } from '../../planning/plan.ts';
+import type { Difference } from '../../planning/statements.ts';
+import { waitIfRequested } from '../commands/tool.ts';
+import { Draft } from '../language/draft.ts';
+import { Session } from './session.ts';
 
-/** With `--plan`, no command is executed on a host: it could change more than the CIB. */
-export const refuseCommand: CommandRunner = async () => ({
+/** No command is executed on a host: it could change more than the CIB. */
+const refuseCommand: CommandRunner = async () => ({
   status: 1,
   output: '',
   errors: 'not possible with --plan, which only shows changes of the configuration',
 });
 
-export async function planCommand(session: Session, runCommand: () => Promise<boolean>): Promise<boolean> {
+type RunCommand = (copy: Session) => Promise<boolean>;
+
+export async function planCommand(
+  session: Session,
+  runCommand: RunCommand,
+  token?: string,
+): Promise<boolean> {
   const cib = await session.queryCib();
-  if (cib === undefined) return false;
-  return withTemporaryFolder(async folder => {
-    const file = join(folder, 'cib.xml');
-    writeFileSync(file, formatXml(cib));
-    await session.close();
-    session.environment.CIB_file = file;
-    session.environment.CIB_shadow = undefined;
-    if (!(await runCommand())) return false;
-    await session.close();
-    const changed = parseXml(readFileSync(file, 'utf8'));
-    if (!changed.ok) return session.error(`the command left an invalid CIB: ${changed.message}`);
-    printEffects(session, rehearse({ cib, ...hostTime() }, changed.root));
-    return true;
-  });
+  const changed = cib && (await runOnCopy(session, cib, runCommand));
+  if (cib === undefined || !changed) return false;
+  const plan = createPlan({ cib, ...hostTime() }, changed);
+  for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
+  if (plan.problems.length > 0) return false;
+  const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
+  if (token !== plan.token) {
+    printPlan(session, plan);
+    if (write !== undefined)
+      session.writeLine(`The cluster has not been changed. To commit this plan: --token ${plan.token}`);
+    return (
+      token === undefined ||
+      session.error('the cluster has changed since the plan was made; the new plan is above')
+    );
+  }
+  if (write === undefined) return session.error('--token is only for changes of the configuration');
+  const reply = await session.request(write);
+  if (!reply.ok) return session.error(`the cluster refused the change: ${reply.message}`);
+  session.draft = undefined;
+  return waitIfRequested(session);
 }
 
-function printEffects(session: Session, effects: readonly Effect[]): void {
+/** Returns the changed CIB, or false after an error. */
+const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): Promise<XmlElement | false> =>
+  withTemporaryFolder(async folder => {
+    const file = join(folder, 'cib.xml');
+    writeFileSync(file, formatXml(cib));
+    const environment = { ...session.environment, CIB_file: file, CIB_shadow: undefined };
+    const copy = new Session(
+      { ...session.io, environment, runCommand: refuseCommand },
+      { ...session.options, plan: true },
+    );
+    copy.draft =
+      session.draft && Object.assign(new Draft(session.draft.original), { cib: session.draft.cib });
+    const ok = await runCommand(copy);
+    await copy.close();
+    if (!ok) return false;
+    const changed = parseXml(readFileSync(file, 'utf8'));
+    return changed.ok
+      ? reuseEqualBranches(cib, changed.root)
+      : session.error(`the command left an invalid CIB: ${changed.message}`);
+  });
+
+function printPlan(session: Session, { differences, effects, actions, interruptions }: Plan): void {
+  const printSection = (title: string, lines: readonly string[]): void => {
+    if (lines.length > 0) session.writeLine([`${title}:`, ...lines].join('\n  '));
+  };
+  const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
+  const estimate = changing.every(({ isMeasured }) => isMeasured) ? 'about' : 'at most';
+  printSection('Difference', differences.flatMap(formatDifference));
+  printSection(
+    'This would happen',
+    effects.map(({ text, reason }) => `* ${text}${reason === '' ? '' : ` (${reason})`}`),
+  );
+  printSection(
+    'Actions',
+    changing.map(({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`),
+  );
+  printSection(
+    'Interrupted',
+    interruptions.map(
+      ({ resource, durationMs }) =>
+        `${resource}: ${durationMs === null ? 'does not return' : `${estimate} ${formatSpan(durationMs)}`}`,
+    ),
+  );
   if (effects.length === 0) session.writeLine('Nothing would be started, stopped or moved.');
-  else session.writeLine('This would happen:');
-  for (const { text, reason } of effects)
-    session.writeLine(`  * ${text}${reason === '' ? '' : ` (${reason})`}`);
-  const interrupted = effects.filter(({ isInterruption }) => isInterruption).length;
-  if (interrupted > 0) session.writeLine(`Interrupted: ${interrupted}. The cluster has not been changed.`);
 }
+
+const formatDifference = ({ before, after }: Difference): readonly string[] =>
+  diffLines(before, after).flatMap(({ value, added, removed }) =>
+    value
+      .trimEnd()
+      .split('\n')
+      .map(line => `${added ? '+' : removed ? '-' : ' '} ${line}`),
+  );
 
 /** Prints the inactive resources after the loss of each node, or of each pair of nodes. */
 export async function printNodeLosses(session: Session, lost: 'node' | 'pair'): Promise<boolean> {

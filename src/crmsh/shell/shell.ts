@@ -5,6 +5,7 @@ import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';
 import type { Session } from './session.ts';
 
+const PLAN_OPTION = /\s--(?:plan|token(?:=|\s+|$)(\S*))(?!\S)/;
 const UP_COMMANDS = ['up', 'back', '..', 'end', 'cd'];
 const QUIT_COMMANDS = ['quit', 'bye', 'exit'];
 
@@ -54,6 +55,12 @@ export class Shell {
   async #execute(words: readonly string[], text: string): Promise<boolean> {
     const [first, ...operands] = words;
     if (first === undefined) return true;
+    // The operands of `cluster run` belong to another program.
+    if (
+      !words.slice(0, 2).includes('run') &&
+      operands.some(word => PLAN_OPTION.exec(` ${word}`)?.index === 0)
+    )
+      return this.#plan(text);
     if (operands.length === 0) {
       if (UP_COMMANDS.includes(first)) return this.#goUp();
       if (QUIT_COMMANDS.includes(first)) return this.#quit();
@@ -65,6 +72,18 @@ export class Shell {
     if (match.kind === 'none') return this.#reportUnknownCommand(first, match.candidates);
     if (match.kind === 'command') return this.#runCommand(match, { words, text });
     return this.#enterLevel(match.name, operands, text.slice(text.indexOf(first) + first.length).trim());
+  }
+
+  /** Executes a command with `--plan` or `--token TOKEN` on a copy of the CIB, together with the uncommitted changes. */
+  async #plan(text: string): Promise<boolean> {
+    const { planCommand } = await import('./plan.ts');
+    const run = async (copy: Session): Promise<boolean> => {
+      const shell = new Shell(copy);
+      copy.isSingleCommand = true;
+      shell.openLevels.push(...this.openLevels);
+      return (await shell.executeLine(text.replace(PLAN_OPTION, ''))) && shell.leaveAllLevels();
+    };
+    return planCommand(this.session, run, PLAN_OPTION.exec(text)?.[1]);
   }
 
   async #runCommand(

@@ -72,7 +72,7 @@ export function printAgents(context: HostContext): ExitCode {
 }
 
 /** Parses `STANDARD:TYPE` or `ocf:PROVIDER:TYPE`. */
-function parseAgent(text: string): AgentReference | undefined {
+export function parseAgent(text: string): AgentReference | undefined {
   const [standard, second, third, ...rest] = text.split(':');
   if (standard === undefined || second === undefined || second === '' || rest.length > 0) return undefined;
   if (standard === 'ocf') {

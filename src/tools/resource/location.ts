@@ -1,4 +1,5 @@
 /** `--move`, `--ban` and `--clear`: create and delete location constraints whose ids begin with `cli-`. */
+import { createMoveConstraint, type MoveConstraint } from '../../core/cib/move-constraint.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import {
@@ -27,39 +28,6 @@ import {
   getSelectedNode,
   getSelectedResource,
 } from './context.ts';
-
-interface Constraint {
-  readonly resource: string;
-  readonly node: string;
-  readonly role: 'Started' | 'Promoted';
-  readonly score: 'INFINITY' | '-INFINITY';
-  /** The date at which the constraint expires. */
-  readonly end: string | undefined;
-}
-
-function constraintElement({ resource, node, role, score, end }: Constraint): XmlElement {
-  const isBan = score === '-INFINITY';
-  const id = isBan ? `cli-ban-${resource}-on-${node}` : `cli-prefer-${resource}`;
-  if (end === undefined) return element('rsc_location', { id, rsc: resource, role, node, score });
-  const formatPartId = (part: string) =>
-    isBan ? `cli-ban-${resource}-on-${node}-${part}` : `cli-prefer-${part}-${resource}`;
-  return element('rsc_location', { id, rsc: resource, role }, [
-    element('rule', { id: formatPartId('rule'), score, 'boolean-op': 'and' }, [
-      element('expression', {
-        id: formatPartId('expr'),
-        attribute: '#uname',
-        operation: 'eq',
-        value: node,
-        type: 'string',
-      }),
-      element('date_expression', {
-        id: formatPartId(isBan ? 'lifetime' : 'lifetime-end'),
-        operation: 'lt',
-        end,
-      }),
-    ]),
-  ]);
-}
 
 function getEndDate({ values, status, report }: CommandContext): string | undefined {
   const { lifetime } = values;
@@ -105,7 +73,7 @@ async function banNode(context: CommandContext, resource: string, node: NodeStat
   await saveConstraint(context, { resource, node: node.name, role, score: '-INFINITY', end });
 }
 
-const getConstraintRole = ({ values }: CommandContext): Constraint['role'] =>
+const getConstraintRole = ({ values }: CommandContext): MoveConstraint['role'] =>
   values.promoted ? 'Promoted' : 'Started';
 
 /** Ignores `--promoted` for a resource that cannot be promoted. */
@@ -116,8 +84,8 @@ function checkPromoted(context: CommandContext, resource: ResourceStatus): Comma
   return { ...context, values: { ...values, promoted: false } };
 }
 
-async function saveConstraint({ cib, session }: CommandContext, constraint: Constraint): Promise<void> {
-  const location = constraintElement(constraint);
+async function saveConstraint({ cib, session }: CommandContext, constraint: MoveConstraint): Promise<void> {
+  const location = createMoveConstraint(constraint);
   const section = sectionOf(cib, 'constraints');
   // Merging a ban that has a lifetime with one that has none would violate the schema.
   if (constraint.score === '-INFINITY' && section && child(section, 'rsc_location', idOf(location))) {

@@ -12,9 +12,18 @@ export interface OverviewChange extends Partial<Omit<Overview, 'resources'>> {
 
 const isEqual = (left: unknown, right: unknown): boolean => JSON.stringify(left) === JSON.stringify(right);
 
+function isSameRow(row: ResourceRow, old: ResourceRow | undefined): boolean {
+  if (old === undefined || row.state !== old.state || row.remark !== old.remark) return false;
+  if (row.parent !== old.parent || row.kind !== old.kind || row.agent !== old.agent) return false;
+  const nodes = Object.keys(row.cells);
+  return (
+    nodes.length === Object.keys(old.cells).length && nodes.every(node => row.cells[node] === old.cells[node])
+  );
+}
+
 export function findChange(before: Overview, after: Overview): OverviewChange {
   const oldRows = new Map(before.resources.map(row => [row.id, row]));
-  const rows = after.resources.filter(row => !isEqual(row, oldRows.get(row.id)));
+  const rows = after.resources.filter(row => !isSameRow(row, oldRows.get(row.id)));
   const order = after.resources.map(({ id }) => id);
   const hasSameOrder = isEqual(order, [...oldRows.keys()]);
   return {

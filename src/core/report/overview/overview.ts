@@ -26,7 +26,16 @@ interface ClusterSummary {
   readonly quorate: boolean;
 }
 
-export type NodeState = 'online' | 'pending' | 'leaving' | 'standby' | 'maintenance' | 'offline' | 'lost';
+export const NODE_STATES = [
+  'online',
+  'pending',
+  'leaving',
+  'standby',
+  'maintenance',
+  'offline',
+  'lost',
+] as const;
+export type NodeState = (typeof NODE_STATES)[number];
 
 export interface NodeSummary {
   readonly name: string;

@@ -77,10 +77,11 @@ export const CONFIGURE_LEVEL: Level = {
     ...LOAD_COMMANDS,
     ...AGENT_COMMANDS,
     commit: {
-      usage: '[force]',
+      usage: '[force] [--plan | --token TOKEN]',
       summary: 'verify the changes and send them to the cluster',
       help: `Only the changes are sent: concurrent changes of other users to other parts are kept.
-With "force", the configuration is committed despite errors.`,
+With "force", the configuration is committed despite errors. --plan only prints the difference, the actions,
+the interruptions and a token; with --token, the commit fails if that plan is no longer true.`,
       run: (session, { words }) => commitDraft(session, { force: words.includes('force') }),
     },
     verify: {

@@ -1,0 +1,129 @@
+/** The expected times of the actions of a transition, and the interruptions of services that follow from them. */
+
+import { lookUp } from '../base/table.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { GraphAction, Synapse } from '../transition/graph.ts';
+import { getExecutedGraph } from './executed-graph.ts';
+
+export interface TimedAction {
+  /** `web_start_0`. In a plan, the key has the number of a clone's instance. */
+  readonly key: string;
+  /** Empty for an action on a node, such as fencing. */
+  readonly resource: string;
+  readonly operation: string;
+  readonly node: string;
+  /** Since the begin of the transition. */
+  readonly startMs: number;
+  readonly durationMs: number;
+  /** Otherwise the duration is the timeout. */
+  readonly isMeasured: boolean;
+}
+
+export interface PlannedAction extends TimedAction {
+  /** Positions of the actions that must end first. */
+  readonly after: readonly number[];
+}
+
+/** Past durations in milliseconds, by `RESOURCE OPERATION`. */
+export type Durations = Readonly<Record<string, number>>;
+
+/** End of an action. A pseudo action ends with its inputs, and stands for them. */
+interface Completion {
+  readonly endMs: number;
+  readonly positions: readonly number[];
+}
+
+/** The actions that nodes execute, each after its inputs. The times ignore the limits of parallel actions. */
+export function listPlannedActions(
+  { graph, status }: Schedule,
+  durations: Durations = {},
+): readonly PlannedAction[] {
+  const planned: PlannedAction[] = [];
+  const completions = new Map<number, Completion>();
+  const fire = ({ inputs, actions }: Synapse): boolean => {
+    if (!inputs.every(({ id }) => completions.has(id))) return false;
+    const earlier = inputs.flatMap(({ id }) => completions.get(id) ?? []);
+    const startMs = earlier.reduce((latest, { endMs }) => Math.max(latest, endMs), 0);
+    const after = [...new Set(earlier.flatMap(({ positions }) => positions))];
+    for (const action of actions) {
+      if (action.kind === 'pseudo_event') completions.set(action.id, { endMs: startMs, positions: after });
+      else {
+        const timed = { ...describeAction(action, status, durations), startMs, after };
+        completions.set(action.id, { endMs: getEnd(timed), positions: [planned.push(timed) - 1] });
+      }
+    }
+    return true;
+  };
+  let waiting = getExecutedGraph(graph).synapses;
+  for (let count = -1; waiting.length !== count; waiting = waiting.filter(synapse => !fire(synapse)))
+    count = waiting.length;
+  return planned;
+}
+
+/** These operations change a service. The others are short, and their timeouts would distort the forecast. */
+export const isChanging = ({ operation }: Pick<TimedAction, 'operation'>): boolean =>
+  /^(?:start|stop|promote|demote|migrate_to|migrate_from|reload|reload-agent|stonith)$/.test(operation);
+
+export const getEnd = ({ startMs, durationMs }: TimedAction): number => startMs + durationMs;
+
+function describeAction(
+  action: GraphAction,
+  status: ClusterStatus,
+  durations: Durations,
+): Omit<TimedAction, 'startMs'> {
+  const { operation, operationKey, internalOperationKey: key = operationKey } = action;
+  const resource = action.resource?.id ?? '';
+  const measured = lookUp(durations, `${resource} ${operation}`) ?? findDuration(status, action);
+  const timeout = action.attributes.find(([name]) => name === 'CRM_meta_timeout')?.[1];
+  const durationMs = measured ?? (isChanging(action) ? Number(timeout ?? status.options.fencingTimeout) : 0);
+  return {
+    key,
+    resource,
+    operation,
+    node: action.node?.name ?? '',
+    durationMs,
+    isMeasured: measured !== undefined,
+  };
+}
+
+/** The longest run of the operation that the CIB records for any node. */
+function findDuration(
+  { nodeHistories }: ClusterStatus,
+  { resource, operation }: GraphAction,
+): number | undefined {
+  const times = [...nodeHistories.values()]
+    .flatMap(({ resources, positions }) => resources[positions.get(resource?.id ?? '') ?? -1]?.records ?? [])
+    .flatMap(record => (record.operation === operation ? (record.executionTime ?? []) : []));
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+export interface Interruption {
+  readonly resource: string;
+  readonly startMs: number;
+  /** `null`: the resource stays stopped or demoted. */
+  readonly durationMs: number | null;
+}
+
+/** A service is away from the begin of its demotion or stop to the end of its next promotion or start. */
+export function listInterruptions(actions: readonly TimedAction[]): readonly Interruption[] {
+  const ordered = actions.toSorted((left, right) => left.startMs - right.startMs);
+  return [...Map.groupBy(ordered, ({ resource }) => resource)].flatMap(([resource, steps]) => {
+    const first = steps.find(({ operation }) => operation === 'stop' || operation === 'demote');
+    if (first === undefined || steps.some(({ operation }) => operation === 'migrate_from')) return [];
+    const last = steps.findLast(
+      ({ operation }) => operation === (first.operation === 'stop' ? 'start' : 'promote'),
+    );
+    const durationMs = last === undefined ? null : Math.max(getEnd(last) - first.startMs, 0);
+    return { resource, startMs: first.startMs, durationMs };
+  });
+}
+
+/** `0.4 s`, `13 s`, `5 min`. */
+export function formatSpan(milliseconds: number): string {
+  if (milliseconds < 95) return `${Math.round(milliseconds)} ms`;
+  if (milliseconds < 9950) return `${(milliseconds / 1000).toFixed(1)} s`;
+  return milliseconds < 180_000
+    ? `${Math.round(milliseconds / 1000)} s`
+    : `${Math.round(milliseconds / 60_000)} min`;
+}

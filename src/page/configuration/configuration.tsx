@@ -1,0 +1,132 @@
+/** The whole configuration. A change of it is a draft. */
+
+import type { DragEvent, ReactNode } from 'react';
+import { type Draft, draftStore, propose } from '../data/draft.ts';
+import { backend, showFailure, useLive } from '../data/live.ts';
+import { usePlanner, useSettled } from '../data/queries.ts';
+import { select, useSelection } from '../data/selection.ts';
+import { useDraft } from '../draft/draft.tsx';
+import { formatProblem } from '../draft/forecast.tsx';
+import {
+  Button,
+  Empty,
+  FileButton,
+  Link,
+  type PageProps,
+  Pending,
+  Sheet,
+  State,
+  saveFile,
+  Tabs,
+  Title,
+} from '../parts/controls.tsx';
+import { Editor, Graph } from '../parts/lazy.tsx';
+import { AgentList, Recipes } from './add.tsx';
+import { Relations } from './relations.tsx';
+
+const VIEWS = { '': 'crm syntax', xml: 'XML', constraints: 'Constraints' };
+
+const importText = (text: string): void => propose({ text });
+
+function importDroppedFile(event: DragEvent): void {
+  const [file] = event.dataTransfer.files;
+  if (file === undefined) return;
+  event.preventDefault();
+  event.stopPropagation();
+  showFailure(file.text().then(importText));
+}
+
+export function ConfigurationPage({ overview }: PageProps): ReactNode {
+  const { view } = useSelection();
+  const { answer: draft, error } = useDraft();
+  const hasServer = useLive().login !== undefined;
+  const format = view === 'xml' ? 'xml' : 'crm';
+  const save = async () =>
+    saveFile({
+      name: `${overview.cluster.name || 'cluster'}.${format}`,
+      text: await backend.query('text', format),
+    });
+  return (
+    <div
+      className="page"
+      onDropCapture={importDroppedFile}
+      onDragOverCapture={event => event.preventDefault()}
+    >
+      <Title
+        text="Configuration"
+        hint={`every edit is a draft first${hasServer ? '; passwords are hidden, also in an export' : ''}`}
+      >
+        <FileButton onOpen={importText}>Import…</FileButton>
+        <Button onClick={() => showFailure(save())}>Export</Button>
+      </Title>
+      <div className="columns narrow-side">
+        <Sheet
+          title={`Version ${draft?.version ?? ''}`}
+          hint={view === '' && <span className="wide">Ctrl+Space completes, Ctrl+F finds</span>}
+          tools={<Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
+        >
+          {view === '' && (draft === undefined ? <Pending error={error} /> : <Text draft={draft} />)}
+          {view === 'xml' && <Xml />}
+          {view === 'constraints' && <Constraints />}
+        </Sheet>
+        <div>
+          {hasServer && <AgentList title="Add a resource" prefix="ocf:" />}
+          <Relations />
+          <Recipes />
+        </div>
+      </div>
+    </div>
+  );
+}
+
+function Text({ draft }: { readonly draft: Draft }): ReactNode {
+  const { text, base } = useSettled(draft);
+  const problems = usePlanner('plan', text === base ? undefined : { text, isQuick: true }).answer?.problems;
+  return (
+    <>
+      <Editor text={draft.text} problems={problems} onChange={text => draftStore.set({ ...draft, text })} />
+      {draft.text !== draft.base && (
+        <footer>
+          {problems?.[0] === undefined ? (
+            'The text includes the draft, which is not committed yet.'
+          ) : (
+            <State name="failed">{formatProblem(problems[0])}</State>
+          )}
+          <Link className="button main" to={{ page: 'draft' }}>
+            Show the plan
+          </Link>
+        </footer>
+      )}
+    </>
+  );
+}
+
+function Xml(): ReactNode {
+  const { answer, error } = usePlanner('text', 'xml');
+  return answer === undefined ? <Pending error={error} /> : <Editor text={answer} />;
+}
+
+function Constraints(): ReactNode {
+  const { answer: objects, error } = usePlanner('objects', {});
+  if (objects === undefined) return <Pending error={error} />;
+  const edges = objects.flatMap(({ id, kind, references }) => {
+    if (kind === 'location' || kind === 'rsc_ticket')
+      return references.map(to => ({ from: id, to, text: '' }));
+    if (kind !== 'order' && kind !== 'colocation') return [];
+    return references.slice(1).map((to, i) => ({ from: references[i] ?? '', to, text: `${kind} ${id}` }));
+  });
+  const kinds = new Map(objects.map(({ id, kind, agent }) => [id, agent || kind]));
+  const nodes = [...new Set(edges.flatMap(({ from, to }) => [from, to]))].map(id => ({
+    id,
+    text: id,
+    hint: kinds.get(id) ?? '',
+  }));
+  if (edges.length === 0)
+    return <Empty>There are no constraints. Add location, colocation or order in the text.</Empty>;
+  return (
+    <>
+      <Graph title="Constraints" nodes={nodes} edges={edges} />
+      <footer>An arrow points to the resource that depends on the other.</footer>
+    </>
+  );
+}

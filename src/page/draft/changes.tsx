@@ -1,0 +1,163 @@
+/** Difference, text and form: three views of the draft. */
+import type { ReactNode } from 'react';
+import type { Plan } from '../../planning/plan.ts';
+import { applyDifferences, type Difference } from '../../planning/statements.ts';
+import { formatStep } from '../../planning/steps.ts';
+import { ResourceForm } from '../configuration/forms.tsx';
+import { type Draft, draftStore, proposeDifferences, reverse } from '../data/draft.ts';
+import { useSeries } from '../data/queries.ts';
+import { select, useSelection } from '../data/selection.ts';
+import { Button, Empty, Sheet, State, Tabs } from '../parts/controls.tsx';
+import { DifferenceView } from '../parts/difference.tsx';
+import { Editor } from '../parts/lazy.tsx';
+import { count } from '../parts/text.tsx';
+
+const VIEWS = { '': 'Difference', text: 'Text', form: 'Form' };
+/** The cost of each change is a plan of its own. */
+const MAX_COSTS = 20;
+
+interface ChangesProps {
+  readonly draft: Draft;
+  readonly differences: readonly Difference[];
+  readonly plan: Plan | undefined;
+}
+
+export function Changes(props: ChangesProps): ReactNode {
+  const { draft, plan } = props;
+  const { view } = useSelection();
+  return (
+    <Sheet
+      title="Changes"
+      hint="crm syntax"
+      tools={<Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
+    >
+      {view === '' && <Differences {...props} />}
+      {view === 'text' && (
+        <Editor
+          text={draft.text}
+          problems={plan?.problems}
+          onChange={text => draftStore.set({ ...draft, text })}
+        />
+      )}
+      {view === 'form' && <ResourceForm text={draft.text} />}
+      {draft.postponed.length > 0 && <Postponed draft={draft} />}
+    </Sheet>
+  );
+}
+
+const without = (draft: Draft, differences: readonly Difference[]): Draft => ({
+  ...draft,
+  text: applyDifferences(draft.text, reverse(differences)),
+  conflicts: draft.conflicts.filter(conflict => !differences.some(({ id }) => id === conflict.id)),
+});
+
+function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
+  const planned = plan === undefined ? [] : differences.slice(0, MAX_COSTS);
+  const costs = useSeries('plan', JSON.stringify(planned), () =>
+    planned.map(part => ({ text: applyDifferences(draft.base, [part]) })),
+  );
+  const costly = differences.filter(
+    (_, i) => costs[i] === undefined || costs[i].problems.length + costs[i].interruptions.length > 0,
+  );
+  const canSplit =
+    costs.length === differences.length &&
+    costly.length < differences.length &&
+    costs.some(cost => cost.interruptions.length > 0);
+  if (differences.length + draft.steps.length === 0)
+    return <Empty>Edit the text or the form, or use a button of the overview.</Empty>;
+  return (
+    <>
+      {differences.map((part, i) => (
+        <DifferenceView key={part.id} {...part}>
+          {costs[i] !== undefined && <Cost {...costs[i]} />}
+          <DropButton name={part.id} onClick={() => draftStore.set(without(draft, [part]))} />
+        </DifferenceView>
+      ))}
+      {draft.steps.map(step => (
+        <DifferenceView key={formatStep(step)} id="" before="" after={formatStep(step)}>
+          <DropButton
+            name={step.subject}
+            onClick={() => draftStore.set({ ...draft, steps: draft.steps.filter(other => other !== step) })}
+          />
+        </DifferenceView>
+      ))}
+      {canSplit && (
+        <footer>
+          Without an interruption: {differences.length - costly.length} of the {differences.length} changes.
+          <Button
+            onClick={() =>
+              draftStore.set({ ...without(draft, costly), postponed: [...draft.postponed, ...costly] })
+            }
+          >
+            Commit these first…
+          </Button>
+        </footer>
+      )}
+    </>
+  );
+}
+
+const DropButton = ({
+  name,
+  onClick,
+}: {
+  readonly name: string;
+  readonly onClick: () => void;
+}): ReactNode => (
+  <button
+    type="button"
+    className="drop"
+    title="Drop this change"
+    aria-label={`Drop the change of ${name}`}
+    onClick={onClick}
+  >
+    ×
+  </button>
+);
+
+function Cost({ problems, interruptions, effects }: Plan): ReactNode {
+  if (problems.length > 0) return <State name="unknown">not valid alone</State>;
+  if (interruptions.length > 0) return <State name="attention">interrupts {interruptions.length}</State>;
+  return <State name="running">{effects.length === 0 ? 'touches nothing' : 'interrupts nothing'}</State>;
+}
+
+function Postponed({ draft }: { readonly draft: Draft }): ReactNode {
+  const restore = (): void => {
+    draftStore.set({ ...draft, postponed: [] });
+    proposeDifferences(draft.postponed);
+  };
+  return (
+    <footer>
+      Kept for the next draft: {count(draft.postponed.length, 'change')}.
+      <Button onClick={restore}>Include again</Button>
+    </footer>
+  );
+}
+
+/** The commits of other users since the draft began. */
+export function Meanwhile({ draft }: { readonly draft: Draft }): ReactNode {
+  const { meanwhile, conflicts } = draft;
+  if (meanwhile.length + conflicts.length === 0) return null;
+  return (
+    <Sheet title="Committed meanwhile" hint="the draft is now on top of this">
+      {meanwhile.map(part => (
+        <DifferenceView key={part.id} {...part} />
+      ))}
+      {conflicts.map(conflict => (
+        <footer key={conflict.id}>
+          <State name="failed">The draft changes the same lines of {conflict.id}.</State>
+          <span className="actions">
+            <Button onClick={() => draftStore.set(without(draft, [conflict]))}>Keep theirs</Button>
+            <Button
+              onClick={() =>
+                draftStore.set({ ...draft, conflicts: conflicts.filter(other => other !== conflict) })
+              }
+            >
+              Replace by mine
+            </Button>
+          </span>
+        </footer>
+      ))}
+    </Sheet>
+  );
+}

@@ -1,0 +1,171 @@
+/** The commit of the draft, and its progress. */
+import { type ReactNode, useState } from 'react';
+import { isChanging } from '../../core/rehearsal/timeline.ts';
+import { formatNames } from '../../planning/names.ts';
+import type { Plan } from '../../planning/plan.ts';
+import type { Difference } from '../../planning/statements.ts';
+import { formatStep } from '../../planning/steps.ts';
+import { commitDraft, type Draft, draftStore, proposeDifferences, reverse } from '../data/draft.ts';
+import { showFailure } from '../data/live.ts';
+import { useHistory } from '../data/queries.ts';
+import { Button, type PageProps, Sheet, saveFile } from '../parts/controls.tsx';
+import { Dialog, dialogStore } from '../parts/dialog.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { StateSymbol } from '../parts/symbols.tsx';
+import { count } from '../parts/text.tsx';
+import { Waterfall } from '../parts/waterfall.tsx';
+import type { DraftPlan } from './draft.tsx';
+
+interface FooterProps extends PageProps, DraftPlan {
+  readonly draft: Draft;
+  readonly differences: readonly Difference[];
+}
+
+export function Footer(props: FooterProps): ReactNode {
+  const { draft, plan, isChecked, overview, planAgain } = props;
+  const [reason, setReason] = useState('');
+  const [isBusy, setBusy] = useState(false);
+  const obstacle = findObstacle(props);
+  const commit = (checked: Plan): void => {
+    setBusy(true);
+    showFailure(
+      commitDraft(draft, checked, reason).finally(() => {
+        setBusy(false);
+        planAgain();
+      }),
+    );
+  };
+  return (
+    <div className="commit">
+      <p>
+        <StateSymbol name={obstacle === undefined ? 'running' : 'failed'} />
+        <span>
+          {obstacle ?? (
+            <>
+              Based on version <strong>{draft.version}</strong>
+            </>
+          )}
+        </span>
+      </p>
+      <input
+        aria-label="Reason"
+        placeholder="Reason, for the history"
+        maxLength={500}
+        value={reason}
+        onChange={({ target }) => setReason(target.value)}
+      />
+      <Button kind="plain" onClick={() => draftStore.set(null)}>
+        Discard
+      </Button>
+      <span className="actions wide">
+        <Button onClick={() => saveFile({ name: 'draft.crm', text: draft.text })}>Save as file</Button>
+        <Button onClick={() => showFailure(navigator.clipboard.writeText(formatCommands(props)))}>
+          Copy as crm
+        </Button>
+      </span>
+      <Button
+        kind="main"
+        disabled={!isChecked || isBusy || obstacle !== undefined}
+        onClick={() => plan && confirmDeletions({ overview }, plan, () => commit(plan))}
+      >
+        {isBusy ? 'Committing …' : describeCommit(plan)}
+      </Button>
+    </div>
+  );
+}
+
+function findObstacle({ draft, plan, error }: FooterProps): string | undefined {
+  if (draft.conflicts.length > 0) return 'Decide the conflicts first';
+  return plan !== undefined && plan.problems.length > 0 ? 'The draft has errors' : error;
+}
+
+/** The button names its effect. */
+function describeCommit(plan: Plan | undefined): string {
+  if (plan === undefined || plan.problems.length > 0) return 'Commit';
+  const fenced = plan.effects.filter(({ kind }) => kind === 'Fence').map(({ subject }) => subject);
+  if (fenced.length > 0) return `Commit, fencing ${formatNames(fenced)}`;
+  if (plan.interruptions.length === 0) return 'Commit, interrupting nothing';
+  const kinds = [
+    ...new Set(plan.effects.filter(({ isInterruption }) => isInterruption).map(({ kind }) => kind)),
+  ];
+  const verb = { Restart: 'restarting', Move: 'moving', Stop: 'stopping' }[kinds.join()];
+  const returns = plan.interruptions.every(({ durationMs }) => durationMs !== null);
+  return `Commit, ${verb === 'stopping' && returns ? 'restarting' : (verb ?? 'interrupting')} ${count(plan.interruptions.length, 'resource')}`;
+}
+
+/** The deletion of an active resource needs its typed name. */
+function confirmDeletions({ overview }: PageProps, { differences }: Plan, commit: () => void): void {
+  const deleted = new Set(differences.filter(({ after }) => after === '').map(({ id }) => id));
+  const active = overview.resources
+    .filter(({ id, cells }) => deleted.has(id) && Object.keys(cells).length > 0)
+    .map(({ id }) => id);
+  if (active[0] === undefined) commit();
+  else
+    dialogStore.set(
+      <Dialog
+        title={`Delete ${count(active.length, 'active resource')}`}
+        action="Delete"
+        confirmation={active[0]}
+        onSubmit={commit}
+      >
+        <p>The draft deletes {formatNames(active)}.</p>
+      </Dialog>,
+    );
+}
+
+/** `load update` deletes neither objects nor options, so such a draft is copied whole. */
+function formatCommands({ draft, differences }: FooterProps): string {
+  const isWhole = differences.some(
+    ({ before, after }) => after === '' || /^(?:property|\w+_defaults)/m.test(before),
+  );
+  const text = isWhole ? draft.text : differences.map(({ after }) => after).join('');
+  const load = `crm configure load ${isWhole ? 'replace' : 'update'} - <<'END'\n${text.trimEnd()}\nEND`;
+  return [...(differences.length > 0 ? [load] : []), ...draft.steps.map(formatStep), ''].join('\n');
+}
+
+/** The actions since the commit, beside their forecast. */
+export function Committed({
+  plan,
+  lastEvent,
+}: {
+  readonly plan: Plan;
+  readonly lastEvent: number;
+}): ReactNode {
+  const transitions = (useHistory().answer ?? []).filter(
+    ({ id, kind }) => id > lastEvent && kind === 'transition',
+  );
+  const begin = Date.parse(transitions[0]?.time ?? '');
+  const actions = transitions.flatMap(({ time, actions }) =>
+    actions.map(action => ({ ...action, startMs: action.startMs + Date.parse(time) - begin })),
+  );
+  const planned = plan.actions.filter(isChanging);
+  const done = planned.flatMap(
+    step =>
+      actions.find(
+        ({ resource, operation, node }) =>
+          resource === step.resource && operation === step.operation && node === step.node,
+      ) ?? [],
+  );
+  const failed = done.filter(({ failure }) => failure !== '').length;
+  return (
+    <>
+      <Sheet
+        title="Committed"
+        hint={`${done.length - failed} of ${count(planned.length, 'action')} done${failed > 0 ? `, ${failed} failed` : ''}`}
+      >
+        {done.length > 0 ? <Waterfall actions={done} /> : <Effects effects={plan.effects} />}
+        {plan.differences.length > 0 && (
+          <footer>
+            Changed: {formatNames(plan.differences.map(({ id }) => id))}.
+            <Button onClick={() => proposeDifferences(reverse(plan.differences))}>Undo…</Button>
+          </footer>
+        )}
+      </Sheet>
+      {planned.length > 0 && (
+        <Sheet title="The forecast was">
+          <Waterfall actions={planned} />
+        </Sheet>
+      )}
+    </>
+  );
+}

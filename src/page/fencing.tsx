@@ -1,0 +1,155 @@
+/** Whether each node can be fenced, with which devices, and when it last was. */
+import type { ReactNode } from 'react';
+import type { Fencing } from '../planning/inventory.ts';
+import { AgentList } from './configuration/add.tsx';
+import { propose } from './data/draft.ts';
+import { backend, useLive } from './data/live.ts';
+import { useRequest } from './data/queries.ts';
+import { StepButton } from './overview/actions.tsx';
+import {
+  Button,
+  Empty,
+  Link,
+  type PageProps,
+  Pending,
+  Sheet,
+  State,
+  Table,
+  Title,
+  TrialButton,
+} from './parts/controls.tsx';
+import { Time } from './parts/text.tsx';
+
+export function FencingPage({ overview }: PageProps): ReactNode {
+  const { answer: fencing, error } = useRequest<Fencing>('GET fencing', useLive().revision);
+  if (fencing === undefined) return <Pending error={error} />;
+  return (
+    <div className="page">
+      <Title
+        text="Fencing"
+        hint={
+          fencing.isEnabled
+            ? 'a lost node is switched off before its services start elsewhere'
+            : 'is disabled: services can run twice'
+        }
+      >
+        {!fencing.isEnabled && (
+          <Button kind="main" onClick={() => propose({ update: 'property stonith-enabled=true' })}>
+            Enable…
+          </Button>
+        )}
+      </Title>
+      <div className="columns narrow-side">
+        <div>
+          <Nodes overview={overview} {...fencing} />
+          <Devices {...fencing} />
+          <Events {...fencing} />
+        </div>
+        <div>
+          <AgentList title="Add a device" prefix="stonith:" />
+          <Levels {...fencing} />
+        </div>
+      </div>
+    </div>
+  );
+}
+
+const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => (
+  <Sheet title="Nodes" hint="with the devices that this node can use">
+    <Table columns={['Node', 'Devices', 'Last success', '']}>
+      {nodes.map(({ name, devices }) => {
+        const time = history.find(({ target, state }) => target === name && state === 'success')?.time;
+        const isLost = overview.nodes.some(node => node.name === name && node.state === 'lost');
+        return (
+          <tr key={name}>
+            <th scope="row">{name}</th>
+            <td>
+              <State name={devices.length === 0 ? 'attention' : 'running'}>
+                {devices.join(', ') || 'none from here'}
+              </State>
+            </td>
+            <td>{time ? <Time value={time} /> : <span className="hint">none recorded</span>}</td>
+            <td>
+              <span className="actions">
+                {isLost && <StepButton verb="confirm" subject={name} />}
+                <StepButton verb="fence" subject={name} />
+              </span>
+            </td>
+          </tr>
+        );
+      })}
+    </Table>
+  </Sheet>
+);
+
+const Devices = ({ devices }: Fencing): ReactNode => (
+  <Sheet title="Devices" hint="a test switches nothing">
+    {devices.length === 0 ? (
+      <Empty>There is no device. Choose the agent for your power switch or hypervisor.</Empty>
+    ) : (
+      <Table columns={['Device', 'Last answer', '']}>
+        {devices.map(({ id, agent, workedAt, problem }) => (
+          <tr key={id}>
+            <th scope="row">
+              <Link to={{ page: '', resource: id }}>{id}</Link> <small>{agent}</small>
+            </th>
+            <td>
+              {workedAt === null ? <span className="hint">none recorded</span> : <Time value={workedAt} />}{' '}
+              {problem !== '' && <State name="failed">{problem}</State>}
+            </td>
+            <td>
+              <TrialButton run={() => backend.request(`POST fencing/${id}/test`)}>Test</TrialButton>
+            </td>
+          </tr>
+        ))}
+      </Table>
+    )}
+  </Sheet>
+);
+
+const Levels = ({ levels }: Fencing): ReactNode => (
+  <Sheet title="Levels">
+    {levels.length === 0 ? (
+      <Empty>
+        Any one device is enough. For an order of devices, add fencing_topology to the configuration.
+      </Empty>
+    ) : (
+      <Table columns={['Target', 'Level', 'Devices']}>
+        {levels.map(({ target, index, devices }) => (
+          <tr key={`${target} ${index}`}>
+            <th scope="row">{target}</th>
+            <td>{index}</td>
+            <td>{devices}</td>
+          </tr>
+        ))}
+      </Table>
+    )}
+  </Sheet>
+);
+
+const SYMBOLS = { pending: 'busy', success: 'running', failed: 'failed' } as const;
+
+const Events = ({ history }: Fencing): ReactNode => (
+  <Sheet title="Past fencing">
+    {history.length === 0 ? (
+      <Empty>
+        No node was fenced since the cluster started. Fence each node once, before an emergency does.
+      </Empty>
+    ) : (
+      <Table columns={['Time', 'Action', 'Result', 'Details']}>
+        {history.map(({ time, action, target, state, details }) => (
+          <tr key={`${time} ${target} ${details}`}>
+            <td>{time && <Time value={time} />}</td>
+            <td>
+              {action} of {target}
+            </td>
+            <td>
+              <State name={SYMBOLS[state]}>{state}</State>
+            </td>
+            <td className="hint">{details}</td>
+          </tr>
+        ))}
+      </Table>
+    )}
+  </Sheet>
+);

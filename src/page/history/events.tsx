@@ -1,0 +1,137 @@
+/** Events of the history, on a time line and as a list. */
+import type { ReactNode } from 'react';
+import { formatSpan, listInterruptions } from '../../core/rehearsal/timeline.ts';
+import type { JournalEntry } from '../../planning/journal.ts';
+import { useLive } from '../data/live.ts';
+import { useHistory } from '../data/queries.ts';
+import { select } from '../data/selection.ts';
+import { Empty, Link, Pending, Sheet } from '../parts/controls.tsx';
+import { StateSymbol, type SymbolName } from '../parts/symbols.tsx';
+import { count, DAY_MS, Time, toPercent } from '../parts/text.tsx';
+
+type Entries = readonly JournalEntry[];
+
+const SYMBOLS: Readonly<Record<JournalEntry['kind'], SymbolName>> = {
+  transition: 'running',
+  failure: 'failed',
+  configuration: 'changed',
+  request: 'changed',
+  node: 'unknown',
+  fencing: 'attention',
+};
+
+const EventSymbol = ({ kind, isProblem }: JournalEntry): ReactNode => (
+  <StateSymbol name={isProblem ? 'failed' : SYMBOLS[kind]} />
+);
+
+const POSITIONS = 150;
+
+interface TimeLineProps {
+  readonly lanes: Readonly<Record<string, Entries>>;
+  readonly spanMs: number;
+}
+
+/** For the pointer only: the list has the same events. Of the events at one position, a problem is shown. */
+export function TimeLine({ lanes, spanMs }: TimeLineProps): ReactNode {
+  const begin = useLive().time - spanMs;
+  const locate = ({ time }: JournalEntry): number =>
+    Math.min(Math.round((POSITIONS * (Date.parse(time) - begin)) / spanMs) / POSITIONS, 1);
+  const toMark = ([position, entries]: [number, Entries]): ReactNode => {
+    const entry = entries.findLast(({ isProblem }) => isProblem) ?? entries.at(-1);
+    return (
+      entry && (
+        <button
+          key={position}
+          type="button"
+          tabIndex={-1}
+          title={entry.text}
+          style={{ left: toPercent(position) }}
+          onClick={() => select({ page: 'history', event: `${entry.id}` })}
+        >
+          <EventSymbol {...entry} />
+        </button>
+      )
+    );
+  };
+  return (
+    <div className="time-line" aria-hidden="true">
+      {Object.entries(lanes).map(([title, entries]) => (
+        <div key={title}>
+          <small>{title}</small>
+          <span className="lane">{[...Map.groupBy(entries, locate)].map(toMark)}</span>
+        </div>
+      ))}
+      <div>
+        <small />
+        <small className="scale">
+          {[0, 1, 2].map(third => (
+            <Time key={third} value={begin + (third * spanMs) / 3 + 1} />
+          ))}
+          now
+        </small>
+      </div>
+    </div>
+  );
+}
+
+function describeCost({ actions }: JournalEntry): string {
+  const durations = listInterruptions(actions).flatMap(({ durationMs }) => durationMs ?? []);
+  return durations.length === 0 ? '' : `${formatSpan(Math.max(...durations))} away`;
+}
+
+/** The newest first. */
+export const EventList = ({
+  entries,
+  selected,
+}: {
+  readonly entries: Entries;
+  readonly selected?: number | undefined;
+}): ReactNode => (
+  <div className="events">
+    {entries.toReversed().map(entry => (
+      <Link
+        key={entry.id}
+        to={{ page: 'history', event: `${entry.id}` }}
+        aria-current={entry.id === selected}
+      >
+        <Time value={entry.time} />
+        <EventSymbol {...entry} />
+        <span>
+          <strong>{entry.text}</strong> {entry.kind === 'configuration' && entry.details}
+        </span>
+        {describeCost(entry)}
+      </Link>
+    ))}
+  </div>
+);
+
+export function useEntries(spanMs: number) {
+  const [{ answer, error }, { time }] = [useHistory(), useLive()];
+  return { entries: answer?.filter(entry => Date.parse(entry.time) >= time - spanMs), error };
+}
+
+const MAX_RECENT = 4;
+
+export function RecentEvents(): ReactNode {
+  const { entries, error } = useEntries(DAY_MS);
+  const countKind = (kind: JournalEntry['kind'], noun: string): string =>
+    count(entries?.filter(entry => entry.kind === kind).length ?? 0, noun);
+  const summary = (
+    <span className="hint">
+      {countKind('failure', 'failure')}, {countKind('configuration', 'change')},{' '}
+      {countKind('fencing', 'fencing')}
+    </span>
+  );
+  return (
+    <Sheet title="Last 24 hours" tools={summary} hint={<Link to={{ page: 'history' }}>All events</Link>}>
+      {entries === undefined && <Pending error={error} />}
+      {entries?.length === 0 && <Empty>This node has recorded no event.</Empty>}
+      {entries?.[0] && (
+        <>
+          <TimeLine lanes={{ '': entries }} spanMs={DAY_MS} />
+          <EventList entries={entries.filter(({ kind }) => kind !== 'request').slice(-MAX_RECENT)} />
+        </>
+      )}
+    </Sheet>
+  );
+}

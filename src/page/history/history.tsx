@@ -1,0 +1,158 @@
+/** What happened, how long it took, and why: the scheduler computes each transition again. */
+import { type ReactNode, useState } from 'react';
+import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
+import type { JournalEntry } from '../../planning/journal.ts';
+import type { Result } from '../../planning/planner.ts';
+import { proposeDifferences, reverse } from '../data/draft.ts';
+import { useLive } from '../data/live.ts';
+import { useRequest } from '../data/queries.ts';
+import { select, useSelection } from '../data/selection.ts';
+import { ActionTable } from '../draft/forecast.tsx';
+import { Matrix } from '../overview/matrix.tsx';
+import { Button, Empty, Pending, Sheet, State, Tabs, Title } from '../parts/controls.tsx';
+import { DifferenceView } from '../parts/difference.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { count, DAY_MS, Time } from '../parts/text.tsx';
+import { Waterfall } from '../parts/waterfall.tsx';
+import { EventList, TimeLine, useEntries } from './events.tsx';
+
+const SPAN_TITLES = { '': 'All', week: 'Week', day: 'Day', hour: 'Hour' };
+const SPANS = new Map([
+  ['week', 7 * DAY_MS],
+  ['day', DAY_MS],
+  ['hour', DAY_MS / 24],
+]);
+const MIN_SPAN_MS = 60_000;
+const MAX_LISTED = 300;
+
+export function HistoryPage(): ReactNode {
+  const [{ view, filter, event }, { time }] = [useSelection(), useLive()];
+  const { entries: all, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
+  if (all === undefined) return <Pending error={error} />;
+  const entries = all.filter(({ text, details, subjects }) =>
+    `${text} ${details} ${subjects}`.toLowerCase().includes(filter.toLowerCase()),
+  );
+  const selected = all.find(({ id }) => `${id}` === event) ?? entries.at(-1);
+  const ofKind = (...kinds: readonly JournalEntry['kind'][]) =>
+    entries.filter(({ kind }) => kinds.includes(kind));
+  const lanes = {
+    Nodes: ofKind('node'),
+    Resources: ofKind('transition', 'failure'),
+    Configuration: ofKind('configuration', 'request'),
+    Fencing: ofKind('fencing'),
+  };
+  return (
+    <div className="page">
+      <Title text="History" hint="of the whole cluster, as far as this node has recorded it">
+        <input
+          type="search"
+          aria-label="Filter the events"
+          placeholder="Resource, node or user"
+          value={filter}
+          onChange={({ target }) => select({ filter: target.value })}
+        />
+      </Title>
+      <Sheet
+        title="Time line"
+        tools={<Tabs options={SPAN_TITLES} value={view} onChange={view => select({ view })} />}
+      >
+        <TimeLine
+          lanes={lanes}
+          spanMs={SPANS.get(view) ?? Math.max(time - Date.parse(all[0]?.time ?? '') || 0, MIN_SPAN_MS)}
+        />
+      </Sheet>
+      <div className="columns">
+        <Sheet
+          title="Events"
+          hint={entries.length > MAX_LISTED ? `the last ${MAX_LISTED}; filter to see others` : entries.length}
+        >
+          {entries.length === 0 ? (
+            <Empty>No event matches. For earlier ones, run “crm history story”.</Empty>
+          ) : (
+            <EventList entries={entries.slice(-MAX_LISTED)} selected={selected?.id} />
+          )}
+        </Sheet>
+        {selected !== undefined && (
+          <div key={selected.id}>
+            <Details {...selected} />
+            {selected.kind === 'transition' && <Replay {...selected} />}
+          </div>
+        )}
+      </div>
+    </div>
+  );
+}
+
+function Details({ time, text, details, differences, actions }: JournalEntry): ReactNode {
+  const [view, setView] = useState('times');
+  const tools = actions.length > 0 && (
+    <Tabs options={{ times: 'Times', list: 'List' }} value={view} onChange={setView} />
+  );
+  return (
+    <Sheet title="What happened" tools={tools} hint={<Time value={time} />}>
+      <p className="form">
+        <strong>{text}</strong>
+        <span className="hint">{details}</span>
+      </p>
+      {differences.map(part => (
+        <DifferenceView key={part.id} {...part} />
+      ))}
+      {differences.length > 0 && (
+        <footer>
+          The reverse change becomes a draft.
+          <Button onClick={() => proposeDifferences(reverse(differences))}>Undo…</Button>
+        </footer>
+      )}
+      {actions.length > 0 &&
+        (view === 'times' ? <Waterfall actions={actions} /> : <ActionTable actions={actions} />)}
+    </Sheet>
+  );
+}
+
+const REPLAY_VIEWS = { saved: 'As it was', present: 'With today’s configuration' };
+
+const identify = ({ resource, operation, node }: TimedAction): string => `${resource} ${operation} ${node}`;
+
+function Replay({ id, actions }: JournalEntry): ReactNode {
+  const [configuration, setConfiguration] = useState('saved');
+  const { answer, error } = useRequest<Result<'replay'>>(`GET history/${id}/replay`, undefined, {
+    query: { configuration },
+  });
+  const [selection, { login }] = [useSelection(), useLive()];
+  const executed = new Set(actions.map(identify));
+  const planned = answer?.plan.actions.filter(isChanging).map(identify) ?? [];
+  const common = planned.filter(action => executed.has(action)).length;
+  return (
+    <>
+      <Sheet
+        title="Replay"
+        tools={<Tabs options={REPLAY_VIEWS} value={configuration} onChange={setConfiguration} />}
+      >
+        {answer === undefined ? <Pending error={error} /> : <Effects effects={answer.plan.effects} />}
+        {answer !== undefined && (
+          <footer>
+            {common === executed.size && common === planned.length ? (
+              <State name="running">The scheduler plans the same {count(common, 'action')} again.</State>
+            ) : (
+              <State name="attention">
+                The scheduler plans {count(planned.length, 'action')}; {common} of them ran in this
+                transition.
+              </State>
+            )}
+            {login !== undefined && (
+              <a className="button" href={`/api/v1/history/${id}/input`} download={`event-${id}.xml`}>
+                Save the input
+              </a>
+            )}
+          </footer>
+        )}
+      </Sheet>
+      {answer !== undefined && (
+        <>
+          <h3 className="caption">Before the transition</h3>
+          <Matrix overview={answer.overview} selection={selection} places={undefined} />
+        </>
+      )}
+    </>
+  );
+}

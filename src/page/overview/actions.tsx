@@ -1,0 +1,115 @@
+/** The buttons for resources and nodes. All of them add a step to the draft, except fencing. */
+
+import type { ReactNode } from 'react';
+import { stripInstanceNumber } from '../../core/model/names.ts';
+import { DEFAULT_LIFETIME_MS, formatStep, type Step, type Verb } from '../../planning/steps.ts';
+import { propose } from '../data/draft.ts';
+import { backend, live, useLive } from '../data/live.ts';
+import { usePlanner } from '../data/queries.ts';
+import { select, useSelection } from '../data/selection.ts';
+import { Command } from '../parts/command.tsx';
+import { Button, Choice, Pending } from '../parts/controls.tsx';
+import { Dialog, dialogStore } from '../parts/dialog.tsx';
+import { Effects } from '../parts/effects.tsx';
+import { DAY_MS } from '../parts/text.tsx';
+
+const TITLES: Readonly<Record<Verb, string>> = {
+  start: 'Start',
+  stop: 'Stop',
+  restart: 'Restart',
+  move: 'Move',
+  ban: 'Ban',
+  clear: 'End moves and bans',
+  promote: 'Promote',
+  demote: 'Demote',
+  manage: 'Manage',
+  unmanage: 'Unmanage',
+  cleanup: 'Clear the failure',
+  refresh: 'Probe again',
+  delete: 'Delete',
+  standby: 'Empty this node',
+  online: 'End standby',
+  maintenance: 'Maintenance',
+  ready: 'End maintenance',
+  fence: 'Fence',
+  confirm: 'Confirm as off',
+};
+
+export function selectSubject(subject: string): void {
+  const isNode = live.get().overview?.nodes.some(({ name }) => name === subject);
+  select({ page: '', node: isNode ? subject : '', resource: isNode ? '' : subject });
+}
+
+export function startStep(step: Step): void {
+  const { verb, node } = step;
+  if (verb === 'fence' || verb === 'confirm') dialogStore.set(<FencingDialog {...step} />);
+  else if ((verb === 'move' || verb === 'ban') && node === undefined)
+    dialogStore.set(<MoveDialog {...step} />);
+  else propose({ steps: [step] });
+}
+
+export const StepButton = (step: Step): ReactNode => (
+  <Button
+    title={formatStep({ ...step, lifetimeMs: 0 })}
+    onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) })}
+  >
+    {TITLES[step.verb]}…
+  </Button>
+);
+
+const LIFETIMES = [
+  [DEFAULT_LIFETIME_MS, 'one hour'],
+  [DAY_MS, 'one day'],
+  [0, 'until I end it'],
+] as const;
+
+function MoveDialog({ verb, subject }: Step): ReactNode {
+  const { nodes = [], resources = [] } = useLive().overview ?? {};
+  const cells = resources.find(({ id }) => id === subject)?.cells ?? {};
+  const role = Object.values(cells).includes('promoted') ? 'Promoted' : undefined;
+  const isThere = (name: string): boolean =>
+    role === undefined ? name in cells : cells[name] === 'promoted';
+  const fitting = nodes
+    .filter(({ name, state }) => state === 'online' && isThere(name) === (verb === 'ban'))
+    .map(({ name }) => name);
+  const { node: selected } = useSelection();
+  return (
+    <Dialog
+      title={`${TITLES[verb]} ${role === undefined ? '' : 'the primary of '}${subject}`}
+      action="Show the plan"
+      onSubmit={({ node, lifetime }) =>
+        propose({ steps: [{ verb, subject, node, role, lifetimeMs: Number(lifetime) }] })
+      }
+    >
+      <Choice
+        name="node"
+        label={verb === 'ban' ? 'From' : 'To'}
+        defaultValue={fitting.includes(selected) ? selected : fitting[0]}
+        options={nodes.map(({ name }) => [name, name])}
+      />
+      <Choice name="lifetime" label="For" options={LIFETIMES} />
+      <p className="hint">After this time, a resource without enough stickiness moves back.</p>
+    </Dialog>
+  );
+}
+
+function FencingDialog(step: Step): ReactNode {
+  const { verb, subject } = step;
+  const { answer: plan, error } = usePlanner('plan', { steps: [step] });
+  return (
+    <Dialog
+      title={`${TITLES[verb]}: ${subject}`}
+      action={TITLES[verb]}
+      confirmation={subject}
+      onSubmit={() => backend.request('POST changes', { body: { steps: [step] } })}
+    >
+      <p>
+        {verb === 'fence'
+          ? `${subject} is reset at once, without a stop of its services.`
+          : `If ${subject} still runs, its services will run twice and can destroy their data.`}
+      </p>
+      {plan === undefined ? <Pending error={error} /> : <Effects effects={plan.effects} />}
+      <Command text={formatStep(step)} />
+    </Dialog>
+  );
+}

@@ -1,0 +1,84 @@
+import { type ReactNode, useState } from 'react';
+import type { Overview } from '../../core/report/overview/overview.ts';
+import type { Problem } from '../../core/report/overview/problems.ts';
+import { parseStep } from '../../planning/steps.ts';
+import { propose } from '../data/draft.ts';
+import { usePlanner } from '../data/queries.ts';
+import { Button, Link } from '../parts/controls.tsx';
+import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
+import { Time } from '../parts/text.tsx';
+import { StepButton, selectSubject } from './actions.tsx';
+
+const MAX_SHOWN = 5;
+
+/** The problems of the cluster, each with its remedy. */
+export function Attention({ problems }: Overview): ReactNode {
+  const [showsAll, setShowsAll] = useState(false);
+  if (problems.length === 0) return null;
+  return (
+    <section className="sheet problems" aria-label="Problems">
+      <ul>
+        {(showsAll ? problems : problems.slice(0, MAX_SHOWN)).map(problem => (
+          <li key={`${problem.subject} ${problem.text}`}>
+            <StateSymbol name={PROBLEM_SYMBOLS[problem.severity]} />
+            <p>
+              {problem.subject === '' ? (
+                <strong>{problem.text}.</strong>
+              ) : (
+                <button type="button" className="subject" onClick={() => selectSubject(problem.subject)}>
+                  {problem.text}.
+                </button>
+              )}{' '}
+              {problem.details || (problem.severity === 'failed' && <Cause resource={problem.subject} />)}
+              {problem.since !== null && (
+                <>
+                  {' '}
+                  Since <Time value={problem.since} />.
+                </>
+              )}
+            </p>
+            <Remedy {...problem} />
+          </li>
+        ))}
+        {problems.length > MAX_SHOWN && (
+          <li>
+            <Button kind="plain" onClick={() => setShowsAll(!showsAll)}>
+              {showsAll ? 'Show fewer' : `Show all ${problems.length}`}
+            </Button>
+          </li>
+        )}
+      </ul>
+    </section>
+  );
+}
+
+const MAX_REASONS = 2;
+
+function Cause({ resource }: { readonly resource: string }): ReactNode {
+  const reasons = usePlanner('why', { subject: { about: 'resource', resource } }).answer?.[0]?.reasons ?? [];
+  const shown = reasons
+    .slice(0, MAX_REASONS)
+    .map(({ text }) => text)
+    .join('; ');
+  return shown && `${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`;
+}
+
+function Remedy({ command, subject, text }: Problem): ReactNode {
+  const step = parseStep(command);
+  const update = /^crm configure (.*)/.exec(command)?.[1];
+  if (step !== undefined) return <StepButton {...step} />;
+  if (update !== undefined)
+    return (
+      <Button title={command} onClick={() => propose({ update })}>
+        End it…
+      </Button>
+    );
+  if (subject !== '') return <Button onClick={() => selectSubject(subject)}>Details</Button>;
+  return (
+    /fenc/i.test(text) && (
+      <Link className="button" to={{ page: 'fencing' }}>
+        Set up fencing
+      </Link>
+    )
+  );
+}

@@ -1,0 +1,48 @@
+/** Which rows of the matrix are visible. */
+import type { ResourceRow } from '../../core/report/overview/rows.ts';
+
+export interface MatrixRow {
+  readonly resource: ResourceRow;
+  readonly depth: number;
+  readonly hasMembers: boolean;
+  readonly isOpen: boolean;
+}
+
+const NOT_WELL: readonly ResourceRow['state'][] = ['failed', 'attention', 'unknown', 'busy'];
+
+export const isNotWell = ({ state }: ResourceRow): boolean => NOT_WELL.includes(state);
+
+/** `toggled`: ids of the resources that the user has opened or closed. Groups are open, clones and bundles are closed. */
+export function listVisibleRows(
+  resources: readonly ResourceRow[],
+  { notWell, find }: { readonly notWell: boolean; readonly find: string },
+  toggled: ReadonlySet<string>,
+): readonly MatrixRow[] {
+  const isSearching = notWell || find !== '';
+  const matching = new Set<string>();
+  const parents = new Map(resources.map(({ id, parent }) => [id, parent]));
+  for (const resource of resources) {
+    if ((notWell && !isNotWell(resource)) || !matches(resource, find)) continue;
+    // The groups and clones around a match are visible, too.
+    for (let id: string | null | undefined = resource.id; id != null; id = parents.get(id)) matching.add(id);
+  }
+  const containers = new Set(resources.map(({ parent }) => parent));
+  const visible = new Map<string, MatrixRow>();
+  for (const resource of resources) {
+    const { id, parent, kind } = resource;
+    const above = parent === null ? undefined : visible.get(parent);
+    if (!matching.has(id) || (parent !== null && above?.isOpen !== true)) continue;
+    const isOpen = isSearching || (kind === 'group') !== toggled.has(id);
+    visible.set(id, { resource, depth: (above?.depth ?? -1) + 1, hasMembers: containers.has(id), isOpen });
+  }
+  return [...visible.values()];
+}
+
+/** Words of the search, in any order, in the id, the agent, the state or the names of its nodes. */
+function matches({ id, agent, state, remark, cells }: ResourceRow, find: string): boolean {
+  const text = [id, agent, state, remark, ...Object.keys(cells)].join(' ').toLowerCase();
+  return find
+    .toLowerCase()
+    .split(/\s+/)
+    .every(word => text.includes(word));
+}

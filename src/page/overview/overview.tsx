@@ -1,0 +1,34 @@
+import type { ReactNode } from 'react';
+import { usePlanner } from '../data/queries.ts';
+import { useSelection } from '../data/selection.ts';
+import { RecentEvents } from '../history/events.tsx';
+import type { PageProps } from '../parts/controls.tsx';
+import { CELL_TEXTS, StateSymbol } from '../parts/symbols.tsx';
+import { Attention } from './attention.tsx';
+import { Matrix } from './matrix.tsx';
+import { Panel } from './panel.tsx';
+
+export function OverviewPage({ overview }: PageProps): ReactNode {
+  const selection = useSelection();
+  const { answer: places } = usePlanner('places', null);
+  return (
+    <div className="with-panel">
+      <div className="page">
+        <h2 className="hidden">Overview</h2>
+        <Attention {...overview} />
+        <Matrix overview={overview} selection={selection} places={places} />
+        <p className="legend wide">
+          {(['running', 'promoted', 'unpromoted', 'possible', 'impossible'] as const).map(name => (
+            <span key={name}>
+              <StateSymbol name={name} />
+              {CELL_TEXTS[name]}
+            </span>
+          ))}
+          <span>Choose any cell to see the reasons.</span>
+        </p>
+        <RecentEvents />
+      </div>
+      <Panel overview={overview} selection={selection} />
+    </div>
+  );
+}

@@ -1,0 +1,162 @@
+/** Details about the selected resource or node. */
+import { type ReactNode, useState } from 'react';
+import type { NodeSummary } from '../../core/report/overview/overview.ts';
+import type { ResourceRow } from '../../core/report/overview/rows.ts';
+import { formatNames } from '../../planning/names.ts';
+import type { Verb } from '../../planning/steps.ts';
+import { usePlanner } from '../data/queries.ts';
+import { type Selection, select } from '../data/selection.ts';
+import { Button, Link, type PageProps } from '../parts/controls.tsx';
+import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
+import { StepButton } from './actions.tsx';
+import { Explanation, Operations } from './explanation.tsx';
+
+export function Panel({ overview, selection }: PageProps & { readonly selection: Selection }): ReactNode {
+  const resource = overview.resources.find(({ id }) => id === selection.resource);
+  if (resource !== undefined)
+    return <ResourcePanel overview={overview} resource={resource} selectedNode={selection.node} />;
+  const node = overview.nodes.find(({ name }) => name === selection.node);
+  return node === undefined ? null : <NodePanel overview={overview} node={node} />;
+}
+
+interface FrameProps {
+  readonly title: string;
+  readonly subtitle: string;
+  readonly symbol: SymbolName;
+  readonly children: ReactNode;
+}
+
+const Frame = ({ title, subtitle, symbol, children }: FrameProps): ReactNode => (
+  <section className="panel" aria-label={title} tabIndex={-1}>
+    <header>
+      <h2>
+        <StateSymbol name={symbol} />
+        {title}
+      </h2>
+      <button type="button" aria-label="Close" onClick={() => select({ resource: '', node: '' })}>
+        ×
+      </button>
+      <p>{subtitle}</p>
+    </header>
+    {children}
+  </section>
+);
+
+interface ResourcePanelProps extends PageProps {
+  readonly resource: ResourceRow;
+  readonly selectedNode: string;
+}
+
+function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps): ReactNode {
+  const { id, agent, kind, parent, state, remark, cells } = resource;
+  const active = Object.keys(cells);
+  const node = selectedNode || active[0] || overview.nodes[0]?.name || '';
+  const subtitle = [
+    `${agent || kind}${parent === null ? '' : ` in ${parent}`}`,
+    active.length > 0 && `on ${formatNames(active)}`,
+    remark,
+  ];
+  return (
+    <Frame title={id} subtitle={subtitle.filter(Boolean).join(', ')} symbol={state}>
+      <ResourceActions {...resource} />
+      <fieldset className="tabs">
+        <legend className="hidden">Node</legend>
+        {overview.nodes
+          .filter(other => other.kind !== 'guest' || other.name in cells)
+          .map(({ name }) => (
+            <button
+              key={name}
+              type="button"
+              aria-pressed={name === node}
+              onClick={() => select({ resource: id, node: name })}
+            >
+              {cells[name] !== undefined && <StateSymbol name={cells[name]} />}
+              {name}
+            </button>
+          ))}
+      </fieldset>
+      <Explanation resource={id} node={node} isActive={active.includes(node)} />
+      <Operations resource={id} />
+    </Frame>
+  );
+}
+
+function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): ReactNode {
+  const [showsMore, setShowsMore] = useState(false);
+  const isPromotable = kind === 'clone' && Object.values(cells).some(cell => cell.endsWith('promoted'));
+  const usual: readonly Verb[] = state === 'off' ? ['start'] : ['move', 'restart', 'stop'];
+  const roles: readonly Verb[] = isPromotable ? ['promote', 'demote'] : [];
+  const more: readonly Verb[] = [
+    'ban',
+    'clear',
+    ...roles,
+    'cleanup',
+    'refresh',
+    remark === 'unmanaged' ? 'manage' : 'unmanage',
+    'delete',
+  ];
+  const toButton = (verb: Verb) => <StepButton key={verb} verb={verb} subject={id} />;
+  return (
+    <div className="actions">
+      {usual.map(toButton)}
+      <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>
+        Edit
+      </Link>
+      <Button aria-expanded={showsMore} onClick={() => setShowsMore(!showsMore)}>
+        More
+      </Button>
+      {showsMore && more.map(toButton)}
+    </div>
+  );
+}
+
+function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary }): ReactNode {
+  const { name, text, state } = node;
+  const { answer } = usePlanner('node', name);
+  const active = overview.resources.filter(
+    ({ kind, cells }) => kind === 'primitive' && cells[name] !== undefined,
+  );
+  return (
+    <Frame title={name} subtitle={text} symbol={NODE_SYMBOLS[state]}>
+      <div className="actions">
+        <StepButton verb={text.includes('standby') ? 'online' : 'standby'} subject={name} />
+        <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
+        <StepButton verb="fence" subject={name} />
+        {state === 'lost' && <StepButton verb="confirm" subject={name} />}
+      </div>
+      <h3>Active resources</h3>
+      {active.length === 0 && <p className="hint">None.</p>}
+      <ul className="links">
+        {active.map(({ id, cells }) => (
+          <li key={id}>
+            <button type="button" onClick={() => select({ resource: id, node: name })}>
+              {cells[name] !== undefined && <StateSymbol name={cells[name]} />}
+              {id}
+            </button>
+          </li>
+        ))}
+      </ul>
+      <Pairs title="Attributes" pairs={answer?.attributes ?? []} />
+      <Pairs title="Capacity" pairs={answer?.utilization ?? []} />
+    </Frame>
+  );
+}
+
+const Pairs = ({
+  title,
+  pairs,
+}: {
+  readonly title: string;
+  readonly pairs: readonly (readonly [string, ReactNode])[];
+}): ReactNode =>
+  pairs.length > 0 && (
+    <>
+      <h3>{title}</h3>
+      {pairs.map(([name, value]) => (
+        <p key={name} className="pair">
+          <span>{name}</span>
+          <span className="hint">{value}</span>
+        </p>
+      ))}
+    </>
+  );

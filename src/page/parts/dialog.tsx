@@ -1,0 +1,70 @@
+import { type ReactNode, useState } from 'react';
+import { Store } from '../data/store.ts';
+import { Button, Field } from './controls.tsx';
+
+/** The open dialog. */
+export const dialogStore = new Store<ReactNode>(null);
+
+type Values = Readonly<Partial<Record<string, string>>>;
+
+interface DialogProps {
+  readonly title: string;
+  /** The text of the main button. */
+  readonly action?: string;
+  /** The user must type this name first. */
+  readonly confirmation?: string;
+  /** Gets the named fields. After a rejection, the dialog stays open with its message. */
+  readonly onSubmit?: (values: Values) => unknown;
+  readonly children?: ReactNode;
+}
+
+const show = (dialog: HTMLDialogElement | null): void => dialog?.showModal();
+
+export function Dialog({ title, action, confirmation = '', onSubmit, children }: DialogProps): ReactNode {
+  const [typed, setTyped] = useState('');
+  const [state, setState] = useState<{ readonly isBusy?: true; readonly error?: string }>({});
+  const submit = async (form: HTMLFormElement): Promise<void> => {
+    setState({ isBusy: true });
+    await onSubmit?.(Object.fromEntries(new FormData(form)) as Values);
+    form.closest('dialog')?.close();
+  };
+  return (
+    <dialog
+      ref={show}
+      aria-label={title}
+      onClose={({ currentTarget }) => currentTarget.isConnected && dialogStore.set(null)}
+    >
+      <form
+        onSubmit={event => {
+          event.preventDefault();
+          submit(event.currentTarget).catch((error: Error) => setState({ error: error.message }));
+        }}
+      >
+        <h2>{title}</h2>
+        {children}
+        {confirmation !== '' && (
+          <Field
+            label={`Type “${confirmation}”`}
+            value={typed}
+            onChange={({ target }) => setTyped(target.value)}
+          />
+        )}
+        {state.error !== undefined && <p role="alert">{state.error}</p>}
+        <div className="actions">
+          <Button onClick={({ currentTarget }) => currentTarget.closest('dialog')?.close()}>
+            {action === undefined ? 'Close' : 'Cancel'}
+          </Button>
+          {action !== undefined && (
+            <Button
+              type="submit"
+              kind={confirmation === '' ? 'main' : 'danger'}
+              disabled={state.isBusy || typed !== confirmation}
+            >
+              {action}
+            </Button>
+          )}
+        </div>
+      </form>
+    </dialog>
+  );
+}

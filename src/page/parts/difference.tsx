@@ -1,0 +1,35 @@
+/** The lines of a changed object, with its changed words underlined. */
+import { diffArrays } from 'diff';
+import type { ReactNode } from 'react';
+import type { Difference } from '../../planning/statements.ts';
+
+const toLines = (text: string): string[] => (text === '' ? [] : text.trimEnd().split('\n'));
+const comparator = (left: string, right: string): boolean =>
+  left.replace(/ \\$/, '') === right.replace(/ \\$/, '');
+
+export function DifferenceView({
+  before,
+  after,
+  children,
+}: Difference & { readonly children?: ReactNode }): ReactNode {
+  const lines = diffArrays(toLines(before), toLines(after), { comparator })
+    .flatMap(({ value, added, removed }) => value.map(text => ({ text, added, removed })))
+    .map((line, number) => ({ ...line, number }));
+  return (
+    <div className="difference">
+      <span className="actions">{children}</span>
+      {lines.map(({ text, added, removed, number }) => {
+        const Line = added ? 'ins' : removed ? 'del' : 'div';
+        return <Line key={number}>{markWords(text, added ? before : after)}</Line>;
+      })}
+    </div>
+  );
+}
+
+function markWords(line: string, other: string): ReactNode {
+  if (other === '') return line;
+  const words = new Set(other.split(/[\s=]+/));
+  return [...line.matchAll(/([^\s=\\]+)|[\s=\\]+/g)].map(({ 0: text, 1: word, index }) =>
+    word === undefined || words.has(word) ? text : <u key={index}>{text}</u>,
+  );
+}

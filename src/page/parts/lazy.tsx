@@ -1,0 +1,19 @@
+/** Components with large libraries, which are loaded at their first use. */
+import { type FunctionComponent, lazy, Suspense } from 'react';
+import { Pending } from './controls.tsx';
+
+const Missing = () => <Pending error="This part of the page could not be loaded. Reload the page." />;
+
+function loadLater<Props extends object>(
+  load: () => Promise<FunctionComponent<Props>>,
+): FunctionComponent<Props> {
+  const Loaded = lazy<FunctionComponent<Props>>(async () => ({ default: await load().catch(() => Missing) }));
+  return props => (
+    <Suspense fallback={<Pending />}>
+      <Loaded {...props} />
+    </Suspense>
+  );
+}
+
+export const Graph = loadLater(async () => (await import('./graph.tsx')).Graph);
+export const Editor = loadLater(async () => (await import('../configuration/editor.tsx')).Editor);

@@ -1,0 +1,112 @@
+/** The actions of a transition on a time axis, a row for each resource. */
+import type { ReactNode } from 'react';
+import {
+  formatSpan,
+  getEnd,
+  type Interruption,
+  isChanging,
+  listInterruptions,
+  type TimedAction,
+} from '../../core/rehearsal/timeline.ts';
+import { toPercent } from './text.tsx';
+
+const MAX_ROWS = 100;
+const TICKS = [0, 1, 2, 3];
+
+/** A round number, so that four steps cover the duration. */
+function chooseStep(durationMs: number): number {
+  const least = Math.max(durationMs / TICKS.length, 1);
+  const power = 10 ** Math.floor(Math.log10(least));
+  return power * ([1, 1.5, 2, 3, 4, 5].find(factor => factor * power >= least) ?? 10);
+}
+
+interface WaterfallProps {
+  readonly actions: readonly TimedAction[];
+  readonly onSelect?: (resource: string) => void;
+}
+
+export function Waterfall({ actions, onSelect }: WaterfallProps): ReactNode {
+  const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
+  const rows = [...Map.groupBy(changing, ({ resource, node }) => resource || `fencing of ${node}`)];
+  const interruptions = new Map(listInterruptions(changing).map(part => [part.resource, part]));
+  const step = chooseStep(Math.max(0, ...changing.map(getEnd)));
+  return (
+    <div className="waterfall">
+      <div className="axis">
+        <span />
+        <span className="ticks">
+          {TICKS.map(tick => (
+            <span key={tick}>{tick === 0 ? '0' : formatSpan(tick * step)}</span>
+          ))}
+        </span>
+        <span>away</span>
+      </div>
+      {rows.slice(0, MAX_ROWS).map(([name, steps]) => (
+        <div key={name}>
+          {onSelect === undefined ? (
+            <span>{name}</span>
+          ) : (
+            <button type="button" onClick={() => onSelect(name)}>
+              {name}
+            </button>
+          )}
+          <Track actions={steps} interruption={interruptions.get(name)} totalMs={step * TICKS.length} />
+        </div>
+      ))}
+      <p className="legend">
+        <span>
+          <i className="stops" />
+          stops or is demoted
+        </span>
+        <span>
+          <i className="down" />
+          waits, down
+        </span>
+        <span>
+          <i className="starts" />
+          starts or is promoted
+        </span>
+        {changing.some(({ isMeasured }) => !isMeasured) && (
+          <span>
+            <i className="stops unmeasured" />
+            at most: no past duration
+          </span>
+        )}
+        {rows.length > MAX_ROWS && <span>{rows.length - MAX_ROWS} more resources are in the list</span>}
+      </p>
+    </div>
+  );
+}
+
+interface TrackProps {
+  readonly actions: readonly TimedAction[];
+  readonly interruption: Interruption | undefined;
+  readonly totalMs: number;
+}
+
+function Track({ actions, interruption, totalMs }: TrackProps): ReactNode {
+  const place = ({ startMs, durationMs }: Interruption) => ({
+    left: toPercent(startMs / totalMs),
+    width: toPercent((durationMs ?? 0) / totalMs),
+  });
+  return (
+    <>
+      <span className="track">
+        {interruption !== undefined && <i className="down" style={place(interruption)} />}
+        {actions.map(action => (
+          <i
+            key={`${action.key} ${action.node} ${action.startMs}`}
+            className={`${/stop|demote/.test(action.operation) ? 'stops' : 'starts'} ${action.isMeasured ? '' : 'unmeasured'}`}
+            style={place(action)}
+            title={`${action.operation} on ${action.node}: ${formatSpan(action.durationMs)}`}
+          />
+        ))}
+      </span>
+      {interruption === undefined ? (
+        <span className="hint">–</span>
+      ) : (
+        <strong>{interruption.durationMs === null ? 'stops' : formatSpan(interruption.durationMs)}</strong>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,106 @@
+/** The changes of the configuration that steps cause. */
+import { type Instant, instant } from '../core/base/time.ts';
+import { createMoveConstraint } from '../core/cib/move-constraint.ts';
+import { isTrue } from '../core/model/boolean.ts';
+import { formatDate } from '../core/model/iso8601.ts';
+import { attribute, type XmlElement } from '../core/xml/element.ts';
+import { getAttributeValue, setAttributeValue } from '../crmsh/language/attribute-values.ts';
+import {
+  type ChangeResult,
+  type CrmObject,
+  type Entry,
+  getMemberIds,
+  isResource,
+  listEntries,
+  listObjects,
+  replaceEntries,
+  splitIntoObjects,
+} from '../crmsh/language/objects.ts';
+import { removeObjects } from '../crmsh/language/remove-objects.ts';
+import { DEFAULT_LIFETIME_MS, isNodeVerb, type Step, type Verb } from './steps.ts';
+
+type Pair = readonly [name: string, value: string];
+
+const ATTRIBUTES: Readonly<Partial<Record<Verb, Pair>>> = {
+  start: ['target-role', 'Started'],
+  stop: ['target-role', 'Stopped'],
+  promote: ['target-role', 'Promoted'],
+  demote: ['target-role', 'Unpromoted'],
+  manage: ['is-managed', 'true'],
+  unmanage: ['is-managed', 'false'],
+  standby: ['standby', 'on'],
+  online: ['standby', 'off'],
+  maintenance: ['maintenance', 'true'],
+  ready: ['maintenance', 'false'],
+};
+
+/** For a request, only checks the names. */
+export function applyStep(cib: XmlElement, step: Step, now: Instant): ChangeResult {
+  const { verb, subject, node } = step;
+  const objects = listObjects(cib);
+  const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
+  if (object === undefined)
+    return { problem: `there is no ${isNodeVerb(verb) ? 'node' : 'resource'} ${subject}` };
+  if (node !== undefined && !objects.some(({ kind, id }) => kind === 'node' && id === node))
+    return { problem: `there is no node ${node}` };
+  if ((verb === 'promote' || verb === 'demote' || step.role !== undefined) && !isPromotable(object))
+    return { problem: `${subject} is not a promotable clone` };
+  const pair = ATTRIBUTES[verb];
+  if (pair !== undefined) return { cib: setAttribute(cib, object, pair) };
+  if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
+  if (verb === 'clear')
+    return {
+      cib: replaceEntries(
+        cib,
+        listEntries(cib).filter(entry => !isMoveOf(entry, subject)),
+      ),
+    };
+  return verb === 'move' || verb === 'ban' ? addMove(cib, object, step, now) : { cib };
+}
+
+const acceptsVerb = ({ kind }: CrmObject, verb: Verb): boolean =>
+  isNodeVerb(verb) ? kind === 'node' : verb === 'delete' ? kind !== 'node' : isResource(kind);
+
+export const isPromotable = ({ element }: CrmObject): boolean =>
+  element.name === 'master' || isTrue(getAttributeValue(element, 'meta_attributes', 'promotable'));
+
+const isMoveOf = (entry: Entry, resource: string): boolean =>
+  entry.kind === 'location' &&
+  /^cli-(?:ban|prefer)-/.test(entry.id) &&
+  attribute(entry.element, 'rsc') === resource;
+
+/** The members of a group or clone at any depth. */
+export function listMembers(objects: readonly CrmObject[], container: CrmObject): readonly CrmObject[] {
+  const ids = getMemberIds(container);
+  const members = objects.filter(({ id, kind }) => isResource(kind) && ids.includes(id));
+  return members.flatMap(member => [member, ...listMembers(objects, member)]);
+}
+
+/** Deletes the values of members, which would override that of their group or clone. */
+function setAttribute(cib: XmlElement, object: CrmObject, [name, value]: Pair): XmlElement {
+  const set = object.kind === 'node' ? 'instance_attributes' : 'meta_attributes';
+  const locate = ({ kind, id }: CrmObject) => ({ kind, object: id, set, name });
+  return listMembers(listObjects(cib), object).reduce(
+    (changed, member) => setAttributeValue(changed, locate(member), undefined),
+    setAttributeValue(cib, locate(object), value),
+  );
+}
+
+function addMove(cib: XmlElement, object: CrmObject, step: Step, now: Instant): ChangeResult {
+  const { verb, node, lifetimeMs = DEFAULT_LIFETIME_MS } = step;
+  if (node === undefined) return { problem: `${verb} needs a node` };
+  const constraints = splitIntoObjects(
+    createMoveConstraint({
+      resource: object.id,
+      node,
+      role: step.role ?? 'Started',
+      score: verb === 'ban' ? '-INFINITY' : 'INFINITY',
+      end: lifetimeMs === 0 ? undefined : formatDate(instant(now + lifetimeMs)),
+    }),
+  );
+  const replacedIds = [`cli-ban-${object.id}-on-${node}`, ...constraints.map(({ id }) => id)];
+  const others = listEntries(cib).filter(
+    entry => entry.kind !== 'location' || !replacedIds.includes(entry.id),
+  );
+  return { cib: replaceEntries(cib, [...others, ...constraints]) };
+}

@@ -1,0 +1,118 @@
+/** A change of the cluster, as the page, the HTTP API and the shell request it. */
+import { memoize } from '../core/base/memoize.ts';
+import type { Instant } from '../core/base/time.ts';
+import { requireConfiguration } from '../core/cib/patchset/apply.ts';
+import { createPatchset } from '../core/cib/patchset/create.ts';
+import type { ClientRequest } from '../core/messages/client.ts';
+import { nodeName, resourceId } from '../core/model/names.ts';
+import { reuseEqualBranches } from '../core/xml/edit.ts';
+import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
+import { parseXml } from '../core/xml/parse.ts';
+import { Draft } from '../crmsh/language/draft.ts';
+import { formatConfiguration } from '../crmsh/language/format-configuration.ts';
+import { hideValues } from '../crmsh/language/hidden-values.ts';
+import { applyStep } from './apply-step.ts';
+import { compareTexts } from './statements.ts';
+import type { Step } from './steps.ts';
+
+/** The parts are applied in this order. */
+export interface Change {
+  /** The whole configuration, in crm syntax or as XML. */
+  readonly text?: string | undefined;
+  /** New and changed objects. */
+  readonly update?: string | undefined;
+  readonly steps?: readonly Step[] | undefined;
+}
+
+export interface ChangeProblem {
+  readonly line?: number | undefined;
+  readonly object?: string | undefined;
+  readonly message: string;
+}
+
+export interface ChangedCib {
+  /** With problems, the unchanged CIB. */
+  readonly cib: XmlElement;
+  readonly problems: readonly ChangeProblem[];
+}
+
+export const getConfiguration = (cib: XmlElement): XmlElement =>
+  child(cib, 'configuration') ?? element('configuration');
+
+export const withConfiguration = (cib: XmlElement, configuration: XmlElement): XmlElement =>
+  withChildren(
+    cib,
+    cib.children.map(part => (part.name === 'configuration' ? configuration : part)),
+  );
+
+export const isSecret = (name: string): boolean =>
+  /passw|secret|token|community|(?:api|access|private)[_-]?key/i.test(name);
+
+const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
+  if (branch.name === 'lrm') return branch;
+  if (!['cib', 'status', 'node_state'].includes(branch.name)) return hideValues(branch, isSecret);
+  return withChildren(branch, branch.children.map(hideInBranch));
+});
+
+/** Replaces passwords by asterisks. A loaded text with asterisks keeps the present values. */
+export const hideSecrets = (cib: XmlElement): XmlElement => hideInBranch(cib);
+
+const formatSection = memoize((configuration: XmlElement) =>
+  formatConfiguration(element('cib', {}, [configuration])),
+);
+
+export const formatText = (cib: XmlElement): string => formatSection(getConfiguration(cib));
+
+export function applyChange(cib: XmlElement, { text, update, steps = [] }: Change, now: Instant): ChangedCib {
+  const draft = new Draft(cib);
+  const problems = [
+    ...(text === undefined ? [] : replaceText(draft, text)),
+    ...(update === undefined ? [] : loadText(draft, update, 'update')),
+  ];
+  for (const step of steps) {
+    const result = applyStep(draft.cib, step, now);
+    if ('problem' in result) problems.push({ object: step.subject, message: result.problem });
+    else draft.cib = result.cib;
+  }
+  // The caches of the scheduler recognize an unchanged object by its identity.
+  return { cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib), problems };
+}
+
+/** Parses only the changed statements if none is deleted. After an error, the whole text gives the right line numbers. */
+function replaceText(draft: Draft, text: string): readonly ChangeProblem[] {
+  const changed = compareTexts({ base: formatText(hideSecrets(draft.cib)), text }).map(({ after }) => after);
+  const isEdit = changed.every(statement => statement !== '' && !/^\s*(?:xml |<)/m.test(statement));
+  return isEdit && draft.load(changed.join(''), 'edit').length === 0 ? [] : loadText(draft, text, 'replace');
+}
+
+function loadText(draft: Draft, text: string, method: 'update' | 'replace'): readonly ChangeProblem[] {
+  if (!text.trimStart().startsWith('<'))
+    return draft.load(text, method).map(({ line, word, message }) => ({
+      line,
+      message: word === undefined ? message : `"${word}": ${message}`,
+    }));
+  const parsed = parseXml(text);
+  if (!parsed.ok) return [{ message: parsed.message }];
+  const configuration =
+    parsed.root.name === 'configuration' ? parsed.root : child(parsed.root, 'configuration');
+  if (configuration === undefined) return [{ message: 'the XML has no element "configuration"' }];
+  return draft.load(formatSection(configuration), method).map(({ message }) => ({ message }));
+}
+
+/** The write that the CIB manager refuses if the configuration is no longer that of `cib`. Nothing without a difference. */
+export function createWrite(cib: XmlElement, changed: XmlElement): ClientRequest | undefined {
+  const patchset = createPatchset(cib, withConfiguration(cib, getConfiguration(changed)), {
+    withoutVersions: true,
+  });
+  return patchset && { kind: 'cib', operation: 'patch', input: requireConfiguration(patchset, cib) };
+}
+
+/** Nothing for a step that is not a single request. */
+export function createRequest({ verb, subject, node }: Step): ClientRequest | undefined {
+  if (verb === 'fence')
+    return { kind: 'fencer', operation: verb, target: nodeName(subject), action: 'reboot' };
+  if (verb === 'confirm') return { kind: 'fencer', operation: verb, target: nodeName(subject) };
+  if (verb !== 'cleanup' && verb !== 'refresh') return undefined;
+  const scope = { resource: resourceId(subject), ...(node !== undefined && { node: nodeName(node) }) };
+  return { kind: 'controller', operation: 'refresh', failuresOnly: verb === 'cleanup', ...scope };
+}

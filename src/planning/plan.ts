@@ -1,0 +1,211 @@
+/** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
+import { md5Of } from '../core/cib/digest.ts';
+import { formatConfigurationVersion } from '../core/cib/version.ts';
+import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
+import { type Assumptions, applyAssumptions } from '../core/rehearsal/node-loss.ts';
+import { executeOnPaper } from '../core/rehearsal/settle.ts';
+import {
+  type Durations,
+  getEnd,
+  type Interruption,
+  isChanging,
+  listInterruptions,
+  listPlannedActions,
+  type PlannedAction,
+} from '../core/rehearsal/timeline.ts';
+import { applyEdit } from '../core/scheduler/explain/edit.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { isEqualTree } from '../core/xml/edit.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import { setAttributeValue } from '../crmsh/language/attribute-values.ts';
+import { Draft } from '../crmsh/language/draft.ts';
+import { formatConfiguration } from '../crmsh/language/format-configuration.ts';
+import { getObjectKey, listObjects } from '../crmsh/language/objects.ts';
+import { listMembers } from './apply-step.ts';
+import { type ChangeProblem, getConfiguration, hideSecrets, withConfiguration } from './change.ts';
+import { type Difference, splitStatements } from './statements.ts';
+import { formatStep, isRequest, type Step } from './steps.ts';
+
+export interface Plan {
+  /** Of the configuration before the change: `admin_epoch.epoch`. */
+  readonly version: string;
+  /** Errors of the change. With any of them, the plan is empty. */
+  readonly problems: readonly ChangeProblem[];
+  readonly warnings: readonly ChangeProblem[];
+  readonly differences: readonly Difference[];
+  /** Including those that are due without the change. */
+  readonly effects: readonly Effect[];
+  readonly actions: readonly PlannedAction[];
+  readonly interruptions: readonly Interruption[];
+  readonly token: string;
+}
+
+export interface PlanOptions {
+  /** Their changes of the configuration must be part of the changed CIB already. */
+  readonly steps?: readonly Step[] | undefined;
+  readonly assumptions?: Partial<Assumptions> | undefined;
+  readonly durations?: Durations | undefined;
+  /** Leaves out the transitions that follow the first one. */
+  readonly isQuick?: boolean;
+}
+
+export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProblem[]): Plan => ({
+  version: formatConfigurationVersion(cib),
+  problems,
+  warnings: [],
+  differences: [],
+  effects: [],
+  actions: [],
+  interruptions: [],
+  token: '',
+});
+
+export function createPlan(input: ScheduleInput, changed: XmlElement, options: PlanOptions = {}): Plan {
+  const { error: problems = [], warning: warnings = [] } = checkChange(input.cib, changed);
+  if (problems.length > 0) return createFailedPlan(input.cib, problems);
+  const first = scheduleChange({ ...input, cib: changed }, options);
+  const transitions = options.isQuick ? first : addFollowUps(input, first);
+  const actions = transitions
+    .map(transition => listPlannedActions(transition, options.durations))
+    .reduce(appendActions);
+  const plan = {
+    version: formatConfigurationVersion(input.cib),
+    problems,
+    warnings,
+    differences: listDifferences(input.cib, changed),
+    effects: collectEffects(transitions),
+    actions,
+    interruptions: listInterruptions(actions),
+  };
+  return { ...plan, token: createToken(plan, options) };
+}
+
+function checkChange(
+  cib: XmlElement,
+  changed: XmlElement,
+): Partial<Record<'error' | 'warning', readonly ChangeProblem[]>> {
+  if (getConfiguration(cib) === getConfiguration(changed)) return {};
+  const draft = new Draft(cib);
+  draft.cib = changed;
+  const { error = [], warning = [] } = Object.groupBy(
+    draft.check({ isCommit: true }),
+    ({ severity }) => severity,
+  );
+  return { error: error.map(toProblem), warning: warning.map(toProblem) };
+}
+
+function toProblem({ object, message }: ChangeProblem): ChangeProblem {
+  return { object, message };
+}
+
+/** The transition for a changed CIB after the requests among the steps. A restart has a second one. */
+export function scheduleChange(
+  input: ScheduleInput,
+  { steps = [], assumptions }: PlanOptions,
+): readonly [Schedule, ...Schedule[]] {
+  const assumed =
+    assumptions === undefined ? input.cib : applyAssumptions(readClusterStatus(input), assumptions);
+  const cib = steps.filter(isRequest).reduce((cib, step) => assumeRequest({ ...input, cib }, step), assumed);
+  const first = schedule({ ...input, cib });
+  if (!steps.some(({ verb }) => verb === 'restart')) return [first];
+  return [
+    first,
+    schedule({ ...input, cib: withConfiguration(executeOnPaper(first), getConfiguration(input.cib)) }),
+  ];
+}
+
+const MAX_TRANSITIONS = 5;
+
+function collectEffects(transitions: readonly Schedule[]): readonly Effect[] {
+  const effects = transitions.flatMap(({ changes }) => listEffects(changes));
+  return [...new Map(effects.map(effect => [effect.text, effect])).values()];
+}
+
+/** A restarted primary, for example, is promoted by a further transition, which restarts the services that depend on it. */
+function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): readonly Schedule[] {
+  const last = transitions.at(-1);
+  if (last === undefined || last.graph.synapses.length === 0 || transitions.length === MAX_TRANSITIONS)
+    return transitions;
+  const extended = [...transitions, schedule({ ...input, cib: executeOnPaper(last) })];
+  return collectEffects(extended).length > collectEffects(transitions).length
+    ? addFollowUps(input, extended)
+    : transitions;
+}
+
+/** The CIB after a request. Assumes that the probes after a cleanup find each resource in its recorded state. */
+function assumeRequest(input: ScheduleInput, { verb, subject, node }: Step): XmlElement {
+  if (verb === 'fence' || verb === 'confirm')
+    return applyAssumptions(readClusterStatus(input), { lostNodes: [subject] });
+  if (verb === 'restart') return setTargetRole(input.cib, subject, 'Stopped');
+  const objects = listObjects(input.cib);
+  const resources = objects
+    .filter(({ id }) => id === subject)
+    .flatMap(object => [object, ...listMembers(objects, object)]);
+  const nodes =
+    node === undefined ? objects.filter(({ kind }) => kind === 'node').map(({ id }) => id) : [node];
+  return nodes
+    .flatMap(node => resources.map(({ id }) => ({ kind: 'clear-failures', resource: id, node }) as const))
+    .reduce((cib, edit) => applyEdit(cib, edit) ?? cib, input.cib);
+}
+
+/** Unlike the step `stop`, keeps the target roles of members, so that a restart can be reversed. */
+export const setTargetRole = (cib: XmlElement, object: string, role: string | undefined): XmlElement =>
+  setAttributeValue(cib, { kind: 'primitive', object, set: 'meta_attributes', name: 'target-role' }, role);
+
+function appendActions(
+  first: readonly PlannedAction[],
+  second: readonly PlannedAction[],
+): readonly PlannedAction[] {
+  const endMs = Math.max(0, ...first.map(getEnd));
+  const shift = ({ startMs, after, ...action }: PlannedAction) => ({
+    ...action,
+    startMs: startMs + endMs,
+    after: after.map(position => position + first.length),
+  });
+  return [...first, ...second.map(shift)];
+}
+
+/** Secrets are hidden: if only a password has changed, both texts are the same. */
+export function listDifferences(cib: XmlElement, changed: XmlElement): readonly Difference[] {
+  if (getConfiguration(cib) === getConfiguration(changed)) return [];
+  const index = (document: XmlElement) =>
+    new Map(listObjects(document).map(object => [getObjectKey(object), object.element]));
+  const [oldObjects, newObjects] = [index(cib), index(changed)];
+  const isChanged = (key: string): boolean => {
+    const [left, right] = [oldObjects.get(key), newObjects.get(key)];
+    return left === undefined || right === undefined || !isEqualTree(left, right);
+  };
+  const keys = new Set([...oldObjects.keys(), ...newObjects.keys()].filter(isChanged));
+  const format = (document: XmlElement) =>
+    splitStatements(
+      formatConfiguration(hideSecrets(document), { isIncluded: object => keys.has(getObjectKey(object)) }),
+    );
+  const [before, after] = [format(cib), format(changed)];
+  return [...new Set([...before.keys(), ...after.keys()])].map(id => ({
+    id,
+    before: before.get(id) ?? '',
+    after: after.get(id) ?? '',
+  }));
+}
+
+const TOKEN_LENGTH = 16;
+
+/** The end of a move depends on the time of the request, so it is not part of the token. */
+function createToken(
+  { version, differences, actions }: Omit<Plan, 'token'>,
+  { steps = [] }: PlanOptions,
+): string {
+  const texts = differences.map(({ id, after }) => [
+    id,
+    id.startsWith('cli-') ? after.replace(/\d{4}-\d\d-\d\d[ T][\d:]+/, '') : after,
+  ]);
+  const places = actions
+    .filter(isChanging)
+    .map(({ resource, operation, node }) => `${resource} ${operation} ${node}`)
+    .sort();
+  return md5Of(JSON.stringify([version, texts, places, steps.filter(isRequest).map(formatStep)])).slice(
+    0,
+    TOKEN_LENGTH,
+  );
+}

@@ -1,0 +1,203 @@
+/** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
+import { formatConfigurationVersion } from '../core/cib/version.ts';
+import { stripInstanceNumber } from '../core/model/names.ts';
+import { MINUS_INFINITY } from '../core/model/score.ts';
+import { listEffects } from '../core/rehearsal/effects.ts';
+import {
+  type Assumptions,
+  simulateAssumptions,
+  simulateNodeLoss,
+  simulateNodeLosses,
+} from '../core/rehearsal/node-loss.ts';
+import { settle } from '../core/rehearsal/settle.ts';
+import { type Answer, describeAnswer } from '../core/report/explanation/answer.ts';
+import { createOverview } from '../core/report/overview/overview.ts';
+import { explain, type Question as Subject } from '../core/scheduler/explain/explain.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
+import type { ClusterStatus } from '../core/status/cluster-status.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import { formatXml } from '../core/xml/format.ts';
+import { parseXml } from '../core/xml/parse.ts';
+import { type AttributeLocation, setAttributeValue } from '../crmsh/language/attribute-values.ts';
+import {
+  applyChange,
+  type Change,
+  createWrite,
+  formatText,
+  getConfiguration,
+  withConfiguration,
+} from './change.ts';
+import { describeNode, describeObjects, listOperations } from './details.ts';
+import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
+import { findSteps, type Place } from './remedy.ts';
+
+/** Each method is a kind of question; its argument and its result are plain data. */
+export type Kind = Exclude<keyof Planner, 'update'>;
+export type Argument<Name extends Kind> = Parameters<Planner[Name]>[0];
+export type Result<Name extends Kind> = ReturnType<Planner[Name]>;
+
+export const answer = <Name extends Kind>(
+  planner: Planner,
+  kind: Name,
+  argument: Argument<Name>,
+): Result<Name> => (planner[kind] as (argument: Argument<Name>) => Result<Name>).call(planner, argument);
+
+/** Nodes that may run a resource, by the id of the resource. */
+export type Places = Readonly<Record<string, readonly string[]>>;
+
+/** Rules can depend on the time, so a schedule expires. */
+const MAX_AGE_MS = 10_000;
+
+export class Planner {
+  #input: ScheduleInput;
+  #status: ClusterStatus;
+  #schedule: Schedule | undefined;
+  #settled: { readonly key: string; readonly status: ClusterStatus } | undefined;
+
+  constructor(input: ScheduleInput) {
+    this.#status = readClusterStatus(input);
+    this.#input = { ...input, previousHistories: this.#status.nodeHistories };
+  }
+
+  update(input: ScheduleInput): void {
+    if (input.cib === this.#input.cib && input.now - this.#input.now < MAX_AGE_MS) return;
+    this.#status = readClusterStatus({ ...input, previousHistories: this.#status.nodeHistories });
+    this.#input = { ...input, previousHistories: this.#status.nodeHistories };
+    this.#schedule = undefined;
+    this.#settled = undefined;
+  }
+
+  /** A node may run a resource unless its last score is -INFINITY for all instances. */
+  places(_: null): Places {
+    const lines = this.#present.scores.flatMap(line => (line.kind === 'assignment' ? [line] : []));
+    const places = new Map<string, Set<string>>();
+    for (const { resource, node, score } of new Map(
+      lines.map(line => [`${line.resource} ${line.node}`, line]),
+    ).values()) {
+      if (score === MINUS_INFINITY) continue;
+      for (const id of [resource, stripInstanceNumber(resource)])
+        places.set(id, (places.get(id) ?? new Set()).add(node));
+    }
+    // Later members of a group are barred from all nodes but that of the first, which decides for them.
+    for (const { id, kind, children } of this.#status.resources) {
+      if (kind !== 'group') continue;
+      const nodes = places.get(children[0]?.id ?? '') ?? new Set();
+      for (const member of [id, ...children.map(child => child.id)])
+        if (places.has(member)) places.set(member, nodes);
+    }
+    return Object.fromEntries([...places].map(([id, nodes]) => [id, [...nodes]]));
+  }
+
+  /** Empty if the subject does not exist. */
+  why({ subject, change }: { readonly subject: Subject; readonly change?: Change }): readonly Answer[] {
+    const transition = change === undefined ? this.#present : scheduleChange(this.#change(change), change)[0];
+    return listExplanations(transition, subject).map(explanation => describeAnswer(explanation));
+  }
+
+  remedy(place: Place) {
+    return findSteps(
+      this.#input,
+      this.#present,
+      place,
+      listExplanations(this.#present, { about: 'resource', ...place }),
+    );
+  }
+
+  operations(resource: string) {
+    return listOperations(this.#status, resource);
+  }
+
+  node(name: string) {
+    return describeNode(this.#status, name);
+  }
+
+  objects(change: Change) {
+    return describeObjects(this.#change(change).cib);
+  }
+
+  text(format: 'crm' | 'xml'): string {
+    const { cib } = this.#input;
+    return format === 'crm' ? formatText(cib) : formatXml(getConfiguration(cib), { pretty: true });
+  }
+
+  /** The text of the configuration before and after a change. An empty value deletes an attribute. */
+  edit({ value, ...change }: Change & { readonly value?: AttributeLocation & { readonly text: string } }) {
+    const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
+    const edited = value === undefined ? cib : setAttributeValue(cib, value, value.text || undefined);
+    return {
+      version: formatConfigurationVersion(cib),
+      base: this.text('crm'),
+      text: formatText(edited),
+      problems,
+    };
+  }
+
+  plan(change: Change & PlanOptions) {
+    return this.prepare(change).plan;
+  }
+
+  /** The plan, and the request that commits its change of the configuration. */
+  prepare(change: Change & PlanOptions) {
+    const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
+    const plan = problems.length > 0 ? createFailedPlan(cib, problems) : createPlan(this.#input, cib, change);
+    return { plan, write: createWrite(this.#input.cib, cib) };
+  }
+
+  /** The cluster after its recovery from assumed events. */
+  forecast(assumptions: Assumptions) {
+    const { status, effects } = simulateAssumptions(this.#input, assumptions);
+    // Hidden passwords can look like changed parameters.
+    const dueAnyway = new Set(listEffects(this.#present.changes).map(({ text }) => text));
+    return {
+      overview: createOverview(status, []),
+      effects: effects.filter(({ text }) => !dueAnyway.has(text)),
+      tickets: status.tickets.map(({ id }) => id),
+    };
+  }
+
+  /** The loss of nodes, now or after a change has taken effect. */
+  loss({ nodes, change }: { readonly nodes: readonly string[]; readonly change?: Change }) {
+    if (change === undefined) return simulateNodeLoss(this.#input, this.#status, nodes);
+    const key = JSON.stringify(change);
+    if (this.#settled?.key !== key) this.#settled = { key, status: settle(this.#change(change)).status };
+    return simulateNodeLoss(this.#input, this.#settled.status, nodes);
+  }
+
+  sweep(lost: 'node' | 'pair') {
+    return simulateNodeLosses(this.#input, lost);
+  }
+
+  /** Computes a past transition again from its saved CIB, optionally with the present configuration. */
+  replay({
+    xml,
+    now,
+    usesPresent,
+  }: Pick<ScheduleInput, 'now'> & { readonly xml: string; readonly usesPresent: boolean }) {
+    const saved = readXml(xml);
+    const cib = usesPresent ? withConfiguration(saved, getConfiguration(this.#input.cib)) : saved;
+    const input = { ...this.#input, cib, now };
+    return { plan: createPlan(input, cib), overview: createOverview(readClusterStatus(input), []) };
+  }
+
+  get #present(): Schedule {
+    this.#schedule ??= schedule(this.#input);
+    return this.#schedule;
+  }
+
+  #change(change: Change): ScheduleInput {
+    return { ...this.#input, cib: applyChange(this.#input.cib, change, this.#input.now).cib };
+  }
+}
+
+function listExplanations(transition: Schedule, subject: Subject) {
+  const explanations = explain(transition, subject);
+  return 'unknown' in explanations ? [] : explanations;
+}
+
+/** Throws the error of the parser. */
+export function readXml(text: string): XmlElement {
+  const parsed = parseXml(text);
+  if (!parsed.ok) throw new Error(parsed.message);
+  return parsed.root;
+}

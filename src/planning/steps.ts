@@ -1,0 +1,59 @@
+/** The everyday commands on resources and nodes, as data. */
+export const RESOURCE_VERBS = [
+  'start',
+  'stop',
+  'restart',
+  'move',
+  'ban',
+  'clear',
+  'promote',
+  'demote',
+  'manage',
+  'unmanage',
+  'cleanup',
+  'refresh',
+  'delete',
+] as const;
+export const NODE_VERBS = ['standby', 'online', 'maintenance', 'ready', 'fence', 'confirm'] as const;
+export type Verb = (typeof RESOURCE_VERBS | typeof NODE_VERBS)[number];
+
+export interface Step {
+  readonly verb: Verb;
+  /** Id of the resource or name of the node. `delete` accepts any object. */
+  readonly subject: string;
+  /** For `move`, `ban`, `cleanup` and `refresh`. */
+  readonly node?: string | undefined;
+  /** Restricts a `move` or `ban` to the primary of a promotable clone. */
+  readonly role?: 'Promoted' | undefined;
+  /** For `move` and `ban`; 0: without an end. */
+  readonly lifetimeMs?: number | undefined;
+}
+
+export const DEFAULT_LIFETIME_MS = 3_600_000;
+
+export const isNodeVerb = (verb: Verb): boolean => NODE_VERBS.some(other => other === verb);
+
+/** These steps leave the configuration as it is: they are requests to the daemons. */
+export const isRequest = ({ verb }: Step): boolean =>
+  ['restart', 'cleanup', 'refresh', 'fence', 'confirm'].includes(verb);
+
+/** The command of the shell with the same effect. */
+export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
+  if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
+  const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';
+  const lifetime =
+    (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;
+  if (role !== undefined)
+    return `crm_resource --${verb} --promoted -r ${subject} -N ${node}${lifetime ? ` --lifetime ${lifetime}` : ''}`;
+  return ['crm', level, verb, subject, node, lifetime].filter(Boolean).join(' ');
+}
+
+/** Reads `move web node2`, with or without `crm resource` or `crm node` before it. */
+export function parseStep(command: string): Step | undefined {
+  const [word, subject, node] = command
+    .trim()
+    .replace(/^(?:crm )?(?:resource |node )?/, '')
+    .split(/\s+/);
+  const verb = [...RESOURCE_VERBS, ...NODE_VERBS].find(other => other === word);
+  return verb === undefined || subject === undefined ? undefined : { verb, subject, ...(node && { node }) };
+}

@@ -1,0 +1,81 @@
+import { z } from 'zod';
+import { instant } from '../../core/base/time.ts';
+import { formatXml } from '../../core/xml/format.ts';
+import { hideSecrets } from '../../planning/change.ts';
+import { readXml } from '../../planning/planner.ts';
+import { type Caller, readWholeState } from '../access.ts';
+import { reportMissing } from '../errors.ts';
+import { defineRoute } from './route.ts';
+import { ENTRY, NAME, OVERVIEW, PLAN } from './schemas.ts';
+
+const TIME = z.iso.datetime({ offset: true }).optional();
+const ID = z.strictObject({ id: z.coerce.number().int().min(1) });
+
+export const HISTORY_ROUTES = [
+  defineRoute({
+    method: 'get',
+    path: '/history',
+    summary: 'The events that this server has recorded, the oldest first',
+    parameters: z.strictObject({
+      from: TIME,
+      to: TIME,
+      of: NAME.optional().describe('A resource, a node or another object'),
+    }),
+    reply: z.array(ENTRY),
+    handle: (caller, { from, to, of }) => {
+      return listEntries(caller).filter(
+        ({ time, subjects }) =>
+          Date.parse(time) >= Date.parse(from ?? time) &&
+          Date.parse(time) <= Date.parse(to ?? time) &&
+          (of === undefined || subjects.includes(of)),
+      );
+    },
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/history/:id',
+    summary: 'One event',
+    parameters: ID,
+    reply: ENTRY,
+    handle: (caller, { id }) => findEntry(caller, id),
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/history/:id/input',
+    summary: 'The CIB before the first resource action of a transition, for crm_simulate',
+    parameters: ID,
+    reply: 'application/xml',
+    handle: async (caller, { id }) => {
+      const text = formatXml(hideSecrets(readXml(await readInput(caller, id))));
+      return caller.context.body(text, 200, { 'Content-Type': 'application/xml' });
+    },
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/history/:id/replay',
+    summary: 'A transition computed again from its saved CIB, and the status before it',
+    parameters: ID.extend({ configuration: z.enum(['saved', 'present']).default('saved') }),
+    reply: z.strictObject({ plan: PLAN, overview: OVERVIEW }),
+    handle: async (caller, { id, configuration }) => {
+      const saved = {
+        xml: await readInput(caller, id),
+        now: instant(Date.parse(findEntry(caller, id).time)),
+      };
+      return caller.queryPlanner(readWholeState(caller).cib, 'replay', {
+        ...saved,
+        usesPresent: configuration === 'present',
+      });
+    },
+  }),
+];
+
+function listEntries(caller: Caller) {
+  readWholeState(caller);
+  return caller.history.journal.entries;
+}
+
+const findEntry = (caller: Caller, id: number) =>
+  listEntries(caller).find(entry => entry.id === id) ?? reportMissing(`event ${id}`);
+
+const readInput = async (caller: Caller, id: number): Promise<string> =>
+  (await caller.history.readInput(findEntry(caller, id).id)) ?? reportMissing(`saved CIB for event ${id}`);

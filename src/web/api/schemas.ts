@@ -1,0 +1,141 @@
+/** The schemas that several routes share. */
+import { z } from 'zod';
+import { NODE_STATES } from '../../core/report/overview/overview.ts';
+import { ENTRY_KINDS } from '../../planning/journal.ts';
+import { NODE_VERBS, RESOURCE_VERBS } from '../../planning/steps.ts';
+
+export const NAME = z.string().min(1).max(256);
+export const NAMES = z.array(z.string());
+export const TRIAL = z.strictObject({ ok: z.boolean(), message: z.string() });
+export const PROBLEM = z.strictObject({
+  line: z.int().optional(),
+  object: z.string().optional(),
+  message: z.string(),
+});
+
+const CELL = z.enum(['running', 'unpromoted', 'promoted', 'busy', 'unknown', 'failed']);
+
+export const OVERVIEW = z.strictObject({
+  version: z.string().describe('Version of the configuration: admin_epoch.epoch.num_updates'),
+  cluster: z.strictObject({ name: z.string(), dc: z.string().nullable(), quorate: z.boolean() }),
+  nodes: z.array(
+    z.strictObject({
+      name: z.string(),
+      kind: z.enum(['cluster', 'remote', 'guest']),
+      state: z.enum(NODE_STATES),
+      text: z.string().describe('The state in the words of crm_mon'),
+      active: z.int().describe('Number of active primitives'),
+    }),
+  ),
+  resources: z.array(
+    z.strictObject({
+      id: z.string(),
+      parent: z.string().nullable().describe('Group, clone or bundle that contains the resource'),
+      kind: z.enum(['primitive', 'group', 'clone', 'bundle']),
+      agent: z.string(),
+      state: z.enum(['running', 'promoted', 'busy', 'off', 'attention', 'unknown', 'failed']),
+      remark: z.string().describe('An unusual state in words'),
+      cells: z.record(z.string(), CELL).describe('State on each node where the resource is active'),
+    }),
+  ),
+  problems: z.array(
+    z.strictObject({
+      severity: z.enum(['failed', 'attention', 'note']),
+      subject: z.string().describe('Resource or node; empty for the cluster'),
+      text: z.string(),
+      details: z.string(),
+      command: z.string().describe('Command that corrects it'),
+      since: z.string().nullable(),
+    }),
+  ),
+});
+
+/** More properties are as in `crm_resource --why --output-as=json`. */
+const open = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.object(shape).meta({ additionalProperties: true });
+
+export const ANSWERS = z.array(
+  open({
+    subject: z.string(),
+    statement: z.string(),
+    reasons: z.array(open({ kind: z.string(), text: z.string() })),
+  }),
+);
+
+const YEAR_MS = 366 * 86_400_000;
+export const LIFETIME = z
+  .int()
+  .min(0)
+  .max(YEAR_MS)
+  .describe('Of a move or ban. Default: an hour; 0: without an end');
+
+export const ROLE = z.enum(['Promoted']).optional().describe('Move or ban only the primary');
+
+const STEP = z.strictObject({
+  verb: z.enum([...RESOURCE_VERBS, ...NODE_VERBS]),
+  subject: NAME,
+  node: NAME.optional(),
+  role: ROLE,
+  lifetimeMs: LIFETIME.optional(),
+});
+
+export const CHANGE = z.strictObject({
+  text: z.string().optional().describe('The whole configuration, in crm syntax or as XML'),
+  update: z.string().optional().describe('New and changed objects'),
+  steps: z.array(STEP).max(100).optional(),
+});
+
+const DIFFERENCES = z.array(z.strictObject({ id: z.string(), before: z.string(), after: z.string() }));
+
+const ACTION = z.strictObject({
+  key: z.string(),
+  resource: z.string(),
+  operation: z.string(),
+  node: z.string(),
+  startMs: z.number(),
+  durationMs: z.number(),
+  isMeasured: z.boolean().describe('Otherwise the duration is the timeout'),
+});
+
+export const PLAN = z.strictObject({
+  version: z.string().describe('Of the configuration before the change'),
+  problems: z.array(PROBLEM),
+  warnings: z.array(PROBLEM),
+  differences: DIFFERENCES,
+  effects: z.array(
+    z.strictObject({
+      kind: z.string(),
+      subject: z.string(),
+      text: z.string(),
+      reason: z.string(),
+      isInterruption: z.boolean(),
+    }),
+  ),
+  actions: z.array(
+    ACTION.extend({ after: z.array(z.int()).describe('Positions of the actions that must end first') }),
+  ),
+  interruptions: z.array(
+    z.strictObject({ resource: z.string(), startMs: z.number(), durationMs: z.number().nullable() }),
+  ),
+  token: z.string(),
+});
+
+export const COMMIT_OPTIONS = z.strictObject({
+  plan: z.enum(['', 'true']).optional().describe('Only check the change, and return its plan'),
+  token: NAME.optional().describe('Commit only if the plan still has this token'),
+  reason: z.string().max(500).optional().describe('For the history'),
+});
+
+export const COMMIT = z.strictObject({ isCommitted: z.boolean(), plan: PLAN });
+
+export const ENTRY = z.strictObject({
+  id: z.int(),
+  time: z.string(),
+  kind: z.enum(ENTRY_KINDS),
+  text: z.string(),
+  details: z.string(),
+  isProblem: z.boolean(),
+  subjects: NAMES,
+  differences: DIFFERENCES,
+  actions: z.array(ACTION.extend({ failure: z.string().describe('Empty after a success') })),
+});

@@ -1,0 +1,174 @@
+/** The metrics that follow from the present state. */
+
+import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
+import { NODE_STATES } from '../core/report/overview/overview.ts';
+import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resource-properties.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
+import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
+import { isSecret } from '../planning/change.ts';
+import type { ClusterState } from './cluster.ts';
+
+type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | boolean];
+
+export interface GaugeValues {
+  readonly name: string;
+  readonly help: string;
+  readonly samples: readonly Sample[];
+}
+
+const gauge = (name: string, help: string, samples: readonly Sample[]): GaugeValues => ({
+  name,
+  help,
+  samples,
+});
+
+export function listGauges(
+  state: ClusterState | undefined,
+  losses: readonly NodeLoss[],
+): readonly GaugeValues[] {
+  const up = gauge('pacemaker_up', 'Whether pacemakerd of this host answers', [[{}, state !== undefined]]);
+  if (state === undefined) return [up];
+  const { cluster, nodes, resources, problems } = state.overview;
+  const primitives = resources.filter(({ kind }) => kind === 'primitive');
+  const nodeStates = nodes.flatMap(node =>
+    NODE_STATES.map((name): Sample => [{ node: node.name, state: name }, node.state === name]),
+  );
+  const active = primitives.flatMap(({ id, cells }) =>
+    Object.entries(cells).map(([node, role]): Sample => [{ resource: id, node, role }, 1]),
+  );
+  const down = primitives.map(
+    (row): Sample => [{ resource: row.id }, row.state === 'failed' && Object.keys(row.cells).length === 0],
+  );
+  const counts = ['failed', 'attention', 'note'].map(
+    (severity): Sample => [{ severity }, problems.filter(problem => problem.severity === severity).length],
+  );
+  const weakPoints = losses.flatMap(loss =>
+    loss.inactive.map((resource): Sample => [{ resource, node: loss.nodes.join() }, 1]),
+  );
+  return [
+    up,
+    gauge('pacemaker_quorate', 'Whether the partition has quorum', [[{}, cluster.quorate]]),
+    gauge('pacemaker_node_state', 'State of each node', nodeStates),
+    gauge(
+      'pacemaker_node_attribute',
+      'Node attributes with a number or a health colour (0 to 2)',
+      state.status.nodes.flatMap(listAttributes),
+    ),
+    gauge('pacemaker_resource_active', 'Whether a resource is active on a node', active),
+    gauge('pacemaker_resource_down', 'Whether a resource that should run is not active on any node', down),
+    gauge('pacemaker_fail_count', 'Failures of a resource on a node', listFailCounts(state.status)),
+    gauge('pacemaker_problems', 'Problems by severity', counts),
+    gauge(
+      'pacemaker_single_point_of_failure',
+      'The resource stays down after the loss of the node',
+      weakPoints,
+    ),
+  ];
+}
+
+const COLOURS = ['green', 'yellow', 'red'];
+
+/** Texts are left out: the metrics need no login. */
+const listAttributes = ({ name: node, attributes }: NodeStatus): readonly Sample[] =>
+  [...attributes].flatMap(([name, text]): readonly Sample[] => {
+    const value = COLOURS.includes(text) ? COLOURS.indexOf(text) : Number(text);
+    return Number.isNaN(value) || /^(?:#(?!health)|fail-count-|last-failure-)/.test(name) || isSecret(name)
+      ? []
+      : [[{ node, name }, value]];
+  });
+
+const listPrimitives = ({ resourceById }: ClusterStatus): readonly ResourceStatus[] =>
+  [...resourceById.values()].filter(({ kind }) => kind === 'primitive');
+
+/** For the nodes where the resource is active or has failed. */
+function listFailCounts(status: ClusterStatus): readonly Sample[] {
+  const failedNodes = status.nodes.filter(hasFailures);
+  return listPrimitives(status).flatMap(resource =>
+    [...new Set([...resource.activeOn, ...failedNodes])].flatMap((node): readonly Sample[] => {
+      const { count } = getFailCount(resource, node, { now: status.now, effective: true });
+      return count > 0 || resource.activeOn.includes(node)
+        ? [[{ node: node.name, resource: getDisplayId(resource) }, count]]
+        : [];
+    }),
+  );
+}
+
+/** The names and labels of ha_cluster_exporter, for existing dashboards. */
+export function listExporterGauges(state: ClusterState | undefined): readonly GaugeValues[] {
+  const up = gauge('ha_cluster_scrape_success', 'Whether pacemakerd of this host answers', [
+    [{ collector: 'pacemaker' }, state !== undefined],
+  ]);
+  if (state === undefined) return [up];
+  const { status } = state;
+  const primitives = listPrimitives(status);
+  const thresholds = primitives.flatMap(resource =>
+    resource.activeOn.map(
+      ({ name }): Sample => [{ node: name, resource: getDisplayId(resource) }, resource.migrationThreshold],
+    ),
+  );
+  return [
+    up,
+    gauge('ha_cluster_corosync_quorate', 'Whether the partition has quorum', [[{}, status.quorate]]),
+    gauge('ha_cluster_pacemaker_stonith_enabled', 'Whether fencing is enabled', [
+      [{}, status.options.fencingEnabled],
+    ]),
+    gauge('ha_cluster_pacemaker_maintenance_mode_enabled', 'Whether the cluster is in maintenance mode', [
+      [{}, status.options.maintenanceMode],
+    ]),
+    gauge(
+      'ha_cluster_pacemaker_nodes',
+      'States of each node',
+      status.nodes.flatMap(node => listNodeFlags(node, status)),
+    ),
+    gauge('ha_cluster_pacemaker_resources', 'States of each resource', primitives.flatMap(listResourceFlags)),
+    gauge('ha_cluster_pacemaker_fail_count', 'Failures of a resource on a node', listFailCounts(status)),
+    gauge(
+      'ha_cluster_pacemaker_migration_threshold',
+      'Failures after which a resource leaves a node',
+      thresholds,
+    ),
+  ];
+}
+
+const listFlags = (labels: Sample[0], flags: Readonly<Record<string, boolean>>): readonly Sample[] =>
+  Object.entries(flags).map(([status, value]) => [{ ...labels, status }, value]);
+
+function listNodeFlags(node: NodeStatus, { dc }: ClusterStatus): readonly Sample[] {
+  const { online, standby, maintenance, pending, unclean, shutdown } = node;
+  return listFlags(
+    { node: node.name, type: node.kind === 'cluster' ? 'member' : 'remote' },
+    {
+      online,
+      standby,
+      maintenance,
+      pending,
+      unclean,
+      shutdown,
+      standby_onfail: node.failStandby,
+      expected_up: node.expectedUp,
+      dc: dc === node,
+    },
+  );
+}
+
+function listResourceFlags(resource: ResourceStatus): readonly Sample[] {
+  const { flags, activeOn, parent } = resource;
+  const findParent = (kind: string): string =>
+    [parent, parent?.parent].flatMap(other => (other?.kind === kind ? getDisplayId(other) : [])).join();
+  const labels = {
+    node: activeOn[0]?.name ?? '',
+    resource: getDisplayId(resource),
+    role: getDisplayRole(resource).toLowerCase(),
+    managed: String(flags.managed),
+    agent: formatAgent(resource),
+    group: findParent('group'),
+    clone: findParent('clone'),
+  };
+  return listFlags(labels, {
+    active: activeOn.length > 0,
+    orphaned: flags.removed,
+    blocked: flags.blocked,
+    failed: flags.failed,
+    failure_ignored: flags.failureIgnored,
+  });
+}

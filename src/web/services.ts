@@ -1,0 +1,43 @@
+/** The parts of the server that requests use. */
+import type { Alert } from '../core/cib/alerts.ts';
+import type { WriteContext } from '../core/cib/finalize-change.ts';
+import type { User } from '../core/messages/client.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import type { ObjectSummary } from '../planning/details.ts';
+import type { Trial } from '../planning/inventory.ts';
+import type { Argument, Kind, Result } from '../planning/planner.ts';
+import type { Cluster } from './cluster.ts';
+import type { History } from './history.ts';
+import type { CheckPassword } from './login.ts';
+import type { Peers } from './peers.ts';
+import type { Sessions } from './sessions.ts';
+
+/** The agents that are installed on the host. */
+export interface Agents {
+  /** `ocf:heartbeat:IPaddr2`, `stonith:fence_ipmilan`. */
+  readonly list: () => readonly string[];
+  readonly readMetadata: (name: string) => Promise<string | undefined>;
+  /** Runs the action `validate-all`. */
+  readonly validate: (primitive: ObjectSummary) => Promise<Trial>;
+  readonly sendAlert: (alert: Alert, node: string) => Promise<Trial>;
+}
+
+export type QueryPlanner = <Name extends Kind>(
+  cib: XmlElement,
+  kind: Name,
+  argument: Argument<Name>,
+) => Promise<Result<Name>>;
+
+export interface Services {
+  readonly cluster: Cluster;
+  readonly history: History;
+  readonly sessions: Sessions;
+  readonly peers: Peers;
+  readonly agents: Agents;
+  readonly queryPlanner: QueryPlanner;
+  readonly validate: WriteContext['validate'];
+  readonly checkPassword: CheckPassword;
+  readonly key: string;
+  /** The account of the server. */
+  readonly account: User;
+}

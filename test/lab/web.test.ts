@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Cluster } from './cluster.ts';
+import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+
+const OPEN_TO_NETWORK = `mkdir -p /etc/systemd/system/pacemaker-web.service.d
+printf '[Service]\\nExecStart=\\nExecStart=/usr/sbin/pacemaker-web --address 0.0.0.0\\n' >/etc/systemd/system/pacemaker-web.service.d/open.conf
+[ -s /etc/corosync/authkey ] || echo 'the same key on all nodes' >/etc/corosync/authkey
+systemctl daemon-reload && systemctl start pacemaker-web`;
+
+const CURL =
+  'curl -sS --noproxy "*" --cacert /var/lib/pacemaker-web/authority.pem -b /tmp/cookies -c /tmp/cookies';
+
+test('a login on one server is valid on another, whose certificate has the same authority', {
+  skip: findObstacle() ?? false,
+  timeout: 900_000,
+}, async context => {
+  const hosts = await Hosts.start(2);
+  context.after(() => hosts.stop());
+  await new Cluster(hosts).start(buildPackage(hosts.sharedFolder, '0.0.1'));
+  for (const host of hosts.names) await hosts.execute(host, OPEN_TO_NETWORK);
+  await hosts.execute('node1', 'useradd -G haclient alice && echo alice:a-long-password | chpasswd');
+  const call = (url: string, options = '') =>
+    hosts.execute('node1', `${CURL} ${options} '${url}' 2>&1 || true`);
+  await waitUntil('the server answers', async () =>
+    /has quorum/.test(await call('https://node1:7630/health/member')),
+  );
+  assert.match(
+    await call('https://node1:7630/api/v1/login', `-d '{"user":"alice","password":"a-long-password"}'`),
+    /"user":"alice"/,
+  );
+  const readSession = async () => JSON.parse(await call('https://node1:7630/api/v1/session'));
+  await waitUntil('the other server is known', async () => (await readSession()).peers.length === 1);
+  const { peers, ticket } = await readSession();
+  await call(`${peers[0]}/?key=${ticket}`);
+  assert.match(await call('https://node2:7630/api/v1/nodes/node1/standby', '-X POST'), /"isCommitted":true/);
+  await waitUntil('the history names the user', async () =>
+    /by alice with pacemaker-web on node2/.test(await call('https://node1:7630/api/v1/history')),
+  );
+  assert.match(await call('https://node1:7630/api/v1/agents/ocf:pacemaker:Dummy'), /"name":"state"/);
+  assert.match(await call('https://node1:7630/playground.html', '-I'), /200 OK/);
+});
