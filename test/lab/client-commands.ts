@@ -99,8 +99,7 @@ export const CRMSH_COMMANDS: readonly ClientCommand[] = [
     "test $(tar -tf /tmp/report.tar.* | grep -cE 'node./(RUNNING|cib.xml)$') = 6",
   ),
   crm('history info', prints('Nodes: node. node. node.')),
-  // The other commands of `history` search for the daemons of Pacemaker 1, and find nothing on Pacemaker 2 either.
-  crm('history log', prints('Calculated transition')),
+  // crmsh 4.4 finds transitions only in logs of Pacemaker 1, and `history log` fails on the milliseconds in those of Pacemaker 2.
   crm('--force node fence node3', 'stonith_admin --last node3 | grep "last fenced"'),
   crm('configure delete --force a', isMissing("//primitive[@id='a']")),
 ];
