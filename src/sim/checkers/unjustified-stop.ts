@@ -31,10 +31,9 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   override faultInjected(kind: FaultKind): void {
-    // Quorum may depend on a single node with several votes.
-    const canEndQuorum =
-      kind === 'upgrade-corosync' && this.#world.settings.quorum.votes.some(votes => votes > 1);
-    this.#isJustified ||= canEndQuorum || kind === 'stop-node' || !HARMLESS_FAULTS.includes(kind);
+    // A node without Corosync has no quorum after the token time.
+    this.#isJustified ||=
+      kind === 'upgrade-corosync' || kind === 'stop-node' || !HARMLESS_FAULTS.includes(kind);
   }
 
   override clientRequested(request: ClientRequest): void {
