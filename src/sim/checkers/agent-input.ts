@@ -45,7 +45,7 @@ export class AgentInputChecker extends Checker {
     // After a refresh, the cluster knows only the parameters with which a probe has found the service.
     const isProbe = action === 'monitor' && (parameters.CRM_meta_interval ?? '0') === '0';
     const isActive = status === OCF.ok || status === OCF.runningPromoted;
-    if (action === 'start' || (isProbe && isActive))
+    if (action === 'start' || action === 'migrate_from' || (isProbe && isActive))
       this.#settings.set(key, isActive ? parameters.setting : undefined);
     if (action === 'stop' && status === OCF.ok) this.#settings.delete(key);
   }
