@@ -320,7 +320,7 @@ async function administer({ page, demo }: Scene): Promise<void> {
   await press(page, 'Close');
   await page.getByRole('rowheader', { name: 'monitoring' }).waitFor();
   await inspect(page, 'access');
-  await press(page, 'Log out');
+  await Promise.all([page.waitForEvent('load'), press(page, 'Log out')]);
   await page.getByLabel('Password').waitFor();
   await inspect(page, 'login');
 }
@@ -358,6 +358,8 @@ async function loseServer({ page, demo }: Scene): Promise<void> {
   await appendText(page, 'tag travels res-Web');
   await goTo(page, 'Overview');
   const { origin } = new URL(page.url());
+  // Fencing restarts the node within seconds: the page must not find it again.
+  await page.route(`${origin}/api/**`, route => route.abort());
   // The other nodes become reachable after the check of the colours.
   await page.route('**/health/member', route => route.abort());
   await demo.runDemoCommand('power', demo.nodes[0] as string, 'off');
@@ -366,7 +368,7 @@ async function loseServer({ page, demo }: Scene): Promise<void> {
     await page.evaluate('getComputedStyle(document.querySelector(".cell")).filter'),
     'grayscale(1)',
   );
-  await page.unrouteAll();
+  await page.unroute('**/health/member');
   await page.waitForURL(url => url.origin !== origin);
   await goTo(page, 'Draft');
   await page.getByText('tag travels').waitFor();
