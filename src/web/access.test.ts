@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as wait } from 'node:timers/promises';
 import { formatRole, ROLE_NAMES, type RoleName } from '../planning/roles.ts';
 import { NODE_VERBS, RESOURCE_VERBS } from '../planning/steps.ts';
 import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/web/simulated-server.ts';
@@ -93,10 +92,12 @@ for (const role of ROLE_NAMES) {
     for (const [lowest, line, content] of WRITES) {
       const before = await call('GET configuration');
       const body = line.startsWith('PUT') ? `${before.body}${content}` : content;
-      const reply = call(line, { body, headers: { ...login, 'If-Match': before.headers.get('ETag') ?? '' } });
-      while ((await Promise.race([reply, wait(20)])) === undefined) simulation.run(5000);
+      const reply = await call(line, {
+        body,
+        headers: { ...login, 'If-Match': before.headers.get('ETag') ?? '' },
+      });
       const isPermitted = ROLE_NAMES.indexOf(role) >= ROLE_NAMES.indexOf(lowest);
-      assert.equal((await reply).status, isPermitted ? 200 : 403, `${line}: ${(await reply).body.message}`);
+      assert.equal(reply.status, isPermitted ? 200 : 403, `${line}: ${reply.body.message}`);
       if (isPermitted) simulation.run(10_000);
       else assert.equal((await call('GET configuration')).body, before.body);
     }

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as wait } from 'node:timers/promises';
 import { expectDefined } from '../core/base/assert.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatXml } from '../core/xml/format.ts';
@@ -109,15 +108,16 @@ test('a restart stops and starts the resource, and leaves the configuration as i
     await call('POST tokens', { body: { name: 'a', role: 'operate', expires: '2100-01-01T00:00:00Z' } })
   ).body;
   const before = (await call('GET configuration')).body;
-  const reply = call('POST resources/res-Apache/restart', { headers: { Authorization: `Bearer ${secret}` } });
-  while ((await Promise.race([reply, wait(50)])) === undefined) await settle();
+  const reply = await call('POST resources/res-Apache/restart', {
+    headers: { Authorization: `Bearer ${secret}` },
+  });
   await settle();
   const actions = services.history.journal.entries.flatMap(entry => entry.actions);
   assert.deepEqual(
     actions.map(({ operation }) => operation),
     ['stop', 'start'],
   );
-  assert.deepEqual(listPlaces((await reply).body.plan.actions), listPlaces(actions));
+  assert.deepEqual(listPlaces(reply.body.plan.actions), listPlaces(actions));
   assert.equal((await call('GET configuration')).body, before);
 });
 

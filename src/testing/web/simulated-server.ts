@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import type { Connection } from '../../client/connection.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import type { Notification } from '../../core/messages/client.ts';
-import { element } from '../../core/xml/element.ts';
+import { child, element } from '../../core/xml/element.ts';
 import { SchemaValidator } from '../../host/schema/schema-validator.ts';
 import { createCib, EXAMPLE } from '../../planning/example.ts';
 import { answer, Planner } from '../../planning/planner.ts';
@@ -75,7 +75,9 @@ export async function startServer(context: TestContext, simulation = startCluste
   ) => {
     const [method = '', path] = line.split(' ');
     const text = typeof body === 'string' ? body : (JSON.stringify(body) ?? null);
-    const response = await app.request(`/api/v1/${path}`, { method, headers, body: text });
+    const response = await runUntilReply(simulation, node, () =>
+      app.request(`/api/v1/${path}`, { method, headers, body: text }),
+    );
     const reply = await response.text();
     const isJson = response.headers.get('Content-Type')?.includes('json');
     return { status: response.status, headers: response.headers, body: isJson ? JSON.parse(reply) : reply };
@@ -86,6 +88,22 @@ export async function startServer(context: TestContext, simulation = startCluste
   };
   await reconnect();
   return { app, services, simulation, node, folder, call, settle, reconnect };
+}
+
+/** A restart waits for the cluster. The virtual time advances once for each of its writes, whatever the speed of the machine. */
+async function runUntilReply(
+  simulation: SteeredCluster,
+  node: SimNode,
+  send: () => Response | Promise<Response>,
+): Promise<Response> {
+  const readConfiguration = () => child(readCib(node) ?? element('cib'), 'configuration');
+  let configuration = readConfiguration();
+  const reply = send();
+  while ((await Promise.race([reply, wait(20)])) === undefined) {
+    if (configuration !== readConfiguration()) simulation.run(SETTLE_MS);
+    configuration = readConfiguration();
+  }
+  return reply;
 }
 
 function createServices(cluster: Cluster, folder: string): Services {

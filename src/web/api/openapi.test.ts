@@ -1,7 +1,6 @@
 /** Sends random requests, which are derived from the published description. `WEB_REQUESTS` sets their number. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { Random } from '../../core/base/random.ts';
 import { KEY, type SimulatedServer, startCluster, startServer } from '../../testing/web/simulated-server.ts';
@@ -90,13 +89,12 @@ async function sendRequest(
   const [body] = Object.values(requestBody?.content ?? {}).map(({ schema }) => draw(random, schema));
   // A replacement would leave no resources for the other requests.
   const version = template.startsWith('PATCH') && (await call('GET configuration')).headers.get('ETag');
-  const reply = call(line, {
+  const reply = await call(line, {
     body,
     headers: { Authorization: `Bearer ${KEY}`, ...(version && { 'If-Match': version }) },
   });
-  while ((await Promise.race([reply, wait(20)])) === undefined) simulation.run(5000);
   simulation.run(300);
-  return { ...(await reply), request: `${line} ${JSON.stringify(body)}` };
+  return { ...reply, request: `${line} ${JSON.stringify(body)}` };
 }
 
 test('each reply to a random request has a described status, type and schema', async context => {
