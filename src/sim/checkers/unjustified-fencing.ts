@@ -1,3 +1,4 @@
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
@@ -21,6 +22,7 @@ const RESTARTS: readonly FaultKind[] = [
 export class UnjustifiedFencingChecker extends Checker {
   readonly #world: World;
   #isJustified = false;
+  #wasAlone = false;
   readonly #faults = new Set<FaultKind>();
   /** For each node, the number of requests by clients and of their repetitions that were not carried out yet. */
   readonly #allowed = new Map<NodeName, number>();
@@ -41,6 +43,13 @@ export class UnjustifiedFencingChecker extends Checker {
     // A node that stops while its Corosync restarts cannot tell the others.
     const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
     this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
+  }
+
+  override membershipReported({ members }: EventOf<'membership'>): void {
+    // After a long restart of its Corosync, a node has all others as lost, and does not wait for their `pacemakerd`.
+    this.#wasAlone ||= members.length === 1 && this.#faults.has('upgrade-corosync');
+    this.#isJustified ||=
+      this.#wasAlone && (this.#faults.has('crash-pacemakerd') || this.#faults.has('replace-pacemakerds'));
   }
 
   override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {

@@ -156,7 +156,7 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const syncedPeers = remaining.includes(node.name) ? remaining : [node.name];
   turn.state = { ...turn.state, syncedPeers };
   const isSynced = peers.every(peer => syncedPeers.includes(peer));
-  if (isSynced && quorate) turn.state = { ...turn.state, isOutdated: false };
+  if (isSynced && quorate && hasAllTables(turn.state)) turn.state = { ...turn.state, isOutdated: false };
   // Cancels the running merge if a peer left: its response must not be taken for that of its next incarnation.
   if (hasLostPeer || isSynced) turn.state = { ...turn.state, merge: undefined };
   if (!isSynced && syncedPeers[0] === node.name) {
@@ -188,8 +188,12 @@ function finishCompleteMerge(turn: Turn): void {
   if (merge === undefined || !merging.isComplete(merge, state.peers)) return;
   const table = merging.computeTable(merge, turn.env.now);
   publishChanges(turn, compareTables(state.table, table));
-  turn.state = { ...state, merge: undefined, table, syncedPeers: state.peers, isOutdated: false };
+  const isOutdated = !hasAllTables(state) && merge.responses.every(response => response.isOutdated);
+  turn.state = { ...state, merge: undefined, table, syncedPeers: state.peers, isOutdated };
 }
+
+/** A member whose `pacemakerd` restarts may have the only copy of its values. */
+const hasAllTables = ({ members, peers }: State): boolean => peers.length === members.length;
 
 function handleMessage(turn: Turn, from: NodeName, message: AttributeMessage): void {
   switch (message.kind) {

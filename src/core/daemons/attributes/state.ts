@@ -15,7 +15,7 @@ export interface AttributesState {
   readonly peers: readonly NodeName[];
   /** Peers whose table is identical to that of this node, itself included. */
   readonly syncedPeers: readonly NodeName[];
-  /** From the start until the first merge with the peers, if there are any. */
+  /** From the start until a merge with a table that is not outdated, or with those of all members. */
   readonly isOutdated: boolean;
   readonly merge: Merge | undefined;
   readonly cib: XmlElement | undefined;
