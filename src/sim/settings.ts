@@ -202,9 +202,32 @@ export function drawSettings(seed: number, nodes?: number): Settings {
   const upgradeFaults = drawWeights(random, UPGRADE_FAULTS);
   // In some simulations only, so that older seeds keep their history.
   const hostFaults = random.chance(0.4) ? drawWeights(random, HOST_FAULTS) : {};
-  const drawn = { ...settings, quorum, faults: { ...faults, ...upgradeFaults, ...hostFaults } };
+  const drawn = {
+    ...settings,
+    resources: avoidOscillation(settings),
+    quorum,
+    faults: { ...faults, ...upgradeFaults, ...hostFaults },
+  };
   const complete = random.chance(0.1) ? addBundle(drawn, random) : drawn;
   return random.chance(0.15) ? keepNodesTogether(complete) : complete;
+}
+
+/** With a placement strategy, a promoted copy and a primitive without stickiness can move for ever, as in Pacemaker. */
+function avoidOscillation({
+  resources,
+  constraints,
+  features,
+}: Omit<Settings, 'quorum'>): readonly ResourceSpec[] {
+  if (features.placement === 'default') return resources;
+  const isWithPromotable = (id: string) =>
+    constraints.some(
+      ({ kind, first, second }) => kind === 'colocation' && first === id && second === 'promotable',
+    );
+  return resources.map(spec =>
+    spec.kind === 'primitive' && spec.stickiness === 0 && isWithPromotable(spec.id)
+      ? { ...spec, stickiness: 100 }
+      : spec,
+  );
 }
 
 const addBundle = (settings: Settings, random: Random): Settings => ({
