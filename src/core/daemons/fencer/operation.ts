@@ -57,7 +57,7 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   const { id, target, requestedAction: action, client } = order;
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
   const { runResult: _, ...operation } = turn.state.operations.get(id) ?? {
-    ...{ id, target, action, client, origin: coordinator },
+    ...{ id, target, action, client, coordinator, origin: coordinator },
     mergedRequests: [],
     // If the target is a member, an earlier step may have restarted it.
     targetRejoined: turn.state.members.includes(target),
