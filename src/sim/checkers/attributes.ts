@@ -22,6 +22,7 @@ function readAttribute(cib: XmlElement, node: NodeName, name: string): number {
 export class AttributeChecker extends Checker {
   readonly #world: World;
   readonly #requiredValues = new Map<NodeName, number>();
+  #wasNodeStopped = false;
 
   constructor(world: World) {
     super();
@@ -34,9 +35,14 @@ export class AttributeChecker extends Checker {
       this.#requiredValues.set(this.#world.node(index).member.name, Number(request.value));
   }
 
-  override membershipReported({ members }: EventOf<'membership'>): void {
-    for (const node of this.#requiredValues.keys())
-      if (!members.some(({ name }) => name === node)) this.nodeLeft(node);
+  override faultInjected(kind: FaultKind): void {
+    this.#wasNodeStopped ||= kind === 'stop-node';
+  }
+
+  /** A `pacemakerd` that crashes at the end of its shutdown has left the cluster, too. */
+  override membershipReported({ members, peers }: EventOf<'membership'>): void {
+    const present = this.#wasNodeStopped ? peers : members.map(({ name }) => name);
+    for (const node of this.#requiredValues.keys()) if (!present.includes(node)) this.nodeLeft(node);
   }
 
   override nodeLeft(node: NodeName): void {

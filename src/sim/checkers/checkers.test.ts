@@ -250,7 +250,14 @@ test('a requested fencing may be repeated only if its result was lost', () => {
     const settings = drawSettings(1, 3);
     const fencing = { ...settings.fencing, failureShare: 0, hangShare: 0, lostReplyShare: 0 };
     const world = new World({
-      settings: { ...settings, fencing, fenceDevices: 'one', noQuorumPolicy: 'stop', watchdogs: false },
+      settings: {
+        ...settings,
+        fencing,
+        fenceDevices: 'one',
+        fencingAction: 'reboot',
+        noQuorumPolicy: 'stop',
+        watchdogs: false,
+      },
     });
     const checker = new UnjustifiedFencingChecker(world);
     world.findNode(n2)?.powerOn();

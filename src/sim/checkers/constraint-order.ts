@@ -50,7 +50,9 @@ export class ConstraintOrderChecker extends Checker {
   }
 
   override faultInjected(kind: FaultKind): void {
-    if (kind !== 'end-service' && !HARMLESS_FAULTS.includes(kind)) this.#orderings = [];
+    const keepsNodesTogether =
+      kind === 'end-service' || (HARMLESS_FAULTS.includes(kind) && kind !== 'upgrade-corosync');
+    if (!keepsNodesTogether) this.#orderings = [];
   }
 
   override nodeLeft(): void {

@@ -65,10 +65,12 @@ export class UnjustifiedFencingChecker extends Checker {
     // A fencing that seems to have failed is repeated.
     if (failureShare + hangShare + lostReplyShare > 0) this.#isJustified = true;
     // A repair can switch the target on between two devices. The second one, and the DC, then switch it off again.
-    const { fenceDevices, features } = this.#world.settings;
+    const { fenceDevices, features, fencingAction } = this.#world.settings;
     if (fenceDevices === 'two-levels' && features.needsBothDevices)
       this.#allowed.set(request.target, Number.POSITIVE_INFINITY);
     this.#allowFencing(request.target);
+    // A reboot is not enough for a DC that has to switch lost nodes off.
+    if (request.action === 'reboot' && fencingAction === 'off') this.#allowFencing(request.target);
     if (!this.#world.isComplete && RESTARTS.some(kind => this.#faults.has(kind)))
       this.#allowFencing(request.target);
   }

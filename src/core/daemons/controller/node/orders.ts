@@ -1,12 +1,12 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import { createRecords } from '../../../history/format-record.ts';
-import { isLastFailure, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
+import { isLastFailure, isPending, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { changeTimeAfterPeers } from '../migration/protocol.ts';
+import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';
 import { send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
@@ -85,8 +85,8 @@ const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify'])
 
 function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
-  if (intervalOf(order) > 0 && isStopping(turn, order.resource.id)) {
-    // Ordered by the previous DC. After it, the monitor would fail. The result of the stop starts a new transition.
+  if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
+    // The monitor would fail although nothing is wrong. The next transition orders it again if it is still needed.
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
     return;
   }
@@ -109,6 +109,18 @@ function isStopping(turn: Turn, resource: string): boolean {
       action.resource === resource && action.interval === 0 && !READ_ONLY_OPERATIONS.has(action.operation),
   );
   return pending.toSorted((left, right) => left.call - right.call).at(-1)?.operation === 'stop';
+}
+
+/** Whether a monitor expects an active resource, although that has migrated away, or its history was just deleted. */
+function needsProbeFirst(turn: Turn, { resource, attributes }: ResourceOrder): boolean {
+  if (attributes.CRM_meta_op_target_rc === String(OCF.notRunning)) return false;
+  const records = turn.state.local.history?.get(resource.id)?.records;
+  if (records === undefined) return true;
+  const migration = records.get(migrateToKey(resource.id));
+  return (
+    migration?.exitStatus === OCF.ok &&
+    [...records.values()].every(record => !isPending(record) && record.call <= migration.call)
+  );
 }
 
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
