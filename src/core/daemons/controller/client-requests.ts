@@ -4,7 +4,7 @@ import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
-import { isFailure, readOperationRecords } from '../../history/operation-record.ts';
+import { isFailure, mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
 import { type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
@@ -177,6 +177,9 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
       const id = attribute(resource, 'id') ?? '';
       if (resources !== undefined && !resources.has(stripInstanceNumber(id))) continue;
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
+        continue;
+      // A node that was stopped in maintenance mode cannot probe, and its service may continue.
+      if (!turn.state.view.peers.has(nodeName(uname ?? '')) && mayBeActive(readOperationRecords(resource)))
         continue;
       histories.push({ state, id });
     }
