@@ -1,4 +1,4 @@
-import { COUNT, record, type TypeOf } from '../base/shape.ts';
+import { COUNT, optional, record, type TypeOf } from '../base/shape.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 
 /** Version of a CIB: three counters, compared in this order. */
@@ -41,6 +41,8 @@ export const LINEAGE = record({
   term: COUNT,
   /** Number of writes applied since that agreement. */
   writes: COUNT,
+  /** The lineage before that agreement, until a majority has stored the term. */
+  previous: optional(record({ term: COUNT, writes: COUNT })),
 });
 export type Lineage = TypeOf<typeof LINEAGE>;
 

@@ -36,7 +36,7 @@ const deletion: CibWriteMessage = {
 const messages: readonly CibMessage[] = [
   modification,
   { kind: 'writes', writes: [modification, deletion] },
-  { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1 },
+  { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, hasTerm: true },
   { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, problem: 'ENOSPC: no space left' },
   { kind: 'progress-request', round: 'a.1.2' },
   { kind: 'round', round: 'a.1.2' },
@@ -44,7 +44,7 @@ const messages: readonly CibMessage[] = [
     kind: 'position',
     round: 'a.1.2',
     version,
-    lineage: { term: 1_794_000_000_000, writes: 12 },
+    lineage: { term: 1_794_000_000_000, writes: 12, previous: { term: 7, writes: 2 } },
     fingerprint: 'ff',
     isConfigured: false,
     wasQuorate: true,

@@ -30,8 +30,8 @@ export function encodeCibMessage(message: CibMessage): XmlElement {
     case 'write':
       return encodeWrite(message);
     case 'progress': {
-      const { round, applied, durable, problem } = message;
-      return createCommand('cib_stored', { round, applied, durable, problem });
+      const { round, applied, durable, hasTerm, problem } = message;
+      return createCommand('cib_stored', { round, applied, durable, 'has-term': hasTerm, problem });
     }
     case 'progress-request':
       return createCommand('cib_progress', { round: message.round });
@@ -85,6 +85,8 @@ function encodePosition(message: Extract<CibMessage, { readonly kind: 'position'
     num_updates: version.numUpdates,
     term: lineage.term,
     writes: lineage.writes,
+    'previous-term': lineage.previous?.term,
+    'previous-writes': lineage.previous?.writes,
     digest: fingerprint,
     configured: isConfigured,
     'have-quorum': wasQuorate,
@@ -102,7 +104,11 @@ export function decodeCibMessage(xml: XmlElement): CibMessage | undefined {
   switch (command) {
     case 'cib_stored': {
       const problem = attribute(xml, 'problem');
-      const progress = { applied: number('applied'), durable: number('durable') };
+      const progress = {
+        applied: number('applied'),
+        durable: number('durable'),
+        ...(attribute(xml, 'has-term') === 'true' ? { hasTerm: true } : {}),
+      };
       return { kind: 'progress', round, ...progress, ...(problem === undefined ? {} : { problem }) };
     }
     case 'cib_progress':
@@ -135,13 +141,18 @@ const readData = (xml: XmlElement): XmlElement | undefined => child(xml, 'cib_ca
 
 function decodePosition(xml: XmlElement): Position {
   const number = (name: string) => Number(attribute(xml, name) ?? 0);
+  const previous = { term: number('previous-term'), writes: number('previous-writes') };
   return {
     version: {
       adminEpoch: number('admin_epoch'),
       epoch: number('epoch'),
       numUpdates: number('num_updates'),
     },
-    lineage: { term: number('term'), writes: number('writes') },
+    lineage: {
+      term: number('term'),
+      writes: number('writes'),
+      ...(attribute(xml, 'previous-term') === undefined ? {} : { previous }),
+    },
     fingerprint: attribute(xml, 'digest') ?? '',
     // Earlier releases do not send it.
     isConfigured: attribute(xml, 'configured') !== 'false',

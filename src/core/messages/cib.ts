@@ -37,6 +37,8 @@ const PROGRESS = record({
   applied: COUNT,
   /** All writes up to this one are on disk, apart from changes of status. -1: none. */
   durable: number({ minimum: -1 }),
+  /** The sender has stored the tentative term of the round. */
+  hasTerm: optional(BOOLEAN),
   /** Why the disk of the sender cannot store the CIB. */
   problem: optional(TEXT),
 });

@@ -6,12 +6,12 @@ export const CIB_MANAGER_BUGS = [
     {
       'term-ignored': [
         'the CIB of a minority can win by its version',
-        '    left.lineage.term - right.lineage.term ||\n',
+        '    leftRank.term - rightRank.term ||\n',
         '',
       ],
       'writes-ignored': [
         'of two CIBs of one term, the older one can win',
-        '    left.lineage.writes - right.lineage.writes ||\n',
+        '    leftRank.writes - rightRank.writes ||\n',
         '',
       ],
       'empty-cib-wins': [
@@ -22,13 +22,23 @@ export const CIB_MANAGER_BUGS = [
     },
   ),
   ...createBugs(
-    { file: 'daemons/cib-manager/agreement.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
+    { file: 'daemons/cib-manager/term.ts', test: 'daemons/cib-manager/term.test.ts' },
     {
       'term-not-raised': [
         'a new majority does not start a term',
         'Math.max(lineage.term + 1, sentAt)',
         'lineage.term',
       ],
+      'term-final-at-once': [
+        'a term counts before a majority has stored it',
+        '  if (!isFinal) return;\n',
+        '',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/cib-manager/agreement.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
+    {
       'deferred-writes-lost': [
         'writes that arrive during a round are lost',
         '  applyWrites(turn, deferredWrites);\n',
@@ -56,8 +66,8 @@ export const CIB_MANAGER_BUGS = [
     {
       'last-write-not-stored': [
         'changes that arrive while the CIB is stored stay in memory',
-        '  if (agreed?.round === round) turn.setAgreed(agreed, { storedUpTo: count });\n  storeCibIfNeeded(turn);\n',
-        '  if (agreed?.round === round) turn.setAgreed(agreed, { storedUpTo: count });\n',
+        '{ storedUpTo: count });\n  storeCibIfNeeded(turn);\n',
+        '{ storedUpTo: count });\n',
       ],
     },
   ),

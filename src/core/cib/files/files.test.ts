@@ -88,6 +88,12 @@ const store = ({ disk, folder }: Stored, epoch: number): Stored => {
   return { disk: performAll(disk, steps), folder: folderAfter };
 };
 
+test('a tentative term is loaded with the previous one', () => {
+  const lineage = { term: 9, writes: 1, previous: { term: 4, writes: 20 } };
+  const { steps } = planStore(document(1), lineage, { hasLive: false, nextBackup: 0 });
+  assert.deepEqual(loadCibFolder(performAll(EMPTY, steps).files).lineage, lineage);
+});
+
 test('a stored CIB is loaded with its lineage', () => {
   const { disk } = store({ disk: EMPTY, folder: { hasLive: false, nextBackup: 0 } }, 3);
   const loaded = loadCibFolder(disk.files);

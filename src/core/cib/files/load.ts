@@ -103,10 +103,18 @@ function readDocument(file: string, files: ReadonlyMap<string, string>): LoadedF
 
 /** See `formatCibFile`. */
 function readTrailer(text: string): { readonly lineage: Lineage; readonly digest?: string } {
-  const match = /<\?pacemaker-ts term="(\d+)" writes="(\d+)"(?: digest="(\w+)")?\?>\s*$/.exec(text);
+  const match =
+    /<\?pacemaker-ts term="(\d+)" writes="(\d+)"(?: previous="(\d+)\.(\d+)")?(?: digest="(\w+)")?\?>\s*$/.exec(
+      text,
+    );
   if (match === null) return { lineage: UNKNOWN_LINEAGE };
-  const [, term, writes, digest] = match;
-  const lineage = { term: Number(term), writes: Number(writes) };
+  const [, term, writes, previousTerm, previousWrites, digest] = match;
+  const previous = { term: Number(previousTerm), writes: Number(previousWrites) };
+  const lineage = {
+    term: Number(term),
+    writes: Number(writes),
+    ...(previousTerm === undefined ? {} : { previous }),
+  };
   return digest === undefined ? { lineage } : { lineage, digest };
 }
 

@@ -76,5 +76,7 @@ export function planStore(
 }
 
 /** Lineage and digest are a processing instruction after the root element: other programs ignore it. */
-const formatCibFile = (cib: XmlElement, { term, writes }: Lineage, digest: string): string =>
-  `${formatXml(cib, { pretty: true })}<?pacemaker-ts term="${term}" writes="${writes}" digest="${digest}"?>\n`;
+function formatCibFile(cib: XmlElement, { term, writes, previous }: Lineage, digest: string): string {
+  const tentative = previous === undefined ? '' : ` previous="${previous.term}.${previous.writes}"`;
+  return `${formatXml(cib, { pretty: true })}<?pacemaker-ts term="${term}" writes="${writes}"${tentative} digest="${digest}"?>\n`;
+}

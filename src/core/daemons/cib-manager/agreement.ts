@@ -17,8 +17,9 @@ import { reuseEqualBranches } from '../../xml/edit.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { clearStatus, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
 import type { Agreed, PendingWrite, View } from './state.ts';
+import { selectLineage } from './term.ts';
 import type { Turn } from './turn.ts';
-import { selectWinner } from './winner.ts';
+import { rankOf, selectWinner } from './winner.ts';
 import { applyWrites } from './write.ts';
 
 export function handleView(turn: Turn, view: View): void {
@@ -126,12 +127,9 @@ function refusePendingWrites(
 
 function concludeRound(turn: Turn, round: string, positions: ReadonlyMap<NodeName, Position>): void {
   const winner = expectDefined(selectWinner(positions), 'a winner among the peers');
-  const {
-    fingerprint,
-    lineage: winnerLineage,
-    isConfigured,
-  } = expectDefined(positions.get(winner), "the winner's position");
-  const lineage = turn.state.view.hasMajority && isConfigured ? startTerm(positions) : winnerLineage;
+  const position = expectDefined(positions.get(winner), "the winner's position");
+  const { fingerprint } = position;
+  const lineage = selectLineage(position, [...positions.values()], turn.state.view);
   const holders = turn.state.view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
   turn.set({ peersReadBatches: [...positions.values()].every(({ readsBatches }) => readsBatches) });
   if (positions.get(turn.self)?.fingerprint === fingerprint) {
@@ -147,12 +145,6 @@ function concludeRound(turn: Turn, round: string, positions: ReadonlyMap<NodeNam
   );
   turn.set({ agreement: { kind: 'awaiting-cib', round, lineage, fingerprint } });
 }
-
-/** A term above those of all peers, and not below their clocks, so that two partitions rarely choose the same one. */
-const startTerm = (positions: ReadonlyMap<NodeName, Position>): Lineage => ({
-  term: Math.max(...[...positions.values()].map(({ lineage, sentAt }) => Math.max(lineage.term + 1, sentAt))),
-  writes: 0,
-});
 
 function sendCibToOthers(
   turn: Turn,
@@ -223,15 +215,20 @@ function adoptPeerCib(turn: Turn, peerCib: XmlElement, fingerprint: string): voi
 function startAgreement(turn: Turn, round: string, lineage: Lineage): void {
   const { view, stored, deferredWrites } = turn.state;
   const isStored =
-    stored !== undefined && stored.lineage.term === lineage.term && !mustPersist(stored.cib, turn.cib);
+    stored !== undefined &&
+    stored.lineage.term === lineage.term &&
+    rankOf(stored.lineage).term === rankOf(lineage).term &&
+    !mustPersist(stored.cib, turn.cib);
   const agreement: Agreed = {
     kind: 'agreed',
     round,
+    isTermTentative: view.hasMajority && lineage.previous !== undefined,
     applied: 0,
     lastPersistentWrite: 0,
     storedUpTo: isStored ? 0 : -1,
     progress: new Map(),
     awaitedReports: [],
+    hasReportedTerm: false,
     hasReported: false,
     reportedProblem: undefined,
   };

@@ -6,7 +6,7 @@
  * 2. Without an agreement no write is applied; arriving writes are deferred, in their order.
  * 3. A write is answered when a majority of all votes has it, on disk if it must be persisted; in a partition without
  *    such a majority, when every peer has it (see `progress.ts`).
- * 4. When partitions merge, the CIB of a minority never replaces that of a majority (see `winner.ts`).
+ * 4. When partitions merge, the CIB of a minority never replaces that of a majority (see `winner.ts` and `term.ts`).
  * 5. One store runs at a time; the next one stores the newest CIB.
  * 6. A node that cannot store the CIB continues with the CIB in memory (see `storage.ts`).
  */
@@ -27,6 +27,7 @@ import { addMissingStatus, finishStore } from './local-cib.ts';
 import { handleProgressRequest, recordProgress, reportAndReply, requestProgressIfDue } from './progress.ts';
 import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
 import { checkStorage, clearStorageProblem, failStore, storageDeadline } from './storage.ts';
+import { finalizeTerm } from './term.ts';
 import { type Effect as ManagerEffect, Turn } from './turn.ts';
 import { handleRequest, receiveWrites, sendUnsentWrites } from './write.ts';
 
@@ -49,6 +50,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   const turn = new Turn(state, env);
   handleEvent(turn, event);
   reportAndReply(turn);
+  finalizeTerm(turn);
   sendUnsentWrites(turn);
   return [turn.state, turn.effects];
 }

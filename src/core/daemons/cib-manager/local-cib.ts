@@ -97,12 +97,19 @@ export function finishStore(turn: Turn, effect: EffectId): void {
   const { cib, lineage, round, count } = storing;
   turn.set({ storing: undefined, stored: { cib, lineage } });
   const { agreed } = turn;
-  if (agreed?.round === round) turn.setAgreed(agreed, { storedUpTo: count });
+  // The term can have become final during the store.
+  const isCurrent = lineage.previous === turn.state.lineage.previous;
+  if (agreed?.round === round && isCurrent) turn.setAgreed(agreed, { storedUpTo: count });
   storeCibIfNeeded(turn);
 }
 
 /** The progress to report. When no store is due, all applied writes count as durable. */
-export const readProgress = ({ applied, lastPersistentWrite, storedUpTo }: Agreed): Progress => ({
+export function readProgress({
+  isTermTentative,
   applied,
-  durable: lastPersistentWrite <= storedUpTo ? applied : storedUpTo,
-});
+  lastPersistentWrite,
+  storedUpTo,
+}: Agreed): Progress {
+  if (isTermTentative) return { applied, durable: -1, hasTerm: storedUpTo >= 0 };
+  return { applied, durable: lastPersistentWrite <= storedUpTo ? applied : storedUpTo };
+}

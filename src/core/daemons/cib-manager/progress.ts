@@ -68,6 +68,7 @@ export function reportAndReply(turn: Turn): void {
     const isSame =
       recorded?.applied === progress.applied &&
       recorded.durable === progress.durable &&
+      recorded.hasTerm === progress.hasTerm &&
       recorded.problem === progress.problem;
     if (!isSame) turn.setAgreed(agreed, { progress: new Map(agreed.progress).set(turn.self, progress) });
     reportProgress(turn, progress);
@@ -84,14 +85,16 @@ function reportProgress(turn: Turn, progress: Progress): void {
     if (hasReached(progress, target)) origins.add(origin);
   const isFirst = !agreed.hasReported && progress.durable >= 0;
   const { problem } = progress;
-  const isNewProblem = problem !== agreed.reportedProblem;
-  if (origins.size === 0 && !isFirst && !isNewProblem) return;
+  const isNewTerm = !agreed.hasReportedTerm && progress.hasTerm === true;
+  const isForAll = isFirst || isNewTerm || problem !== agreed.reportedProblem;
+  if (origins.size === 0 && !isForAll) return;
   const report = { kind: 'progress', round: agreed.round, ...progress } as const;
   // The first report of a round goes to all peers: any of them can wait for writes of the previous round.
-  if (isFirst || isNewProblem) turn.multicast(report);
+  if (isForAll) turn.multicast(report);
   else for (const origin of origins) turn.send(origin, report);
   turn.setAgreed(agreed, {
     reportedProblem: problem,
+    hasReportedTerm: agreed.hasReportedTerm || isNewTerm,
     hasReported: agreed.hasReported || isFirst,
     awaitedReports: agreed.awaitedReports.filter(({ target }) => !hasReached(progress, target)),
   });

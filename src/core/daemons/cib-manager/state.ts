@@ -73,6 +73,8 @@ type Agreement =
 export interface Agreed {
   readonly kind: 'agreed';
   readonly round: string;
+  /** See `term.ts`. */
+  readonly isTermTentative: boolean;
   readonly applied: number;
   /** Number of the last write that must be on disk. */
   readonly lastPersistentWrite: number;
@@ -81,6 +83,7 @@ export interface Agreed {
   readonly progress: ReadonlyMap<NodeName, Progress>;
   /** Progress that other nodes wait for from this one before they answer their writes. */
   readonly awaitedReports: readonly AwaitedReport[];
+  readonly hasReportedTerm: boolean;
   readonly hasReported: boolean;
   /** The problem with this node's disk that the peers know. */
   readonly reportedProblem: string | undefined;

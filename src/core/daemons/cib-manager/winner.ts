@@ -1,5 +1,10 @@
+import type { Lineage } from '../../cib/version.ts';
 import type { Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
+
+/** A tentative term counts as a part of the previous one, see `term.ts`. */
+export const rankOf = ({ term, writes, previous }: Lineage): Lineage =>
+  previous === undefined ? { term, writes } : { term: previous.term, writes: previous.writes + writes };
 
 /**
  * Compares the CIBs of two peers; positive: `left` wins. The criteria, in this order:
@@ -15,12 +20,13 @@ function comparePositions(
   right: Position,
   countHolders: (position: Position) => number,
 ): number {
+  const [leftRank, rightRank] = [rankOf(left.lineage), rankOf(right.lineage)];
   return (
     Number(left.isConfigured) - Number(right.isConfigured) ||
     left.version.adminEpoch - right.version.adminEpoch ||
-    left.lineage.term - right.lineage.term ||
+    leftRank.term - rightRank.term ||
     Number(left.wasQuorate) - Number(right.wasQuorate) ||
-    left.lineage.writes - right.lineage.writes ||
+    leftRank.writes - rightRank.writes ||
     left.version.epoch - right.version.epoch ||
     left.version.numUpdates - right.version.numUpdates ||
     countHolders(left) - countHolders(right) ||

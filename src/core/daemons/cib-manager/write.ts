@@ -165,10 +165,10 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
 
 /** A new cluster has no lineage until the first write of a client, see `winner.ts`. */
 function continueLineage(
-  { term, writes }: Lineage,
+  lineage: Lineage,
   { isConfiguring, sentAt }: { readonly isConfiguring: boolean; readonly sentAt: Instant },
 ): Lineage {
-  if (term > 0) return { term, writes: writes + 1 };
+  if (lineage.term > 0) return { ...lineage, writes: lineage.writes + 1 };
   return isConfiguring ? { term: sentAt, writes: 1 } : UNKNOWN_LINEAGE;
 }
 

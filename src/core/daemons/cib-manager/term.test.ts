@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  addNode,
+  assertSameCib,
+  hasMatch,
+  type Node,
+  startCibCluster,
+} from '../../../testing/cib-cluster.ts';
+
+test('a term on a single disk does not outrank the writes of a later majority whose clocks are behind', () => {
+  const cluster = startCibCluster(1);
+  const [first, second, third] = cluster.nodes as readonly [Node, Node, Node];
+  cluster.request(first, 1, addNode('old'));
+  cluster.settle();
+
+  cluster.now += 60_000;
+  cluster.stop(third);
+  cluster.settleMessages();
+  for (const request of [2, 3]) cluster.request(first, request, addNode(`unanswered${request}`));
+  cluster.settleMessages();
+  while (first.stores.length > 0) cluster.finishStore(first);
+  cluster.stop(first);
+  cluster.stop(second);
+
+  cluster.now -= 60_000;
+  cluster.start(second);
+  cluster.start(third);
+  cluster.settle();
+  cluster.request(second, 4, addNode('new'));
+  cluster.settle();
+  assert.ok(cluster.confirmed.has(4));
+
+  for (const node of [second, third]) cluster.stop(node);
+  for (const node of cluster.nodes) cluster.start(node);
+  cluster.settle();
+  assertSameCib(cluster);
+  assert.ok(hasMatch(first.state.cib, "//node[@id='new']"));
+});
+
+test('each majority stores a higher term, first as tentative and then as final', () => {
+  const cluster = startCibCluster(1);
+  const [first, , third] = cluster.nodes as readonly [Node, Node, Node];
+  cluster.request(first, 1, addNode('old'));
+  cluster.settle();
+  const before = first.disk.lineage;
+  cluster.stop(third);
+  cluster.settleMessages();
+  cluster.finishStore(first);
+  const { term = 0, previous } = first.disk.lineage ?? {};
+  assert.deepEqual(previous, before);
+  assert.ok(term > (before?.term ?? 0));
+  cluster.settle();
+  assert.deepEqual(first.disk.lineage, { term, writes: 0 });
+});
