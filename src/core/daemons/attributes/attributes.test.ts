@@ -427,3 +427,19 @@ test('an attribute is refused if all of them would be too long, or if its patter
   bus.request('n1', { operation: 'delete', pattern: '(a', node: 'all' });
   assert.equal(bus.log.at(-1), 'n1 answers 1 invalid');
 });
+
+test('a value of the local node is saved at once, one of another node later', () => {
+  const [local, other] = [nodeName('a'), nodeName('b')];
+  const env = {
+    now: instant(0),
+    node: { id: nodeId('1'), name: local },
+    random: new Random(1),
+    host: TEST_HOST,
+  };
+  const isSavedAtOnce = (node: NodeName) => {
+    const body = { kind: 'update', operation: 'update', names: { name: 'x' }, node, value: '1' } as const;
+    const [, effects] = attributes.step(attributes.initial, { kind: 'message', from: other, body }, env);
+    return effects.some(({ kind }) => kind === 'save-attributes');
+  };
+  assert.deepEqual([local, other].map(isSavedAtOnce), [true, false]);
+});

@@ -73,7 +73,7 @@ export const initial: State = INITIAL_STATE;
 /** Time after a failed write until the next attempt. */
 const RETRY_DELAY = seconds(2);
 const WRITE_TIMEOUT = seconds(60);
-/** Collects the changes of this time. */
+/** Collects the changes for other nodes of this time. */
 const SAVE_DELAY = milliseconds(100);
 
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
@@ -238,6 +238,9 @@ function applyToTable(
   turn.state = { ...turn.state, table: applied.table };
   if (merge !== undefined)
     turn.state = { ...turn.state, merge: { ...merge, laterMessages: [...merge.laterMessages, message] } };
+  // After a restart of all `pacemakerd`, the values of a node come from its own saved table.
+  if (applied.changes.some(({ node }) => node === turn.env.node.name))
+    turn.state = { ...turn.state, saveAt: turn.env.now };
   publishChanges(turn, applied.changes);
   return applied;
 }
