@@ -22,7 +22,7 @@ export class Checker {
   faultInjected(_kind: FaultKind): void {}
   /** A fence device switches the node off. */
   powerSwitchedOff(_target: NodeName): void {}
-  /** `pacemakerd` has ended while its executor runs a fence agent. The agent continues, but no peer gets its result. */
+  /** `pacemakerd` or the executor has ended while a fence agent runs. The device may act, but no peer gets the result. */
   fencingResultLost(_target: NodeName): void {}
   /** A fence agent has reported success. */
   nodeFenced(_target: NodeName, _action: string): void {}

@@ -68,18 +68,23 @@ export class ExecutorProcess {
   disconnect(): void {
     if (this.#client === undefined) return;
     this.#client = undefined;
+    this.#reportLostFencings();
+    this.handle({ kind: 'disconnected' });
+  }
+
+  #reportLostFencings(): void {
     for (const { fencing, action, run } of this.#children.values()) {
       if (fencing && switchesOff(action)) {
         const target = readFencingTarget(run.parameters);
         this.#node.world.notifyCheckers(checker => checker.fencingResultLost(target));
       }
     }
-    this.handle({ kind: 'disconnected' });
   }
 
   /** The process ends, and its running agents with it. */
   end(): void {
     this.process.end();
+    this.#reportLostFencings();
     for (const child of this.#children.values()) this.#reportEnd(child, undefined);
     this.#children.clear();
   }

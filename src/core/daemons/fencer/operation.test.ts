@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { seconds } from '../../base/time.ts';
 import { nodeId, nodeName } from '../../model/names.ts';
 
 test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
@@ -24,4 +25,17 @@ test('a target has rejoined if it has a new pacemakerd, even if its loss was nev
     const [operation] = cluster.states.get(nodeName('n1'))?.operations.values() ?? [];
     assert.equal(operation?.targetRejoined, peers === nodes);
   }
+});
+
+test('a target that joins before the first step has not rejoined', () => {
+  const cluster = new FencerCluster();
+  const [from, target] = [nodeName('n1'), nodeName('n3')];
+  cluster.join(['n1', 'n2']);
+  cluster.feed(from, { kind: 'fence', request: 1, target, action: 'reboot', timeout: seconds(60) });
+  for (const { message } of cluster.queue.splice(0))
+    for (const node of cluster.nodes) cluster.feed(node, { kind: 'message', from, body: message });
+  cluster.join(['n1', 'n2', 'n3']);
+  cluster.settle();
+  const [operation] = cluster.states.get(from)?.operations.values() ?? [];
+  assert.deepEqual([cluster.runningAgents.length, operation?.targetRejoined], [1, false]);
 });

@@ -56,15 +56,18 @@ export function handleMerge(turn: Turn, id: string, into: string): void {
 export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRun): void {
   const { id, target, requestedAction: action, client } = order;
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
-  const { runResult: _, ...operation } = turn.state.operations.get(id) ?? {
+  const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
     ...{ id, target, action, client, coordinator, origin: coordinator },
     mergedRequests: [],
     // If the target is a member, an earlier step may have restarted it.
     targetRejoined: turn.state.members.includes(target),
     hasReceivedRequest: false,
   };
+  // The first step also fences a target that has joined since the request.
+  const isFirstStep = operation.hasReceivedRequest && operation.run === undefined;
+  const targetRejoined = operation.targetRejoined && !isFirstStep;
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
-  setOperation(turn, { ...operation, coordinator, run: order });
+  setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
 }
 

@@ -124,3 +124,10 @@ test('a stopped node counts as never seen when a partition without a majority re
   assert.equal(isDeleted({ votes: 2 }), false);
   assert.equal(isDeleted({ expected: 'member' }), false, 'a lost node keeps its history');
 });
+
+test('a fenced node that is a member again before the result of its fencing is expected to be down', () => {
+  const dcState = { nodesToWipe: new Set([b]) };
+  assert.ok(
+    writeState({ nodeState: ONLINE, membership: 'no-daemon', dcState }).includes('true offline down down'),
+  );
+});

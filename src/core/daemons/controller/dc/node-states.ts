@@ -92,7 +92,9 @@ function computeFields(
     return nodeState === undefined || hasNeverJoined(nodeState) ? undefined : { ...OFFLINE, expected };
   }
   if (view.peers.has(name)) return computePeerFields(dcState, name, nodeState);
-  if (expected === 'down' || (nodeState !== undefined && attribute(nodeState, 'expected') === 'down')) {
+  const wasDown = nodeState !== undefined && attribute(nodeState, 'expected') === 'down';
+  // A fenced node can be a member again before the fence agent has ended.
+  if (expected === 'down' || wasDown || dcState.nodesToWipe.has(name)) {
     return { ...OFFLINE, in_ccm: 'true', expected: 'down' };
   }
   const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
