@@ -161,3 +161,22 @@ test('a graph without a cycle is completed, with each action run once and after 
     }),
   );
 });
+
+test('a stop before an unfencing does not wait for a probe after it', () => {
+  const changes = [
+    { operation: 'stop' },
+    { attributes: [['CRM_meta_stonith_action', 'on']] },
+    { operation: 'monitor' },
+  ] as const;
+  const loop = graph('1 3\n2 1 f\n3 2');
+  const synapses = loop.synapses.map((synapse, index) => ({
+    ...synapse,
+    actions: synapse.actions.map(action => ({ ...action, ...changes[index] })),
+  }));
+  let transition = beginTransition({ ...loop, synapses });
+  for (const id of [1, 2, 3]) {
+    const { started, next } = select(transition);
+    assert.equal(started, String(id));
+    transition = succeed(next, id);
+  }
+});

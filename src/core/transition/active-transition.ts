@@ -9,6 +9,7 @@
  *    service must be stopped even if another one cannot be.
  * 5. An instance that is restarted because of an ordering is promoted only by the next transition, but this graph
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
+ * 6. An action that precedes an unfencing does not wait for the probes that follow it, although the graph can order it so.
  */
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
@@ -57,7 +58,7 @@ const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
 export function beginTransition(graph: TransitionGraph): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const positions = new Map(actions.map((action, position) => [action.id, position]));
-  const synapses = graph.synapses.map(synapse => ({
+  const synapses = breakUnfencingLoops(graph.synapses).map(synapse => ({
     synapse,
     actions: synapse.actions.map(({ id }) => positions.get(id) ?? 0),
     inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
@@ -71,6 +72,25 @@ export function beginTransition(graph: TransitionGraph): ActiveTransition {
   }
   for (const { id } of findPrematureMonitors(actions)) phases[positions.get(id) ?? 0] = PHASE.failed;
   return { graph, index: { positions, actions, synapses }, phases, abortPriority: 0, completion: 'done' };
+}
+
+function breakUnfencingLoops(synapses: readonly Synapse[]): readonly Synapse[] {
+  const isUnfencing = (action: GraphAction) => getActionAttribute(action, 'CRM_meta_stonith_action') === 'on';
+  const waitsFor = ({ inputs }: Synapse, { actions }: Synapse) =>
+    inputs.some(input => actions.some(({ id }) => id === input.id));
+  let result = synapses;
+  for (const unfencing of synapses.filter(
+    ({ actions, inputs }) => inputs.length > 0 && actions.some(isUnfencing),
+  )) {
+    const later = synapses.filter(synapse => waitsFor(synapse, unfencing)).flatMap(({ actions }) => actions);
+    const probes = new Set(later.filter(({ operation }) => operation === 'monitor').map(({ id }) => id));
+    result = result.map(synapse =>
+      waitsFor(unfencing, synapse)
+        ? { ...synapse, inputs: synapse.inputs.filter(({ id }) => !probes.has(id)) }
+        : synapse,
+    );
+  }
+  return result;
 }
 
 /** Monitors for the Promoted role of instances that the graph starts but does not promote. */

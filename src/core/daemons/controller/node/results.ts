@@ -81,6 +81,9 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
   let newHistory = isAbsent(result) ? withoutMigrateTo(history, resource) : history;
+  if (isInstanceStarted(result)) {
+    newHistory = withoutRecords(newHistory, resource, ({ operation }) => operation === 'migrate_to');
+  }
   if (replacesLastRecord(action) && !superseded) {
     newHistory = withoutRecords(newHistory, resource, isSuperseded);
   }
@@ -114,6 +117,15 @@ function withoutMigrateTo(history: History, resource: string): History {
   const key = migrateToKey(resource);
   return withoutRecords(history, resource, ({ id }) => id === key);
 }
+
+/**
+ * For an instance of a clone, the scheduler reads a failed `migrate_to` as unfinished even after a later start, and
+ * stops the instance again and again.
+ */
+const isInstanceStarted = (result: ExecutorResult): boolean =>
+  result.action.operation === 'start' &&
+  result.action.parameters.CRM_meta_clone !== undefined &&
+  isSuccess(result);
 
 /** With `shutdown-lock`, a resource that stops for a shutdown stays reserved for this node. Returns the shutdown time. */
 function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefined {
