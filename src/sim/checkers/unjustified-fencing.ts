@@ -89,7 +89,11 @@ export class UnjustifiedFencingChecker extends Checker {
     if (this.#world.findNode(target)?.isPowered !== true) return;
     const allowed = this.#allowed.get(target) ?? 0;
     this.#allowed.set(target, allowed - 1);
-    if (this.#isJustified || allowed > 0) return;
-    this.#world.fail('unjustified-fencing', `${target} is fenced although nothing has failed`);
+    if (!this.#isJustified && allowed <= 0)
+      this.#world.fail('unjustified-fencing', `${target} is fenced although nothing has failed`);
+    // Clients have fenced the quorum away. The DC requests its fencing only when the targets are back.
+    const { nodes } = this.#world;
+    const remaining = nodes.filter(({ isPowered }) => isPowered).length - 1;
+    this.#isJustified ||= nodes.length > 2 && 2 * remaining <= nodes.length;
   }
 }
