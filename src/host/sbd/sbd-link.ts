@@ -43,7 +43,7 @@ export class SbdLink {
   /** Opens the services, and waits until `sbd` watches this node. */
   async start(): Promise<void> {
     const { log, status } = this.#options;
-    await this.#client.request({ kind: 'subscribe', topics: ['cib', 'membership'] });
+    await this.#client.request({ kind: 'subscribe', topics: ['membership'] });
     try {
       // Loaded only here: the local bus needs no native library.
       const { IpcService } = await import('../libqb/ipc-service.ts');
@@ -92,6 +92,9 @@ export class SbdLink {
   /** The DC writes the quorum to the CIB. Without a DC, only the cluster layer knows it. */
   async #readCib(): Promise<XmlElement | undefined> {
     if (!this.#isStopped) {
+      // Not before the first query: a subscription costs a patchset for each write, and most nodes have no `sbd`.
+      if (this.#cib === undefined)
+        await this.#client.request({ kind: 'subscribe', topics: ['cib', 'membership'] });
       const reply = await this.#client.request({ kind: 'cib', operation: 'query' });
       if (reply.ok) this.#cib = reply.output;
     }
