@@ -13,6 +13,7 @@ const PROJECT = join(import.meta.dirname, '..', '..');
 export const LAB_FOLDER = process.env.PACEMAKER_LAB ?? join(PROJECT, '..', 'shared', 'lab');
 const PROGRAM = join(LAB_FOLDER, 'lab');
 const POLL_MS = 100;
+export const SHARED_DISK = '/var/lib/shared-disk';
 export const CIB_FOLDER = '/var/lib/pacemaker/cib';
 /**
  * Hosts see what is installed on this machine: services that start with Corosync (sbd needs a watchdog), the shell of
@@ -48,6 +49,7 @@ export class Hosts {
   /** The state and the disks of the hosts. */
   readonly #folder = `/run/lab-test-${process.pid}`;
   readonly #environment: NodeJS.ProcessEnv;
+  #loopDevice: string | undefined;
 
   private constructor(count: number) {
     this.names = Array.from({ length: count }, (_, index) => `node${index + 1}`);
@@ -92,6 +94,15 @@ export class Hosts {
     const file = join(this.sharedFolder, 'file');
     writeFileSync(file, text);
     await this.executeOnAll(`mkdir -p $(dirname ${path}) && cp ${file} ${path}`);
+  }
+
+  /** Creates a block device that all hosts have as `SHARED_DISK`, also after a boot. */
+  async addSharedDisk(): Promise<void> {
+    const file = join(this.sharedFolder, 'disk');
+    execFileSync('truncate', ['-s', '16M', file]);
+    this.#loopDevice = execFileSync('losetup', ['-f', '--show', file], { encoding: 'utf8' }).trim();
+    execFileSync('cp', ['-a', this.#loopDevice, join(this.sharedFolder, 'device')]);
+    await this.executeOnAll(`cp -a ${this.sharedFolder}/device ${SHARED_DISK}`);
   }
 
   /** Lets root log in from each host to the others. */
@@ -144,6 +155,7 @@ export class Hosts {
 
   async stop(): Promise<void> {
     await this.control('down');
+    if (this.#loopDevice !== undefined) execFileSync('losetup', ['-d', this.#loopDevice]);
     rmSync(this.sharedFolder, { recursive: true, force: true });
   }
 }

@@ -1,15 +1,12 @@
 /** Debian's `sbd`, unmodified: it judges the health of a node by its quorum and by `pacemakerd`, and resets the host. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { buildPackage, findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
 
 const WATCHDOG_SECONDS = 10;
-const DISK = '/var/lib/shared-disk';
 /** Lost after a boot. */
 const MARKER = '/run/not-reset';
 
@@ -18,60 +15,42 @@ const skip = findObstacle() ?? (existsSync('/usr/sbin/sbd') ? false : 'sbd is no
 for (const withDisk of [false, true]) {
   test(`sbd ${withDisk ? 'with a disk' : 'without disks'}`, { skip, timeout: 900_000 }, async context => {
     const hosts = await Hosts.start(3);
-    const device = withDisk ? createDisk(hosts.sharedFolder) : undefined;
     try {
-      await testSbd(context, new Cluster(hosts), device);
+      await testSbd(context, new Cluster(hosts), withDisk);
     } catch (error) {
       context.diagnostic(hosts.saveLogs());
       throw error;
     } finally {
       await hosts.stop();
-      if (device !== undefined) execFileSync('losetup', ['-d', device]);
     }
   });
 }
 
-/** A disk that all hosts share. */
-function createDisk(folder: string): string {
-  const file = join(folder, 'disk');
-  execFileSync('truncate', ['-s', '4M', file]);
-  const device = execFileSync('losetup', ['-f', '--show', file], { encoding: 'utf8' }).trim();
-  execFileSync('sbd', [
-    '-d',
-    device,
-    '-1',
-    String(WATCHDOG_SECONDS),
-    '-4',
-    String(2 * WATCHDOG_SECONDS),
-    'create',
-  ]);
-  execFileSync('cp', ['-a', device, join(folder, 'device')]);
-  return device;
-}
-
-async function testSbd(context: TestContext, cluster: Cluster, device: string | undefined): Promise<void> {
+async function testSbd(context: TestContext, cluster: Cluster, withDisk: boolean): Promise<void> {
   const { hosts } = cluster;
   await cluster.start(buildPackage(hosts.sharedFolder, '0.0.1'));
-  if (device !== undefined) {
-    // Each boot starts with an empty /dev.
-    await hosts.executeOnAll(`cp -a ${hosts.sharedFolder}/device ${DISK}`);
+  if (withDisk) {
+    await hosts.addSharedDisk();
+    await hosts.execute(
+      'node1',
+      `sbd -d ${SHARED_DISK} -1 ${WATCHDOG_SECONDS} -4 ${2 * WATCHDOG_SECONDS} create`,
+    );
   }
   // The hosts have no watchdog: sbd resets them itself.
   const settings = [
     'SBD_PACEMAKER=yes',
     'SBD_WATCHDOG_DEV=/dev/null',
     `SBD_WATCHDOG_TIMEOUT=${WATCHDOG_SECONDS}`,
-    ...(device === undefined ? [] : [`SBD_DEVICE=${DISK}`]),
+    ...(withDisk ? [`SBD_DEVICE=${SHARED_DISK}`] : []),
   ];
   await hosts.writeFile('/etc/default/sbd', `${settings.join('\n')}\n`);
   await hosts.executeOnAll('systemctl stop corosync && systemctl enable sbd');
   await hosts.executeOnAll('systemctl start pacemaker');
   await cluster.waitUntilOnline();
-  const fencing =
-    device === undefined
-      ? `crm_attribute -n stonith-watchdog-timeout -v ${3 * WATCHDOG_SECONDS}`
-      : `cibadmin -o resources -C -X '<primitive id="disk" class="stonith" type="fence_sbd"><instance_attributes id="d">
-         <nvpair id="d1" name="devices" value="${DISK}"/></instance_attributes></primitive>'`;
+  const fencing = withDisk
+    ? `cibadmin -o resources -C -X '<primitive id="disk" class="stonith" type="fence_sbd"><instance_attributes id="d">
+         <nvpair id="d1" name="devices" value="${SHARED_DISK}"/></instance_attributes></primitive>'`
+    : `crm_attribute -n stonith-watchdog-timeout -v ${3 * WATCHDOG_SECONDS}`;
   await hosts.execute('node1', fencing);
   await hosts.executeOnAll(`touch ${MARKER}`);
   const isReset = async (host: string) =>
@@ -80,7 +59,7 @@ async function testSbd(context: TestContext, cluster: Cluster, device: string | 
   const readLog = (host: string) => hosts.execute(host, 'journalctl --merge --identifier sbd --output cat');
   // With a disk, sbd leaves the reset to the other nodes, which can be faster than its report.
   const expectUnhealthy = async (host: string) => {
-    if (device === undefined) assert.match(await readLog(host), /Servant pcmk is outdated/);
+    if (!withDisk) assert.match(await readLog(host), /Servant pcmk is outdated/);
   };
 
   await context.test('healthy nodes are not reset', async () => {
