@@ -106,7 +106,8 @@ function findInput(session: Session, { inputs }: History, word = '-1'): Schedule
   const input = /^(?:0|-\d+)$/.test(word)
     ? inputs.at(word === '0' ? -1 : Number(word))
     : inputs.findLast(
-        ({ name }) => name.endsWith(`-${word}.bz2`) || name === word || name.endsWith(`/${word}`),
+        ({ name }) =>
+          name.replace(/\.\w+$/, '').endsWith(`-${word}`) || name === word || name.endsWith(`/${word}`),
       );
   if (input === undefined) session.error(`no scheduler input ${word}; "history peinputs" lists them`);
   return input;

@@ -89,8 +89,12 @@ collect_status() {
 
 collect_inputs() {
   mkdir pengine
-  find "$input_folder" -type f -name '*.bz2' -newermt "@$from" ! -newermt "@$((to + 60))" 2>/dev/null | while read -r input; do
-    bzip2 -dc "$input" 2>/dev/null | mask | bzip2 >"pengine/$(basename "$input")"
+  find "$input_folder" -type f -name 'pe-*-*' -newermt "@$from" ! -newermt "@$((to + 60))" 2>/dev/null | while read -r input; do
+    case $input in
+      *.bz2) bzip2 -dc "$input" 2>/dev/null | mask | bzip2 >"pengine/$(basename "$input")" ;;
+      *.xml) mask <"$input" >"pengine/$(basename "$input")" ;;
+      *) continue ;;
+    esac
     touch -r "$input" "pengine/$(basename "$input")"
   done
   rmdir pengine 2>/dev/null
