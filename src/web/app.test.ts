@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { expectDefined } from '../core/base/assert.ts';
@@ -154,6 +154,13 @@ test('fencing appears in the history, in the list of the fencer and in the metri
   assert.match(metrics, /^pacemaker_operation_seconds_count\{operation="start"\} [1-9]/m);
   const exported = await (await app.request('/metrics?names=ha_cluster_exporter')).text();
   assert.match(exported, /^ha_cluster_pacemaker_nodes\{node="trug",type="member",status="online"\} 1$/m);
+  assert.match(exported, /^ha_cluster_pacemaker_location_constraints\{.*resource="res-Backup".*\} -Inf$/m);
+  assert.match(exported, /^ha_cluster_pacemaker_config_last_change \d{10}$/m);
+  for (const example of ['grafana-dashboard.json', 'prometheus-rules.yml']) {
+    const text = readFileSync(new URL(`../../docs/examples/${example}`, import.meta.url), 'utf8');
+    for (const [, name] of text.matchAll(/\b(pacemaker_\w+?)(?:_total|_bucket)?\b/g))
+      assert.ok(metrics.includes(`# TYPE ${name} `), `${example} uses ${name}`);
+  }
 });
 
 test('agents are described and validate parameters; a path is not an agent', async context => {

@@ -1,10 +1,13 @@
 /** The metrics that follow from the present state. */
 
+import { INFINITY } from '../core/model/score.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
+import { findLocationScores } from '../core/report/location-scores.ts';
 import { NODE_STATES } from '../core/report/overview/overview.ts';
 import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
+import { attribute } from '../core/xml/element.ts';
 import { isSecret } from '../planning/change.ts';
 import type { ClusterState } from './cluster.ts';
 
@@ -126,6 +129,29 @@ export function listExporterGauges(state: ClusterState | undefined): readonly Ga
       'ha_cluster_pacemaker_migration_threshold',
       'Failures after which a resource leaves a node',
       thresholds,
+    ),
+    ...listConfigurationGauges(status),
+  ];
+}
+
+function listConfigurationGauges(status: ClusterStatus): readonly GaugeValues[] {
+  const scores = findLocationScores(status).map(
+    ({ id, node, resource, promotedOnly, score }): Sample => [
+      { constraint: id, node: node.name, resource, role: promotedOnly ? 'promoted' : 'started' },
+      Math.abs(score) === INFINITY ? score * Number.POSITIVE_INFINITY : score,
+    ],
+  );
+  const attributes = status.nodes
+    .flatMap(listAttributes)
+    .map(([labels, value]): Sample => [{ ...labels, value: String(value) }, 1]);
+  const changedAt = Date.parse(attribute(status.cib, 'cib-last-written') ?? '');
+  return [
+    gauge('ha_cluster_pacemaker_location_constraints', 'Scores of the location constraints', scores),
+    gauge('ha_cluster_pacemaker_node_attributes', 'Node attributes with a number', attributes),
+    gauge(
+      'ha_cluster_pacemaker_config_last_change',
+      'Time of the last change, in seconds since 1970',
+      Number.isNaN(changedAt) ? [] : [[{}, changedAt / 1000]],
     ),
   ];
 }

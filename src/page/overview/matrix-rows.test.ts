@@ -19,7 +19,7 @@ const RESOURCES = [
   row('disk', 'site'),
   row('web', 'site', { state: 'failed', remark: 'not running', cells: {} }),
   row('copies', null, { kind: 'clone', agent: '' }),
-  row('db', 'copies'),
+  row('db', 'copies', { tags: ['shop'] }),
 ];
 
 const list = (selection: { notWell?: boolean; find?: string }, toggled: readonly string[] = []) =>
@@ -34,6 +34,7 @@ test('groups are open and clones are closed, until the user changes that', () =>
 
 test('a search also shows the groups around each match', () => {
   assert.deepEqual(list({ find: 'db' }), ['copies', '-db']);
+  assert.deepEqual(list({ find: 'shop' }), ['copies', '-db']);
   assert.deepEqual(list({ find: 'not running' }), ['site', '-web']);
   assert.deepEqual(list({ notWell: true }), ['site', '-web']);
   assert.deepEqual(list({ find: 'nothing' }), []);

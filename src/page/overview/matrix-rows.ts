@@ -38,9 +38,9 @@ export function listVisibleRows(
   return [...visible.values()];
 }
 
-/** Words of the search, in any order, in the id, the agent, the state or the names of its nodes. */
-function matches({ id, agent, state, remark, cells }: ResourceRow, find: string): boolean {
-  const text = [id, agent, state, remark, ...Object.keys(cells)].join(' ').toLowerCase();
+/** Words of the search, in any order, in the id, the agent, the tags, the state or the names of its nodes. */
+function matches({ id, agent, tags = [], state, remark, cells }: ResourceRow, find: string): boolean {
+  const text = [id, agent, ...tags, state, remark, ...Object.keys(cells)].join(' ').toLowerCase();
   return find
     .toLowerCase()
     .split(/\s+/)

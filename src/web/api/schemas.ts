@@ -33,6 +33,7 @@ export const OVERVIEW = z.strictObject({
       parent: z.string().nullable().describe('Group, clone or bundle that contains the resource'),
       kind: z.enum(['primitive', 'group', 'clone', 'bundle']),
       agent: z.string(),
+      tags: z.array(z.string()).optional().describe('Tags of the resource and of its parents'),
       state: z.enum(['running', 'promoted', 'busy', 'off', 'attention', 'unknown', 'failed']),
       remark: z.string().describe('An unusual state in words'),
       cells: z.record(z.string(), CELL).describe('State on each node where the resource is active'),

@@ -15,6 +15,7 @@ interface Facts {
   readonly lost?: string;
   readonly options?: Readonly<Record<string, string>>;
   readonly constraints?: string;
+  readonly tags?: string;
   readonly fencing?: readonly FencingEvent[];
 }
 
@@ -37,7 +38,14 @@ function formatHistory(node: string, history: readonly string[]): string {
   return `<lrm id="${node}"><lrm_resources>${resources.join('')}</lrm_resources></lrm>`;
 }
 
-function overviewOf({ history = [], lost, options = {}, constraints = '', fencing = [] }: Facts): Overview {
+function overviewOf({
+  history = [],
+  lost,
+  options = {},
+  constraints = '',
+  tags = '',
+  fencing = [],
+}: Facts): Overview {
   const pairs = Object.entries({ 'stonith-enabled': 'false', ...options }).map(
     ([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`,
   );
@@ -45,7 +53,7 @@ function overviewOf({ history = [], lost, options = {}, constraints = '', fencin
     parseXml(`<cib admin_epoch="0" epoch="7" num_updates="2" have-quorum="1" dc-uuid="n1"><configuration>
     <crm_config><cluster_property_set id="set">${pairs.join('')}</cluster_property_set></crm_config>
     <nodes>${NODES.map(name => `<node id="${name}" uname="${name}"/>`).join('')}</nodes>
-    <resources>${RESOURCES}</resources><constraints>${constraints}</constraints></configuration>
+    <resources>${RESOURCES}</resources><constraints>${constraints}</constraints><tags>${tags}</tags></configuration>
     <status>${NODES.map(
       name =>
         `<node_state id="${name}" uname="${name}" in_ccm="${name !== lost}" crmd="${name === lost ? 'offline' : 'online'}" join="member" expected="member">${formatHistory(name, history)}</node_state>`,
@@ -130,4 +138,13 @@ test('a change contains only what is different, and gives the new overview', () 
   const { resources, ...rest } = after;
   const smaller = { ...rest, resources: resources.slice(1) };
   assert.deepEqual(applyChange(after, findChange(after, smaller)), smaller);
+});
+
+test('the tag of a group applies to its members, and a new tag is a change', () => {
+  const tagged = overviewOf({ tags: '<tag id="shop"><obj_ref id="site"/></tag>' });
+  const { rows = [] } = findChange(overviewOf({}), tagged);
+  assert.deepEqual(
+    rows.map(({ id, tags }) => `${id} ${tags}`),
+    ['site shop', 'disk shop', 'web shop'],
+  );
 });

@@ -25,6 +25,8 @@ export interface ResourceRow {
   readonly kind: ResourceKind;
   /** `ocf:heartbeat:IPaddr2`; empty for a group, clone or bundle. */
   readonly agent: string;
+  /** Tags that contain the resource or one of its parents; absent if there is none. */
+  readonly tags?: readonly string[] | undefined;
   readonly state: RowState;
   /** An unusual state in words, otherwise empty. */
   readonly remark: string;
@@ -36,15 +38,24 @@ export interface ResourceRow {
 export function listRows(status: ClusterStatus): readonly ResourceRow[] {
   const failedIds = new Set(status.failures.map(({ resource }) => resource));
   const rows: ResourceRow[] = [];
-  const addRows = (resources: readonly ResourceStatus[], parent: string | null): void => {
+  const references = [...status.tags].flatMap(([tag, ids]) => ids.map(id => ({ tag, id })));
+  const referencesById = Map.groupBy(references, ({ id }) => id);
+  const addRows = (
+    resources: readonly ResourceStatus[],
+    parent: string | null,
+    parentTags: readonly string[],
+  ): void => {
     for (const [id, instances] of Map.groupBy(resources, getDisplayId)) {
-      rows.push(createRow({ id, parent, instances, status, failedIds }));
-      addRows(instances.flatMap(getParts), id);
+      const row = createRow({ id, parent, instances, status, failedIds });
+      const ownTags = referencesById.get(id)?.map(({ tag }) => tag);
+      const tags = ownTags === undefined ? parentTags : [...new Set([...parentTags, ...ownTags])];
+      rows.push(tags.length === 0 ? row : { ...row, tags });
+      addRows(instances.flatMap(getParts), id, tags);
     }
   };
   const isListed = (resource: ResourceStatus): boolean =>
     !isImplicitConnection(resource) && (!resource.flags.removed || isActive(resource, 'any'));
-  addRows(status.resources.filter(isListed), null);
+  addRows(status.resources.filter(isListed), null, []);
   return rows;
 }
 
