@@ -10,6 +10,7 @@ export const FILES: Readonly<Record<string, string>> = {
   cluster_name: guests
   # Emulated processors are slow.
   token: 15000
+  seqno_unchanged_const: 2
 }
 nodelist {
 ${[1, 2, 3].map(id => `  node {\n    name: node${id}\n    nodeid: ${id}\n    ring0_addr: 10.77.0.${id}\n  }`).join('\n')}
@@ -45,13 +46,21 @@ virtual=${BALANCED_ADDRESS}:80
     protocol=tcp
     checktype=connect
 `,
+  // Each server accepts packets for the balanced address, but only the balancer answers ARP requests for it.
+  '/etc/systemd/system/balanced-address.service': `[Unit]
+Before=pacemaker.service
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
+ExecStart=ip address add ${BALANCED_ADDRESS}/32 dev lo
+[Install]
+WantedBy=multi-user.target
+`,
 };
 
-/** Each server accepts packets for the balanced address, but only the balancer answers ARP requests for it. */
-export const PREPARE_WEB_SERVER = `
-  echo "$(hostname)" > /var/www/html/index.html
-  sysctl -qw net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2
-  ip address add ${BALANCED_ADDRESS}/32 dev lo`;
+export const PREPARE_WEB_SERVER =
+  'hostname >/var/www/html/index.html && systemctl enable --now balanced-address';
 
 /** Creates the mirrored disk with an empty database, for which any host may log in as `client`. */
 export const PREPARE_DISK = {
@@ -68,15 +77,15 @@ export const PREPARE_DISK = {
     drbdadm secondary data`,
 } as const;
 
-const operations = (monitor = 'interval=20s timeout=120s'): string =>
+const operations = (monitor = 'interval=120s timeout=120s'): string =>
   `op start timeout=300s op stop timeout=300s op monitor ${monitor}`;
 
 /** In the syntax of the crm shell. */
 export const CONFIGURATION = `
-property stonith-enabled=true fencing-watchdog-timeout=70s
+property stonith-enabled=true fencing-watchdog-timeout=70s load-threshold=1000%
 primitive disk ocf:linbit:drbd params drbd_resource=data \\
-  ${operations('interval=29s role=Promoted timeout=120s')} op monitor interval=31s role=Unpromoted timeout=120s \\
-  op promote timeout=300s op demote timeout=300s
+  ${operations('interval=119s role=Promoted timeout=120s')} op monitor interval=121s role=Unpromoted timeout=120s \\
+  op promote timeout=300s op demote timeout=300s op notify timeout=120s
 clone disks disk meta promotable=true clone-max=2 notify=true
 primitive files ocf:heartbeat:Filesystem params device=/dev/drbd0 directory=/srv/database fstype=ext4 ${operations()}
 primitive address ocf:heartbeat:IPaddr2 params ip=${DATABASE_ADDRESS} cidr_netmask=24 ${operations()}

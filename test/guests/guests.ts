@@ -77,9 +77,13 @@ export class Guests {
     writeFileSync(data, '');
     truncateSync(data, DATA_BYTES);
     const options = [
-      ['-accel', 'tcg', '-cpu', 'max', '-m', '1024', '-nodefaults', '-display', 'none'],
+      ['-accel', 'tcg', '-cpu', 'Nehalem', '-m', '1024', '-nodefaults', '-display', 'none'],
       ['-kernel', image.kernel, '-initrd', image.initialDisk],
-      ['-append', `root=/dev/vda rw console=ttyS0 mitigations=off quiet systemd.hostname=${name}`],
+      // With random addresses, the emulator would translate each program again for each process.
+      [
+        '-append',
+        `root=/dev/vda rw console=ttyS0 norandmaps nokaslr mitigations=off quiet systemd.hostname=${name}`,
+      ],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
       ['-monitor', `unix:${this.#monitorOf(name)},server,nowait`],
       ['-drive', `file=${image.disk},format=raw,if=virtio,snapshot=on`],
