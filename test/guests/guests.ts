@@ -150,4 +150,6 @@ const SSH_OPTIONS = [
   'UserKnownHostsFile=/dev/null',
   'LogLevel=ERROR',
   'ConnectTimeout=10',
+  // A connection to a guest that is reset would stay open.
+  'ServerAliveInterval=20',
 ].flatMap(option => ['-o', option]);

@@ -13,6 +13,7 @@ const PROJECT = join(import.meta.dirname, '..', '..');
 export const LAB_FOLDER = process.env.PACEMAKER_LAB ?? join(PROJECT, '..', 'shared', 'lab');
 const PROGRAM = join(LAB_FOLDER, 'lab');
 const POLL_MS = 100;
+const COMMAND_TIMEOUT_MS = 600_000;
 export const SHARED_DISK = '/var/lib/shared-disk';
 export const CIB_FOLDER = '/var/lib/pacemaker/cib';
 /**
@@ -76,7 +77,10 @@ export class Hosts {
 
   /** Runs a command of the program `lab`, for example `kill node2`. */
   async control(...words: readonly string[]): Promise<string> {
-    const { stdout } = await runProgram(PROGRAM, words, { env: this.#environment });
+    const { stdout } = await runProgram(PROGRAM, words, {
+      env: this.#environment,
+      timeout: COMMAND_TIMEOUT_MS,
+    });
     return stdout;
   }
 
