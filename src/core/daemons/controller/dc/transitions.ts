@@ -186,7 +186,7 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
   const { transition } = dcState.computing;
   updateDcState(turn, { computing: undefined });
   if (dcState.transitionRequest !== undefined) return;
-  for (const problem of problems) log(turn, 'warning', problem);
+  for (const problem of problems) log(turn, 'warning', problem.replace(/^warning: /, ''));
   const count = graph.synapses.length;
   log(turn, count > 0 ? 'notice' : 'info', `transition ${transition} starts: ${count} actions`);
   updateDcState(turn, {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
 import { OperationRecord } from '../../../history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
 import type { History } from '../state.ts';
@@ -31,4 +31,16 @@ test('without a DC, a node exits only when no resource is active', () => {
     continueShutdown(turn);
     assert.equal(turn.state.stopped, isStopped);
   }
+});
+
+test('the request is repeated after each join, also if the DC is the same node', () => {
+  const turn = createDcTurn();
+  updateLocal(turn, { history: createHistory('start') });
+  startShutdown(turn);
+  const joined = { id: 1, phase: 'joined' } as const;
+  for (const join of [joined, joined, undefined, joined]) {
+    updateState(turn, { dc: join && b, dcState: undefined, join });
+    continueShutdown(turn);
+  }
+  assert.equal(turn.effects.filter(({ kind }) => kind === 'send').length, 2);
 });

@@ -26,6 +26,9 @@ export function continueShutdown(turn: Turn): void {
     send(turn, dc, { kind: 'req_shutdown' });
   } else if (dc === undefined && election.kind === 'none' && !isAnyResourceActive(turn)) {
     stopController(turn, 'no active resources and no DC');
+  } else if (shutdown.requestedFrom !== undefined) {
+    // The request may be lost, and the same node may become the DC again.
+    updateState(turn, { shutdown: { deadline: shutdown.deadline } });
   }
 }
 
