@@ -40,6 +40,8 @@ export class UnjustifiedFencingChecker extends Checker {
     this.#faults.add(kind);
     if (RESTARTS.includes(kind))
       for (const [target, count] of this.#allowed) if (count > 0) this.#allowFencing(target);
+    // See `membershipReported`: `pacemakerd` is also absent while its Corosync restarts.
+    this.#isJustified ||= this.#wasAlone && kind === 'upgrade-corosync';
     // A node that stops while its Corosync restarts cannot tell the others.
     const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
     this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
