@@ -66,8 +66,10 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   // The first step also fences a target that has joined since the request.
   const isFirstStep = operation.hasReceivedRequest && operation.run === undefined;
   const targetRejoined = operation.targetRejoined && !isFirstStep;
+  // An order can arrive after the result of its fencing. No second result would end the operation.
+  const hasEnded = !turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id);
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
-  setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
+  if (!hasEnded) setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
 }
 
