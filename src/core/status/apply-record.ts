@@ -27,7 +27,13 @@ import {
 } from './evaluated-result.ts';
 import { blocksOnFailure, getFailCount } from './fail-counts.ts';
 import { addStop, markFailed } from './fencing.ts';
-import { failedToArrive, failedToLeave, migratedAway, sourceMovedOn } from './migrations.ts';
+import {
+  failedToArrive,
+  failedToLeave,
+  isTargetUnresolved,
+  migratedAway,
+  sourceMovedOn,
+} from './migrations.ts';
 import {
   findOperation,
   getRoleAfterFailure,
@@ -48,7 +54,7 @@ export function applyRecord(
 ): void {
   if (!isStateRecord(record)) return;
   const result = new EvaluatedResult(draft, place, record, failures);
-  const expired = hasExpired(result);
+  const expired = !isTargetUnresolved(result) && hasExpired(result);
   interpretResult(result, { expired });
   if (expired && ignoreExpiredFailure(result)) return;
   if (isMaskedProbeFailure(result)) {

@@ -142,6 +142,17 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
   return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
 }
 
+/**
+ * Whether the target of a `migrate_to` still has the pending record of this migration. A failure must not expire until
+ * then: only the failure makes the scheduler stop the resource on the target.
+ */
+export function isTargetUnresolved(result: EvaluatedResult): boolean {
+  const { draft, resource, record } = result;
+  const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
+  const from = migration && findMigrateFrom(draft, resource.id, migration);
+  return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
+}
+
 function requireRestart({ resource }: EvaluatedResult): void {
   markFailed(resource);
   resource.flags.migratable = false;
