@@ -260,7 +260,7 @@ test('a requested fencing may be repeated only if its result was lost', () => {
       },
     });
     const checker = new UnjustifiedFencingChecker(world);
-    world.findNode(n2)?.powerOn();
+    for (const node of world.nodes) node.powerOn();
     const timeout = milliseconds(60_000);
     checker.clientRequested({ kind: 'fencer', operation: 'fence', target: n2, action: 'reboot', timeout });
     for (let i = 0; i < lostResults; i += 1) checker.fencingResultLost(n2);
