@@ -1,5 +1,6 @@
 /** Runs a program in a session and process group of its own, and captures its output. */
 import type { ChildProcess } from 'node:child_process';
+import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { signalGroup } from './process-records.ts';
 
@@ -30,14 +31,23 @@ export interface ExitHandlers {
   readonly failed: (error: NodeJS.ErrnoException) => void;
 }
 
+/** A started process. It emits `exit` and `error` as a child process of Node.js does. */
+export type Child = Pick<ChildProcess, 'pid' | 'stdin' | 'stdout' | 'stderr'> & EventEmitter;
+
+/** Starts processes in the place of Node.js, see `posix-spawn.ts`. */
+export interface Spawner {
+  readonly start: (program: Program) => Child | undefined;
+}
+
 export class AgentProcess {
-  readonly #process: ChildProcess | undefined;
+  readonly #process: Child | undefined;
   readonly #stdout: OutputBuffer;
   readonly #stderr: OutputBuffer;
   #isKilled = false;
 
-  constructor(program: Program, { exited, failed }: ExitHandlers) {
-    const child = startProcess(program, error => setImmediate(() => failed(error)));
+  constructor(program: Program, { exited, failed }: ExitHandlers, spawner?: Spawner) {
+    const child =
+      spawner?.start(program) ?? startProcess(program, error => setImmediate(() => failed(error)));
     this.#process = child;
     this.#stdout = new OutputBuffer(child?.stdout);
     this.#stderr = new OutputBuffer(child?.stderr);
@@ -81,12 +91,13 @@ export class AgentProcess {
       if (finished) return;
       finished = true;
       clearTimeout(timer);
+      this.#process?.stdin?.destroy();
       this.#stdout.close();
       this.#stderr.close();
       callback();
     };
     const timer = setTimeout(finish, OUTPUT_GRACE_MS);
-    this.#process?.once('close', finish);
+    this.#stdout.afterEnd(() => this.#stderr.afterEnd(finish));
   }
 
   #output(): Pick<ExitResult, 'stdout' | 'stderr'> {
@@ -98,7 +109,7 @@ export class AgentProcess {
 function startProcess(
   { path, arguments: words, environment, input, account }: Program,
   failed: (error: NodeJS.ErrnoException) => void,
-): ChildProcess | undefined {
+): Child | undefined {
   // Loaded on first use, because it takes time and most command-line tools run no agent.
   const { spawn } = process.getBuiltinModule('node:child_process');
   try {
@@ -137,6 +148,11 @@ class OutputBuffer {
 
   text(): string {
     return Buffer.concat(this.#chunks).toString('utf8');
+  }
+
+  afterEnd(callback: () => void): void {
+    if (this.#stream?.readable) this.#stream.once('end', callback);
+    else callback();
   }
 
   close(): void {

@@ -2,7 +2,7 @@
 import { unreachable } from '../../core/base/assert.ts';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { SecretStore } from '../secrets/secret-store.ts';
-import { AgentProcess, type Program } from './agent-process.ts';
+import { AgentProcess, type ExitHandlers, type Program, type Spawner } from './agent-process.ts';
 import {
   commonEnvironment,
   type EnvironmentSettings,
@@ -28,6 +28,8 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Not worth its loading time for a single run of an agent. */
+  readonly spawner?: Spawner;
   readonly post: (event: AgentEvent) => void;
 }
 
@@ -38,6 +40,7 @@ interface RunningAction {
 export class AgentRunner {
   readonly #options: AgentRunnerOptions;
   readonly #environmentSettings: EnvironmentSettings;
+  readonly #commonEnvironment: Program['environment'];
   readonly #processRecords: ProcessRecords | undefined;
   readonly #systemd = new SystemdConnection();
   readonly #running = new Map<EffectId, RunningAction>();
@@ -54,6 +57,7 @@ export class AgentRunner {
       commandFolder,
       stateFolder,
     };
+    this.#commonEnvironment = commonEnvironment(this.#environmentSettings);
     this.#processRecords =
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
   }
@@ -113,7 +117,7 @@ export class AgentRunner {
     { action, parameters, resource, agent }: Spawn,
     resolved: Extract<ResolvedAgent, { readonly program: string }>,
   ): Program {
-    const environment = commonEnvironment(this.#environmentSettings);
+    const environment = this.#commonEnvironment;
     const { program } = resolved;
     switch (resolved.kind) {
       case 'ocf': {
@@ -133,8 +137,8 @@ export class AgentRunner {
   }
 
   #start({ effect }: Spawn, program: Program): void {
-    const { post } = this.#options;
-    const child = new AgentProcess(program, {
+    const { post, spawner } = this.#options;
+    const handlers: ExitHandlers = {
       exited: result => {
         this.#removeRunning(effect, child.pid);
         post({ kind: 'exited', effect, ...result });
@@ -143,7 +147,8 @@ export class AgentRunner {
         this.#removeRunning(effect, undefined);
         post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: error.message });
       },
-    });
+    };
+    const child = new AgentProcess(program, handlers, spawner);
     if (child.pid !== undefined) this.#processRecords?.add(child.pid);
     this.#running.set(effect, child);
   }

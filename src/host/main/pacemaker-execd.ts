@@ -4,6 +4,7 @@ import { defineCommand } from '../../tools/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../../tools/tool.ts';
 import { AgentRunner } from '../agents/agent-runner.ts';
 import { AlertRunner } from '../agents/alert-runner.ts';
+import { PosixSpawner } from '../agents/posix-spawn.ts';
 import { defaultAgentFolders } from '../agents/resolve.ts';
 import { readNodeConfiguration } from '../node-configuration.ts';
 import { PacemakerExecd } from '../pacemaker-execd.ts';
@@ -63,6 +64,7 @@ async function runExecutor(folder: string | undefined): Promise<never> {
         folders,
         environment: process.env,
         secretFolder: configuration.paths.secretFolder,
+        spawner: new PosixSpawner(),
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),
