@@ -35,3 +35,9 @@ test('a tool does not run in pacemakerd if it reads or writes files of its calle
   assert.equal(run('cibadmin', '--unknown').result, undefined);
   assert.equal(run('crm_simulate', '-L').result, undefined);
 });
+
+test('of crm_resource, only short commands run in pacemakerd', async () => {
+  assert.equal((await run('crm_resource', '--locate', '-r', 'missing').result)?.exitStatus, 105);
+  for (const option of ['--force-start', '--why', '--restart', '--wait'])
+    assert.equal(run('crm_resource', '--locate', option, '-r', 'web').result, undefined);
+});

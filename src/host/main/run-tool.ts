@@ -7,6 +7,7 @@ import { tool as crmAttribute } from '../../tools/crm-attribute.ts';
 import { tool as crmFailcount } from '../../tools/crm-failcount.ts';
 import { tool as crmMaster } from '../../tools/crm-master.ts';
 import { tool as crmNode } from '../../tools/crm-node.ts';
+import { tool as crmResource } from '../../tools/crm-resource.ts';
 import { tool as crmStandby } from '../../tools/crm-standby.ts';
 import { type COMMON_OPTIONS, executeTool, type Tool } from '../../tools/tool.ts';
 import type { LocalClient } from '../ipc/client-listener.ts';
@@ -17,10 +18,23 @@ type Run = (command: Command, client: LocalClient) => Promise<CommandResult> | u
 /** Options with which a tool uses files or the standard input of its caller. */
 const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe']);
 
+type Condition = (options: readonly string[]) => boolean;
+
+/** Other commands of `crm_resource` can run agents or the scheduler, or wait for the cluster. */
+const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set(['fail', 'locate', 'resource', 'node', 'quiet']);
+
+const isShortResourceCommand: Condition = options =>
+  options.includes('resource') && options.every(option => SHORT_RESOURCE_OPTIONS.has(option));
+
 const createRun =
-  <Options extends typeof COMMON_OPTIONS & OptionDefinitions>(tool: Tool<Options>): Run =>
+  <Options extends typeof COMMON_OPTIONS & OptionDefinitions>(
+    tool: Tool<Options>,
+    accepts: Condition = () => true,
+  ): Run =>
   ({ args, environment }, client) => {
-    if (!isIndependent(tool, args)) return undefined;
+    const options = parseOptions(tool, args);
+    if (options === undefined || options.some(option => CALLER_OPTIONS.has(option)) || !accepts(options))
+      return undefined;
     const output: CommandOutput[] = [];
     const invocation = {
       args,
@@ -38,14 +52,15 @@ const createRun =
     );
   };
 
-function isIndependent<Options extends OptionDefinitions>(
+/** Returns `undefined` for an invalid command line. */
+function parseOptions<Options extends OptionDefinitions>(
   { definition }: Tool<Options>,
   args: readonly string[],
-): boolean {
+): readonly string[] | undefined {
   try {
-    return !parseCommandLine(definition, args).givenOptions.some(option => CALLER_OPTIONS.has(option));
+    return parseCommandLine(definition, args).givenOptions;
   } catch (error) {
-    if (error instanceof UsageError) return false;
+    if (error instanceof UsageError) return undefined;
     throw error;
   }
 }
@@ -57,6 +72,7 @@ const RUNS: ReadonlyMap<string, Run> = new Map([
   ['crm_failcount', createRun(crmFailcount)],
   ['crm_master', createRun(crmMaster)],
   ['crm_node', createRun(crmNode)],
+  ['crm_resource', createRun(crmResource, isShortResourceCommand)],
   ['crm_standby', createRun(crmStandby)],
 ]);
 
