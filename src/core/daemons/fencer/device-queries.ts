@@ -64,10 +64,22 @@ function queryAgents(turn: Turn, query: DeviceQuery): DeviceQuery {
   for (const device of getDevices(turn.state)) {
     if (turn.state.agents.get(device.agent) === 'requested' || calls.has(device.id)) continue;
     if (canFence(device, query.target, turn.env.now) !== 'unknown') continue;
-    calls.set(device.id, queryAgent(turn, device, query.target));
+    const isList = getHostCheck(device) === 'dynamic-list';
+    if (!isList && query.requester.kind === 'preparation') continue;
+    const runningCall = isList ? findRunningCall(turn, device) : undefined;
+    calls.set(device.id, runningCall ?? queryAgent(turn, device, query.target));
   }
   return calls.size === query.calls.size ? query : { ...query, calls };
 }
+
+/** Only the call of a preparation is shared, so that the next fencing does not wait for an agent that hangs. */
+const findRunningCall = ({ state }: Turn, { id }: Device): number | undefined =>
+  state.deviceQueries
+    .find(
+      ({ requester, calls, answers }) =>
+        requester.kind === 'preparation' && calls.has(id) && !answers.has(id),
+    )
+    ?.calls.get(id);
 
 function queryAgent(turn: Turn, device: Device, target: NodeName): number {
   const action = getHostCheck(device) === 'status' ? 'status' : 'list';
@@ -108,8 +120,9 @@ export function recordAgentAnswer(turn: Turn, result: ExecutorResult): boolean {
 }
 
 function answerQuery(turn: Turn, query: DeviceQuery): void {
-  const devices = turn.state.executorConnected ? findCapableDevices(turn, query) : [];
   const { requester } = query;
+  if (requester.kind === 'preparation') return;
+  const devices = turn.state.executorConnected ? findCapableDevices(turn, query) : [];
   if (requester.kind === 'operation') {
     const body = {
       kind: 'offer',

@@ -31,7 +31,7 @@ import type {
 } from '../daemon-messages.ts';
 import { advanceFencings, recordOffer, recordRunResult } from './coordinator.ts';
 import { getTargets, parseTargetList } from './device.ts';
-import { advanceDeviceQueries, recordAgentAnswer } from './device-queries.ts';
+import { advanceDeviceQueries, recordAgentAnswer, startDeviceQuery } from './device-queries.ts';
 import { failStartedRuns, finishAgentRun, startReadyRuns } from './local-runs.ts';
 import {
   handleFenceRequest,
@@ -149,7 +149,7 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
-function handleMembership(turn: Turn, { members, peers: unsorted }: EventOf<'membership'>): void {
+function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: EventOf<'membership'>): void {
   const { peers: previousPeers, members: previousMembers } = turn.state;
   const peers = unsorted.toSorted();
   const names = members.map(({ name }) => name);
@@ -158,6 +158,8 @@ function handleMembership(turn: Turn, { members, peers: unsorted }: EventOf<'mem
     turn,
     previousPeers.filter(peer => !peers.includes(peer)),
   );
+  const lostNode = previousPeers.find(peer => !names.includes(peer));
+  if (lostNode !== undefined && quorate) startDeviceQuery(turn, lostNode, 'reboot', { kind: 'preparation' });
   for (const operation of turn.state.operations.values()) {
     const { target } = operation;
     // A host can be back before its loss is noticed. Then only its new pacemakerd shows that it restarted.

@@ -126,7 +126,7 @@ function finishRun(turn: Turn, run: LocalRun, outcome: Outcome): void {
   multicastRunResult(turn, run.order, outcome);
 }
 
-function multicastRunResult(turn: Turn, { id, run }: FenceRun, outcome: Outcome): void {
+export function multicastRunResult(turn: Turn, { id, run }: FenceRun, outcome: Outcome): void {
   multicast(turn, { kind: 'run-result', id, run, ...outcome });
 }
 

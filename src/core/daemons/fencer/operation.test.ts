@@ -39,3 +39,27 @@ test('a target that joins before the first step has not rejoined', () => {
   const [operation] = cluster.states.get(from)?.operations.values() ?? [];
   assert.deepEqual([cluster.runningAgents.length, operation?.targetRejoined], [1, false]);
 });
+
+test('an order that arrives after the result of its fencing runs no agent and leaves no operation', () => {
+  const cluster = new FencerCluster();
+  const from = nodeName('n1');
+  cluster.requestFencing(from, 'n3');
+  const [operation] = cluster.states.get(from)?.operations.values() ?? [];
+  assert.ok(operation?.run !== undefined);
+  cluster.finishAgent(0);
+  cluster.queue.push({ from, message: operation.run });
+  cluster.settle();
+  assert.deepEqual(cluster.runningAgents, []);
+  assert.equal(cluster.states.get(from)?.operations.size, 0);
+});
+
+test('the targets of a device are listed when a node is lost, and its fencing uses that list', () => {
+  const cluster = new FencerCluster({ devices: [{ id: 'switch', agent: 'fence_x', parameters: {} }] });
+  cluster.join(['n1', 'n2']);
+  const lists = ['n1 switch list', 'n2 switch list'];
+  assert.deepEqual(cluster.listRunningAgents(), lists);
+  cluster.requestFencing('n1', 'n3');
+  assert.deepEqual(cluster.listRunningAgents(), lists);
+  for (const _ of lists) cluster.finishAgent(0, 'n3');
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
+});

@@ -5,7 +5,7 @@ import { type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
-import { acceptRun } from './local-runs.ts';
+import { acceptRun, multicastRunResult } from './local-runs.ts';
 import { CONTROLLER_CLIENT, type FencingOperation } from './state.ts';
 import { log, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
@@ -55,6 +55,12 @@ export function handleMerge(turn: Turn, id: string, into: string): void {
 
 export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRun): void {
   const { id, target, requestedAction: action, client } = order;
+  // An order can arrive after the result of its fencing. No second result would end the operation.
+  if (!turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id)) {
+    if (order.peer === turn.env.node.name)
+      multicastRunResult(turn, order, { ok: false, reason: 'the fencing has already ended' });
+    return;
+  }
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
   const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
     ...{ id, target, action, client, coordinator, origin: coordinator },
@@ -66,10 +72,8 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   // The first step also fences a target that has joined since the request.
   const isFirstStep = operation.hasReceivedRequest && operation.run === undefined;
   const targetRejoined = operation.targetRejoined && !isFirstStep;
-  // An order can arrive after the result of its fencing. No second result would end the operation.
-  const hasEnded = !turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id);
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
-  if (!hasEnded) setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
+  setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
 }
 

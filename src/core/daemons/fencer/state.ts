@@ -110,7 +110,9 @@ export interface DeviceQuery {
   readonly action: FencingAction;
   readonly requester:
     | { readonly kind: 'operation'; readonly id: string; readonly coordinator: NodeName }
-    | { readonly kind: 'client'; readonly client: ClientId; readonly request: number };
+    | { readonly kind: 'client'; readonly client: ClientId; readonly request: number }
+    /** The target was lost: the lists of targets are read while the DC decides about its fencing. */
+    | { readonly kind: 'preparation' };
   readonly until: Instant;
   /** By device: number of the call to its agent, and whether that can fence the target. */
   readonly calls: ReadonlyMap<string, number>;
