@@ -149,7 +149,7 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
 export function isTargetUnresolved(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
   const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
-  const from = migration && findMigrateFrom(draft, resource.id, migration);
+  const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
   return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
 }
 
