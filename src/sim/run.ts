@@ -8,6 +8,7 @@ import { ConstraintOrderChecker } from './checkers/constraint-order.ts';
 import { DurabilityChecker } from './checkers/durability.ts';
 import { ExclusivityChecker } from './checkers/exclusivity.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
+import { watchJoins } from './checkers/joins.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/operations.ts';
 import { SettledChecker } from './checkers/settled.ts';
 import { DcChecker } from './checkers/single-dc.ts';
@@ -126,6 +127,7 @@ class Simulation {
     repairPeriodically(world, this.#random.fork());
     this.#runUntil(() => world.now >= faultFreeTime + this.#settings.faultDuration);
     repairAll(world);
+    watchJoins(world);
     world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
       this.#checkFailCounts();

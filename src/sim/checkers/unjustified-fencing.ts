@@ -41,7 +41,8 @@ export class UnjustifiedFencingChecker extends Checker {
     if (RESTARTS.includes(kind))
       for (const [target, count] of this.#allowed) if (count > 0) this.#allowFencing(target);
     // See `membershipReported`: `pacemakerd` is also absent while its Corosync restarts.
-    this.#isJustified ||= this.#wasAlone && kind === 'upgrade-corosync';
+    if (this.#wasAlone && kind === 'upgrade-corosync')
+      for (const { member } of this.#world.nodes) this.#allowFencing(member.name);
     // A node that stops while its Corosync restarts cannot tell the others.
     const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
     this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
@@ -95,7 +96,8 @@ export class UnjustifiedFencingChecker extends Checker {
       this.#world.fail('unjustified-fencing', `${target} is fenced although nothing has failed`);
     // Clients have fenced the quorum away. The DC requests its fencing only when the targets are back.
     const { nodes } = this.#world;
-    const remaining = nodes.filter(({ isPowered }) => isPowered).length - 1;
-    this.#isJustified ||= nodes.length > 2 && 2 * remaining <= nodes.length;
+    const absent = nodes.filter(({ member, isPowered }) => !isPowered || member.name === target);
+    if (nodes.length > 2 && 2 * absent.length >= nodes.length)
+      for (const { member } of absent) this.#allowFencing(member.name);
   }
 }

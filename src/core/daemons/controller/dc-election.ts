@@ -5,6 +5,8 @@
  *    election is over there is no DC, and orders of the previous one are not started.
  * 2. A starting node waits for a DC's offer until `dc-deadtime` is over, or until all expected nodes have announced
  *    that they have no DC.
+ * 3. A candidate accepts no offer, and votes again. The offer can be from a DC whose term has ended since, and then the
+ *    nodes that have conceded would wait for this candidate until the election times out.
  */
 import { addDuration, milliseconds } from '../../base/time.ts';
 import * as election from '../../cluster/election.ts';
@@ -113,6 +115,10 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
   if (cib === undefined || !view.peers.has(from)) return;
   if (dc !== undefined && dc !== from) {
     log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
+    startElection(turn);
+    return;
+  }
+  if (turn.state.election.kind === 'voting') {
     startElection(turn);
     return;
   }
