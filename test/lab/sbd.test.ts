@@ -59,7 +59,10 @@ async function testSbd(context: TestContext, cluster: Cluster, withDisk: boolean
   const readLog = (host: string) => hosts.execute(host, 'journalctl --merge --identifier sbd --output cat');
   // With a disk, sbd leaves the reset to the other nodes, which can be faster than its report.
   const expectUnhealthy = async (host: string) => {
-    if (!withDisk) assert.match(await readLog(host), /Servant pcmk is outdated/);
+    if (withDisk) return;
+    await waitUntil(`the journal of ${host} has the report of sbd`, async () =>
+      /Servant pcmk is outdated/.test(await readLog(host).catch(() => '')),
+    );
   };
 
   await context.test('healthy nodes are not reset', async () => {
