@@ -192,13 +192,25 @@ export class CibCluster {
       for (const node of this.nodes) this.deliver(node);
   }
 
+  /** Advances the time until a node has sent the writes that wait for further ones. Returns whether there were any. */
+  sendWaitingWrites(): boolean {
+    const node = this.nodes.find(({ isUp, state }) => isUp && state.sendAt !== undefined);
+    if (node === undefined) return false;
+    this.now = Math.max(this.now, node.state.sendAt ?? 0);
+    this.step(node, { kind: 'tick' });
+    return true;
+  }
+
   /** Delivers messages and finishes stores until none is left. */
   settle(): void {
     for (let rounds = 0; rounds < 10_000; rounds += 1) {
       const busy = this.nodes.filter(
         ({ isUp, inbox, stores }) => isUp && (inbox.length > 0 || stores.length > 0),
       );
-      if (busy.length === 0) return;
+      if (busy.length === 0) {
+        if (this.sendWaitingWrites()) continue;
+        return;
+      }
       const node = this.random.pick(busy);
       if (node.inbox.length > 0 && (node.stores.length === 0 || this.random.chance(0.7))) this.deliver(node);
       else this.finishStore(node);

@@ -10,12 +10,14 @@ import { SmallCluster } from './small-cluster.ts';
 export class Bench extends SmallCluster {
   readonly graphs: (readonly GraphAction[])[];
   schedulerRuns = 0;
+  /** Each action of a graph waits for the previous one. */
+  ordersActions = true;
 
   constructor() {
     const graphs: (readonly GraphAction[])[] = [];
     super(['a', 'b', 'c'], undefined, (_cib, transition) => {
       this.schedulerRuns += 1;
-      return createGraph(transition, graphs.shift() ?? []);
+      return createGraph(transition, graphs.shift() ?? [], { isOrdered: this.ordersActions });
     });
     this.graphs = graphs;
     this.run(3000);
@@ -92,12 +94,16 @@ export class Bench extends SmallCluster {
   }
 }
 
-function createGraph(id: number, actions: readonly GraphAction[]): TransitionGraph {
+function createGraph(
+  id: number,
+  actions: readonly GraphAction[],
+  { isOrdered }: { readonly isOrdered: boolean },
+): TransitionGraph {
   const synapses = actions.map((action, index) => ({
     id: index,
     priority: 0,
     actions: [action],
-    inputs: index === 0 ? [] : [{ kind: 'rsc_op' as const, id: index, attributes: {} }],
+    inputs: index === 0 || !isOrdered ? [] : [{ kind: 'rsc_op' as const, id: index, attributes: {} }],
   }));
   return {
     id,

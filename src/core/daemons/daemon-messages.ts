@@ -75,6 +75,8 @@ export interface CibWrite {
   readonly from: Exclude<DaemonName, 'cib'>;
   readonly request: number;
   readonly body: CibRequest;
+  /** Until then the write may wait for others, to share their message. */
+  readonly sendBy?: Instant | undefined;
 }
 
 export interface CibWriteResult {

@@ -10,6 +10,7 @@
  * 5. An instance that is restarted because of an ordering is promoted only by the next transition, but this graph
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
  * 6. An action that precedes an unfencing does not wait for the probes that follow it, although the graph can order it so.
+ * 7. If the limits do not allow all actions that are due, recurring monitors wait: a stopped service is more urgent.
  */
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
@@ -58,7 +59,7 @@ const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
 export function beginTransition(graph: TransitionGraph): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const positions = new Map(actions.map((action, position) => [action.id, position]));
-  const synapses = breakUnfencingLoops(graph.synapses).map(synapse => ({
+  const synapses = putMonitorsLast(breakUnfencingLoops(graph.synapses)).map(synapse => ({
     synapse,
     actions: synapse.actions.map(({ id }) => positions.get(id) ?? 0),
     inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
@@ -75,22 +76,32 @@ export function beginTransition(graph: TransitionGraph): ActiveTransition {
 }
 
 function breakUnfencingLoops(synapses: readonly Synapse[]): readonly Synapse[] {
-  const isUnfencing = (action: GraphAction) => getActionAttribute(action, 'CRM_meta_stonith_action') === 'on';
-  const waitsFor = ({ inputs }: Synapse, { actions }: Synapse) =>
-    inputs.some(input => actions.some(({ id }) => id === input.id));
+  const isUnfencing = (action: GraphAction) =>
+    action.operation === 'stonith' && getFencingAction(action) === 'on';
   let result = synapses;
-  for (const unfencing of synapses.filter(
-    ({ actions, inputs }) => inputs.length > 0 && actions.some(isUnfencing),
-  )) {
-    const later = synapses.filter(synapse => waitsFor(synapse, unfencing)).flatMap(({ actions }) => actions);
-    const probes = new Set(later.filter(({ operation }) => operation === 'monitor').map(({ id }) => id));
+  for (const unfencing of synapses) {
+    if (unfencing.inputs.length === 0 || !unfencing.actions.some(isUnfencing)) continue;
+    const [earlier, own] = [collectIds(unfencing.inputs), collectIds(unfencing.actions)];
+    const later = synapses.flatMap(({ inputs, actions }) =>
+      inputs.some(({ id }) => own.has(id)) ? actions : [],
+    );
+    const probes = collectIds(later.filter(({ operation }) => operation === 'monitor'));
     result = result.map(synapse =>
-      waitsFor(unfencing, synapse)
+      synapse.actions.some(({ id }) => earlier.has(id))
         ? { ...synapse, inputs: synapse.inputs.filter(({ id }) => !probes.has(id)) }
         : synapse,
     );
   }
   return result;
+}
+
+const collectIds = (actions: readonly { readonly id: number }[]): ReadonlySet<number> =>
+  new Set(actions.map(({ id }) => id));
+
+function putMonitorsLast(synapses: readonly Synapse[]): readonly Synapse[] {
+  const startsMonitor = ({ actions }: Synapse) =>
+    actions.some(action => action.operation === 'monitor' && !isProbe(action));
+  return [...synapses.filter(synapse => !startsMonitor(synapse)), ...synapses.filter(startsMonitor)];
 }
 
 /** Monitors for the Promoted role of instances that the graph starts but does not promote. */
@@ -265,3 +276,13 @@ export const getRunningActions = ({ index, phases }: ActiveTransition): readonly
 /** An attribute of the action, such as `CRM_meta_timeout`. */
 export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>
   attributes.find(([key]) => key === name)?.[1];
+
+export const isProbe = (action: GraphAction): boolean =>
+  action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
+
+/** What an action `stonith` does with its node. */
+export function getFencingAction(action: GraphAction): 'on' | 'off' | 'reboot' {
+  const value =
+    getActionAttribute(action, 'CRM_meta_stonith_action') ?? getActionAttribute(action, 'stonith_action');
+  return value === 'on' || value === 'off' ? value : 'reboot';
+}

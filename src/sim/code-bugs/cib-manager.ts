@@ -53,13 +53,7 @@ export const CIB_MANAGER_BUGS = [
   ),
   ...createBugs(
     { file: 'daemons/cib-manager/write.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
-    {
-      'unsent-writes-lost': [
-        'requests that do not fit into one message are never sent',
-        'unsent.slice(batch.length)',
-        '[]',
-      ],
-    },
+    {},
   ),
   ...createBugs(
     { file: 'daemons/cib-manager/local-cib.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
@@ -98,6 +92,26 @@ export const CIB_MANAGER_BUGS = [
         'a failed store is not repeated',
         '    if (turn.agreed !== undefined) startStore(turn, turn.agreed);\n',
         '',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/cib-manager/cib-manager.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
+    {
+      'batch-without-timer': [
+        'a write waits for further ones without a limit',
+        'earliest(state.sendAt, ',
+        'earliest(',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/cib-manager/batch.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
+    {
+      'unsent-writes-lost': [
+        'requests that do not fit into one message are never sent',
+        'turn.state.unsent.slice(batch.length)',
+        '[]',
       ],
     },
   ),

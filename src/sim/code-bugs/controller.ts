@@ -279,4 +279,40 @@ export const CONTROLLER_BUGS = [
       ],
     },
   ),
+  ...createBugs(
+    { file: 'daemons/controller/dc-election.ts', test: 'daemons/controller/dc-election.test.ts' },
+    {
+      'outdated-offer': [
+        'a candidate joins a former DC, and the election does not end',
+        "turn.state.election.kind === 'voting'",
+        'false',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/controller/dc/limits.ts', test: 'daemons/controller/dc/unplanned-stops.test.ts' },
+    {
+      'start-during-stop': [
+        'a new DC starts resources during a stop that the previous DC has ordered',
+        'state.dcState?.hasUnplannedStop === true',
+        'false',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/controller/dc/results.ts', test: 'daemons/controller/dc/fail-counts.test.ts' },
+    {
+      'fail-count-not-awaited': [
+        'the scheduler runs before the CIB has the count of a failure',
+        'awaitFailCount(turn, node);',
+        'return;',
+      ],
+    },
+  ),
+  ...createBugs(
+    { file: 'daemons/controller/controller.ts', test: 'daemons/controller/node/burst.test.ts' },
+    {
+      'probe-never-pending': ['the CIB does not show a slow probe', 'endBurstIfDue(turn);', ''],
+    },
+  ),
 ];

@@ -10,10 +10,12 @@ import {
   type Node,
   startCibCluster,
 } from '../../../testing/cib-cluster.ts';
+import { instant } from '../../base/time.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { versionOf } from '../../cib/version.ts';
 import { element, withAttribute } from '../../xml/element.ts';
 import * as manager from './cib-manager.ts';
+import { deadline } from './cib-manager.ts';
 
 /** Returns a list that grows with each message between the nodes. */
 function recordMessages(cluster: CibCluster): readonly string[] {
@@ -66,6 +68,47 @@ test('writes of many clients share messages and disk writes', () => {
   assert.deepEqual(sent, [...round, ...round, ...round], 'the first write, 100 more, the rest');
   assert.ok(requests.every(request => cluster.replies.get(request)?.ok));
   assertSameCib(cluster);
+});
+
+test('a single client never waits for other writes', () => {
+  const cluster = startCibCluster(1);
+  const sent = recordMessages(cluster);
+  for (const request of [1, 2, 3]) {
+    cluster.request(firstNode(cluster), request, addNode(`x${request}`));
+    assert.equal(sent.at(-1), 'n1 writes');
+    cluster.settle();
+  }
+});
+
+test('after several clients have written, a write waits until all have written again, but not for long', () => {
+  const cluster = startCibCluster(1);
+  const node = firstNode(cluster);
+  const write = (request: number) => cluster.request(node, request, addStatus(`x${request}`));
+  for (const request of [1, 2, 3]) write(request);
+  cluster.settleMessages();
+  assert.deepEqual([...cluster.replies.keys()], [1]);
+  write(4);
+  cluster.settleMessages();
+  assert.deepEqual([...cluster.replies.keys()], [1, 2, 3, 4]);
+  write(5);
+  cluster.settleMessages();
+  assert.ok(!cluster.replies.has(5));
+  assert.ok(Number(deadline(node.state)) <= cluster.now + 50);
+  cluster.settle();
+  assert.ok(cluster.replies.get(5)?.ok);
+});
+
+test('a write of a daemon that may wait is sent with the next write', () => {
+  const cluster = startCibCluster(1);
+  const node = firstNode(cluster);
+  const sent = recordMessages(cluster);
+  const sendBy = instant(cluster.now + 100);
+  cluster.step(node, { kind: 'cib-write', from: 'controller', request: 1, body: addStatus('x'), sendBy });
+  assert.deepEqual([sent.length, deadline(node.state)], [0, sendBy]);
+  cluster.request(node, 2, addStatus('y'));
+  cluster.settleMessages();
+  assert.deepEqual(sent, ['n1 writes', 'n2 progress']);
+  assert.ok(hasMatch(node.state.cib, "//node_state[@id='x']"));
 });
 
 test('a write of a daemon does not wait until earlier writes are on disk', () => {

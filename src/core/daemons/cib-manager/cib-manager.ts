@@ -56,7 +56,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 }
 
 export const deadline = (state: State): Instant | undefined =>
-  earliest(state.checkAt, state.progressRequestAt, storageDeadline(state));
+  earliest(state.sendAt, state.checkAt, state.progressRequestAt, storageDeadline(state));
 
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
@@ -76,9 +76,9 @@ function handleEvent(turn: Turn, event: Event): void {
       break;
     }
     case 'cib-write': {
-      const { from, request: number, body } = event;
+      const { from, request: number, body, sendBy } = event;
       const requester = { kind: 'daemon', name: from, request: number } as const;
-      handleRequest(turn, { requester, body, identity: DAEMON_IDENTITIES[from] });
+      handleRequest(turn, { requester, body, identity: DAEMON_IDENTITIES[from], sendBy });
       break;
     }
     case 'cib-stored':

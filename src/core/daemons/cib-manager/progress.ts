@@ -5,6 +5,7 @@
 import { addDuration, milliseconds } from '../../base/time.ts';
 import type { Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
+import { expectWriters } from './batch.ts';
 import { areEnough } from './holders.ts';
 import { readProgress } from './local-cib.ts';
 import type { Agreed, View } from './state.ts';
@@ -108,6 +109,7 @@ function replyToSafeWrites(turn: Turn): boolean {
   const { pending: writes, view } = turn.state;
   if (agreed === undefined || writes.size === 0) return false;
   const pending = new Map(writes);
+  let answeredClients = 0;
   for (const [call, write] of writes) {
     const { requester, target, output } = write;
     if (target === undefined) continue;
@@ -117,11 +119,13 @@ function replyToSafeWrites(turn: Turn): boolean {
       : settleUnsavedWrite(turn, agreed, write);
     if (outcome === 'wait') continue;
     pending.delete(call);
+    if (requester.kind === 'client') answeredClients += 1;
     if (outcome === 'confirmed')
       turn.reply(requester, output === undefined ? { ok: true } : { ok: true, output });
   }
   if (pending.size === writes.size) return false;
   turn.set({ pending });
+  if (answeredClients > 0) expectWriters(turn, answeredClients);
   return true;
 }
 

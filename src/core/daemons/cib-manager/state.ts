@@ -25,6 +25,10 @@ export interface State {
   readonly pending: ReadonlyMap<number, PendingWrite>;
   /** Requests that wait for an agreement, or for earlier writes of this node. */
   readonly unsent: readonly Request[];
+  /** Present while the unsent writes wait only for further ones, see `batch.ts`. */
+  readonly sendAt: Instant | undefined;
+  /** The number of clients that were writing at the last reply, and until when their next writes are awaited. */
+  readonly expectedWriters: { readonly count: number; readonly until: Instant } | undefined;
   /** Writes received without an agreement, in their order; applied after the next agreement. */
   readonly deferredWrites: readonly { readonly from: NodeName; readonly write: CibWriteMessage }[];
   readonly snapshots: readonly Snapshot[];
@@ -108,6 +112,7 @@ export interface Request {
   readonly requester: Requester;
   readonly body: CibRequest;
   readonly identity: ClientIdentity;
+  readonly sendBy?: Instant | undefined;
 }
 
 export interface PendingWrite {
@@ -145,6 +150,8 @@ export const INITIAL_STATE: State = {
   storing: undefined,
   storageProblem: undefined,
   stored: undefined,
+  sendAt: undefined,
+  expectedWriters: undefined,
   checkAt: undefined,
   progressRequestAt: undefined,
 };

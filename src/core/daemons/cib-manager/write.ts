@@ -8,8 +8,8 @@ import { type Lineage, UNKNOWN_LINEAGE } from '../../cib/version.ts';
 import type { CibWriteMessage, Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
-import { estimateLength } from '../../xml/length.ts';
 import { userOf } from '../client-access.ts';
+import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { isDaemon } from './daemon-identities.ts';
 import { announceChange, mustPersist, saveSnapshot, storeCibIfNeeded } from './local-cib.ts';
@@ -21,8 +21,6 @@ import type { Turn } from './turn.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;
-/** Writes in one message, and the length of their data at which no further one is added. */
-const MAX_BATCH = { writes: 100, characters: 256 * 1024 };
 
 /** Time between a write and the comparison of the CIB between peers. */
 const CHECK_DELAY = seconds(60);
@@ -48,17 +46,10 @@ function answerQuery(turn: Turn, { requester, body, identity }: Request): void {
   turn.reply(requester, outcome.ok ? { ok: true, ...outputOf(outcome) } : createRefusal(outcome));
 }
 
-/**
- * Ends each step: sends the waiting writes in one message when all earlier ones are answered. So the writes of many clients
- * share messages and disk writes. Writes of daemons only wait until the previous message has arrived: a slow disk must not
- * delay the recovery of services.
- */
+/** Ends each step: sends the writes that are due in one message. */
 export function sendUnsentWrites(turn: Turn): void {
-  const { unsent, pending, peersReadBatches } = turn.state;
-  if (turn.agreed === undefined || unsent.length === 0 || isMessageInFlight(turn)) return;
-  if (pending.size > 0 && unsent.every(({ requester }) => requester.kind === 'client')) return;
-  const batch = selectBatch(unsent);
-  turn.set({ unsent: unsent.slice(batch.length) });
+  const batch = takeBatch(turn);
+  if (batch.length === 0) return;
   const writes: CibWriteMessage[] = [];
   let expectedCib = turn.cib;
   for (const request of batch) {
@@ -69,23 +60,8 @@ export function sendUnsentWrites(turn: Turn): void {
   }
   // All were refused: the next ones need not wait.
   if (writes.length === 0) sendUnsentWrites(turn);
-  else if (peersReadBatches) turn.multicast({ kind: 'writes', writes });
+  else if (turn.state.peersReadBatches) turn.multicast({ kind: 'writes', writes });
   else for (const write of writes) turn.multicast(write);
-}
-
-function selectBatch(requests: readonly Request[]): readonly Request[] {
-  let characters = 0;
-  const end = requests.findIndex(({ body: { input } }, index) => {
-    const isFull = index >= MAX_BATCH.writes || characters >= MAX_BATCH.characters;
-    characters += input === undefined ? 0 : estimateLength(input);
-    return isFull;
-  });
-  return end < 0 ? requests : requests.slice(0, end);
-}
-
-function isMessageInFlight({ state: { pending, nextCall } }: Turn): boolean {
-  const lastWrite = pending.get(nextCall - 1);
-  return lastWrite !== undefined && lastWrite.target === undefined;
 }
 
 /**

@@ -11,6 +11,7 @@
  * 4. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
  *    when that write is durable.
  */
+
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -47,6 +48,7 @@ import {
 } from './dc-election.ts';
 import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
+import { endBurstIfDue } from './node/burst.ts';
 import {
   checkExecutor,
   endExecutorCheck,
@@ -132,6 +134,7 @@ export function deadline(state: State): Instant | undefined {
     shutdown === undefined ? undefined : executorStartDeadline(state),
     join?.phase === 'accepted' ? join.executorDeadline : undefined,
     local.rewriteAt,
+    local.burst?.until,
     executorCheckDeadline(state),
     loadCheckDeadline(state),
     ...local.waitingOrders.map(({ deadline }) => deadline),
@@ -205,6 +208,7 @@ function continueWork(turn: Turn): void {
   trackIncomingMigrations(turn);
   startWaitingOrders(turn);
   probeUnrecordedResources(turn);
+  endBurstIfDue(turn);
   rewriteHistory(turn);
   reportLoad(turn);
   checkExecutor(turn);

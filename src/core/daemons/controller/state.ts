@@ -98,6 +98,8 @@ export interface LocalState {
   readonly nextCall: number;
   /** Operations that the executor has not finished, by call. */
   readonly running: ReadonlyMap<number, ExecutorAction>;
+  /** The operations that were last started together, see `node/burst.ts`. */
+  readonly burst: { readonly firstCall: number; readonly until: Instant } | undefined;
   /** Transition keys of orders to cancel a recurring operation, by operation key. */
   readonly cancelling: ReadonlyMap<string, string>;
   /** Parameters that each resource was last started with. It is stopped with the same ones. */
@@ -203,6 +205,8 @@ export interface DcState {
   readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
   readonly notBefore: Instant;
+  /** The scheduler does not run until the attributes of this node have changed, or until this time. */
+  readonly awaitedFailCount: { readonly node: NodeName; readonly until: Instant } | undefined;
   /** When to retry a write that was refused. */
   readonly retryWriteAt: Instant | undefined;
   /** Number of the last transition. */
@@ -212,6 +216,8 @@ export interface DcState {
   /** The scheduler run in progress. */
   readonly computing: { readonly effect: EffectId; readonly transition: number } | undefined;
   readonly activeTransition: ActiveTransition | undefined;
+  /** Of the active transition, see `dc/unplanned-stops.ts`. */
+  readonly hasUnplannedStop: boolean;
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
@@ -265,6 +271,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   reloadRules: new Map(),
   metadataRequests: new Map(),
   unsavedResults: [],
+  burst: undefined,
   listing: undefined,
   executorCheck: undefined,
   history: undefined,
@@ -312,10 +319,12 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   notBefore: now,
   lastTransition: 0,
   followUps: 0,
+  hasUnplannedStop: false,
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),
   joinDeadline: undefined,
+  awaitedFailCount: undefined,
   retryWriteAt: undefined,
   computing: undefined,
   activeTransition: undefined,

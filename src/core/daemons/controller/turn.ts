@@ -1,4 +1,5 @@
 /** Context of one `step` of the controller: its state so far, the effects it returns, and functions that change both. */
+import type { Instant } from '../../base/time.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
@@ -74,13 +75,18 @@ export function stopController(turn: Turn, reason: string): void {
 }
 
 /** `purpose` selects the handler of the outcome, see `handleWriteOutcome`. */
-export function writeCib(turn: Turn, body: Omit<CibRequest, 'kind'>, purpose: WritePurpose): void {
+export function writeCib(
+  turn: Turn,
+  body: Omit<CibRequest, 'kind'>,
+  purpose: WritePurpose,
+  sendBy?: Instant,
+): void {
   const request = turn.state.nextRequest;
   const pendingWrites = new Map(turn.state.pendingWrites).set(request, purpose);
   updateState(turn, { nextRequest: request + 1, pendingWrites });
   turn.effects.push({
     kind: 'send-to-cib',
-    body: { kind: 'cib-write', from: 'controller', request, body: { kind: 'cib', ...body } },
+    body: { kind: 'cib-write', from: 'controller', request, body: { kind: 'cib', ...body }, sendBy },
   });
 }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createRunningBench } from '../../../../testing/controller-bench.ts';
 import { TEST_HOST } from '../../../../testing/host-properties.ts';
 import { Random } from '../../../base/random.ts';
 import { instant } from '../../../base/time.ts';
@@ -43,4 +44,17 @@ test('a failed start or stop makes the fail count infinite, other operations add
 test('a failure reported by an administrator counts for all operations', () => {
   assert.equal(countOf('asyncmon', { transition: -1 }), 'value++');
   assert.equal(countOf('asyncmon', { transition: 3 }), undefined);
+});
+
+test('after a failure, the scheduler runs as soon as the CIB has the fail count, and not before', () => {
+  const { bench, running } = createRunningBench();
+  const runsBefore = bench.schedulerRuns;
+  running.delete('b');
+  for (let waited = 0; !bench.attributes('b').includes('fail-count-r#monitor_10000=1'); waited += 1) {
+    assert.ok(waited < 20_000);
+    assert.equal(bench.schedulerRuns, runsBefore);
+    bench.run(1);
+  }
+  bench.run(10);
+  assert.equal(bench.schedulerRuns, runsBefore + 1);
 });

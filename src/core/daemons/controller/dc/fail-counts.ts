@@ -3,7 +3,10 @@
  *
  * 1. The DC sends every failure that it finds in the CIB to the attribute managers, and they count each failure once. So a
  *    failure recorded without a DC is counted by the next DC, and none is counted twice when a node rewrites its history.
+ * 2. The scheduler waits for the count of a new failure. A transition without it would be aborted, possibly between the
+ *    stop and the start of the resource, which then has no stickiness and may move.
  */
+import { addDuration, milliseconds } from '../../../base/time.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import {
   isFailure,
@@ -18,8 +21,23 @@ import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { nodeStateOf } from '../node/history.ts';
 import type { Options } from '../options.ts';
-import { log, type Turn } from '../turn.ts';
+import { log, type Turn, updateDcState } from '../turn.ts';
 import { resultIdentity } from './cib-changes.ts';
+
+/** No attribute changes if the failure was counted before. */
+const FAIL_COUNT_TIMEOUT = milliseconds(250);
+
+/** Further failures do not extend the wait. */
+export function awaitFailCount(turn: Turn, node: NodeName): void {
+  if (turn.state.dcState?.awaitedFailCount !== undefined) return;
+  updateDcState(turn, { awaitedFailCount: { node, until: addDuration(turn.env.now, FAIL_COUNT_TIMEOUT) } });
+}
+
+/** Called when attributes of the node have changed in the CIB. */
+export function confirmFailCount(turn: Turn, node: string): void {
+  if (turn.state.dcState?.awaitedFailCount?.node === node)
+    updateDcState(turn, { awaitedFailCount: undefined });
+}
 
 /** Counts the failures in the history of a node that has just joined. */
 export function countRecordedFailures(turn: Turn, node: NodeName): void {
@@ -32,21 +50,21 @@ export function countRecordedFailures(turn: Turn, node: NodeName): void {
   }
 }
 
-/** `ignored`: sets `last-failure` only (`on-fail=ignore`). */
+/** `ignored`: sets `last-failure` only (`on-fail=ignore`). Returns whether the failure counts. */
 export function countFailure(
   turn: Turn,
   node: NodeName,
   record: OperationRecord,
   { ignored }: { readonly ignored: boolean },
-): void {
+): boolean {
   const { operationKey } = record;
   const parsed = parseOperationKey(operationKey);
-  if (parsed === undefined) return;
+  if (parsed === undefined) return false;
   const { resource, operation, interval } = parsed;
   // Failures by `crm_resource --fail` count for all operations.
   const isReportedByTool = parseTransitionKey(record.transitionKey)?.transition === OUTSIDE_TRANSITION;
   const count = failCountValue(turn.state.options, operation, interval, isReportedByTool);
-  if (count === undefined) return;
+  if (count === undefined) return false;
   log(turn, 'info', `${operationKey} failed on ${node}`);
   const failure = {
     kind: 'failure',
@@ -57,6 +75,7 @@ export function countFailure(
     epochSeconds: Math.max(Math.floor(turn.env.now / 1000), record.lastChange ?? 0),
   } as const;
   turn.effects.push({ kind: 'send-to-attributes', body: ignored ? failure : { ...failure, count } });
+  return true;
 }
 
 /** Change of the fail count. Absent: the failure does not count, such as that of a probe or a notification. */

@@ -12,6 +12,7 @@ import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
   abortActions,
   getActionAttribute,
+  getFencingAction,
   INFINITE_PRIORITY,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -32,7 +33,7 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
   const activeTransition = dcState?.activeTransition;
   if (dcState === undefined || activeTransition === undefined || action.node === undefined) return;
   const target = nodeName(action.node.name);
-  const fencingAction = fencingActionOf(action);
+  const fencingAction = getFencingAction(action);
   const { settings } = activeTransition.graph;
   const timeout =
     parseMilliseconds(settings['fencing-timeout'] ?? settings['stonith-timeout']) ?? DEFAULT_TIMEOUT;
@@ -61,12 +62,6 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
       ...(delay > 0 ? { delay } : {}),
     },
   });
-}
-
-function fencingActionOf(action: GraphAction): 'on' | 'off' | 'reboot' {
-  const value =
-    getActionAttribute(action, 'CRM_meta_stonith_action') ?? getActionAttribute(action, 'stonith_action');
-  return value === 'on' || value === 'off' ? value : 'reboot';
 }
 
 /** Digests of the devices that unfence the node. If they change, the scheduler unfences it again. */

@@ -9,6 +9,7 @@
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
  * 5. A node gets no more parallel actions than its load allows, and at least one.
+ * 6. No resource starts during a stop that the transition does not contain (`unplanned-stops.ts`).
  */
 import { sectionOf } from '../../../cib/sections.ts';
 import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
@@ -18,6 +19,7 @@ import {
   type ActiveTransition,
   getActionAttribute,
   getActionPhase,
+  isProbe,
   type Limits,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -25,6 +27,7 @@ import { findMigrationsTo } from '../migration/protocol.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
+import { isActivation } from './unplanned-stops.ts';
 
 /** `ready`: the CIB has the present state of the cluster. */
 export function limitsFor(
@@ -50,6 +53,7 @@ export function limitsFor(
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
       if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return false;
+      if (state.dcState?.hasUnplannedStop === true && isActivation(action)) return false;
       if (mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action)) return false;
       return findBusyNodes(action).every(busyNode => {
         const runningOnNode = running.filter(
@@ -68,11 +72,11 @@ const UNKNOWN_LOAD: LoadReport = { level: 'normal', actionLimit: 1 };
 
 /** The nodes that have work with the action: for a migration both. */
 function findBusyNodes(action: GraphAction): readonly NodeName[] {
-  const partners = ['CRM_meta_migrate_source', 'CRM_meta_migrate_target'].flatMap(
-    name => getActionAttribute(action, name) ?? [],
-  );
-  if (isMigration(action) && action.routerNode === undefined && partners.length > 0) {
-    return partners.map(nodeName);
+  if (isMigration(action) && action.routerNode === undefined) {
+    const partners = ['CRM_meta_migrate_source', 'CRM_meta_migrate_target'].flatMap(
+      name => getActionAttribute(action, name) ?? [],
+    );
+    if (partners.length > 0) return partners.map(nodeName);
   }
   const node = nodeOf(action);
   return node === undefined ? [] : [node];
@@ -123,9 +127,6 @@ function hasOpenProbe(activeTransition: ActiveTransition, { resource }: GraphAct
       isOpen(activeTransition, action),
   );
 }
-
-const isProbe = (action: GraphAction): boolean =>
-  action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
 
 const isOpen = (activeTransition: ActiveTransition, { id }: GraphAction): boolean =>
   ['waiting', 'running'].includes(getActionPhase(activeTransition, id));

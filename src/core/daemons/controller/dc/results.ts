@@ -22,12 +22,13 @@ import {
   findSynapse,
   getActionAttribute,
   getActionPhase,
+  getFencingAction,
   recordResult,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
 import type { CibChange } from './cib-changes.ts';
-import { countFailure, isFailureIgnored } from './fail-counts.ts';
+import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { requestTransition } from './transition-requests.ts';
 
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {
@@ -40,6 +41,7 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         requestTransition(turn, 'a ticket changed');
         break;
       case 'attributes':
+        confirmFailCount(turn, change.node);
         if (!isFencedByTransition(turn, change.node)) {
           requestTransition(turn, `attributes of ${change.node} changed`);
         }
@@ -77,7 +79,7 @@ function isFencedByTransition(turn: Turn, node: string): boolean {
     action =>
       action.operation === 'stonith' &&
       action.node?.name === node &&
-      getActionAttribute(action, 'CRM_meta_stonith_action') !== 'on' &&
+      getFencingAction(action) !== 'on' &&
       getActionPhase(activeTransition, action.id) !== 'waiting',
   );
 }
@@ -88,7 +90,8 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
   const failed = isFailure(record);
   const description = `${record.operationKey} on ${node}`;
   const action = completeMatchingAction(turn, magic.key, { description, failed, record });
-  if (failed) countFailure(turn, node, record, { ignored: isFailureIgnored(action) });
+  if (failed && countFailure(turn, node, record, { ignored: isFailureIgnored(action) }))
+    awaitFailCount(turn, node);
 }
 
 interface Result {

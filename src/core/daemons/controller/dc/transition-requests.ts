@@ -8,7 +8,8 @@ export function requestTransition(turn: Turn, reason: string): void {
   if (dcState === undefined) return;
   if (dcState.transitionRequest === undefined) {
     log(turn, 'info', `new transition requested: ${reason}`);
-    const settledAt = addDuration(turn.env.now, turn.state.options.transitionDelay);
+    const { transitionDelay } = turn.state.options;
+    const settledAt = transitionDelay > 0 ? addDuration(turn.env.now, transitionDelay) : dcState.notBefore;
     updateDcState(turn, {
       transitionRequest: reason,
       followUps: 0,

@@ -38,3 +38,17 @@ test('a node is ordered to exit only when the CIB has its shutdown', () => {
     bench.run(1);
   }
 });
+
+test('the first changes after a quiet time are scheduled at once, later ones together', () => {
+  const bench = new Bench();
+  bench.run(5000);
+  const runsBefore = bench.schedulerRuns;
+  const runs = Array.from({ length: 50 }, (_, index) => {
+    const input = element('node', { id: `x${index}`, uname: `x${index}` });
+    bench.request('a', { kind: 'cib', operation: 'create', section: 'nodes', input });
+    bench.run(20);
+    return bench.schedulerRuns - runsBefore;
+  });
+  assert.deepEqual(runs.slice(0, 4), [1, 2, 3, 3]);
+  assert.ok(Math.max(...runs) <= 13);
+});

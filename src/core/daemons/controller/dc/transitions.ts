@@ -8,7 +8,7 @@
  *    the next one start.
  * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do.
  */
-import { addDuration, earliest, type Instant, milliseconds, seconds } from '../../../base/time.ts';
+import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import {
   type ActiveTransition,
   beginTransition,
@@ -27,9 +27,12 @@ import { limitsFor } from './limits.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { enforceActionTimeouts } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
+import { findUnplannedStop } from './unplanned-stops.ts';
 
-/** Changes of the CIB often come in groups: one scheduler run covers them. */
-const MIN_SCHEDULER_INTERVAL = milliseconds(100);
+/** While the CIB keeps changing, one scheduler run covers the changes of this time. */
+const SCHEDULER_INTERVAL = milliseconds(100);
+/** After a quiet time, so many further runs follow the first one without that interval: a recovery can need several. */
+const PROMPT_RUNS = 2;
 
 /** Each round starts at least one action, because some actions end at once and allow others to start. */
 const MAX_ROUNDS = 100_000;
@@ -155,14 +158,16 @@ function runScheduler(turn: Turn): void {
   const { transitionRequest, activeTransition, computing, notBefore, recheckAt } = dcState;
   if (activeTransition !== undefined || computing !== undefined) return;
   const isRecheckDue = recheckAt !== undefined && recheckAt <= turn.env.now;
-  if ((transitionRequest === undefined && !isRecheckDue) || notBefore > turn.env.now) return;
+  if ((transitionRequest === undefined && !isRecheckDue) || findEarliestRun(dcState) > turn.env.now) return;
+  const intervalStart = instant(Math.max(notBefore, turn.env.now - PROMPT_RUNS * SCHEDULER_INTERVAL));
   const transition = dcState.lastTransition + 1;
   updateDcState(turn, {
     transitionRequest: undefined,
     recheckAt: undefined,
+    awaitedFailCount: undefined,
     lastTransition: transition,
     computing: { effect: nextEffect, transition },
-    notBefore: addDuration(turn.env.now, MIN_SCHEDULER_INTERVAL),
+    notBefore: addDuration(intervalStart, SCHEDULER_INTERVAL),
   });
   updateState(turn, { nextEffect: nextEffect + 1 });
   turn.effects.push({
@@ -173,6 +178,9 @@ function runScheduler(turn: Turn): void {
     transition,
   });
 }
+
+const findEarliestRun = ({ notBefore, awaitedFailCount }: DcState): Instant =>
+  instant(Math.max(notBefore, awaitedFailCount?.until ?? notBefore));
 
 /** `no-quorum-policy=fence` applies only to a partition that has had quorum, and not to a starting cluster. */
 function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement): XmlElement {
@@ -189,8 +197,12 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
   for (const problem of problems) log(turn, 'warning', problem.replace(/^warning: /, ''));
   const count = graph.synapses.length;
   log(turn, count > 0 ? 'notice' : 'info', `transition ${transition} starts: ${count} actions`);
+  const activeTransition = beginTransition({ ...graph, id: transition });
+  const unplannedStop = findUnplannedStop(turn.state, activeTransition.index.actions);
+  if (unplannedStop !== undefined) log(turn, 'notice', `starts wait for the result of ${unplannedStop}`);
   updateDcState(turn, {
-    activeTransition: beginTransition({ ...graph, id: transition }),
+    activeTransition,
+    hasUnplannedStop: unplannedStop !== undefined,
     actionDeadlines: new Map(),
   });
   publishTransition(turn, transition, 'active');
@@ -210,7 +222,7 @@ export function dcDeadlines({ dcState, view }: ControllerState): readonly (Insta
     dcState.stallDeadline,
     dcState.joinDeadline,
     dcState.retryWriteAt,
-    isIdle && dcState.transitionRequest !== undefined ? dcState.notBefore : undefined,
+    isIdle && dcState.transitionRequest !== undefined ? findEarliestRun(dcState) : undefined,
     isIdle ? dcState.recheckAt : undefined,
     ...view.graceEnds.values(),
   ];

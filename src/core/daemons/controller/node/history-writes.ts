@@ -3,7 +3,7 @@
  * that no attribute of an earlier operation is left in it.
  */
 
-import { addDuration, seconds } from '../../../base/time.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
@@ -17,7 +17,12 @@ type HistoryWrite = Extract<WritePurpose, { readonly kind: 'history' }>;
 const RETRY_DELAY = seconds(1);
 
 /** Writes the history of one resource. The given results are acknowledged to the executor when the write is durable. */
-export function writeResourceHistory(turn: Turn, resource: string, results: readonly number[]): void {
+export function writeResourceHistory(
+  turn: Turn,
+  resource: string,
+  results: readonly number[],
+  sendBy?: Instant,
+): void {
   const { id } = turn.env.node;
   const history = turn.state.local.history?.get(resource);
   const purpose = { kind: 'history', resource, results } as const;
@@ -25,9 +30,14 @@ export function writeResourceHistory(turn: Turn, resource: string, results: read
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });
   } else if (isInCib(turn.state, id, resource)) {
-    writeCib(turn, { operation: 'replace', xpath, input: formatResource(resource, history) }, purpose);
+    writeCib(
+      turn,
+      { operation: 'replace', xpath, input: formatResource(resource, history) },
+      purpose,
+      sendBy,
+    );
   } else {
-    addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose);
+    addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose, sendBy);
   }
 }
 
@@ -42,10 +52,10 @@ function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resour
 }
 
 /** Merges an `lrm` element into this node's `node_state`. */
-function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite): void {
+function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: Instant): void {
   const { id, name: uname } = turn.env.node;
   const input = element('status', {}, [element('node_state', { id, uname }, [lrm])]);
-  writeCib(turn, { operation: 'modify', section: 'status', input, allowCreate: true }, purpose);
+  writeCib(turn, { operation: 'modify', section: 'status', input, allowCreate: true }, purpose, sendBy);
 }
 
 export function handleHistoryWrite(

@@ -9,6 +9,7 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';
 import { send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { addToBurst } from './burst.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { requestMetadata } from './metadata.ts';
@@ -92,12 +93,15 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   }
   const action = createExecutorAction(turn, order);
   const { resource, operation, interval } = action;
+  addToBurst(turn, action.call);
   updateLocal(turn, {
     nextCall: local.nextCall + 1,
     running: new Map(local.running).set(action.call, action),
   });
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
-  if (operation !== 'notify') recordPending(turn, action);
+  // `burst.ts` writes the record of a monitor.
+  if (operation === 'monitor') addPendingRecord(turn, action);
+  else if (operation !== 'notify') recordPending(turn, action);
   if (operation === 'start') requestMetadata(turn, action);
   sendToExecutor(turn, { kind: 'execute', action });
 }
@@ -181,6 +185,12 @@ function cancelRecurringOperations(turn: Turn, resource: string): void {
 
 /** Records an operation before it starts: if the DC is lost meanwhile, the next DC waits for the result. */
 export function recordPending(turn: Turn, action: ExecutorAction): void {
+  if (turn.state.local.history === undefined) return;
+  addPendingRecord(turn, action);
+  writeResourceHistory(turn, action.resource, []);
+}
+
+function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
   const records = createRecords({
@@ -194,7 +204,6 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
     origin: 'record_pending_op',
   });
   updateLocal(turn, { history: withRecords(history, action.resource, agentOf(action), records) });
-  writeResourceHistory(turn, action.resource, []);
 }
 
 export const agentOf = ({ agent }: ExecutorAction): ResourceHistory['agent'] => ({

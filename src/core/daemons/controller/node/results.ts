@@ -6,7 +6,7 @@ import {
   type OperationResult,
   replacesLastRecord,
 } from '../../../history/format-record.ts';
-import { isProbe } from '../../../history/operation-record.ts';
+import { isFailure, isProbe } from '../../../history/operation-record.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
@@ -14,6 +14,7 @@ import { attribute, child, walk } from '../../../xml/element.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { History } from '../state.ts';
 import { sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { findBurstEnd } from './burst.ts';
 import { nodeStateOf, withLock, withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
@@ -91,7 +92,8 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   const lock = findShutdownLock(turn, result);
   if (lock !== undefined) newHistory = withLock(newHistory, resource, lock);
   updateLocal(turn, { history: newHistory });
-  writeResourceHistory(turn, resource, [result.result]);
+  const sendBy = records.some(isFailure) ? undefined : findBurstEnd(turn);
+  writeResourceHistory(turn, resource, [result.result], sendBy);
 }
 
 const isSuccess = ({ status, exitStatus }: ExecutorResult): boolean =>

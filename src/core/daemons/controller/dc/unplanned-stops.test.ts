@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { milliseconds } from '../../../base/time.ts';
+import { FEATURE_SET } from '../../../model/version.ts';
+import { findUnplannedStop } from './unplanned-stops.ts';
+
+const start = createAction(1, 'c', 'start');
+const otherStart = { ...start, operationKey: 'other_start_0', resource: { ...start.resource, id: 'other' } };
+
+function createStoppingBench() {
+  const { bench } = createRunningBench();
+  bench.agent = (_node, _resource, operation) => (operation === 'stop' ? undefined : 0);
+  bench.startTransition(createAction(1, 'b', 'stop', { CRM_meta_timeout: '600000' }));
+  bench.run(1000);
+  return bench;
+}
+
+test('a running stop is unplanned unless the transition stops the resource on that node', () => {
+  const state = createStoppingBench().controller('a');
+  assert.equal(findUnplannedStop(state, [otherStart]), 'r_stop_0 on b');
+  assert.equal(findUnplannedStop(state, [otherStart, createAction(2, 'c', 'stop')]), 'r_stop_0 on b');
+  assert.equal(findUnplannedStop(state, [otherStart, createAction(2, 'b', 'stop')]), undefined);
+});
+
+test('a new DC starts no resource during a stop that the previous DC has ordered', () => {
+  const bench = createStoppingBench();
+  const vote = { kind: 'vote', round: 9, featureSet: FEATURE_SET, uptime: milliseconds(0) } as const;
+  bench.stepSupervisor(bench.node('a'), {
+    kind: 'message',
+    from: bench.node('c').name,
+    message: { to: 'controller', body: vote },
+  });
+  bench.run(1000);
+  bench.startTransition(otherStart);
+  bench.run(1000);
+  assert.ok(bench.log.some(line => line.includes('starts wait for the result of r_stop_0 on b')));
+  assert.ok(!bench.node('c').agentRuns.includes('other start'));
+});
