@@ -26,6 +26,8 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #faults = new Set<FaultKind>();
   /** For each node, the number of requests by clients and of their repetitions that were not carried out yet. */
   readonly #allowed = new Map<NodeName, number>();
+  /** Targets of a fencing whose result was lost. */
+  readonly #unconfirmed = new Set<NodeName>();
 
   constructor(world: World) {
     super();
@@ -49,6 +51,12 @@ export class UnjustifiedFencingChecker extends Checker {
   }
 
   override membershipReported({ members }: EventOf<'membership'>): void {
+    // The DC has no proof for the loss of such a node. Its request is not merged with one whose target has rejoined.
+    for (const target of this.#unconfirmed) {
+      if (members.some(({ name }) => name === target)) continue;
+      this.#unconfirmed.delete(target);
+      this.#allowFencing(target);
+    }
     // After a long restart of its Corosync, a node has all others as lost, and does not wait for their `pacemakerd`.
     this.#wasAlone ||= members.length === 1 && this.#faults.has('upgrade-corosync');
     this.#isJustified ||=
@@ -78,9 +86,10 @@ export class UnjustifiedFencingChecker extends Checker {
       this.#allowFencing(request.target);
   }
 
-  /** Another peer repeats the fencing, and the running agent switches the target off, too. */
   override fencingResultLost(target: NodeName): void {
+    // Another peer repeats the fencing, and the running agent switches the target off, too.
     this.#allowFencing(target);
+    this.#unconfirmed.add(target);
   }
 
   #allowFencing(target: NodeName): void {

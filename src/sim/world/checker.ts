@@ -22,7 +22,7 @@ export class Checker {
   faultInjected(_kind: FaultKind): void {}
   /** A fence device switches the node off. */
   powerSwitchedOff(_target: NodeName): void {}
-  /** `pacemakerd` or the executor has ended while a fence agent runs. The device may act, but no peer gets the result. */
+  /** A fence agent has timed out, or its `pacemakerd` or executor has ended. The device may act, but no peer gets the result. */
   fencingResultLost(_target: NodeName): void {}
   /** A fence agent has reported success. */
   nodeFenced(_target: NodeName, _action: string): void {}

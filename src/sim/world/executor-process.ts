@@ -73,12 +73,13 @@ export class ExecutorProcess {
   }
 
   #reportLostFencings(): void {
-    for (const { fencing, action, run } of this.#children.values()) {
-      if (fencing && switchesOff(action)) {
-        const target = readFencingTarget(run.parameters);
-        this.#node.world.notifyCheckers(checker => checker.fencingResultLost(target));
-      }
-    }
+    for (const child of this.#children.values()) this.#reportLostFencing(child);
+  }
+
+  #reportLostFencing({ fencing, action, run }: AgentChild): void {
+    if (!fencing || !switchesOff(action)) return;
+    const target = readFencingTarget(run.parameters);
+    this.#node.world.notifyCheckers(checker => checker.fencingResultLost(target));
   }
 
   /** The process ends, and its running agents with it. */
@@ -158,6 +159,7 @@ export class ExecutorProcess {
     if (child === undefined || (signal === 'TERM' && child.plan.ignoresTerm)) return;
     this.#scheduleForChild(child, this.#node.random.within(1, 30), () => {
       this.#children.delete(effect);
+      this.#reportLostFencing(child);
       this.#reportEnd(child, undefined);
       this.handle({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
     });
