@@ -143,11 +143,13 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
 }
 
 /**
- * Whether the target of a `migrate_to` still has the pending record of this migration. A failure must not expire until
- * then: only the failure makes the scheduler stop the resource on the target.
+ * Whether this record is the only sign that the resource may be active on the target of a migration, so that it must not
+ * expire: a `migrate_to` whose target still has the pending record, or that pending record when the source has moved on.
  */
 export function isTargetUnresolved(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
+  if (record.operation === 'migrate_from')
+    return record.executionStatus === EXECUTION.pending && sourceMovedOn(result);
   const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
   const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
   return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;

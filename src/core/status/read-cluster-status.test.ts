@@ -220,18 +220,29 @@ test('rules are evaluated in the time zone of the host', () => {
   assert.equal(isInMaintenance(60), true);
 });
 
+const EXPIRING = PRIMITIVE.replace(
+  '/>',
+  '><meta_attributes id="t"><nvpair id="t-f" name="failure-timeout" value="1s"/></meta_attributes></primitive>',
+);
+const oldMigration = (text: string) =>
+  text.replace('/>', ' migrate_source="a" migrate_target="b" last-rc-change="1"/>');
+const PENDING_ARRIVAL = oldMigration(record('migrate_from', 193, -1)).replace(
+  'op-status="0"',
+  'op-status="-1"',
+);
+
 test('a failed migration expires only when the target has no pending record of it', () => {
-  const meta =
-    '<meta_attributes id="t"><nvpair id="t-f" name="failure-timeout" value="1s"/></meta_attributes>';
-  const primitive = PRIMITIVE.replace('/>', `>${meta}</primitive>`);
-  const migration = (text: string) =>
-    text.replace('/>', ' migrate_source="a" migrate_target="b" last-rc-change="1"/>');
-  const a = history(record('start', 0), migration(record('migrate_to', 1, 2)));
-  const pending = migration(record('migrate_from', 193, -1)).replace('op-status="0"', 'op-status="-1"');
-  for (const resources of [primitive, `<clone id="c">${primitive}</clone>`]) {
+  const a = history(record('start', 0), oldMigration(record('migrate_to', 1, 2)));
+  for (const resources of [EXPIRING, `<clone id="c">${EXPIRING}</clone>`]) {
     const hasFailed = (b: string) =>
       [...readStatus({ resources, a, b }).resourceById.values()].some(({ flags }) => flags.failed);
-    assert.equal(hasFailed(history(record('monitor', 7), pending)), true, resources);
+    assert.equal(hasFailed(history(record('monitor', 7), PENDING_ARRIVAL)), true, resources);
     assert.equal(hasFailed(history(record('monitor', 7))), false, resources);
   }
+});
+
+test('a pending migrate_from does not expire after the source has stopped the resource', () => {
+  const a = history(oldMigration(record('migrate_to', 0, 2)), record('stop', 0, 3));
+  const b = history(record('monitor', 7), PENDING_ARRIVAL);
+  assert.deepEqual(activeOn(readStatus({ resources: EXPIRING, a, b }), 'r'), ['b']);
 });
