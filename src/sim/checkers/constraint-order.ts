@@ -77,6 +77,15 @@ export class ConstraintOrderChecker extends Checker {
   override actionEnded({ service, action }: AgentRun, status: number | undefined): void {
     if (action === 'start' && status === OCF.ok) this.#states.set(service, 'started');
     else if (action === 'stop' && status === OCF.ok) this.#states.delete(service);
-    else if (status !== OCF.ok && this.#states.has(service)) this.#states.set(service, 'uncertain');
+    else if (status !== OCF.ok && this.#states.has(service)) this.#recordFailure(service);
+  }
+
+  /** A blocked member keeps its group from stopping. Other stops do not wait for that, see `active-transition.ts`. */
+  #recordFailure(service: string): void {
+    this.#states.set(service, 'uncertain');
+    const blocked = this.#world.settings.resources
+      .map(primitivesOf)
+      .find(members => members.some(({ id, onFail }) => id === service && onFail === 'block'));
+    for (const { id } of blocked ?? []) if (this.#states.has(id)) this.#states.set(id, 'uncertain');
   }
 }
