@@ -10,7 +10,6 @@
  * 5. An instance that is restarted because of an ordering is promoted only by the next transition, but this graph
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
  * 6. An action that precedes an unfencing does not wait for the probes that follow it, although the graph can order it so.
- * 7. If the limits do not allow all actions that are due, recurring monitors wait: a stopped service is more urgent.
  */
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
@@ -56,10 +55,14 @@ const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
   'migrate_from',
 ]);
 
-export function beginTransition(graph: TransitionGraph): ActiveTransition {
+/** `prioritize` sorts the synapses: if the limits do not allow all that are due, the first ones fire. */
+export function beginTransition(
+  graph: TransitionGraph,
+  prioritize = (synapses: readonly Synapse[]) => synapses,
+): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const positions = new Map(actions.map((action, position) => [action.id, position]));
-  const synapses = putMonitorsLast(breakUnfencingLoops(graph.synapses)).map(synapse => ({
+  const synapses = prioritize(breakUnfencingLoops(graph.synapses)).map(synapse => ({
     synapse,
     actions: synapse.actions.map(({ id }) => positions.get(id) ?? 0),
     inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
@@ -98,7 +101,8 @@ function breakUnfencingLoops(synapses: readonly Synapse[]): readonly Synapse[] {
 const collectIds = (actions: readonly { readonly id: number }[]): ReadonlySet<number> =>
   new Set(actions.map(({ id }) => id));
 
-function putMonitorsLast(synapses: readonly Synapse[]): readonly Synapse[] {
+/** A stopped service is more urgent than the recurring monitor of an active one. */
+export function putMonitorsLast(synapses: readonly Synapse[]): readonly Synapse[] {
   const startsMonitor = ({ actions }: Synapse) =>
     actions.some(action => action.operation === 'monitor' && !isProbe(action));
   return [...synapses.filter(synapse => !startsMonitor(synapse)), ...synapses.filter(startsMonitor)];

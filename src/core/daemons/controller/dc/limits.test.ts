@@ -81,7 +81,7 @@ test('a promotion waits neither for probes on remote nodes nor for monitors or o
     resource: { id: 'web', class: 'ocf', provider: 'heartbeat', type: 'Dummy' },
   });
   const activeTransition = transitionOf(action(1, 'a', 'promote'), recurring, remote, otherResource);
-  assert.deepEqual(startActions(activeTransition).ids, [1, 3, 4, 2]);
+  assert.deepEqual(startActions(activeTransition).ids, [1, 2, 3, 4]);
 });
 
 test('a node shuts down only after its outstanding actions', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createEvent } from '../../../../testing/controller-bench.ts';
+import { Bench, createAction, createEvent } from '../../../../testing/controller-bench.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { element } from '../../../xml/element.ts';
 import { updateDcState } from '../turn.ts';
@@ -51,4 +51,19 @@ test('the first changes after a quiet time are scheduled at once, later ones tog
   });
   assert.deepEqual(runs.slice(0, 4), [1, 2, 3, 3]);
   assert.ok(Math.max(...runs) <= 13);
+});
+
+test('of the actions that are due, recurring monitors start last', () => {
+  const turn = createDcTurn({ computing: { effect: 5, transition: 1 }, transitionRequest: undefined });
+  const actions = [
+    createAction(1, 'a', 'monitor', { interval: '10000' }),
+    createAction(2, 'a', 'monitor'),
+    createAction(3, 'a', 'start'),
+  ];
+  const synapses = actions.map(action => ({ id: action.id, priority: 0, actions: [action], inputs: [] }));
+  startTransition(turn, 5, { graph: { id: 1, settings: {}, synapses }, problems: [] });
+  assert.deepEqual(
+    turn.state.dcState?.activeTransition?.index.synapses.map(({ synapse }) => synapse.id),
+    [2, 3, 1],
+  );
 });

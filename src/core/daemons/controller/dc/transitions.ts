@@ -13,6 +13,7 @@ import {
   type ActiveTransition,
   beginTransition,
   getRunningActions,
+  putMonitorsLast,
   selectActions,
 } from '../../../transition/active-transition.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
@@ -197,7 +198,7 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
   for (const problem of problems) log(turn, 'warning', problem.replace(/^warning: /, ''));
   const count = graph.synapses.length;
   log(turn, count > 0 ? 'notice' : 'info', `transition ${transition} starts: ${count} actions`);
-  const activeTransition = beginTransition({ ...graph, id: transition });
+  const activeTransition = beginTransition({ ...graph, id: transition }, putMonitorsLast);
   const unplannedStop = findUnplannedStop(turn.state, activeTransition.index.actions);
   if (unplannedStop !== undefined) log(turn, 'notice', `starts wait for the result of ${unplannedStop}`);
   updateDcState(turn, {
