@@ -32,10 +32,23 @@ const needsOtherHost = ({ commandLine }: Verdict): boolean =>
   (commandLine.includes('--list-standards') && existsSync('/run/systemd/system')) ||
   (/--show-metadata '?stonith:(?!fence_)/.test(commandLine) && !existsSync('/usr/sbin/stonith'));
 
+/** These calls print scores of a rule for office hours (9 to 17 UTC, Monday to Friday), and were recorded at another time. */
+const OUTSIDE_OFFICE_HOURS: ReadonlySet<string> = new Set([
+  'crm_simulate-04d87c87',
+  'crm_simulate-822e4801',
+  'crm_simulate-e8c476a9',
+]);
+
+const isInOfficeHours = (date: Date): boolean =>
+  date.getUTCDay() >= 1 && date.getUTCDay() <= 5 && date.getUTCHours() >= 9 && date.getUTCHours() < 17;
+
 const skip = !existsSync(CHECKER) && `${CHECKER} is missing`;
 
 test('the commands answer like those of Pacemaker', { skip }, context => {
-  const verdicts = checkCommands().filter(verdict => !needsOtherHost(verdict));
+  const start = new Date();
+  const needsOtherTime = ({ id }: Verdict) =>
+    OUTSIDE_OFFICE_HOURS.has(id) && [start, new Date()].some(isInOfficeHours);
+  const verdicts = checkCommands().filter(verdict => !needsOtherHost(verdict) && !needsOtherTime(verdict));
   assert.notEqual(verdicts.length, 0);
   context.diagnostic(`${verdicts.filter(agrees).length} of ${verdicts.length} records agree`);
   for (const verdict of verdicts.filter(verdict => agrees(verdict) && isKnown(verdict)))
