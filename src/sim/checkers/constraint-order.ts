@@ -78,6 +78,10 @@ export class ConstraintOrderChecker extends Checker {
     if (action === 'start' && status === OCF.ok) this.#states.set(service, 'started');
     else if (action === 'stop' && status === OCF.ok) this.#states.delete(service);
     else if (status !== OCF.ok && this.#states.has(service)) this.#recordFailure(service);
+    else if (action === 'monitor' && status === OCF.ok && !this.#states.has(service)) {
+      // A failed start has left the service active.
+      this.#states.set(service, 'uncertain');
+    }
   }
 
   /** A blocked member keeps its group from stopping. Other stops do not wait for that, see `active-transition.ts`. */
