@@ -18,7 +18,7 @@ import { buildPackage, findObstacle, LAB_FOLDER } from '../test/lab/hosts.ts';
 type Figures = Readonly<Record<string, { readonly unit: string; readonly values: readonly number[] }>>;
 
 const HOSTS = 3;
-const WRITES = 40;
+const WRITES = 160;
 /** Runs `cibadmin` COUNT times in each of CLIENTS processes, and prints the duration in microseconds. */
 const WRITE_SCRIPT = `
 write() {
