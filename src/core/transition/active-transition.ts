@@ -284,7 +284,7 @@ export const getActionAttribute = ({ attributes }: GraphAction, name: string): s
 export const isProbe = (action: GraphAction): boolean =>
   action.operation === 'monitor' && Number(getActionAttribute(action, 'CRM_meta_interval') ?? 0) === 0;
 
-/** What an action `stonith` does with its node. */
+/** The fencing action of a graph action `stonith`. */
 export function getFencingAction(action: GraphAction): 'on' | 'off' | 'reboot' {
   const value =
     getActionAttribute(action, 'CRM_meta_stonith_action') ?? getActionAttribute(action, 'stonith_action');
