@@ -2,11 +2,11 @@
  * Absent nodes: their Corosync was stopped in order while `pacemakerd` was running, usually to start it again within
  * seconds. An absent node stays a member without `pacemakerd` until it returns or its time is over: its services continue
  * meanwhile. Corosync reports that the process has left, and a moment later that the node has left the ring. When a node
- * fails, it reports both at once.
+ * fails, it reports both at once. A process that has missed these reports gets the absent nodes from the greetings.
  */
 import { addDuration, type Duration, earliest, type Instant, milliseconds, seconds } from '../base/time.ts';
 import type { NodeId } from '../model/names.ts';
-import type { Node } from './process-frames.ts';
+import type { Greeting, Node } from './process-frames.ts';
 
 export interface AbsentNodes {
   /** When the process of a node has left the group while its node was in the ring. */
@@ -63,6 +63,23 @@ export function updateAbsentNodes(
     absent.set(node.id, { node, until });
   }
   return { departures: new Map(), nodes: absent };
+}
+
+type Absences = NonNullable<Greeting['absentNodes']>;
+
+/** Has durations in the place of times, because the clocks of the nodes differ. */
+export const listAbsences = ({ nodes }: AbsentNodes, now: Instant): Absences =>
+  [...nodes.values()]
+    .filter(({ until }) => until > now)
+    .map(({ node, until }) => ({ node, remainingTime: Math.ceil(until - now) }));
+
+/** Adds the absent nodes of another process. Does not extend the time of a node that is absent already. */
+export function addAbsences(absentNodes: AbsentNodes, absences: Absences, now: Instant): AbsentNodes {
+  const added = absences.map(
+    ({ node, remainingTime }) =>
+      [node.id, { node, until: addDuration(now, milliseconds(remainingTime)) }] as const,
+  );
+  return { ...absentNodes, nodes: new Map([...added, ...absentNodes.nodes]) };
 }
 
 export const removeOverdueNodes = (absentNodes: AbsentNodes, now: Instant): AbsentNodes => ({

@@ -1,5 +1,5 @@
 /** Messages that the `pacemakerd` processes of a cluster exchange over Corosync, around those of the daemons. */
-import { BOOLEAN, COUNT, list, name, record, TEXT, type TypeOf, variants } from '../base/shape.ts';
+import { BOOLEAN, COUNT, list, name, optional, record, TEXT, type TypeOf, variants } from '../base/shape.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import { CONFIGURED_NODE } from './votes.ts';
 
@@ -38,6 +38,8 @@ export const CONTROL_FRAME = variants('kind', {
       previous: TEXT,
       /** The sender is in a membership with quorum. */
       isEstablished: BOOLEAN,
+      /** With the milliseconds that remain for their return, see `absent-nodes.ts`. */
+      absentNodes: optional(list(record({ node: NODE, remainingTime: COUNT }, OPEN))),
     },
     OPEN,
   ),

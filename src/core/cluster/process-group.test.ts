@@ -276,6 +276,26 @@ test('a node whose Corosync was stopped in order stays a member until it returns
   assert.deepEqual(summarize(), ['3 2', '2 2']);
 });
 
+test('restarted processes get an absent node from their peers, with its remaining time', () => {
+  const cluster = new FakeCorosync();
+  startAll(cluster);
+  const [first, ...others] = cluster.hosts;
+  assert.ok(first !== undefined);
+  const countMembers = () => others.map(({ memberships }) => memberships.at(-1)?.members.length);
+  cluster.stop(first);
+  cluster.partition([1, 0, 0]);
+  cluster.settle();
+  for (const host of others) {
+    cluster.tick(4000);
+    cluster.stop(host);
+    cluster.start(host);
+    cluster.settle();
+  }
+  assert.deepEqual(countMembers(), [3, 3]);
+  cluster.tick(3000);
+  assert.deepEqual(countMembers(), [2, 2]);
+});
+
 test('a node that fails, or loses its connection, leaves the membership at once', () => {
   const cluster = new FakeCorosync();
   startAll(cluster);

@@ -22,7 +22,9 @@ import { unreachable } from '../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
 import { type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
+  addAbsences,
   computeRestartTime,
+  listAbsences,
   recordDepartures,
   removeOverdueNodes,
   returnDeadline,
@@ -156,6 +158,7 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
   transmit(turn, {
     ...{ kind: 'greeting', node, incarnation, number, boot, protocol, configuredNodes, previous },
     ...{ ring, quorate: quorum.quorate, isEstablished: view.quorate },
+    absentNodes: listAbsences(turn.state.absentNodes, turn.env.now),
   });
 }
 
@@ -219,6 +222,7 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
     case 'greeting':
       if (frame.ring !== turn.state.ring) break;
       updateProcess(turn, from, { greeting: frame, isExcluded: false });
+      adoptAbsentNodes(turn, frame);
       installIfComplete(turn);
       break;
     case 'payload':
@@ -232,6 +236,15 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
     default:
       unreachable(frame);
   }
+}
+
+/** A node that this process has reported as lost stays lost. */
+function adoptAbsentNodes<Payload>(turn: Turn<Payload>, greeting: Greeting): void {
+  const { absentNodes, membership } = turn.state;
+  const absences = (greeting.absentNodes ?? []).filter(
+    ({ node }) => membership?.members.some(({ id }) => id === node.id) ?? true,
+  );
+  if (absences.length > 0) update(turn, { absentNodes: addAbsences(absentNodes, absences, turn.env.now) });
 }
 
 function updateProcess<Payload>(turn: Turn<Payload>, key: ProcessKey, change: Partial<Process>): void {
