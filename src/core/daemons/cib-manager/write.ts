@@ -116,8 +116,9 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const after = outcome.ok ? outcome.cib : before;
   const isPersistent = mustPersist(before, after);
   const lastPersistentWrite = isPersistent ? applied : agreed.lastPersistentWrite;
-  // A no-op write, too, is answered only when the last persisted write is durable.
-  const durable = isPersistent || after === before ? lastPersistentWrite : -1;
+  // A no-op write, too, is answered only when the last persisted write is durable: it may repeat that write.
+  const needsDisk = isPersistent || (after === before && !isStatusWriteOfDaemon(write));
+  const durable = needsDisk ? lastPersistentWrite : -1;
   const target: Progress = { applied, durable };
   turn.setAgreed(agreed, {
     applied,
@@ -138,6 +139,10 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   }
   if (from === turn.self) recordOutcome(turn, write.call, outcome, target);
 }
+
+/** The XPath of a client can leave the section in which it starts. */
+const isStatusWriteOfDaemon = ({ identity, request: { section, xpath } }: CibWriteMessage): boolean =>
+  isDaemon(identity) && (xpath?.startsWith('/cib/status/') ?? section === 'status');
 
 /** A new cluster has no lineage until the first write of a client, see `winner.ts`. */
 function continueLineage(
