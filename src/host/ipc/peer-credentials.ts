@@ -72,9 +72,11 @@ export async function authenticate(
   const { getsockopt, userOf, groupsOf } = await libc;
   if (socket.destroyed) return undefined;
   const { pid, uid, gid } = readCredentials(socket, getsockopt);
+  // No ACL applies to root. Agents run as root, and must not wait for a directory service that the cluster may be starting.
+  if (uid === 0) return { user: 'root', groups: [], pid };
   const user = userOf(uid) ?? String(uid);
   const groups = groupsOf(user, gid);
-  const isDaemon = uid === 0 || uid === process.getuid?.() || user === 'hacluster';
+  const isDaemon = uid === process.getuid?.() || user === 'hacluster';
   return isDaemon || (allowedPeers === 'clients' && groups.includes('haclient'))
     ? { user, groups, pid }
     : undefined;
