@@ -3,13 +3,13 @@
  * are three series of numbered files: transitions without problems, with warnings, and with errors. When a series
  * reaches its maximum, its oldest files are overwritten.
  */
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Instant } from '../../core/base/time.ts';
 import { type ClusterOptionName, readClusterOption } from '../../core/model/options/registry.ts';
 import { withAttributes, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
+import { compressSync } from '../bzip2.ts';
 
 export interface SchedulerInput {
   readonly cib: XmlElement;
@@ -69,12 +69,11 @@ export class InputSeries {
     writeFileSync(join(this.#folder, `${series.name}.last`), `${next}\n`, { mode: FILE_MODE });
   }
 
-  /** Compresses the file if `bzip2` is installed. */
   #write(stem: string, text: string): string {
-    const compressed = spawnSync('bzip2', ['-c'], { input: text, maxBuffer: 2 ** 30 });
-    const [extension, staleExtension] = compressed.status === 0 ? ['.bz2', '.xml'] : ['.xml', '.bz2'];
+    const compressed = tryCompress(text);
+    const [extension, staleExtension] = compressed === undefined ? ['.xml', '.bz2'] : ['.bz2', '.xml'];
     const path = `${stem}${extension}`;
-    writeFileSync(`${path}.new`, compressed.status === 0 ? compressed.stdout : text, { mode: FILE_MODE });
+    writeFileSync(`${path}.new`, compressed ?? text, { mode: FILE_MODE });
     renameSync(`${path}.new`, path);
     rmSync(`${stem}${staleExtension}`, { force: true });
     return path;
@@ -86,6 +85,17 @@ export class InputSeries {
     } catch {
       return undefined;
     }
+  }
+}
+
+/** Does not run the program `bzip2`: a fork slows all of `pacemakerd` down, just when a recovery starts. */
+function tryCompress(text: string): Buffer | undefined {
+  // `crm_simulate` needs the program to read the file.
+  if (!existsSync('/bin/bzip2')) return undefined;
+  try {
+    return compressSync(Buffer.from(text));
+  } catch {
+    return undefined;
   }
 }
 

@@ -1,4 +1,4 @@
-/** Compression of long messages. */
+/** Compression with the system's libbz2. All functions throw if it is not installed. */
 import { promisify } from 'node:util';
 import koffi from 'koffi';
 
@@ -6,7 +6,7 @@ const BLOCK_SIZE = 4;
 const BZ_OK = 0;
 
 function load() {
-  const library = koffi.load('libbz2.so.1.0');
+  const library = koffi.load('libbz2.so.1');
   return {
     compress: library.func(
       'int BZ2_bzBuffToBuffCompress(uint8_t *to, _Inout_ uint32_t *size, const uint8_t *from, uint32_t length, int blockSize, int verbosity, int workFactor)',
@@ -25,6 +25,15 @@ export async function compress(data: Buffer, maxSize: number): Promise<Buffer | 
   const output = Buffer.alloc(maxSize);
   const size = [maxSize];
   const status = await promisify(library.compress.async)(output, size, data, data.length, BLOCK_SIZE, 0, 0);
+  return status === BZ_OK ? output.subarray(0, size[0]) : undefined;
+}
+
+export function compressSync(data: Buffer): Buffer | undefined {
+  library ??= load();
+  // The documented maximum for data that cannot be compressed.
+  const output = Buffer.alloc(Math.ceil(data.length * 1.01) + 600);
+  const size = [output.length];
+  const status: number = library.compress(output, size, data, data.length, BLOCK_SIZE, 0, 0);
   return status === BZ_OK ? output.subarray(0, size[0]) : undefined;
 }
 
