@@ -300,6 +300,16 @@ export const CONTROLLER_BUGS = [
     },
   ),
   ...createBugs(
+    { file: 'daemons/controller/dc/limits.ts', test: 'daemons/controller/node/burst.test.ts' },
+    {
+      'start-without-records': [
+        'a new DC starts resources before a restarting node has recorded its operations',
+        'isActivation(action) && mayLackRecords(state)',
+        'false',
+      ],
+    },
+  ),
+  ...createBugs(
     { file: 'daemons/controller/dc/results.ts', test: 'daemons/controller/dc/fail-counts.test.ts' },
     {
       'fail-count-not-awaited': [

@@ -189,6 +189,8 @@ export interface DcState {
   readonly run: string;
   readonly lastJoinId: number;
   readonly joins: ReadonlyMap<NodeName, Join>;
+  /** Nodes that have joined this DC, even if they have left since. */
+  readonly joinedNodes: ReadonlySet<NodeName>;
   /** The last report of each node that has joined. */
   readonly loads: ReadonlyMap<NodeName, LoadReport>;
   /** When the DC stops waiting for nodes that are joining. */
@@ -205,8 +207,8 @@ export interface DcState {
   readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
   readonly notBefore: Instant;
-  /** The scheduler does not run until the attributes of this node have changed, or until this time. */
-  readonly awaitedFailCount: { readonly node: NodeName; readonly until: Instant } | undefined;
+  /** The scheduler does not run until the attributes of these nodes have changed, or until this time. */
+  readonly awaitedFailCount: { readonly nodes: readonly NodeName[]; readonly until: Instant } | undefined;
   /** When to retry a write that was refused. */
   readonly retryWriteAt: Instant | undefined;
   /** Number of the last transition. */
@@ -310,6 +312,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   run,
   lastJoinId: 0,
   joins: new Map(),
+  joinedNodes: new Set(),
   loads: new Map(),
   shutdownOrders: new Map(),
   fencedMembers: new Set(),

@@ -9,7 +9,7 @@ import { nodeId, nodeName } from '../../../model/names.ts';
 import { element } from '../../../xml/element.ts';
 import { INITIAL_STATE } from '../state.ts';
 import type { Turn } from '../turn.ts';
-import { countFailure } from './fail-counts.ts';
+import { awaitFailCount, confirmFailCount, countFailure } from './fail-counts.ts';
 
 /** How the failure of a one-off operation changes the fail count; `transition` is -1 for `crm_resource --fail`. */
 function countOf(operation: string, { transition }: { readonly transition: number }): string | undefined {
@@ -57,4 +57,14 @@ test('after a failure, the scheduler runs as soon as the CIB has the fail count,
   }
   bench.run(10);
   assert.equal(bench.schedulerRuns, runsBefore + 1);
+});
+
+test('after failures on two nodes, the scheduler waits for both fail counts', () => {
+  const state = createRunningBench().bench.controller('a');
+  const turn = { state, env: { now: 0 } } as Turn;
+  for (const name of ['b', 'c']) awaitFailCount(turn, nodeName(name));
+  confirmFailCount(turn, 'b');
+  assert.deepEqual(turn.state.dcState?.awaitedFailCount?.nodes, ['c']);
+  confirmFailCount(turn, 'c');
+  assert.equal(turn.state.dcState?.awaitedFailCount, undefined);
 });

@@ -29,14 +29,17 @@ const FAIL_COUNT_TIMEOUT = milliseconds(250);
 
 /** Further failures do not extend the wait. */
 export function awaitFailCount(turn: Turn, node: NodeName): void {
-  if (turn.state.dcState?.awaitedFailCount !== undefined) return;
-  updateDcState(turn, { awaitedFailCount: { node, until: addDuration(turn.env.now, FAIL_COUNT_TIMEOUT) } });
+  const { nodes = [], until = addDuration(turn.env.now, FAIL_COUNT_TIMEOUT) } =
+    turn.state.dcState?.awaitedFailCount ?? {};
+  if (!nodes.includes(node)) updateDcState(turn, { awaitedFailCount: { nodes: [...nodes, node], until } });
 }
 
 /** Called when attributes of the node have changed in the CIB. */
 export function confirmFailCount(turn: Turn, node: string): void {
-  if (turn.state.dcState?.awaitedFailCount?.node === node)
-    updateDcState(turn, { awaitedFailCount: undefined });
+  const awaited = turn.state.dcState?.awaitedFailCount;
+  if (awaited === undefined) return;
+  const nodes = awaited.nodes.filter(name => name !== node);
+  updateDcState(turn, { awaitedFailCount: nodes.length === 0 ? undefined : { ...awaited, nodes } });
 }
 
 /** Counts the failures in the history of a node that has just joined. */

@@ -59,6 +59,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
   setJoin(turn, from, { ...join, phase: 'confirmed' });
+  updateDcState(turn, { joinedNodes: new Set(turn.state.dcState?.joinedNodes).add(from) });
   countRecordedFailures(turn, from);
   const fencingFailures = new Map(turn.state.dcState?.fencingFailures);
   if (fencingFailures.delete(from)) updateDcState(turn, { fencingFailures });

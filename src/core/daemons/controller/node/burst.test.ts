@@ -2,6 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Bench, createAction } from '../../../../testing/controller-bench.ts';
 
+function runUntilStarted(bench: Bench, node: string, agentCount: number): void {
+  for (let waited = 0; bench.node(node).agentRuns.length < agentCount; waited += 1) {
+    assert.ok(waited < 1000);
+    bench.run(1);
+  }
+}
+
 /** Probes resources on node b, until the agents have started. An agent without an exit status does not end. */
 function probe(exitStatuses: Readonly<Record<string, number | undefined>>): Bench {
   const bench = new Bench();
@@ -12,10 +19,7 @@ function probe(exitStatuses: Readonly<Record<string, number | undefined>>): Benc
   });
   bench.ordersActions = false;
   bench.startTransition(...probes);
-  for (let waited = 0; bench.node('b').agentRuns.length < probes.length; waited += 1) {
-    assert.ok(waited < 1000);
-    bench.run(1);
-  }
+  runUntilStarted(bench, 'b', probes.length);
   bench.run(50);
   return bench;
 }
@@ -33,4 +37,34 @@ test('a slow probe delays other results until the end of the burst, and is then 
 
 test('a failure does not wait for the burst', () => {
   assert.ok(probe({ slow: undefined, x: 1 }).history('b').includes('x_last_failure_0 0:1'));
+});
+
+/** The `pacemakerd` of the DC ends during a start on its own node. The next DC plans the same start on node b. */
+function loseRecordOfStart(): Bench {
+  const bench = new Bench();
+  bench.agent = () => undefined;
+  bench.startTransition(createAction(1, 'a', 'start'));
+  runUntilStarted(bench, 'a', 1);
+  bench.graphs.push([createAction(1, 'b', 'start')]);
+  bench.killSupervisor('a');
+  bench.run(3000);
+  assert.deepEqual([bench.history('a', 'b'), bench.graphs], [[], []]);
+  return bench;
+}
+
+test('a new DC starts nothing until a restarting node has recorded its operations', () => {
+  const bench = loseRecordOfStart();
+  bench.startSupervisor('a');
+  bench.run(3000);
+  assert.deepEqual(bench.history('a', 'b'), ['r_last_0 -1:193']);
+  assert.deepEqual(bench.node('b').agentRuns, []);
+});
+
+test('the restart of a node that had joined the DC delays no start', () => {
+  const bench = new Bench();
+  bench.killSupervisor('c');
+  bench.run(1000);
+  bench.startTransition(createAction(1, 'b', 'start'));
+  bench.run(1000);
+  assert.ok(bench.node('b').agentRuns.includes('r start'));
 });

@@ -3,7 +3,8 @@
  *
  * 1. Results wait for the end of their burst, and reach the DC in one message. The result of a single operation, that of a
  *    slow one, and a failure are sent at once.
- * 2. A monitor changes nothing, so the CIB shows it as pending only if it is still running at the end of its burst.
+ * 2. The CIB shows a monitor, start or stop as pending only if it is still running at the end of its burst. A new DC does
+ *    not depend on that record: it waits until the node has joined and written its whole history (`dc/limits.ts`).
  */
 import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
@@ -12,6 +13,9 @@ import { type Turn, updateLocal } from '../turn.ts';
 import { writeResourceHistory } from './history-writes.ts';
 
 const MAX_BURST = milliseconds(100);
+
+export const isRecordedAfterBurst = (operation: string): boolean =>
+  operation === 'monitor' || operation === 'start' || operation === 'stop';
 
 const findRunning = ({ burst, running }: LocalState): readonly ExecutorAction[] =>
   burst === undefined ? [] : [...running.values()].filter(({ call }) => call >= burst.firstCall);
@@ -33,6 +37,7 @@ export function endBurstIfDue(turn: Turn): void {
   if (running.length > 0 && local.burst.until > turn.env.now) return;
   updateLocal(turn, { burst: undefined });
   for (const { operation, resource } of running) {
-    if (operation === 'monitor' && local.history?.has(resource)) writeResourceHistory(turn, resource, []);
+    if (isRecordedAfterBurst(operation) && local.history?.has(resource))
+      writeResourceHistory(turn, resource, []);
   }
 }

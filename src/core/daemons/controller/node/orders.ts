@@ -9,7 +9,7 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';
 import { send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
-import { addToBurst } from './burst.ts';
+import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { requestMetadata } from './metadata.ts';
@@ -99,8 +99,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
     running: new Map(local.running).set(action.call, action),
   });
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
-  // `burst.ts` writes the record of a monitor.
-  if (operation === 'monitor') addPendingRecord(turn, action);
+  if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify') recordPending(turn, action);
   if (operation === 'start') requestMetadata(turn, action);
   sendToExecutor(turn, { kind: 'execute', action });
