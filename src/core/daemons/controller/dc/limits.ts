@@ -42,6 +42,15 @@ export function limitsFor(
   const { settings } = activeTransition.graph;
   const migrationLimit = Number(settings['migration-limit'] ?? -1);
   const loads = state.dcState?.loads ?? new Map<NodeName, LoadReport>();
+  const hasCapacity: Limits['hasRoom'] = (action, running) =>
+    findBusyNodes(action).every(busyNode => {
+      const runningOnNode = running.filter(
+        other => other.kind === 'rsc_op' && findBusyNodes(other).includes(busyNode),
+      );
+      if (runningOnNode.length >= getActionLimit(loads.get(busyNode) ?? UNKNOWN_LOAD)) return false;
+      if (migrationLimit <= 0 || !isMigration(action)) return true;
+      return runningOnNode.filter(isMigration).length < migrationLimit;
+    });
   return {
     batch: getBatchLimit(
       Number(settings['batch-limit'] ?? 0),
@@ -56,20 +65,18 @@ export function limitsFor(
       }
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
-      if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return false;
-      if (state.dcState?.hasUnplannedStop === true && isActivation(action)) return false;
-      if (isActivation(action) && mayLackRecords(state)) return false;
-      if (mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action)) return false;
-      return findBusyNodes(action).every(busyNode => {
-        const runningOnNode = running.filter(
-          other => other.kind === 'rsc_op' && findBusyNodes(other).includes(busyNode),
-        );
-        if (runningOnNode.length >= getActionLimit(loads.get(busyNode) ?? UNKNOWN_LOAD)) return false;
-        if (migrationLimit <= 0 || !isMigration(action)) return true;
-        return runningOnNode.filter(isMigration).length < migrationLimit;
-      });
+      // Most actions of a large transition wait for capacity, which is the cheaper condition.
+      return hasCapacity(action, running) && !isUnsafe(state, activeTransition, action);
     },
   };
+}
+
+/** See invariants 2 to 4, 6 and 7. */
+function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
+  if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return true;
+  if (state.dcState?.hasUnplannedStop === true && isActivation(action)) return true;
+  if (isActivation(action) && mayLackRecords(state)) return true;
+  return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 
 /** Nodes report their load before they join. */

@@ -31,7 +31,7 @@ test('results are written as soon as all operations of the burst have ended', ()
 test('a slow probe delays other results until the end of the burst, and is then recorded as pending', () => {
   const bench = probe({ slow: undefined, x: 7 });
   assert.deepEqual(bench.history('b'), []);
-  bench.run(100);
+  bench.run(250);
   assert.deepEqual(bench.history('b').sort(), ['slow_last_0 -1:193', 'x_last_0 0:7']);
 });
 

@@ -12,7 +12,7 @@ import type { LocalState } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { writeResourceHistory } from './history-writes.ts';
 
-const MAX_BURST = milliseconds(100);
+const MAX_BURST = milliseconds(250);
 
 export const isRecordedAfterBurst = (operation: string): boolean =>
   operation === 'monitor' || operation === 'start' || operation === 'stop';
