@@ -88,10 +88,12 @@ export class CorosyncLayer implements ClusterLayer {
 
   close(): void {
     this.#isClosed = true;
+    this.#flush();
     clearTimeout(this.#reconnectTimer);
     clearTimeout(this.#resendTimer);
     this.#loop.stop();
     this.#connection?.close();
+    this.#connection = undefined;
   }
 
   #connect(): void {
@@ -168,9 +170,10 @@ export class CorosyncLayer implements ClusterLayer {
     return find() ?? { id: key, name: nodeName(`node${id}`) };
   }
 
+  /** Sends all frames of one turn of the event loop together: Corosync has real-time priority, and would interrupt for each. */
   #transmit(frame: ProcessFrame<string>): void {
+    if (this.#outgoing.length === 0) setImmediate(() => this.#flush());
     this.#outgoing.push(...encodeFrame(frame));
-    this.#flush();
   }
 
   /** Sends what Corosync accepts now, and tries the rest again soon. */
