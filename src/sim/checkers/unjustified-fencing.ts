@@ -15,6 +15,8 @@ const RESTARTS: readonly FaultKind[] = [
   'stop-node',
 ];
 
+const RING_CHANGE_MS = 100;
+
 /**
  * No node is fenced before the first event that can require it: a harmful fault, a failed agent, or a client's request.
  * Each request fences the node once, and once more for each `pacemakerd` that ends before it has the agent's result.
@@ -23,6 +25,7 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #world: World;
   #isJustified = false;
   #wasAlone = false;
+  #lastCorosyncStop = Number.NEGATIVE_INFINITY;
   readonly #faults = new Set<FaultKind>();
   /** For each node, the number of requests by clients and of their repetitions that were not carried out yet. */
   readonly #allowed = new Map<NodeName, number>();
@@ -42,12 +45,19 @@ export class UnjustifiedFencingChecker extends Checker {
     this.#faults.add(kind);
     if (RESTARTS.includes(kind))
       for (const [target, count] of this.#allowed) if (count > 0) this.#allowFencing(target);
-    // See `membershipReported`: `pacemakerd` is also absent while its Corosync restarts.
-    if (this.#wasAlone && kind === 'upgrade-corosync')
-      for (const { member } of this.#world.nodes) this.#allowFencing(member.name);
+    if (kind === 'upgrade-corosync') this.#recordCorosyncStop();
     // A node that stops while its Corosync restarts cannot tell the others.
     const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
     this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
+  }
+
+  #recordCorosyncStop(): void {
+    const { nodes, queue } = this.#world;
+    // While a ring is formed, Corosync cannot announce its stop. The other nodes get the same reports as for a crash.
+    const isUnannounced = queue.now - this.#lastCorosyncStop < RING_CHANGE_MS;
+    this.#lastCorosyncStop = queue.now;
+    // See `membershipReported`: `pacemakerd` is also absent while its Corosync restarts.
+    if (isUnannounced || this.#wasAlone) for (const { member } of nodes) this.#allowFencing(member.name);
   }
 
   override membershipReported({ members }: EventOf<'membership'>): void {
