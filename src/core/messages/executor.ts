@@ -3,7 +3,7 @@
  * is upgraded, so the names of kinds and members must not change.
  */
 import type { Duration, Instant } from '../base/time.ts';
-import type { ExecutionStatus } from '../model/operation-status.ts';
+import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 
 /** The daemon in `pacemakerd` that gets the result. */
 export type ExecutorClient = 'controller' | 'fencer';
@@ -26,14 +26,22 @@ export interface ExecutorAction {
   readonly userData?: string;
 }
 
-const PARAMETER_OPERATIONS = new Set(['start', 'monitor', 'reload', 'reload-agent', 'migrate_from']);
-
-/**
- * Whether the resource runs with the parameters of the action if it succeeds. Recurring monitors can have parameters of
- * their own, such as `OCF_CHECK_LEVEL`.
- */
-export const setsParameters = ({ operation, interval }: ExecutorAction): boolean =>
-  interval === 0 && PARAMETER_OPERATIONS.has(operation);
+/** Whether the resource may now be active with the parameters of the action, so that its stop needs them. */
+export function setsParameters({ action, status, exitStatus }: ExecutorResult): boolean {
+  switch (action.operation) {
+    case 'start':
+    case 'migrate_from':
+      // A failed agent may have done a part of its work, such as adding the address.
+      return status !== EXECUTION.cancelled;
+    case 'monitor':
+    case 'reload':
+    case 'reload-agent':
+      // Recurring monitors can have parameters of their own, such as `OCF_CHECK_LEVEL`.
+      return action.interval === 0 && status === EXECUTION.done && exitStatus === OCF.ok;
+    default:
+      return false;
+  }
+}
 
 export type ExecutorRequest =
   | { readonly kind: 'execute'; readonly action: ExecutorAction }

@@ -22,7 +22,7 @@ import {
 /** A restarted `pacemakerd` may request the same action again; it runs once. */
 export function submitAction(turn: Turn, action: ExecutorAction): void {
   const name = getQueueName(action);
-  recordResourceAction(turn, action, { succeeded: false });
+  if (!turn.state.resourceActions.has(action.resource)) recordResourceAction(turn, action);
   if (action.interval > 0) {
     scheduleRecurring(turn, name, action);
   } else if (!hasAction(turn, name, action)) {

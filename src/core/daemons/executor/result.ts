@@ -1,6 +1,5 @@
 import type { Instant } from '../../base/time.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../messages/executor.ts';
-import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import { recordResourceAction, type Turn } from './state.ts';
 
@@ -30,9 +29,7 @@ export function reportResult(turn: Turn, { action, outcome, ...times }: Finished
     nextResult: result.result + 1,
     unacknowledged: unacknowledged.slice(-MAX_UNACKNOWLEDGED),
   };
-  if (outcome.status === EXECUTION.done && outcome.exitStatus === OCF.ok && setsParameters(action)) {
-    recordResourceAction(turn, action, { succeeded: true });
-  }
+  if (setsParameters(result)) recordResourceAction(turn, action);
   if (unacknowledged.length > MAX_UNACKNOWLEDGED) {
     turn.effects.push({
       kind: 'log',

@@ -144,14 +144,10 @@ export function setRecurring(turn: Turn, name: string, key: string, recurring: R
   setQueue(turn, name, { ...queue, recurring: operations });
 }
 
-/** Keeps the first action of a resource until one succeeds that determines its present parameters. */
-export function recordResourceAction(
-  turn: Turn,
-  action: ExecutorAction,
-  { succeeded }: { succeeded: boolean },
-): void {
+/** Called for the first action of a resource, and for each one that sets its parameters. */
+export function recordResourceAction(turn: Turn, action: ExecutorAction): void {
   const { resourceActions } = turn.state;
-  if (action.asker !== 'controller' || (resourceActions.has(action.resource) && !succeeded)) return;
+  if (action.asker !== 'controller') return;
   turn.state = { ...turn.state, resourceActions: new Map(resourceActions).set(action.resource, action) };
 }
 

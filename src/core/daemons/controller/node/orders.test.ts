@@ -59,6 +59,21 @@ test('after the last failure of a monitor is deleted, the monitor reports its ou
   assert.ok(bench.history('b').includes('r_last_failure_0 0:7'));
 });
 
+test('a failed start is followed by a stop with its parameters, not those of an earlier start', () => {
+  const bench = new Bench();
+  const run = (operation: string, state: string, exitStatus: number | undefined) => {
+    bench.agent = () => exitStatus;
+    bench.startTransition(createAction(1, 'b', operation, { state }));
+    bench.run(2000);
+  };
+  run('start', 'first', 0);
+  run('stop', 'second', 0);
+  run('start', 'second', 1);
+  run('stop', 'third', undefined);
+  const [stop] = bench.controller('b').local.running.values();
+  assert.deepEqual([stop?.operation, stop?.parameters.state], ['stop', 'second']);
+});
+
 test('a resource that is deleted during its start is stopped with the parameters of the start', () => {
   const bench = new Bench();
   bench.agent = () => undefined;

@@ -76,7 +76,7 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
     sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
     return;
   }
-  if (isSuccess(result) && setsParameters(action)) {
+  if (setsParameters(result)) {
     updateLocal(turn, { runningParameters: new Map(runningParameters).set(resource, action.parameters) });
   }
   const superseded = hasRunningSuccessor(turn, action);
