@@ -5,14 +5,15 @@
  * 2. When a majority has stored the term, every later majority selects a higher one. The peers then store the term as
  *    final, and only this store counts for the reply to a write.
  *
- * Without the first step, a term that a single disk has could outrank the writes of a later majority.
+ * Without the first step, a term that a single disk has could outrank the writes of a later majority. So the term stays
+ * tentative as long as too many disks fail.
  */
 import type { Lineage } from '../../cib/version.ts';
 import type { Position } from '../../messages/cib.ts';
 import { areEnough } from './holders.ts';
 import { storeCibIfNeeded } from './local-cib.ts';
 import type { View } from './state.ts';
-import { canSave, findFailingPeers } from './storage.ts';
+import { findFailingPeers } from './storage.ts';
 import type { Turn } from './turn.ts';
 import { rankOf } from './winner.ts';
 
@@ -38,8 +39,7 @@ export function finalizeTerm(turn: Turn): void {
   const isFinal =
     areEnough(holders, view, findFailingPeers(agreed.progress)) ||
     // A peer that had to wait for the CIB has missed the first reports.
-    [...agreed.progress.values()].some(({ durable }) => durable >= 0) ||
-    !canSave(agreed, view);
+    [...agreed.progress.values()].some(({ durable }) => durable >= 0);
   if (!isFinal) return;
   turn.set({ lineage: makeFinal(lineage) });
   turn.setAgreed(agreed, { isTermTentative: false, storedUpTo: -1 });
