@@ -59,6 +59,20 @@ test('after the last failure of a monitor is deleted, the monitor reports its ou
   assert.ok(bench.history('b').includes('r_last_failure_0 0:7'));
 });
 
+test('a monitor of an instance that has migrated away deletes its history, so that it is probed', () => {
+  const { bench } = createRunningBench();
+  bench.configureResource();
+  const nodes = { CRM_meta_migrate_source: 'b', CRM_meta_migrate_target: 'c' };
+  bench.startTransition(createAction(1, 'b', 'migrate_to', nodes));
+  bench.run(2000);
+  bench.startTransition(createAction(1, 'b', 'monitor', { interval: '10000' }));
+  bench.run(2000);
+  assert.ok(bench.history('b').includes('r_migrate_to_0 0:0'), 'the scheduler recovers a primitive');
+  bench.startTransition(createAction(1, 'b', 'monitor', { interval: '10000', CRM_meta_clone: '0' }));
+  bench.run(2000);
+  assert.deepEqual(bench.history('b'), []);
+});
+
 test('a failed start is followed by a stop with its parameters, not those of an earlier start', () => {
   const bench = new Bench();
   const run = (operation: string, state: string, exitStatus: number | undefined) => {

@@ -88,6 +88,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
   if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
     // The monitor would fail although nothing is wrong. The next transition orders it again if it is still needed.
+    if (isMigratedInstance(turn, order)) deleteResourceHistory(turn, order.resource.id);
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
     return;
   }
@@ -125,6 +126,15 @@ function needsProbeFirst(turn: Turn, { resource, attributes }: ResourceOrder): b
     [...records.values()].every(record => !isPending(record) && record.call <= migration.call)
   );
 }
+
+/**
+ * After an interrupted migration, the scheduler counts the instance of a clone as active on the source for ever. Without
+ * its history, the instance is probed.
+ */
+const isMigratedInstance = (turn: Turn, order: ResourceOrder): boolean =>
+  order.attributes.CRM_meta_clone !== undefined &&
+  turn.state.local.history?.has(order.resource.id) === true &&
+  needsProbeFirst(turn, order);
 
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
   const { resource, operation } = order;
