@@ -64,7 +64,7 @@ export function clearStorageProblem(turn: Turn, effect: EffectId): void {
 }
 
 /** Whether enough disks work to confirm a change of the configuration. */
-export function canSave({ progress }: Agreed, view: View): boolean {
+function canSave({ progress }: Agreed, view: View): boolean {
   const failingPeers = findFailingPeers(progress);
   if (failingPeers.size === 0) return true;
   return areEnough(
