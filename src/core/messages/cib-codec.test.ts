@@ -24,6 +24,7 @@ const modification: CibWriteMessage = {
   identity,
   sentAt: instant(1_794_000_000_123),
   zoneOffset: -150,
+  validAt: 'n1.5.7/12',
 };
 const deletion: CibWriteMessage = {
   kind: 'write',

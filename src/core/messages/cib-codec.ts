@@ -57,7 +57,7 @@ function createCommand(operation: string, attributes: AttributeValues, data?: Xm
   return element('cib_command', { t: 'cib', cib_op: operation, ...attributes }, children);
 }
 
-function encodeWrite({ call, request, identity, sentAt, zoneOffset }: CibWriteMessage): XmlElement {
+function encodeWrite({ call, request, identity, sentAt, zoneOffset, validAt }: CibWriteMessage): XmlElement {
   const attributes = {
     cib_callid: call,
     cib_section: request.section,
@@ -72,6 +72,7 @@ function encodeWrite({ call, request, identity, sentAt, zoneOffset }: CibWriteMe
     cib_clientpid: identity.pid,
     at: sentAt,
     zone: zoneOffset,
+    'valid-at': validAt,
   };
   return createCommand(COMMANDS[request.operation], attributes, request.input);
 }
@@ -201,5 +202,6 @@ function decodeWrite(xml: XmlElement): CibWriteMessage | undefined {
     identity,
     sentAt,
     ...(zone === undefined ? {} : { zoneOffset: Number(zone) }),
+    ...text('validAt', 'valid-at'),
   };
 }

@@ -54,6 +54,8 @@ const WRITE = record({
   sentAt: TIME,
   /** The sender's local time: minutes east of UTC. Absent in messages of earlier versions. */
   zoneOffset: optional(number()),
+  /** The result is valid if the write is applied at this place in the total order: the sender has checked it. */
+  validAt: optional(TEXT),
 });
 export type CibWriteMessage = TypeOf<typeof WRITE>;
 

@@ -52,8 +52,14 @@ export const CIB_MANAGER_BUGS = [
     },
   ),
   ...createBugs(
-    { file: 'daemons/cib-manager/write.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
-    {},
+    { file: 'daemons/cib-manager/write.ts', test: 'daemons/cib-manager/check-write.test.ts' },
+    {
+      'overtaken-write-not-validated': [
+        'a write is not validated although another one has arrived before it',
+        'write.validAt === formatPlace(turn)',
+        'write.validAt !== undefined',
+      ],
+    },
   ),
   ...createBugs(
     { file: 'daemons/cib-manager/local-cib.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },

@@ -4,10 +4,13 @@ import {
   addNode,
   addStatus,
   assertSameCib,
+  type CibCluster,
   firstNode,
   hasMatch,
+  type Node,
   startCibCluster,
 } from '../../../testing/cib-cluster.ts';
+import { sectionOf } from '../../cib/sections.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 
@@ -70,4 +73,46 @@ test('text in status is refused, because it would make the CIB invalid', () => {
     [false, true],
   );
   for (const node of cluster.nodes) assert.ok(!hasMatch(node.state.cib, '//status/text()'));
+});
+
+const countNodes = (cib: XmlElement): number => sectionOf(cib, 'nodes')?.children.length ?? 0;
+
+/** Each node gets a copy of the messages, as on real hosts. Otherwise the nodes would share the outcome of a write. */
+function settleWithCopies(cluster: CibCluster): void {
+  for (const node of cluster.nodes) node.inbox = structuredClone(node.inbox);
+  cluster.settle();
+}
+
+test('only the sender validates a write that no other write precedes', () => {
+  const cluster = startCibCluster(1);
+  let validations = 0;
+  cluster.validate = () => {
+    validations += 1;
+    return [];
+  };
+  cluster.request(firstNode(cluster), 1, addNode('x'));
+  settleWithCopies(cluster);
+  assert.deepEqual(cluster.replies.get(1), { ok: true });
+  assert.equal(validations, 1);
+  assertSameCib(cluster);
+});
+
+test('of two concurrent writes that are invalid together, all nodes refuse the second', () => {
+  const cluster = startCibCluster(1);
+  cluster.validate = cib => (countNodes(cib) > 1 ? [{ message: 'too many nodes' }] : []);
+  cluster.request(firstNode(cluster), 1, addNode('x'));
+  cluster.request(cluster.nodes[1] as Node, 2, addNode('y'));
+  settleWithCopies(cluster);
+  assert.deepEqual([cluster.replies.get(1)?.ok, cluster.replies.get(2)?.ok], [true, false]);
+  assert.ok(cluster.nodes.every(({ state }) => !hasMatch(state.cib, "//node[@id='y']")));
+  assertSameCib(cluster);
+});
+
+test('the peers refuse a write that the sender has found invalid', () => {
+  const cluster = startCibCluster(1);
+  cluster.validate = () => [{ message: 'invalid' }];
+  cluster.request(firstNode(cluster), 1, addNode('x'));
+  settleWithCopies(cluster);
+  assert.equal(cluster.replies.get(1)?.ok, false);
+  assert.ok(cluster.nodes.every(({ state }) => !hasMatch(state.cib, "//node[@id='x']")));
 });

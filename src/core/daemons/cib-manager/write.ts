@@ -53,7 +53,10 @@ export function sendUnsentWrites(turn: Turn): void {
   const writes: CibWriteMessage[] = [];
   let expectedCib = turn.cib;
   for (const request of batch) {
-    const prepared = prepareWrite(turn, request, expectedCib);
+    const prepared = prepareWrite(turn, request, {
+      before: expectedCib,
+      place: formatPlace(turn, writes.length),
+    });
     if (prepared === undefined) continue;
     writes.push(prepared.write);
     expectedCib = prepared.after;
@@ -64,6 +67,12 @@ export function sendUnsentWrites(turn: Turn): void {
   else for (const write of writes) turn.multicast(write);
 }
 
+/** The place in the total order that follows the applied writes and `offset` others. There, all peers have the same CIB. */
+function formatPlace(turn: Turn, offset = 0): string {
+  const { round, applied } = expectDefined(turn.agreed, 'the agreement');
+  return `${round}/${applied + offset}`;
+}
+
 /**
  * Checks a write on the CIB that results from the writes before it. It arrives with this result, unless writes of other
  * nodes arrive first. Returns `undefined` if the request was refused.
@@ -71,15 +80,16 @@ export function sendUnsentWrites(turn: Turn): void {
 function prepareWrite(
   turn: Turn,
   request: Request,
-  before: XmlElement,
+  { before, place }: { readonly before: XmlElement; readonly place: string },
 ): { readonly write: CibWriteMessage; readonly after: XmlElement } | undefined {
   if (refuseUnsavableChange(turn, request)) return undefined;
   const { requester, body, identity } = request;
   const call = turn.state.nextCall;
   const { now: sentAt, host } = turn.env;
   const { zoneOffset } = host;
-  const write: CibWriteMessage = { kind: 'write', call, request: body, identity, sentAt, zoneOffset };
-  const check = checkWrite(before, () => computeOutcome(before, write, turn.self, turn.env.validate));
+  const unchecked: CibWriteMessage = { kind: 'write', call, request: body, identity, sentAt, zoneOffset };
+  const write = { ...unchecked, validAt: place };
+  const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.self, write }));
   if (!check.ok && requester.kind === 'client') {
     turn.reply(requester, check);
     return undefined;
@@ -87,7 +97,9 @@ function prepareWrite(
   const expected = check.ok ? { expected: { before, outcome: check.outcome } } : {};
   const pending = new Map(turn.state.pending).set(call, { requester, ...expected });
   turn.set({ pending, nextCall: call + 1 });
-  return { write, after: check.ok && check.outcome.ok ? check.outcome.cib : before };
+  return check.ok && check.outcome.ok
+    ? { write, after: check.outcome.cib }
+    : { write: unchecked, after: before };
 }
 
 /** Applies writes at their place in the total order, or defers them until the peers have agreed on a CIB. */
@@ -158,7 +170,7 @@ function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutc
   const expected = from === turn.self ? turn.state.pending.get(write.call)?.expected : undefined;
   if (expected?.before === turn.cib) return expected.outcome;
   try {
-    return computeOutcome(turn.cib, write, from, turn.env.validate);
+    return computeOutcome(turn, turn.cib, { from, write, isValid: write.validAt === formatPlace(turn) });
   } catch (error) {
     turn.log('crit', `cannot apply a write of ${from}: ${describeError(error)}`);
     return refuse('invalid');
@@ -173,12 +185,15 @@ interface AppliedWrite {
 /** Outcomes by write and CIB. In the simulator, where all nodes share one process, each write is computed once. */
 const appliedWrites = new WeakMap<CibWriteMessage, WeakMap<XmlElement, AppliedWrite>>();
 
-function computeOutcome(
-  before: XmlElement,
-  write: CibWriteMessage,
-  from: NodeName,
-  validate: Turn['env']['validate'],
-): CibOutcome {
+interface WriteToApply {
+  readonly from: NodeName;
+  readonly write: CibWriteMessage;
+  /** The sender has validated the same result. */
+  readonly isValid?: boolean;
+}
+
+function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }: WriteToApply): CibOutcome {
+  const { validate } = turn.env;
   let byDocument = appliedWrites.get(write);
   if (byDocument === undefined) {
     byDocument = new WeakMap();
@@ -187,7 +202,8 @@ function computeOutcome(
   const cached = byDocument.get(before);
   if (cached?.validate === validate) return cached.outcome;
   const caller = { user: userOf(write.identity), now: write.sentAt };
-  const performed = performCall(before, write.request, createWriteContext(write, from, validate), caller);
+  const context = createWriteContext(write, from, isValid ? () => [] : validate);
+  const performed = performCall(before, write.request, context, caller);
   const outcome =
     performed.ok && write.request.force !== true
       ? (refuseMaintenanceEnd({ before, after: performed.cib, now: write.sentAt }) ?? performed)
