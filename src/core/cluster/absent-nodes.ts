@@ -48,11 +48,16 @@ export interface RingMembers {
   readonly next: readonly Node[];
 }
 
+interface Timing {
+  readonly now: Instant;
+  readonly reconnectTime: Duration;
+}
+
 /** Adds the nodes that have left the ring after their process, and removes those that have returned. */
 export function updateAbsentNodes(
   { departures, nodes }: AbsentNodes,
   { previous, next }: RingMembers,
-  { now, reconnectTime }: { readonly now: Instant; readonly reconnectTime: Duration },
+  { now, reconnectTime }: Timing,
 ): AbsentNodes {
   const members = new Set(next.map(({ id }) => id));
   const absent = new Map([...nodes].filter(([id]) => !members.has(id)));
@@ -74,10 +79,15 @@ export const listAbsences = ({ nodes }: AbsentNodes, now: Instant): Absences =>
     .map(({ node, until }) => ({ node, remainingTime: Math.ceil(until - now) }));
 
 /** Adds the absent nodes of another process. Does not extend the time of a node that is absent already. */
-export function addAbsences(absentNodes: AbsentNodes, absences: Absences, now: Instant): AbsentNodes {
+export function addAbsences(
+  absentNodes: AbsentNodes,
+  absences: Absences,
+  { now, reconnectTime }: Timing,
+): AbsentNodes {
+  const limit = computeRestartTime(reconnectTime);
   const added = absences.map(
     ({ node, remainingTime }) =>
-      [node.id, { node, until: addDuration(now, milliseconds(remainingTime)) }] as const,
+      [node.id, { node, until: addDuration(now, milliseconds(Math.min(remainingTime, limit))) }] as const,
   );
   return { ...absentNodes, nodes: new Map([...added, ...absentNodes.nodes]) };
 }

@@ -244,7 +244,7 @@ function adoptAbsentNodes<Payload>(turn: Turn<Payload>, greeting: Greeting): voi
   const absences = (greeting.absentNodes ?? []).filter(
     ({ node }) => membership?.members.some(({ id }) => id === node.id) ?? true,
   );
-  if (absences.length > 0) update(turn, { absentNodes: addAbsences(absentNodes, absences, turn.env.now) });
+  if (absences.length > 0) update(turn, { absentNodes: addAbsences(absentNodes, absences, turn.env) });
 }
 
 function updateProcess<Payload>(turn: Turn<Payload>, key: ProcessKey, change: Partial<Process>): void {
