@@ -28,7 +28,7 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Not worth its loading time for a single run of an agent. */
+  /** Default: Node.js starts the agents. */
   readonly spawner?: Spawner;
   readonly post: (event: AgentEvent) => void;
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import type { AgentReference, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
+import type { Spawner } from '../../host/agents/agent-process.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
 import { findProjectFolder } from '../../host/project-folder.ts';
 import { findNodeFolders } from '../node-folders.ts';
@@ -30,6 +31,7 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
   // These modules load `node:child_process`, which takes a fifth of the time of a command that runs no agent.
   const { AgentRunner } = await import('../../host/agents/agent-runner.ts');
   const { findLocalStores } = await import('../secret/copy-secrets.ts');
+  const spawner = ['meta-data', 'metadata'].includes(call.action) ? undefined : await loadSpawner();
   const root = findProjectFolder();
   const effect = 1;
   const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
@@ -45,6 +47,7 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
       secretFolder: findLocalStores(environment)[0].folder,
       // A service that the agent starts belongs to the node.
       environment: folder === undefined ? environment : { ...environment, [NODE_PROCESS_VARIABLE]: folder },
+      ...(spawner === undefined ? {} : { spawner }),
       post: event => finish(getOutcome(event)),
     });
     const timer = setTimeout(() => {
@@ -54,6 +57,14 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
     const { agent, action, parameters = {}, resource = 'undefined' } = call;
     agents.spawn({ kind: 'spawn', effect, agent, action, parameters, resource });
   });
+}
+
+let posixSpawner: Promise<Spawner> | undefined;
+
+/** An action gets pipes for its output, as in the cluster. Loading takes longer than the reading of metadata. */
+function loadSpawner(): Promise<Spawner> {
+  posixSpawner ??= import('../../host/agents/posix-spawn.ts').then(({ PosixSpawner }) => new PosixSpawner());
+  return posixSpawner;
 }
 
 function getOutcome(
