@@ -1,3 +1,4 @@
+import { memoize } from '../core/base/memoize.ts';
 import { lookUp } from '../core/base/table.ts';
 
 /**
@@ -87,12 +88,27 @@ export function parseCommandLine<Options extends OptionDefinitions>(
   return new CommandLineParser(command, args).parse();
 }
 
+/** Option names by their spelling on the command line. */
+type Spellings = Readonly<Record<'long' | 'short', ReadonlyMap<string, string>>>;
+
+/** `pacemakerd` parses many command lines of the same tool. */
+const listSpellings = memoize(
+  (command: Pick<CommandDefinition<OptionDefinitions>, 'options' | 'script'>): Spellings => {
+    const spellings = { long: new Map<string, string>(), short: new Map<string, string>() };
+    for (const [name, { short, aliases = [] }] of Object.entries(command.options)) {
+      for (const spelling of [name, ...aliases])
+        spellings[spelling.length === 1 ? 'short' : 'long'].set(spelling, name);
+      const isAvailable = short !== undefined && (command.script === undefined || short !== '$');
+      if (isAvailable) spellings.short.set(short, name);
+    }
+    return spellings;
+  },
+);
+
 class CommandLineParser<Options extends OptionDefinitions> {
   readonly #command: CommandDefinition<Options>;
   readonly #args: readonly string[];
-  /** Option names by their spelling on the command line. */
-  readonly #longNames = new Map<string, string>();
-  readonly #shortNames = new Map<string, string>();
+  readonly #spellings: Spellings;
   readonly #values: Record<string, Value> = {};
   readonly #givenOptions: string[] = [];
   readonly #operands: string[] = [];
@@ -103,13 +119,8 @@ class CommandLineParser<Options extends OptionDefinitions> {
   constructor(command: CommandDefinition<Options>, args: readonly string[]) {
     this.#command = command;
     this.#args = args;
-    for (const [name, { short, aliases = [], takes }] of Object.entries(command.options)) {
-      for (const spelling of [name, ...aliases])
-        (spelling.length === 1 ? this.#shortNames : this.#longNames).set(spelling, name);
-      const isAvailable = short !== undefined && (command.script === undefined || short !== '$');
-      if (isAvailable) this.#shortNames.set(short, name);
-      this.#values[name] = INITIAL_VALUES[takes]();
-    }
+    this.#spellings = listSpellings(command);
+    for (const name in command.options) this.#values[name] = INITIAL_VALUES[this.#takes(name)]();
   }
 
   parse(): CommandLine<Options> {
@@ -134,7 +145,7 @@ class CommandLineParser<Options extends OptionDefinitions> {
   #parseLongOption(arg: string): void {
     const equals = arg.indexOf('=');
     const spelling = equals < 0 ? arg.slice(2) : arg.slice(2, equals);
-    const name = this.#longNames.get(spelling);
+    const name = this.#spellings.long.get(spelling);
     if (name === undefined) this.#parseHelpOption(arg);
     else this.#setOption(name, equals < 0 ? undefined : arg.slice(equals + 1), `--${spelling}`);
   }
@@ -152,7 +163,7 @@ class CommandLineParser<Options extends OptionDefinitions> {
   #parseShortOptions(arg: string): void {
     for (let i = 1; i < arg.length; i += 1) {
       const letter = arg[i] as string;
-      const name = this.#shortNames.get(letter);
+      const name = this.#spellings.short.get(letter);
       if (name === undefined) {
         if (letter !== 'h' && letter !== '?') throw new UsageError(this.#formatUnknownLetter(letter));
         this.#help ??= 'main';
