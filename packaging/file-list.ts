@@ -1,6 +1,9 @@
 /** The installed files, for all package formats. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { pathsOf } from '../src/core/model/node-paths.ts';
+import { COMMANDS_IN_PACEMAKERD } from '../src/host/main/run-tool.ts';
+import { COMMAND_CLIENT, compileCommandClient } from './command-client.ts';
 import { listDocumentation } from './manual/documentation.ts';
 import { formatSettingsFile, LOG_ROTATION } from './settings-file.ts';
 
@@ -83,8 +86,16 @@ function listPrograms(commands: readonly string[], daemonFolder: string): readon
     ...copyFolder('dist').filter(isInstalled),
     copyFile('bin/launch'),
     copyFile('scripts/node-options'),
-    copyFile('scripts/run-in-pacemakerd'),
-    ...commands.map(name => ({ target: `${PROGRAM_FOLDER}/bin/${name}`, link: 'launch' })),
+    copyFile('scripts/daemon-options'),
+    {
+      target: `${PROGRAM_FOLDER}/bin/${COMMAND_CLIENT}`,
+      content: compileCommandClient(pathsOf(undefined).commandSocket),
+      mode: 0o755,
+    },
+    ...commands.map(name => ({
+      target: `${PROGRAM_FOLDER}/bin/${name}`,
+      link: COMMANDS_IN_PACEMAKERD.has(name) ? COMMAND_CLIENT : 'launch',
+    })),
     ...commands.map(name =>
       PACEMAKER_DAEMON.test(name)
         ? { target: `${daemonFolder}/${name}`, link: `${PROGRAM_FOLDER}/bin/${name}` }

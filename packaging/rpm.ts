@@ -19,7 +19,7 @@ AutoReqProv: no
 %global debug_package %{nil}
 Requires: corosync >= 3, corosynclib
 Requires(pre): shadow-utils
-Recommends: pacemaker-schemas, resource-agents, fence-agents-all, bzip2, perl-interpreter
+Recommends: pacemaker-schemas, resource-agents, fence-agents-all, bzip2
 Provides: pacemaker = ${PACEMAKER_VERSION}, pacemaker-cli = ${PACEMAKER_VERSION}
 Conflicts: pacemaker, pacemaker-cli, pacemaker-remote
 

@@ -1,6 +1,6 @@
 /**
  * Bundles each program into one file, so that it starts faster. `bin/launch` prefers the bundles to the source. For the
- * command-line tools, the compiled code of a typical run is cached, too:
+ * command-line tools, the compiled code of a typical run is cached, too, and for `pacemakerd` that of all functions:
  *
  * - `dist/NAME.cjs`: the starter, which loads the program with its compiled code
  * - `dist/program/NAME.cjs`: the program
@@ -133,8 +133,8 @@ const TYPICAL_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The options that `bin/launch` passes to Node.js. V8 only uses compiled code that was created with the same options. */
-function readNodeOptions(): readonly string[] {
-  const text = readFileSync(join(ROOT, 'scripts/node-options'), 'utf8');
+function readNodeOptions(file: 'node-options' | 'daemon-options'): readonly string[] {
+  const text = readFileSync(join(ROOT, 'scripts', file), 'utf8');
   return [...text.matchAll(/^option (\S+)/gm)].map(([, option = '']) => option);
 }
 
@@ -142,7 +142,7 @@ function readNodeOptions(): readonly string[] {
 function saveCompiledCode(): void {
   const folder = mkdtempSync(join(tmpdir(), 'build-'));
   const file = join(folder, 'cib.xml');
-  const options = readNodeOptions();
+  const options = readNodeOptions('node-options');
   const runNode = (program: readonly string[]) =>
     spawnSync(process.execPath, [...options, ...program], {
       env: { ...process.env, CIB_file: file },
@@ -165,6 +165,13 @@ function saveCompiledCode(): void {
   }
 }
 
+/** Much of this code runs for the first time during a recovery, which would have to wait for the compiler. */
+function compileRecoveryCode(): void {
+  const command = [...readNodeOptions('daemon-options'), join(ROOT, 'scripts/compile-all-functions.cjs')];
+  for (const name of ['pacemakerd', 'scheduler-worker'])
+    execFileSync(process.execPath, [...command, join(DIST, 'program', `${name}.cjs`)]);
+}
+
 /** Calls that always print the same: `bin/launch` prints the saved output without starting Node.js. */
 const CONSTANT_CALLS: readonly (readonly [command: string, argument: string])[] = [
   ['pacemakerd', '--version'],
@@ -184,5 +191,6 @@ function saveConstantOutput(): void {
 }
 
 saveCompiledCode();
+compileRecoveryCode();
 saveConstantOutput();
 process.stdout.write(`Built ${PROGRAMS.length} programs in ${DIST}\n`);

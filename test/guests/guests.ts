@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { buildPackage, waitUntil } from '../lab/hosts.ts';
 import { buildImage, formatMacAddress, type Image } from './image.ts';
 
-const PROGRAMS = ['qemu-system-x86_64', 'mmdebstrap', 'mkfs.ext4', 'ip', 'ssh', 'dpkg-deb'];
+const PROGRAMS = ['qemu-system-x86_64', 'mmdebstrap', 'mkfs.ext4', 'ip', 'ssh', 'cc', 'dpkg-deb'];
 const SEARCH_PATH = ['/usr/sbin', '/usr/bin', '/sbin'];
 const START_MS = 600_000;
 const DATA_BYTES = 400 * 1024 * 1024;

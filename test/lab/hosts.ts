@@ -32,7 +32,7 @@ const runProgram = promisify(execFile);
 export function findObstacle(): string | undefined {
   if (process.getuid?.() !== 0) return 'only root can create hosts';
   if (!existsSync(PROGRAM)) return `${PROGRAM} does not exist (set PACEMAKER_LAB)`;
-  for (const program of ['corosync', 'nft', 'dpkg-deb', 'sshd', 'python3']) {
+  for (const program of ['corosync', 'nft', 'cc', 'dpkg-deb', 'sshd', 'python3']) {
     if (!['/usr/sbin', '/usr/bin', '/sbin'].some(folder => existsSync(join(folder, program))))
       return `${program} is not installed`;
   }

@@ -1,6 +1,6 @@
 /**
- * Socket on which `pacemakerd` runs command-line tools for `scripts/run-in-pacemakerd`. The client sends the name of the
- * command, the number of its arguments, the arguments and some variables (`NAME=value`), separated by zero bytes, and ends
+ * Socket on which `pacemakerd` runs command-line tools for `packaging/run-in-pacemakerd.c`. The client sends the name of
+ * the command, the number of its arguments, the arguments and some variables (`NAME=value`), separated by zero bytes, and ends
  * its side of the connection. The reply is `started`, then each output as `output LENGTH` or `error LENGTH` and the text,
  * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply.
  */

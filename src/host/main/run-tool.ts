@@ -76,5 +76,7 @@ const RUNS: ReadonlyMap<string, Run> = new Map([
   ['crm_standby', createRun(crmStandby)],
 ]);
 
+export const COMMANDS_IN_PACEMAKERD: ReadonlySet<string> = new Set(RUNS.keys());
+
 /** Returns `undefined` if the tool has to run in a process of its own. */
 export const runTool: Run = (command, client) => RUNS.get(command.name)?.(command, client);

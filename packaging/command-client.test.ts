@@ -1,0 +1,111 @@
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { type Command, CommandListener, type RunCommand } from '../src/host/ipc/command-listener.ts';
+import { compileCommandClient } from './command-client.ts';
+
+interface Run {
+  readonly output: string;
+  readonly error: string;
+  readonly status: number;
+}
+
+type RunClient = (args: readonly string[], environment?: Readonly<Record<string, string>>) => Promise<Run>;
+
+const folder = mkdtempSync(join(tmpdir(), 'commands-'));
+const [path, client] = [join(folder, 'socket'), join(folder, 'cibadmin')];
+const skip = spawnSync('cc', ['--version']).status === 0 ? false : 'no C compiler is installed';
+
+/** Installs the client as a package does. The launcher, which the client starts otherwise, prints its arguments. */
+before(() => {
+  if (skip) return;
+  mkdirSync(join(folder, 'bin'));
+  writeFileSync(join(folder, 'bin/client'), compileCommandClient(path), { mode: 0o755 });
+  writeFileSync(join(folder, 'bin/launch'), '#!/bin/sh\necho "launcher: $*"\n', { mode: 0o755 });
+  symlinkSync('bin/client', client);
+});
+after(() => rmSync(folder, { recursive: true }));
+
+const runClient: RunClient = async (args, environment = {}) => {
+  const child = spawn(client, args, { env: { ...process.env, ...environment } });
+  const texts = { output: '', error: '' };
+  child.stdout.setEncoding('utf8').on('data', data => (texts.output += data));
+  child.stderr.setEncoding('utf8').on('data', data => (texts.error += data));
+  const [status] = await once(child, 'close');
+  return { ...texts, status };
+};
+
+async function withListener(run: RunCommand, use: () => Promise<void>): Promise<void> {
+  const listener = new CommandListener(run);
+  await listener.listen(path);
+  try {
+    await use();
+  } finally {
+    listener.close();
+  }
+}
+
+test('a command gets its arguments, and the caller gets its output and exit status', { skip }, async () => {
+  const commands: Command[] = [];
+  const text = `${'€ <cib/>\n'.repeat(100_000)}end`;
+  const run: RunCommand = async command => {
+    commands.push(command);
+    const output = [
+      { stream: 'error', text: 'one\n' },
+      { stream: 'output', text },
+      { stream: 'error', text: 'two' },
+    ] as const;
+    return { output, exitStatus: 105 };
+  };
+  await withListener(run, async () => {
+    const args = ['-M', '', 'a b\n"c"', '€'];
+    const result = await runClient(args, { OCF_RESOURCE_INSTANCE: 'db=1', OCF_RESKEY_password: 'secret' });
+    assert.ok(result.output === text);
+    assert.deepEqual({ ...result, output: '' }, { output: '', error: 'one\ntwo', status: 105 });
+    const [command] = commands;
+    assert.deepEqual(command?.args, args);
+    assert.deepEqual(command?.environment, { OCF_RESOURCE_INSTANCE: 'db=1' });
+    assert.equal(command?.identity.name, 'cibadmin');
+    assert.equal(command?.identity.pid !== undefined, true);
+  });
+});
+
+const LAUNCHED: Run = { output: 'launcher: cibadmin -x file\n', error: '', status: 0 };
+
+test('a command that pacemakerd does not run is started in a process of its own', { skip }, () =>
+  withListener(
+    () => undefined,
+    async () => assert.deepEqual(await runClient(['-x', 'file']), LAUNCHED),
+  ),
+);
+
+test('without pacemakerd, a command is started in a process of its own', { skip }, async () => {
+  assert.deepEqual(await runClient(['-x', 'file']), LAUNCHED);
+});
+
+test('a command for another CIB does not reach pacemakerd', { skip }, () =>
+  withListener(
+    async () => ({ output: [], exitStatus: 7 }),
+    async () => {
+      for (const name of ['CIB_file', 'CIB_shadow', 'CIB_port', 'PCMK_node_folder']) {
+        assert.deepEqual(await runClient(['-x', 'file'], { [name]: 'other' }), LAUNCHED);
+        assert.equal((await runClient([], { [name]: '' })).status, 7);
+      }
+    },
+  ),
+);
+
+test('a command is not repeated if pacemakerd ends while it runs', { skip }, async () => {
+  const server = createServer({ allowHalfOpen: true }, socket =>
+    socket.resume().on('end', () => socket.end('started\noutput 10\nhalf')),
+  );
+  await once(server.listen(path), 'listening');
+  const result = await runClient(['-B']).finally(() => server.close());
+  const error = 'cibadmin: Error performing operation: Transport endpoint is not connected\n';
+  assert.deepEqual(result, { output: 'half', error, status: 102 });
+});
