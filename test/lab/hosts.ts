@@ -89,6 +89,13 @@ export class Hosts {
     return this.control('exec', host, 'sh', '-c', command);
   }
 
+  succeeds(host: string, command: string): Promise<boolean> {
+    return this.execute(host, command).then(
+      () => true,
+      () => false,
+    );
+  }
+
   executeOnAll(command: string): Promise<readonly string[]> {
     return Promise.all(this.names.map(host => this.execute(host, command)));
   }

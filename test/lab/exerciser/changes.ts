@@ -83,11 +83,7 @@ const upgradeDuringPartition: FaultKind = (target, random) => {
 
 /** Installs a package, again if the host is fenced meanwhile. */
 function installPackage({ hosts }: Target, host: string, packageFile: string): Promise<void> {
-  const install = (): Promise<boolean> =>
-    hosts.execute(host, `dpkg -i ${packageFile}`).then(
-      () => true,
-      () => false,
-    );
+  const install = () => hosts.succeeds(host, `dpkg -i ${packageFile}`);
   return waitUntil(`${packageFile} is installed on ${host}`, install, 180_000);
 }
 

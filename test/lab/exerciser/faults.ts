@@ -62,14 +62,17 @@ const fillDisk: FaultKind = ({ hosts }, random) => {
   const targets = random.chance(0.2) ? hosts.names : [random.pick(hosts.names)];
   const duration = random.within(0, 5000);
   const value = random.below(1000);
+  const change = () => hosts.succeeds(hosts.names[0] as string, `crm_resource -r web -p setting -v ${value}`);
   return {
     description: `full disk on ${targets.join(', ')} for ${duration} ms`,
     cause: async () => {
       await Promise.all(targets.map(host => hosts.fillDisk(host)));
       // With all disks full, the change is refused.
-      await hosts.execute(hosts.names[0] as string, `crm_resource -r web -p setting -v ${value} || true`);
+      await change();
       await wait(duration);
       await Promise.all(targets.map(host => hosts.emptyDisk(host)));
+      // A node tries its disk again only every few seconds.
+      await waitUntil('the change is accepted', change);
     },
   };
 };
