@@ -59,11 +59,7 @@ async function performCommand(hosts: Hosts, { command, effect }: ClientCommand):
     `${command} </dev/null >${OUTPUT_FILE} 2>&1 || { cat ${OUTPUT_FILE} >&2; false; }`,
   );
   await hosts.execute('node1', 'crm_resource --wait --timeout=120s');
-  const hasEffect = () =>
-    hosts.execute('node1', `${effect} || { sleep 1; false; }`).then(
-      () => true,
-      () => false,
-    );
+  const hasEffect = () => hosts.succeeds('node1', `${effect} || { sleep 1; false; }`);
   const output = await hosts.execute('node1', `cat ${OUTPUT_FILE}`);
   await waitUntil(`${effect}\nThe command printed:\n${output}`, hasEffect, EFFECT_TIMEOUT_MS);
 }

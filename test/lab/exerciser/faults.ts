@@ -26,11 +26,12 @@ const freezeProcess: FaultKind = ({ hosts }, random) => {
       const findProcess = () => hosts.execute(host, `pidof ${process} || true`).catch(() => '');
       const hanging = await findProcess();
       await hosts.execute(host, `kill -STOP ${hanging}`);
-      await waitUntil(
-        `another ${process} runs`,
-        async () => !['', hanging].includes(await findProcess()),
-        120_000,
-      );
+      const isReplaced = async (): Promise<boolean> => {
+        // Each look takes processor time from the hosts, and the replacement takes half a minute.
+        await wait(1000);
+        return !['', hanging].includes(await findProcess());
+      };
+      await waitUntil(`another ${process} runs`, isReplaced, 120_000);
     },
   };
 };
