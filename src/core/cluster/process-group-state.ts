@@ -126,6 +126,8 @@ export interface State<Payload> {
   /** The last membership that was reported. */
   readonly membership: Membership | undefined;
   readonly lastTickAt: Instant;
+  /** When this process has sent its last sign of life. */
+  readonly lastAliveAt: Instant;
 }
 
 export function createInitial<Payload>(): State<Payload> {
@@ -135,6 +137,7 @@ export function createInitial<Payload>(): State<Payload> {
     boots: new Map(),
     refused: new Set(),
     lastTickAt: 0 as Instant,
+    lastAliveAt: 0 as Instant,
     isolatedAt: undefined,
     searchEnd: undefined,
     self: undefined,

@@ -19,7 +19,7 @@
  *    to Corosync was lost, or this node was excluded, it may arrive here only.
  */
 import { unreachable } from '../base/assert.ts';
-import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
+import { addDuration, earliest, type Instant } from '../base/time.ts';
 import { type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
@@ -30,6 +30,7 @@ import {
   returnDeadline,
   updateAbsentNodes,
 } from './absent-nodes.ts';
+import { checkLiveness, joinSignOfLife, livenessDeadline, transmitExclusion } from './liveness.ts';
 import type { Greeting, Node, ProcessFrame, ProcessKey } from './process-frames.ts';
 import {
   type Effect,
@@ -50,11 +51,6 @@ import {
 import { selectCompatible } from './protocol-selection.ts';
 import type { ConfiguredNode } from './votes.ts';
 
-/** Time between two signs of life of a process. */
-const ALIVE_INTERVAL = milliseconds(5000);
-/** A process without a frame in this number of intervals is excluded. */
-const MAX_SILENT_TICKS = 3;
-
 export function step<Payload>(
   state: State<Payload>,
   event: Event<Payload>,
@@ -66,9 +62,8 @@ export function step<Payload>(
 }
 
 export function deadline<Payload>(state: State<Payload>): Instant | undefined {
-  const { self, isolatedAt, searchEnd, lastTickAt, absentNodes } = state;
-  const nextTick = self === undefined ? undefined : addDuration(lastTickAt, ALIVE_INTERVAL);
-  return earliest(isolatedAt, searchEnd, nextTick, returnDeadline(absentNodes));
+  const { isolatedAt, searchEnd, absentNodes } = state;
+  return earliest(isolatedAt, searchEnd, livenessDeadline(state), returnDeadline(absentNodes));
 }
 
 function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void {
@@ -105,7 +100,7 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
 
 function connect<Payload>(turn: Turn<Payload>, self: ProcessKey): void {
   const { now, reconnectTime } = turn.env;
-  update(turn, { ...NO_CONNECTION, self, lastTickAt: now });
+  update(turn, { ...NO_CONNECTION, self, lastTickAt: now, lastAliveAt: now });
   if (turn.state.membership !== undefined) update(turn, { searchEnd: addDuration(now, reconnectTime) });
   startIncarnation(turn);
 }
@@ -232,6 +227,7 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
       exclude(turn, frame.process, frame.incarnation);
       break;
     case 'alive':
+      joinSignOfLife(turn);
       break;
     default:
       unreachable(frame);
@@ -427,26 +423,13 @@ const areEqual = (left: Membership | undefined, right: Membership): boolean =>
 // Silent processes
 
 function handleTick<Payload>(turn: Turn<Payload>): void {
-  const { now, node } = turn.env;
   if (isIsolationDue(turn)) {
-    isolate(turn, [node]);
+    isolate(turn, [turn.env.node]);
     installIfComplete(turn);
   }
   endSearchIfDue(turn);
   removeOverdueAbsentNodes(turn);
-  if (turn.state.self === undefined || now < addDuration(turn.state.lastTickAt, ALIVE_INTERVAL)) return;
-  update(turn, { lastTickAt: now });
-  transmit(turn, { kind: 'alive' });
-  // Without any frame, Corosync is forming a ring, or this process was suspended itself.
-  if (![...turn.state.processes.values()].some(({ silentTicks }) => silentTicks === 0)) return;
-  const processes = new Map<ProcessKey, Process>();
-  for (const [key, process] of turn.state.processes) {
-    const silentTicks = process.silentTicks + 1;
-    processes.set(key, { ...process, silentTicks });
-    if (silentTicks >= MAX_SILENT_TICKS && !process.isExcluded)
-      transmitExclusion(turn, key, process.greeting);
-  }
-  update(turn, { processes });
+  checkLiveness(turn);
 }
 
 function endSearchIfDue<Payload>(turn: Turn<Payload>): void {
@@ -467,12 +450,6 @@ function removeOverdueAbsentNodes<Payload>(turn: Turn<Payload>): void {
   );
   reportMembership(turn, { ...membership, members });
 }
-
-const transmitExclusion = <Payload>(
-  turn: Turn<Payload>,
-  process: ProcessKey,
-  greeting: Greeting | undefined,
-): void => transmit(turn, { kind: 'exclude', process, incarnation: greeting?.incarnation ?? '' });
 
 function exclude<Payload>(turn: Turn<Payload>, key: ProcessKey, incarnation: string): void {
   const process = turn.state.processes.get(key);

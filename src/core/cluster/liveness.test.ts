@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeCorosync } from '../../testing/fake-corosync.ts';
+
+const STEP_MS = 100;
+
+function passTime(cluster: FakeCorosync, duration: number): void {
+  for (let time = 0; time < duration; time += STEP_MS) {
+    cluster.tick(STEP_MS);
+    cluster.settle();
+  }
+}
+
+test('processes that started at different times send their signs of life together, every 5 s', () => {
+  const cluster = new FakeCorosync();
+  for (const host of cluster.hosts) {
+    cluster.start(host);
+    passTime(cluster, 1700);
+  }
+  passTime(cluster, 10_000);
+  const start = cluster.now;
+  const times: number[] = [];
+  const transmit = cluster.transmit.bind(cluster);
+  cluster.transmit = (from, frame) => {
+    times.push(cluster.now - start);
+    transmit(from, frame);
+  };
+  passTime(cluster, 10_000);
+  const [first = 0] = times;
+  assert.deepEqual(times, [first, first, first, first + 5000, first + 5000, first + 5000]);
+});

@@ -1,0 +1,63 @@
+/** Finds processes that hang, which Corosync does not notice: see rule 4 of `process-group.ts`. */
+import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
+import type { Greeting, ProcessKey } from './process-frames.ts';
+import { type Process, type State, type Turn, update } from './process-group-state.ts';
+
+/** Longest time between two signs of life of a process. */
+const ALIVE_INTERVAL = milliseconds(5000);
+/** A process without a frame in this number of intervals is excluded. */
+const MAX_SILENT_TICKS = 3;
+
+export function livenessDeadline<Payload>({
+  self,
+  lastTickAt,
+  lastAliveAt,
+}: State<Payload>): Instant | undefined {
+  if (self === undefined) return undefined;
+  return earliest(addDuration(lastTickAt, ALIVE_INTERVAL), addDuration(lastAliveAt, ALIVE_INTERVAL));
+}
+
+export function checkLiveness<Payload>(turn: Turn<Payload>): void {
+  const { self, lastAliveAt, lastTickAt } = turn.state;
+  if (self === undefined) return;
+  if (turn.env.now - lastAliveAt >= ALIVE_INTERVAL) sendSignOfLife(turn);
+  if (turn.env.now - lastTickAt >= ALIVE_INTERVAL) countSilence(turn);
+}
+
+/**
+ * Called for each sign of life that arrives. Each message keeps Corosync's token circling, so the processes send theirs
+ * together: that costs no more than a single one.
+ */
+export function joinSignOfLife<Payload>(turn: Turn<Payload>): void {
+  if (turn.env.now - turn.state.lastAliveAt >= ALIVE_INTERVAL / 2) sendSignOfLife(turn);
+}
+
+function sendSignOfLife<Payload>(turn: Turn<Payload>): void {
+  update(turn, { lastAliveAt: turn.env.now });
+  turn.effects.push({ kind: 'transmit', frame: { kind: 'alive' } });
+}
+
+function countSilence<Payload>(turn: Turn<Payload>): void {
+  update(turn, { lastTickAt: turn.env.now });
+  // Without any frame, Corosync is forming a ring, or this process was suspended itself.
+  if (![...turn.state.processes.values()].some(({ silentTicks }) => silentTicks === 0)) return;
+  const processes = new Map<ProcessKey, Process>();
+  for (const [key, process] of turn.state.processes) {
+    const silentTicks = process.silentTicks + 1;
+    processes.set(key, { ...process, silentTicks });
+    if (silentTicks >= MAX_SILENT_TICKS && !process.isExcluded)
+      transmitExclusion(turn, key, process.greeting);
+  }
+  update(turn, { processes });
+}
+
+export function transmitExclusion<Payload>(
+  turn: Turn<Payload>,
+  process: ProcessKey,
+  greeting: Greeting | undefined,
+): void {
+  turn.effects.push({
+    kind: 'transmit',
+    frame: { kind: 'exclude', process, incarnation: greeting?.incarnation ?? '' },
+  });
+}
