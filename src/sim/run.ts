@@ -141,6 +141,7 @@ class Simulation {
     const world = this.#world;
     let settledSince: number | undefined;
     let lastVersion: string | undefined;
+    let isCleanUpRepeated = false;
     this.#runFor(CLEAN_UP_AFTER_MS + QUERY_INTERVAL_MS);
     for (;;) {
       const replies = this.#settledChecker.queryNodes();
@@ -149,8 +150,14 @@ class Simulation {
       const [cib] = replies.cibs;
       const version = cib === undefined ? undefined : JSON.stringify(versionOf(cib));
       // A cluster at rest writes nothing.
-      if (version !== lastVersion) settledSince = undefined;
+      const isAtRest = version === lastVersion;
+      if (!isAtRest) settledSince = undefined;
       lastVersion = version;
+      // A slow fencing can delay a first monitor, and with it a failure, until after the clean-up.
+      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.hasBlockedResource(cib)) {
+        isCleanUpRepeated = true;
+        this.#clients.cleanUpFailures();
+      }
       if (problems.length === 0 && cib !== undefined) {
         settledSince ??= world.now;
         this.#expectNone(

@@ -47,7 +47,8 @@ export class AgentInputChecker extends Checker {
     const isActive = status === OCF.ok || status === OCF.runningPromoted;
     if (action === 'start' || action === 'migrate_from' || (isProbe && isActive))
       this.#settings.set(key, isActive ? parameters.setting : undefined);
-    if (action === 'stop' && status === OCF.ok) this.#settings.delete(key);
+    const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
+    if (isStopped) this.#settings.delete(key);
   }
 
   readonly #keyOf = (service: string, node: NodeName): string =>

@@ -4,6 +4,7 @@ import { milliseconds } from '../../core/base/time.ts';
 import { NO_DC } from '../../core/history/transition-key.ts';
 import type { ExecutorRequest } from '../../core/messages/executor.ts';
 import { nodeName } from '../../core/model/names.ts';
+import { OCF } from '../../core/model/operation-status.ts';
 import { element } from '../../core/xml/element.ts';
 import { COUNTERS } from '../counters.ts';
 import { drawSettings, type PrimitiveSpec } from '../settings.ts';
@@ -182,6 +183,22 @@ test('a change acknowledged with quorum must not be lost unless a majority has l
   assert.deepEqual(checker.findWrongCounters(cibWithCounter(2), counters), []);
 });
 
+test('a change may be lost with a disk that had stored it before the reply', () => {
+  const counters = new Map(COUNTERS.map(counter => [counter, 5]));
+  for (const valueOnLostDisk of [2, 3]) {
+    const world = createWorld();
+    const checker = new DurabilityChecker(world);
+    for (const [index, value] of [3, valueOnLostDisk, 2].entries()) {
+      world.node(index).disk.startWrite(1, { cib: cibWithCounter(value) });
+      world.node(index).disk.finishWrite(1);
+    }
+    checker.diskLost(1);
+    world.node(1).disk.erase();
+    checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n2, n3] });
+    assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, 3 - valueOnLostDisk);
+  }
+});
+
 test('with changed clocks, a change may be lost if its majority needed a node with a lost disk', () => {
   const settings = drawSettings(1, 3);
   const counters = new Map(COUNTERS.map(counter => [counter, 6]));
@@ -243,6 +260,10 @@ test('an agent must get its own node, a valid notification, and the parameters w
   checker.actionEnded(createRun('start', { setting: 'a' }), 0);
   assert.throws(() => checker.actionStarted(createRun('stop', { setting: 'b' })), CheckFailure);
   checker.actionStarted(createRun('stop', { setting: 'a' }));
+  checker.actionEnded(createRun('monitor', { CRM_meta_interval: '5000' }), OCF.notRunning);
+  assert.throws(() => checker.actionStarted(createRun('stop', { setting: 'b' })), CheckFailure);
+  checker.actionEnded(createRun('monitor', {}), OCF.notRunning);
+  checker.actionStarted(createRun('stop', { setting: 'b' }));
 });
 
 test('a requested fencing may be repeated only if its result was lost', () => {

@@ -62,6 +62,11 @@ export class SettledChecker {
     return [...findRunningActions(this.#world), ...compareWithGroundTruth(this.#world, status)];
   }
 
+  /** Whether a failure with `on-fail=block` waits for an administrator. */
+  hasBlockedResource(cib: XmlElement): boolean {
+    return [...this.#runScheduler(cib).status.resourceById.values()].some(({ flags }) => flags.blocked);
+  }
+
   #runScheduler(cib: XmlElement): { readonly status: ClusterStatus; readonly problems: readonly string[] } {
     const text = this.#textOf(cib);
     if (this.#lastResult?.text === text) return this.#lastResult;
