@@ -1,7 +1,7 @@
 /** Finds processes that hang, which Corosync does not notice: see rule 4 of `process-group.ts`. */
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
 import type { Greeting, ProcessKey } from './process-frames.ts';
-import { type Process, type State, type Turn, update } from './process-group-state.ts';
+import { type Process, type State, type Turn, transmit, update } from './process-group-state.ts';
 
 /** Longest time between two signs of life of a process. */
 const ALIVE_INTERVAL = milliseconds(5000);
@@ -34,7 +34,7 @@ export function joinSignOfLife<Payload>(turn: Turn<Payload>): void {
 
 function sendSignOfLife<Payload>(turn: Turn<Payload>): void {
   update(turn, { lastAliveAt: turn.env.now });
-  turn.effects.push({ kind: 'transmit', frame: { kind: 'alive' } });
+  transmit(turn, { kind: 'alive' });
 }
 
 function countSilence<Payload>(turn: Turn<Payload>): void {
@@ -56,8 +56,5 @@ export function transmitExclusion<Payload>(
   process: ProcessKey,
   greeting: Greeting | undefined,
 ): void {
-  turn.effects.push({
-    kind: 'transmit',
-    frame: { kind: 'exclude', process, incarnation: greeting?.incarnation ?? '' },
-  });
+  transmit(turn, { kind: 'exclude', process, incarnation: greeting?.incarnation ?? '' });
 }

@@ -174,6 +174,10 @@ export function update<Payload>(turn: Turn<Payload>, change: Partial<State<Paylo
   turn.state = { ...turn.state, ...change };
 }
 
+export function transmit<Payload>(turn: Turn<Payload>, frame: ProcessFrame<Payload>): void {
+  turn.effects.push({ kind: 'transmit', frame });
+}
+
 export function log<Payload>(turn: Turn<Payload>, level: 'err' | 'warning' | 'notice', text: string): void {
   turn.effects.push({ kind: 'log', level, text });
 }

@@ -46,6 +46,7 @@ import {
   type RingChange,
   type State,
   type Turn,
+  transmit,
   update,
 } from './process-group-state.ts';
 import { selectCompatible } from './protocol-selection.ts';
@@ -136,10 +137,6 @@ function sendPayload<Payload>(turn: Turn<Payload>, payload: Payload, to: NodeNam
   if (!isForSelf) return;
   if (phase === 'isolated') turn.effects.push({ kind: 'message', from: name, payload });
   else update(turn, { pending: [...pending, payload] });
-}
-
-function transmit<Payload>(turn: Turn<Payload>, frame: ProcessFrame<Payload>): void {
-  turn.effects.push({ kind: 'transmit', frame });
 }
 
 /** Sends a greeting if the last one does not have the present ring and quorum. */
