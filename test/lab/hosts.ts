@@ -132,11 +132,8 @@ export class Hosts {
     return [...log.matchAll(/ (?:off|reboot) (node\d+) by .* rc=0/g)].map(([, host = '']) => host);
   }
 
-  /**
-   * Copies the logs, CIBs and scheduler inputs of all hosts, also of those that are off, to a new folder. Returns its name
-   * and the last lines of the logs.
-   */
-  saveLogs(): string {
+  /** Copies the logs, CIBs and scheduler inputs of all hosts, also of those that are off, to a new folder. Returns its name. */
+  copyLogs(): string {
     const target = mkdtempSync(join(tmpdir(), 'lab-logs-'));
     cpSync(join(this.#folder, 'fence', 'log'), join(target, 'fencing.log'));
     for (const host of this.names) {
@@ -147,6 +144,12 @@ export class Hosts {
       const journal = ['--directory', join(target, host, 'log', 'journal'), '--output=short-precise'];
       writeFileSync(join(target, host, 'journal.txt'), execFileSync('journalctl', journal, LARGE_OUTPUT));
     }
+    return target;
+  }
+
+  /** Copies the logs. Returns a text with their place and their last lines. */
+  saveLogs(): string {
+    const target = this.copyLogs();
     const logs = `${target}/*/log/pacemaker/pacemaker.log`;
     const lastLines = execFileSync('sh', ['-c', `tail -n ${LOG_LINES} ${logs} 2>&1 || true`], {
       encoding: 'utf8',

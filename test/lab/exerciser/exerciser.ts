@@ -11,6 +11,8 @@ import { FAULTS } from './faults.ts';
 import { findMisplaced, formatConfiguration, readActiveServices } from './services.ts';
 
 const RECOVERY_MS = 120_000;
+/** After a slower recovery, the logs are kept for a look at the reason. */
+const SLOW_RECOVERY_MS = 60_000;
 const POLL_MS = 500;
 const AGENT = 'ExclusiveService';
 /** Lines of the log that only a fault in the programs can cause. */
@@ -80,8 +82,11 @@ export class Exerciser implements Target {
     } catch (error) {
       throw new Error(`after ${fault.description}: ${error instanceof Error ? error.message : error}`);
     }
-    const seconds = ((Date.now() - start) / 1000).toFixed(1);
-    return `${fault.description}: ${seconds} s${fenced.length === 0 ? '' : `, fenced: ${fenced.join(' ')}`}`;
+    const duration = Date.now() - start;
+    const parts = [`${fault.description}: ${(duration / 1000).toFixed(1)} s`];
+    if (fenced.length > 0) parts.push(`fenced: ${fenced.join(' ')}`);
+    if (duration > SLOW_RECOVERY_MS) parts.push(`logs in ${this.hosts.copyLogs()}`);
+    return parts.join(', ');
   }
 
   async stop(): Promise<void> {
