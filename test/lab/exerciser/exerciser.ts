@@ -103,6 +103,8 @@ export class Exerciser implements Target {
       problems = findMisplaced(readActiveServices(this.#folder), this.hosts.names);
       // Each query is a process on each host, which would slow down the recovery.
       if (problems.length > 0) return false;
+      problems = await this.#writeWithoutChange();
+      if (problems.length > 0) return false;
       const digests = await this.#readDigests();
       const [digest] = digests.values();
       const isStable = digest === lastDigest;
@@ -116,6 +118,19 @@ export class Exerciser implements Target {
       throw new Error([error instanceof Error ? error.message : error, ...problems].join('\n  '));
     }
     await this.#checkLogs();
+  }
+
+  /**
+   * While Corosync forms a ring, the CIB stays unchanged although a fencing may follow. A write waits for the new ring.
+   * Returns the error, if any.
+   */
+  #writeWithoutChange(): Promise<readonly string[]> {
+    return this.hosts
+      .execute('node1', `cibadmin --modify --scope crm_config --xml-text '<crm_config/>'`)
+      .then(
+        () => [],
+        error => [String(error)],
+      );
   }
 
   /** Digest of the CIB of each host. */
