@@ -53,6 +53,12 @@ const cases: readonly { title: string; before: XmlElement; after: XmlElement; ch
     changes: [],
   },
   {
+    title: 'a deleted failure is reported',
+    before: cib(node(resource(entry('r_monitor_10', '0:0;k'), entry('r_last_failure_0', '0:7;k')))),
+    after: cib(node(resource())),
+    changes: ['failure-deleted a r'],
+  },
+  {
     title: 'a changed transient attribute is reported with its node',
     before: cib(node('', attributes('1'))),
     after: cib(node('', attributes('2'))),
@@ -82,6 +88,7 @@ function formatChange(change: CibChange): string {
     case 'result':
       return `${change.kind} ${change.node} ${change.record.id}`;
     case 'history-deleted':
+    case 'failure-deleted':
       return `${change.kind} ${change.node} ${change.resource}`;
   }
 }

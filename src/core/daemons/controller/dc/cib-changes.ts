@@ -2,7 +2,7 @@
 
 import { sectionOf } from '../../../cib/sections.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
-import { OperationRecord } from '../../../history/operation-record.ts';
+import { isLastFailure, OperationRecord } from '../../../history/operation-record.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 
 /** `node` is a node's name. */
@@ -12,7 +12,11 @@ export type CibChange =
   | { readonly kind: 'attributes'; readonly node: string }
   /** A new or changed `lrm_rsc_op`. */
   | { readonly kind: 'result'; readonly node: string; readonly record: OperationRecord }
-  | { readonly kind: 'history-deleted'; readonly node: string; readonly resource: string };
+  | {
+      readonly kind: 'history-deleted' | 'failure-deleted';
+      readonly node: string;
+      readonly resource: string;
+    };
 
 export function findCibChanges(before: XmlElement | undefined, after: XmlElement): readonly CibChange[] {
   const changes: CibChange[] = [];
@@ -88,7 +92,11 @@ function addResultChanges(
 ): void {
   const identities = new Set<string>();
   for (const [oldElement, newElement] of changedChildren(oldResource, newResource, 'lrm_rsc_op')) {
-    if (newElement === undefined) continue;
+    if (newElement === undefined) {
+      if (oldElement !== undefined && isLastFailure(new OperationRecord(oldElement)))
+        changes.push({ kind: 'failure-deleted', node, resource: attribute(newResource, 'id') ?? '' });
+      continue;
+    }
     const record = new OperationRecord(newElement);
     const identity = resultIdentity(record);
     if (identities.has(identity)) continue;

@@ -85,3 +85,10 @@ test('the running actions on a lost node fail', () => {
   failActionsOn(turn, [b]);
   assert.equal(phaseOf(turn), 'failed');
 });
+
+test('a failure that is deleted after the transition causes another one', () => {
+  const turn = createTurn();
+  updateDcState(turn, { activeTransition: undefined });
+  handleCibChanges(turn, [{ kind: 'failure-deleted', node: b, resource: 'r' }]);
+  assert.equal(isRestarted(turn), true);
+});

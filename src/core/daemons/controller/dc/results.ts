@@ -49,6 +49,10 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
       case 'history-deleted':
         handleDeletedHistory(turn, change.node, change.resource);
         break;
+      case 'failure-deleted':
+        // The record of a failed monitor is deleted with it, possibly after the end of the transition.
+        requestTransition(turn, `the failure of ${change.resource} on ${change.node} was cleared`);
+        break;
       case 'result':
         handleResult(turn, nodeName(change.node), change.record);
         break;
