@@ -155,6 +155,6 @@ export interface FencingEnded {
   readonly completedAt: Instant;
   /** This `pacemakerd` has received the request, too. False if it has started since. */
   readonly wasKnown: boolean;
-  /** The target has not joined the cluster since the request: if it is a member, its present incarnation was fenced. */
+  /** The result is for the target's last incarnation: it has not joined the cluster since the first step of the fencing. */
   readonly isTargetCurrent: boolean;
 }

@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { seconds } from '../../base/time.ts';
+import { TEST_HOST } from '../../../testing/host-properties.ts';
+import { Random } from '../../base/random.ts';
+import { instant, seconds } from '../../base/time.ts';
 import { nodeId, nodeName } from '../../model/names.ts';
+import { initial, step } from './fencer.ts';
+import { MANUAL_CONFIRMATION } from './operation.ts';
 
 test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
   for (const hasRestarted of [true, false]) {
@@ -24,6 +28,31 @@ test('a target has rejoined if it has a new pacemakerd, even if its loss was nev
     cluster.feed(nodeName('n1'), { kind: 'membership', members, peers, quorate: true, configuredNodes: [] });
     const [operation] = cluster.states.get(nodeName('n1'))?.operations.values() ?? [];
     assert.equal(operation?.targetRejoined, peers === nodes);
+  }
+});
+
+test('a manual confirmation is for the last incarnation of a lost node, but not of a member', () => {
+  for (const members of [[], [nodeName('n3')]]) {
+    const [from, target] = [nodeName('n1'), nodeName('n3')];
+    const entry = {
+      ...({ id: 'n1.1', target, action: 'off', origin: from, client: 'stonith_admin', ok: true } as const),
+      ...{ delegate: MANUAL_CONFIRMATION, completedAt: instant(0) },
+    };
+    const env = {
+      now: instant(0),
+      node: { id: nodeId('1'), name: from },
+      random: new Random(1),
+      host: TEST_HOST,
+    };
+    const [, effects] = step(
+      { ...initial, members },
+      { kind: 'message', from, body: { kind: 'result', entry } },
+      env,
+    );
+    const flags = effects.flatMap(effect =>
+      effect.kind === 'announce' && effect.body.kind === 'fencing-ended' ? effect.body.isTargetCurrent : [],
+    );
+    assert.deepEqual(flags, [members.length === 0]);
   }
 });
 

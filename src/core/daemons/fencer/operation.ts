@@ -153,10 +153,11 @@ export function handleResult(turn: Turn, entry: FencingEntry): void {
   const { id, target, action, ok, origin, client, delegate, completedAt } = entry;
   const refusal = entry.refusal ?? 'failed';
   log(turn, ok ? 'notice' : 'err', formatResult(entry));
-  const wasKnown = operation?.hasReceivedRequest === true || delegate === MANUAL_CONFIRMATION;
+  const isManual = delegate === MANUAL_CONFIRMATION;
+  const wasKnown = operation?.hasReceivedRequest === true || isManual;
   const body = {
     ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, wasKnown } as const),
-    isTargetCurrent: operation?.targetRejoined === false,
+    isTargetCurrent: isManual ? !turn.state.members.includes(target) : operation?.targetRejoined === false,
     ...(delegate === undefined ? {} : { delegate }),
     ...(ok ? {} : { failure: { refusal, ...(entry.reason === undefined ? {} : { reason: entry.reason }) } }),
   };
@@ -167,7 +168,7 @@ export function handleResult(turn: Turn, entry: FencingEntry): void {
     : { ok: false, refusal, message: entry.reason ?? 'fencing failed' };
   for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
     replyToRequester(turn, requestId, target, outcome);
-  if (ok && delegate === MANUAL_CONFIRMATION) completeFencingsOf(turn, target);
+  if (ok && isManual) completeFencingsOf(turn, target);
 }
 
 /** A manual confirmation that the node is down completes all pending fencings of it. */

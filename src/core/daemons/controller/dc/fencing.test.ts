@@ -190,10 +190,10 @@ const fencingEnded = {
   isTargetCurrent: true,
 } as const;
 
-test('fencing by an administrator counts for a lost node, and for a member that has not rejoined since', () => {
+test('fencing by an administrator counts unless the node has rejoined since, even if it was lost again', () => {
   for (const [isTargetMember, isTargetCurrent, isFenced] of [
     [false, true, true],
-    [false, false, true],
+    [false, false, false],
     [true, true, true],
     [true, false, false],
   ]) {

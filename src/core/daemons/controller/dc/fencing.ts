@@ -165,8 +165,8 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     if (wasKnown) handleOwnFencing(turn, origin);
     return;
   }
-  // The cluster layer notices the loss of a fenced node later.
-  if (view.members.has(target) && !isTargetCurrent) return;
+  // A target that has rejoined may have started services. That also holds if it was lost again before the result.
+  if (!isTargetCurrent) return;
   if (dcState === undefined) {
     updateState(turn, { fencedNodes: new Set(fencedNodes).add(target) });
     return;
