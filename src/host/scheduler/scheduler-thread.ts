@@ -7,6 +7,7 @@ import type { Instant } from '../../core/base/time.ts';
 import type { ComputedTransition, DevicePlacement, EffectId } from '../../core/daemons/contract.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { createTerminationLock, prepareTermination, type TerminationLock } from './termination-lock.ts';
 
 export type SchedulerRequest =
   | {
@@ -33,6 +34,11 @@ export type InputReport =
   | { readonly kind: 'input-saved'; readonly transition: number; readonly path: string }
   | { readonly kind: 'input-not-saved'; readonly transition: number; readonly error: string };
 
+export interface WorkerData {
+  readonly inputFolder: string;
+  readonly lock: TerminationLock;
+}
+
 interface SchedulerThreadOptions {
   /** Folder for the saved inputs: see `input-series.ts`. */
   readonly inputFolder: string;
@@ -53,11 +59,16 @@ const TIMEOUT_MS = 120_000;
  */
 const MIN_PLACEMENT_INTERVAL_MS = 100;
 
+/** Longest wait for a worker that is starting, or saving an input. */
+const TERMINATION_TIMEOUT_MS = 2000;
+
 export class SchedulerThread {
   readonly #options: SchedulerThreadOptions;
   #timer: NodeJS.Timeout | undefined;
   readonly #pendingRequests = new Map<EffectId, SchedulerRequest>();
   #worker: Worker | undefined;
+  /** Of the last worker. */
+  #lock = createTerminationLock();
   #nextPlacementAt = 0;
   #placementTimer: NodeJS.Timeout | undefined;
 
@@ -88,15 +99,21 @@ export class SchedulerThread {
     clearTimeout(this.#timer);
     clearTimeout(this.#placementTimer);
     this.#worker = undefined;
-    void worker?.terminate();
+    if (worker !== undefined) this.#terminate(worker);
+  }
+
+  #terminate(worker: Worker): void {
+    prepareTermination(this.#lock, TERMINATION_TIMEOUT_MS);
+    void worker.terminate();
   }
 
   #start(): Worker {
     // `npm run build` makes a bundle of the worker, too, with the extension cjs.
     const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'cjs';
+    this.#lock = createTerminationLock();
     const worker = new Worker(new URL(`./scheduler-worker.${extension}`, import.meta.url), {
       resourceLimits: { maxOldGenerationSizeMb: 2048 },
-      workerData: { inputFolder: this.#options.inputFolder },
+      workerData: { inputFolder: this.#options.inputFolder, lock: this.#lock } satisfies WorkerData,
     });
     worker.on('message', (message: SchedulerReply | InputReport) => {
       if (message.kind === 'input-saved') this.#options.inputSaved(message);
@@ -118,8 +135,8 @@ export class SchedulerThread {
     this.#timer = setTimeout(() => {
       const worker = this.#worker;
       if (worker === undefined) return;
+      this.#terminate(worker);
       this.#handleCrash(worker, new Error(`no result within ${timeout / 1000} s`));
-      void worker.terminate();
     }, timeout);
   }
 

@@ -8,10 +8,13 @@ import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone } from '../clock.ts';
 import { InputSeries, type SchedulerInput } from './input-series.ts';
-import type { InputReport, SchedulerReply, SchedulerRequest } from './scheduler-thread.ts';
+import type { InputReport, SchedulerReply, SchedulerRequest, WorkerData } from './scheduler-thread.ts';
+import { releaseLock, runWithLock } from './termination-lock.ts';
 
 const port = expectDefined(parentPort, 'port of the worker thread');
-const series = new InputSeries((workerData as { readonly inputFolder: string }).inputFolder);
+const { inputFolder, lock } = workerData as WorkerData;
+const series = new InputSeries(inputFolder);
+releaseLock(lock);
 
 port.on('message', (request: SchedulerRequest) => {
   if (request.kind === 'transition') computeTransition(request);
@@ -67,8 +70,9 @@ function computeTransition({
   previousHistories = status.nodeHistories;
   post({ kind: 'transition', effect, result: { graph, problems: [...supported.problems, ...problems] } });
   const input = { cib: supported.cib, now, problems, options: status.options.values };
-  if (graph.synapses.length > 0) saveInput(transition, input);
-  else idleSave = setTimeout(() => saveInput(transition, input), IDLE_SAVE_DELAY_MS);
+  const save = () => runWithLock(lock, () => saveInput(transition, input));
+  if (graph.synapses.length > 0) save();
+  else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);
 }
 
 function saveInput(transition: number, input: SchedulerInput): void {
