@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Random } from '../core/base/random.ts';
 import { type Instant, instant, milliseconds } from '../core/base/time.ts';
 import type { DevicePlacement } from '../core/daemons/contract.ts';
+import type { FencingEnded } from '../core/daemons/daemon-messages.ts';
 import * as fencer from '../core/daemons/fencer/fencer.ts';
 import type { FencingAction } from '../core/messages/client.ts';
 import type { ExecutorAction } from '../core/messages/executor.ts';
@@ -33,6 +34,8 @@ export class FencerCluster {
   readonly runningAgents: { node: NodeName; action: ExecutorAction }[] = [];
   readonly log: string[] = [];
   readonly fencedWhileRunning: NodeName[] = [];
+  /** The last result announced by each node. */
+  readonly lastResults = new Map<NodeName, FencingEnded>();
   nodes: NodeName[] = [];
   now: Instant = instant(1000);
   host = TEST_HOST;
@@ -104,6 +107,7 @@ export class FencerCluster {
         return;
       case 'announce':
         if (effect.body.kind !== 'fencing-ended') return;
+        this.lastResults.set(node, effect.body);
         if (effect.body.target === node && effect.body.wasKnown) this.fencedWhileRunning.push(node);
         this.log.push(`${node} ended ${effect.body.action} ${effect.body.target} ${effect.body.ok}`);
         return;

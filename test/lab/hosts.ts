@@ -132,7 +132,7 @@ export class Hosts {
     return [...log.matchAll(/ (?:off|reboot) (node\d+) by .* rc=0/g)].map(([, host = '']) => host);
   }
 
-  /** Copies the logs, CIBs and scheduler inputs of all hosts, also of those that are off, to a new folder. Returns its name. */
+  /** Copies the logs, CIBs and scheduler inputs of all hosts, on or off, to a new folder. Returns the folder's path. */
   copyLogs(): string {
     const target = mkdtempSync(join(tmpdir(), 'lab-logs-'));
     cpSync(join(this.#folder, 'fence', 'log'), join(target, 'fencing.log'));

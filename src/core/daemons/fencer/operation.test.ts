@@ -1,12 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
-import { Random } from '../../base/random.ts';
-import { instant, seconds } from '../../base/time.ts';
+import { seconds } from '../../base/time.ts';
 import { nodeId, nodeName } from '../../model/names.ts';
-import { initial, step } from './fencer.ts';
-import { MANUAL_CONFIRMATION } from './operation.ts';
 
 test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
   for (const hasRestarted of [true, false]) {
@@ -32,27 +28,15 @@ test('a target has rejoined if it has a new pacemakerd, even if its loss was nev
 });
 
 test('a manual confirmation is for the last incarnation of a lost node, but not of a member', () => {
-  for (const members of [[], [nodeName('n3')]]) {
-    const [from, target] = [nodeName('n1'), nodeName('n3')];
-    const entry = {
-      ...({ id: 'n1.1', target, action: 'off', origin: from, client: 'stonith_admin', ok: true } as const),
-      ...{ delegate: MANUAL_CONFIRMATION, completedAt: instant(0) },
-    };
-    const env = {
-      now: instant(0),
-      node: { id: nodeId('1'), name: from },
-      random: new Random(1),
-      host: TEST_HOST,
-    };
-    const [, effects] = step(
-      { ...initial, members },
-      { kind: 'message', from, body: { kind: 'result', entry } },
-      env,
-    );
-    const flags = effects.flatMap(effect =>
-      effect.kind === 'announce' && effect.body.kind === 'fencing-ended' ? effect.body.isTargetCurrent : [],
-    );
-    assert.deepEqual(flags, [members.length === 0]);
+  for (const isMember of [false, true]) {
+    const cluster = new FencerCluster();
+    if (!isMember) cluster.join(['n1', 'n2']);
+    cluster.feed(nodeName('n1'), {
+      ...{ kind: 'client-request', client: 1, request: 1, identity: { user: 'root', groups: [] } },
+      body: { kind: 'fencer', operation: 'confirm', target: nodeName('n3') },
+    });
+    cluster.settle();
+    assert.equal(cluster.lastResults.get(nodeName('n1'))?.isTargetCurrent, !isMember);
   }
 });
 

@@ -47,7 +47,7 @@ const cases: readonly { title: string; before: XmlElement; after: XmlElement; ch
     changes: ['history-deleted a r'],
   },
   {
-    title: 'a deleted entry is no change',
+    title: 'a deleted entry of a monitor is no change',
     before: cib(node(resource(entry('r_monitor_10', '0:0;k')))),
     after: cib(node(resource())),
     changes: [],
