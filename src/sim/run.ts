@@ -130,7 +130,7 @@ class Simulation {
     watchJoins(world);
     world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
-      this.#checkFailCounts();
+      this.#inspectFailures();
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
@@ -154,7 +154,7 @@ class Simulation {
       if (!isAtRest) settledSince = undefined;
       lastVersion = version;
       // A slow fencing can delay a first monitor, and with it a failure, until after the clean-up.
-      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.hasBlockedResource(cib)) {
+      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.isBlockedAfterCleanUp(cib)) {
         isCleanUpRepeated = true;
         this.#clients.cleanUpFailures();
       }
@@ -179,13 +179,14 @@ class Simulation {
     this.#expectNone('monitors', this.#monitorChecker.findUnmonitored(monitorIntervals(this.#settings)));
   }
 
-  /** Runs before the clients delete the fail counts. */
-  #checkFailCounts(): void {
+  /** Runs before the clients delete the failures and their counts. */
+  #inspectFailures(): void {
     for (const { supervisor } of this.#world.nodes) {
       const cib = supervisor?.process.state.cib.cib;
       if (cib === undefined) continue;
       this.#expectNone('fail-counts', this.#failCountChecker.findExcessiveCounts(cib));
       this.#expectNone('fail-counts', this.#exactFailCountChecker.findWrongCounts(cib));
+      this.#settledChecker.noteFailures(cib);
     }
   }
 

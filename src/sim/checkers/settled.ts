@@ -3,7 +3,7 @@ import { memoize } from '../../core/base/memoize.ts';
 import { instant } from '../../core/base/time.ts';
 import type { ClientReply } from '../../core/messages/client.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
-import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import type { ClusterStatus, FailedOperation, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { sendToNode } from '../clients.ts';
@@ -20,6 +20,7 @@ export interface NodeReplies {
 export class SettledChecker {
   readonly #world: World;
   readonly #textOf = memoize((cib: XmlElement) => formatXml(cib));
+  readonly #earlyFailures = new Set<string>();
   #lastResult:
     | { readonly text: string; readonly status: ClusterStatus; readonly problems: readonly string[] }
     | undefined;
@@ -62,9 +63,16 @@ export class SettledChecker {
     return [...findRunningActions(this.#world), ...compareWithGroundTruth(this.#world, status)];
   }
 
-  /** Whether a failure with `on-fail=block` waits for an administrator. */
-  hasBlockedResource(cib: XmlElement): boolean {
-    return [...this.#runScheduler(cib).status.resourceById.values()].some(({ flags }) => flags.blocked);
+  /** Called before the clean-up, with the CIB of each node. */
+  noteFailures(cib: XmlElement): void {
+    for (const failure of this.#runScheduler(cib).status.failures) this.#earlyFailures.add(keyOf(failure));
+  }
+
+  /** Whether a resource is blocked (`on-fail=block`) although the clean-up has deleted all failures that preceded it. */
+  isBlockedAfterCleanUp(cib: XmlElement): boolean {
+    const { failures, resourceById } = this.#runScheduler(cib).status;
+    if (failures.some(failure => this.#earlyFailures.has(keyOf(failure)))) return false;
+    return [...resourceById.values()].some(({ flags }) => flags.blocked);
   }
 
   #runScheduler(cib: XmlElement): { readonly status: ClusterStatus; readonly problems: readonly string[] } {
@@ -90,6 +98,9 @@ export class SettledChecker {
     return this.#lastResult;
   }
 }
+
+const keyOf = ({ node, record }: FailedOperation): string =>
+  `${node.name} ${record.call} ${record.transitionMagic}`;
 
 const outputOf = (reply: ClientReply | 'lost'): XmlElement | undefined =>
   reply !== 'lost' && reply.ok ? reply.output : undefined;
