@@ -22,14 +22,13 @@ const freezeProcess: FaultKind = ({ hosts }, random) => {
   return {
     description: `${process} on ${host} hangs`,
     cause: async () => {
-      // While the host is fenced, it cannot execute the command.
-      const findProcess = () => hosts.execute(host, `pidof ${process} || true`).catch(() => '');
-      const hanging = await findProcess();
-      await hosts.execute(host, `kill -STOP ${hanging}`);
+      await hosts.execute(host, `kill -STOP $(pidof ${process})`);
       const isReplaced = async (): Promise<boolean> => {
         // Each look takes processor time from the hosts, and the replacement takes half a minute.
         await wait(1000);
-        return !['', hanging].includes(await findProcess());
+        // The state tells the processes apart: after a reboot, the new one can have the same pid.
+        const state = await hosts.execute(host, `ps -o state= -p $(pidof ${process})`).catch(() => '');
+        return /^[RS]$/.test(state.trim());
       };
       await waitUntil(`another ${process} runs`, isReplaced, 120_000);
     },
