@@ -7,7 +7,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTemporaryFolder } from '../src/host/disk/temporary-folder.ts';
+import { withTemporaryFolder } from '../src/system/temporary-folder.ts';
 import { CONFORMANCE_FOLDER } from '../test/corpus/cases.ts';
 
 const PROJECT = join(import.meta.dirname, '..');

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathsOf } from '../src/core/model/node-paths.ts';
-import { COMMANDS_IN_PACEMAKERD } from '../src/host/main/run-tool.ts';
+import { COMMANDS_IN_PACEMAKERD } from '../src/programs/run-tool.ts';
 import { COMMAND_CLIENT, compileCommandClient } from './command-client.ts';
 import { listDocumentation } from './manual/documentation.ts';
 import { formatSettingsFile, LOG_ROTATION } from './settings-file.ts';

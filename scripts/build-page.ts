@@ -23,7 +23,7 @@ const OPTIONS = {
 
 export async function buildPage(folder: string): Promise<void> {
   const [playground] = await Promise.all([
-    build({ ...OPTIONS, entryPoints: ['playground/playground.tsx'], write: false }),
+    build({ ...OPTIONS, entryPoints: ['../playground/playground.tsx'], write: false }),
     build({
       ...OPTIONS,
       entryPoints: { page: 'page.tsx', style: 'page.css' },

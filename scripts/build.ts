@@ -39,15 +39,15 @@ const tools = readdirSync(join(ROOT, 'src/tools'))
   });
 
 /** The daemons, and the commands with the names of Pacemaker's other daemons. */
-const daemons = readdirSync(join(ROOT, 'src/host/main'))
+const daemons = readdirSync(join(ROOT, 'src/programs'))
   .map(file => basename(file, '.ts'))
   .filter(name => readdirSync(join(ROOT, 'bin')).includes(name));
 
 const PROGRAMS: readonly Program[] = [
   ...tools,
-  ...daemons.map(name => ({ name, source: createEntryPoint(`./src/host/main/${name}.ts`) })),
+  ...daemons.map(name => ({ name, source: createEntryPoint(`./src/programs/${name}.ts`) })),
   { name: 'scheduler-worker', source: `import './src/host/scheduler/scheduler-worker.ts';` },
-  { name: 'planner-worker', source: `import './src/host/main/planner-worker.ts';` },
+  { name: 'planner-worker', source: `import './src/programs/planner-worker.ts';` },
   { name: 'crm', source: `import './src/crmsh/main.ts';` },
   { name: 'pacemaker-demo', source: `import './src/demo/main.ts';` },
   { name: 'fence-bus', source: `import './src/demo/fence-bus.ts';` },

@@ -73,7 +73,7 @@ const createPageFile = (page: Page): PackageFile => ({
 });
 
 async function loadDefinition(command: string): Promise<CommandDefinition> {
-  const folder = readdirSync(join(SOURCE, 'host/main')).includes(`${command}.ts`) ? 'host/main' : 'tools';
+  const folder = readdirSync(join(SOURCE, 'programs')).includes(`${command}.ts`) ? 'programs' : 'tools';
   const file = join(SOURCE, folder, folder === 'tools' ? `${command.replace('_', '-')}.ts` : `${command}.ts`);
   const { tool } = (await import(file)) as { readonly tool: { readonly definition: CommandDefinition } };
   return tool.definition;

@@ -7,7 +7,7 @@ import type { WriteContextLoader } from '../client/file-connection.ts';
 import { openConnection } from '../client/open.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
-import { runCommand } from '../host/remote/run-command.ts';
+import { runCommand } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
 import { Session } from './shell/session.ts';
 import { readSavedOptions } from './shell/settings.ts';
@@ -15,7 +15,7 @@ import { Shell } from './shell/shell.ts';
 
 /** Loads the schema validator, which only changes of a CIB file need. */
 const loadWriteContext: WriteContextLoader = async () =>
-  (await import('../host/schema/schema-validator.ts')).loadWriteContext();
+  (await import('../system/schema/schema-validator.ts')).loadWriteContext();
 
 async function connect(environment: Readonly<Record<string, string | undefined>>) {
   const opened = await openConnection({ environment, name: 'crm', loadWriteContext });

@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
-import { findProjectFolder } from '../host/project-folder.ts';
+import { findProjectFolder } from '../system/project-folder.ts';
 import type { Endpoint, Layout } from './layout.ts';
 
 /** Instructions for using the running demo from another terminal. */

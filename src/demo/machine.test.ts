@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { nodeName } from '../core/model/names.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
-import { listNodeProcesses } from '../host/node-processes.ts';
+import { listNodeProcesses } from '../system/node-processes.ts';
 import { Machine } from './machine.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'machine-'));

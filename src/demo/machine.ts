@@ -7,7 +7,7 @@ import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeName } from '../core/model/names.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
-import { killNodeProcesses } from '../host/node-processes.ts';
+import { killNodeProcesses } from '../system/node-processes.ts';
 
 export type Power = 'on' | 'off';
 

@@ -6,7 +6,7 @@ import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
-import { hostTime } from '../host/clock.ts';
+import { hostTime } from '../system/clock.ts';
 import { type Endpoint, type Layout, nodeFolder } from './layout.ts';
 
 const CONTROLLER_STATUS: ControllerRequest = { kind: 'controller', operation: 'who-am-i' };

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { pathsOf } from '../core/model/node-paths.ts';
-import { findProjectFolder } from '../host/project-folder.ts';
+import { findProjectFolder } from '../system/project-folder.ts';
 import { type DemoCluster, DemoError } from './cluster.ts';
 import { type Layout, nodeFolder } from './layout.ts';
 

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { milliseconds } from '../core/base/time.ts';
 import { nodeName } from '../core/model/names.ts';
+import { withTemporaryFolder } from '../system/temporary-folder.ts';
 import { AttributeStore } from './attribute-store.ts';
-import { withTemporaryFolder } from './disk/temporary-folder.ts';
 
 test('saved attributes are read by the next process, unless they were cleared or the file is damaged', () =>
   withTemporaryFolder(async folder => {

@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
-import { now } from './clock.ts';
+import { now } from '../system/clock.ts';
 
 export type Fields = Readonly<Record<string, string | number | undefined>>;
 

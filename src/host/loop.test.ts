@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { addDuration, type Instant, milliseconds } from '../core/base/time.ts';
-import { now } from './clock.ts';
+import { now } from '../system/clock.ts';
 import { Loop } from './loop.ts';
 
 type Event = { readonly kind: 'set-deadline'; readonly deadline: Instant } | { readonly kind: 'tick' };

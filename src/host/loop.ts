@@ -3,7 +3,7 @@
  * Results of effects are posted as new events. Events are handled one at a time.
  */
 import type { Machine } from '../core/daemons/contract.ts';
-import { now } from './clock.ts';
+import { now } from '../system/clock.ts';
 
 /** One function for each kind of effect. A missing kind is a type error. */
 export type Performers<Effect extends { readonly kind: string }> = {

@@ -2,9 +2,9 @@
 import { join } from 'node:path';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import * as executor from '../core/daemons/executor/executor.ts';
+import { now } from '../system/clock.ts';
 import type { AgentRunner } from './agents/agent-runner.ts';
 import type { AlertRunner } from './agents/alert-runner.ts';
-import { now } from './clock.ts';
 import { ActiveResourceStore } from './executor/active-resource-store.ts';
 import { ExecutorListener } from './executor/executor-listener.ts';
 import { BusClient } from './local-bus/bus-client.ts';

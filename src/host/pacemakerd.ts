@@ -11,8 +11,8 @@ import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
 import type { NodeName } from '../core/model/names.ts';
+import { localNow } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
-import { localNow } from './clock.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
 import { readHostProperties } from './host-properties.ts';

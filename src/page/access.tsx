@@ -1,7 +1,7 @@
 /** Roles of users, and tokens for scripts. */
 import type { ReactNode } from 'react';
-import type { Token } from '../planning/inventory.ts';
-import { formatRole, ROLE_NAMES, ROLES, type RoleName } from '../planning/roles.ts';
+import type { Token } from '../core/api/inventory.ts';
+import { formatRole, ROLE_NAMES, ROLES, type RoleName } from '../core/crm-language/acl-roles.ts';
 import { splitStatements } from '../planning/statements.ts';
 import { propose } from './data/draft.ts';
 import { backend, useConfigurationVersion, useLive } from './data/live.ts';

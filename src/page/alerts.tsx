@@ -1,7 +1,7 @@
 /** The alert agents with their recipients, and the addresses for monitoring. */
 import type { ReactNode } from 'react';
-import { quote } from '../crmsh/language/words.ts';
-import type { AlertRecipient } from '../planning/inventory.ts';
+import type { AlertRecipient } from '../core/api/inventory.ts';
+import { quote } from '../core/crm-language/words.ts';
 import { addObjects } from './configuration/add.tsx';
 import { backend, useConfigurationVersion } from './data/live.ts';
 import { useRequest } from './data/queries.ts';

@@ -1,6 +1,6 @@
 /** Whether each node can be fenced, with which devices, and when it last was. */
 import type { ReactNode } from 'react';
-import type { Fencing } from '../planning/inventory.ts';
+import type { Fencing } from '../core/api/inventory.ts';
 import { AgentList } from './configuration/add.tsx';
 import { propose } from './data/draft.ts';
 import { backend, useLive } from './data/live.ts';

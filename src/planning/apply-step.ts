@@ -1,10 +1,7 @@
 /** The changes of the configuration that steps cause. */
 import { type Instant, instant } from '../core/base/time.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
-import { isTrue } from '../core/model/boolean.ts';
-import { formatDate } from '../core/model/iso8601.ts';
-import { attribute, type XmlElement } from '../core/xml/element.ts';
-import { getAttributeValue, setAttributeValue } from '../crmsh/language/attribute-values.ts';
+import { getAttributeValue, setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import {
   type ChangeResult,
   type CrmObject,
@@ -15,8 +12,11 @@ import {
   listObjects,
   replaceEntries,
   splitIntoObjects,
-} from '../crmsh/language/objects.ts';
-import { removeObjects } from '../crmsh/language/remove-objects.ts';
+} from '../core/crm-language/objects.ts';
+import { removeObjects } from '../core/crm-language/remove-objects.ts';
+import { isTrue } from '../core/model/boolean.ts';
+import { formatDate } from '../core/model/iso8601.ts';
+import { attribute, type XmlElement } from '../core/xml/element.ts';
 import { DEFAULT_LIFETIME_MS, isNodeVerb, type Step, type Verb } from './steps.ts';
 
 type Pair = readonly [name: string, value: string];

@@ -1,11 +1,12 @@
 /** Facts about single resources, nodes and objects of the configuration, as plain data. */
+
+import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../core/crm-language/objects.ts';
 import { isPending, isProbe, type OperationRecord } from '../core/history/operation-record.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
 import { formatOutcome, getChangeTime } from '../core/report/operation-text.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
-import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../crmsh/language/objects.ts';
 
 const PROBE_RESULTS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
 

@@ -8,7 +8,7 @@ import { parseTransitionKey } from '../core/history/transition-key.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import { Checker } from '../sim/world/checker.ts';
-import { startCluster } from '../testing/web/simulated-server.ts';
+import { startCluster } from '../testing/simulated-server.ts';
 import type { Change } from './change.ts';
 import { Planner } from './planner.ts';
 

@@ -1,6 +1,10 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
 import { md5Of } from '../core/cib/digest.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
+import { setAttributeValue } from '../core/crm-language/attribute-values.ts';
+import { Draft } from '../core/crm-language/draft.ts';
+import { formatConfiguration } from '../core/crm-language/format-configuration.ts';
+import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
 import { type Assumptions, applyAssumptions } from '../core/rehearsal/node-loss.ts';
 import { executeOnPaper } from '../core/rehearsal/settle.ts';
@@ -18,10 +22,6 @@ import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/s
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { isEqualTree } from '../core/xml/edit.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { setAttributeValue } from '../crmsh/language/attribute-values.ts';
-import { Draft } from '../crmsh/language/draft.ts';
-import { formatConfiguration } from '../crmsh/language/format-configuration.ts';
-import { getObjectKey, listObjects } from '../crmsh/language/objects.ts';
 import { listMembers } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, hideSecrets, withConfiguration } from './change.ts';
 import { type Difference, splitStatements } from './statements.ts';

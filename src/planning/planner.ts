@@ -1,5 +1,6 @@
 /** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
 import { formatConfigurationVersion } from '../core/cib/version.ts';
+import { type AttributeLocation, setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { MINUS_INFINITY } from '../core/model/score.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
@@ -19,7 +20,6 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
-import { type AttributeLocation, setAttributeValue } from '../crmsh/language/attribute-values.ts';
 import {
   applyChange,
   type Change,

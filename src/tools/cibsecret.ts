@@ -3,7 +3,7 @@ import { lookUp } from '../core/base/table.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, childrenNamed } from '../core/xml/element.ts';
-import { SECRET_MARK, type SecretStore } from '../host/secrets/secret-store.ts';
+import { SECRET_MARK, type SecretStore } from '../system/secrets/secret-store.ts';
 import { defineCommand, type OptionValues } from './command-line.ts';
 import { tool as resourceTool } from './crm-resource.ts';
 import { formatHelp } from './help.ts';

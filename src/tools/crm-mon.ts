@@ -9,7 +9,7 @@ import { simpleStatus } from '../core/report/simple-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { hostTime } from '../host/clock.ts';
+import { hostTime } from '../system/clock.ts';
 import type { OptionValues } from './command-line.ts';
 import { definition } from './monitor/definition.ts';
 import { runDisplay } from './monitor/display.ts';

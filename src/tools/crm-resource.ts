@@ -1,6 +1,6 @@
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { hostTime } from '../host/clock.ts';
+import { hostTime } from '../system/clock.ts';
 import { JSON_NOT_SUPPORTED } from './explanation.ts';
 import { printOptionList } from './print-option-list.ts';
 import {

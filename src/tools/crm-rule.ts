@@ -5,7 +5,7 @@ import type { ZonedTime } from '../core/model/calendar.ts';
 import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { parseZonedTime } from '../core/model/iso8601.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
-import { localNow } from '../host/clock.ts';
+import { localNow } from '../system/clock.ts';
 import { defineCommand } from './command-line.ts';
 import { withCib } from './session.ts';
 import {

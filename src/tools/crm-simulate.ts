@@ -1,16 +1,16 @@
 import type { Instant } from '../core/base/time.ts';
 import { translateToNewestSchema } from '../core/cib/upgrade/upgrade.ts';
+import { type InjectedResult, parseInjectedResult } from '../core/injection/inject.ts';
 import { parseBoolean } from '../core/model/boolean.ts';
 import { parseDate } from '../core/model/iso8601.ts';
 import { runSimulation, type SimulationRun } from '../core/rehearsal/simulate.ts';
 import { formatDot } from '../core/report/dot-text.ts';
 import type { Question } from '../core/scheduler/explain/explain.ts';
 import { drawGraph } from '../core/scheduler/graph/drawing.ts';
-import { type InjectedResult, parseInjectedResult } from '../core/simulation/inject.ts';
 import { formatGraph } from '../core/transition/graph-xml.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { localNow, localTimeZone, now } from '../host/clock.ts';
+import { localNow, localTimeZone, now } from '../system/clock.ts';
 import type { OptionValues } from './command-line.ts';
 import { JSON_NOT_SUPPORTED, printAnswers } from './explanation.ts';
 import { getCibSource, transferStatus, updateVersion, writeOutputFile } from './simulate/cib-source.ts';

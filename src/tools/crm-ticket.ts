@@ -14,7 +14,7 @@ import {
   type XmlElement,
 } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { localTimeZone } from '../host/clock.ts';
+import { localTimeZone } from '../system/clock.ts';
 import { type CommandLine, findLastOption, type OptionValues } from './command-line.ts';
 import { type Session, withCib } from './session.ts';
 import { checkChanges, readChanges } from './ticket/changes.ts';

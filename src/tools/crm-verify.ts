@@ -7,9 +7,9 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { attribute, child, withAttribute, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { hostTime } from '../host/clock.ts';
-import { describeSchemaProblems } from '../host/schema/libxml2-validator.ts';
-import { SchemaValidator } from '../host/schema/schema-validator.ts';
+import { hostTime } from '../system/clock.ts';
+import { describeSchemaProblems } from '../system/schema/libxml2-validator.ts';
+import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand, type OptionValues } from './command-line.ts';
 import { withCib } from './session.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tool as controller } from '../host/main/pacemaker-controld.ts';
-import { tool as scheduler } from '../host/main/pacemaker-schedulerd.ts';
+import { tool as controller } from '../programs/pacemaker-controld.ts';
+import { tool as scheduler } from '../programs/pacemaker-schedulerd.ts';
 import { runTool } from './run-tool-on-cib.ts';
 
 test('crmsh finds the version in the third word', async () => {

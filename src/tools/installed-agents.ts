@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Environment } from '../client/open.ts';
 import type { AgentReference } from '../core/daemons/contract.ts';
 import { defaultAgentFolders, resolveAgent } from '../host/agents/resolve.ts';
-import { findProjectFolder } from '../host/project-folder.ts';
+import { findProjectFolder } from '../system/project-folder.ts';
 import { listFencePlugins, readFenceAgentMetadata } from './fence-agents.ts';
 import { runAgent } from './resource/run-agent.ts';
 

@@ -8,7 +8,7 @@ import {
   parseZonedTime,
 } from '../core/model/iso8601.ts';
 import { element } from '../core/xml/element.ts';
-import { localNow } from '../host/clock.ts';
+import { localNow } from '../system/clock.ts';
 import { defineCommand, type OptionValues } from './command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Report, type Tool, ToolError } from './tool.ts';
 

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExitCode } from '../core/model/exit-code.ts';
-import { withTemporaryFolder } from '../host/disk/temporary-folder.ts';
+import { withTemporaryFolder } from '../system/temporary-folder.ts';
 import type { OptionDefinitions } from './command-line.ts';
 import { type COMMON_OPTIONS, executeTool, type Tool } from './tool.ts';
 

@@ -10,7 +10,7 @@ import type { Problem } from '../core/cib/call.ts';
 import type { CibRequest, ClientReply, ClientRequest } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
-import { loadWriteContext } from '../host/schema/schema-validator.ts';
+import { loadWriteContext } from '../system/schema/schema-validator.ts';
 import { type Invocation, operationError, ToolError } from './tool.ts';
 
 /** The name of the daemon in Pacemaker's message about a failed connection. */

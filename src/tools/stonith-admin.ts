@@ -11,7 +11,7 @@ import { fencingElement, formatFencingEvent, readFencingHistory } from '../core/
 import { formatDateTime } from '../core/report/operation-text.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
-import { localTimeZone } from '../host/clock.ts';
+import { localTimeZone } from '../system/clock.ts';
 import type { OptionValues } from './command-line.ts';
 import { readFenceAgentMetadata } from './fence-agents.ts';
 import { definition } from './fencing/definition.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatRole, ROLE_NAMES, type RoleName } from '../planning/roles.ts';
+import { formatRole, ROLE_NAMES, type RoleName } from '../core/crm-language/acl-roles.ts';
 import { NODE_VERBS, RESOURCE_VERBS } from '../planning/steps.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/web/simulated-server.ts';
+import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const expires = '2100-01-01T00:00:00Z';
 const toCookie = ({ headers }: { readonly headers: Headers }) => ({

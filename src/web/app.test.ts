@@ -8,7 +8,7 @@ import { formatXml } from '../core/xml/format.ts';
 import { CibCopy } from '../planning/cib-copy.ts';
 import type { JournalEntry } from '../planning/journal.ts';
 import { readXml } from '../planning/planner.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/web/simulated-server.ts';
+import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 import { History } from './history.ts';
 
 const LOGIN = { Authorization: `Bearer ${KEY}` };

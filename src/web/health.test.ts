@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Random } from '../core/base/random.ts';
 import { readCib } from '../sim/steered-cluster.ts';
-import { type SimulatedServer, startCluster, startServer } from '../testing/web/simulated-server.ts';
+import { type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const SEEDS = Number(process.env.WEB_SEEDS ?? 2);
 const PROMOTED = '/role/ms-Drbd-R0/promoted';

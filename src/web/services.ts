@@ -1,10 +1,11 @@
 /** The parts of the server that requests use. */
+
+import type { Trial } from '../core/api/inventory.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import type { WriteContext } from '../core/cib/finalize-change.ts';
 import type { User } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import type { ObjectSummary } from '../planning/details.ts';
-import type { Trial } from '../planning/inventory.ts';
 import type { Argument, Kind, Result } from '../planning/planner.ts';
 import type { Cluster } from './cluster.ts';
 import type { History } from './history.ts';

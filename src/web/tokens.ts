@@ -5,12 +5,12 @@
 import { hash, randomBytes } from 'node:crypto';
 import { BlockList, isIPv4 } from 'node:net';
 import { z } from 'zod';
+import type { Token } from '../core/api/inventory.ts';
 import { ROLE_USER_PREFIX } from '../core/cib/access/permissions.ts';
 import { sectionOf } from '../core/cib/sections.ts';
+import { formatRole, ROLE_NAMES } from '../core/crm-language/acl-roles.ts';
 import type { User } from '../core/messages/client.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
-import type { Token } from '../planning/inventory.ts';
-import { formatRole, ROLE_NAMES } from '../planning/roles.ts';
 
 export const TOKEN = z.strictObject({
   name: z.string().regex(/^[a-zA-Z0-9_-]{1,40}$/),

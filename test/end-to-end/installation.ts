@@ -35,7 +35,7 @@ export class Installation {
 
   /** The program file of a daemon that is started now. */
   programOf(daemon: 'pacemakerd'): string {
-    return join(this.folder, this.#usesBundles ? `dist/${daemon}.cjs` : `src/host/main/${daemon}.ts`);
+    return join(this.folder, this.#usesBundles ? `dist/${daemon}.cjs` : `src/programs/${daemon}.ts`);
   }
 
   /** Installs the other version. Running processes are not affected. */

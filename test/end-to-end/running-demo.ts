@@ -8,7 +8,7 @@ import { join, normalize } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { NODE_FOLDER_VARIABLE } from '../../src/core/model/node-paths.ts';
-import { listNodeProcesses } from '../../src/host/node-processes.ts';
+import { listNodeProcesses } from '../../src/system/node-processes.ts';
 
 const BIN = new URL('../../bin/', import.meta.url).pathname;
 /** Agents for tests. */

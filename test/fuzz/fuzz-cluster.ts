@@ -2,7 +2,7 @@
 import { formatPeerMessage, parsePeerMessage } from '../../src/core/messages/peer-codec.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
-import { SchemaValidator } from '../../src/host/schema/schema-validator.ts';
+import { SchemaValidator } from '../../src/system/schema/schema-validator.ts';
 import { SmallCluster } from '../../src/testing/small-cluster.ts';
 import { CONFIGURATION } from './corpus.ts';
 import { watch, watchDocument } from './watch.ts';

@@ -2,7 +2,7 @@
 import type { Random } from '../../src/core/base/random.ts';
 import { type ClientReply, parseClientRequest } from '../../src/core/messages/client.ts';
 import { parseCommand } from '../../src/host/ipc/command-listener.ts';
-import { runTool } from '../../src/host/main/run-tool.ts';
+import { runTool } from '../../src/programs/run-tool.ts';
 import { createFuzzCluster } from './fuzz-cluster.ts';
 import { mutateBytes, ODD_TEXTS } from './mutation.ts';
 import { watch } from './watch.ts';

@@ -8,7 +8,7 @@ import { DAEMONS, LAYERS, PACKAGES, SCHEDULER_PARTS } from './layers.ts';
 
 const ROOT = new URL('../../', import.meta.url).pathname;
 const files = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
-  .filter(name => name.endsWith('.ts'))
+  .filter(name => /\.tsx?$/.test(name))
   .sort()
   .map(name => ({ path: name, text: readFileSync(join(ROOT, 'src', name), 'utf8') }));
 const sources = files.filter(({ path }) => !path.endsWith('.test.ts'));
@@ -54,7 +54,7 @@ test('all imports are allowed by the table of layers', () => {
       if (target.startsWith('.')) {
         const to = roomOf(relative(join(ROOT, 'src'), join(ROOT, 'src', dirname(path), target)));
         if (!mayImport(room, to)) violations.push(`${path}: ${room} may not import ${to}`);
-      } else if (room.startsWith('core/') || room === 'crmsh/language') {
+      } else if (room.startsWith('core/')) {
         const packages = PACKAGES[room] ?? [];
         if (!packages.some(name => target === name || target.startsWith(`${name}/`))) {
           violations.push(`${path}: ${room} may not import the package ${target}`);
@@ -63,6 +63,34 @@ test('all imports are allowed by the table of layers', () => {
     }
   }
   assert.deepEqual(violations, []);
+});
+
+test('the top-level rooms form layers: each may import only the rooms before it in the table', () => {
+  const topOf = (room: string) => room.split('/')[0] ?? '';
+  const order = [...new Set(Object.keys(LAYERS).map(topOf))];
+  const upward = Object.entries(LAYERS).flatMap(([room, imported]) =>
+    imported
+      .filter(other => order.indexOf(topOf(other)) > order.indexOf(topOf(room)))
+      .map(other => `${room} -> ${other}`),
+  );
+  assert.deepEqual(upward, []);
+  assert.deepEqual(
+    Object.keys(LAYERS).filter(room => room.includes('/') && topOf(room) !== 'core'),
+    [],
+  );
+});
+
+test('ARCHITECTURE.md lists the folders of src and src/core, and no others', () => {
+  const foldersIn = (folder: string) =>
+    readdirSync(join(ROOT, folder), { withFileTypes: true })
+      .filter(entry => entry.isDirectory())
+      .map(({ name }) => name)
+      .sort();
+  const tree = /^src\/\n((?: .*\n)+)/m.exec(readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8'))?.[1] ?? '';
+  const listed = (indent: number) =>
+    [...tree.matchAll(new RegExp(`^ {${indent}}([a-z-]+)/`, 'gm'))].map(([, name]) => name).sort();
+  assert.deepEqual(listed(2), foldersIn('src'));
+  assert.deepEqual(listed(4), foldersIn('src/core'));
 });
 
 test('a part of the scheduler imports only parts below it', () => {
@@ -116,7 +144,7 @@ const IMPURE =
 
 test('core uses no clock, randomness, promises or Node.js modules', () => {
   const violations = sources
-    .filter(({ path }) => /^(?:core|crmsh\/language|planning)\//.test(path))
+    .filter(({ path }) => /^(?:core|planning)\//.test(path))
     .flatMap(({ path, text }) =>
       text.split('\n').flatMap((line, index) => {
         const code = line.replace(/^\s*(\*|\/\/|\/\*).*/, '').replace(/\s\/\/ .*/, '');
@@ -147,7 +175,9 @@ test(`no file is longer than ${FILE_LINES} lines`, () => {
 });
 
 test(`no function is longer than ${FUNCTION_LINES} lines`, () => {
-  const large = sources.flatMap(({ path, text }) =>
+  // The markup of a component is not logic.
+  const logic = sources.filter(({ path }) => !path.endsWith('.tsx'));
+  const large = logic.flatMap(({ path, text }) =>
     findFunctions(text)
       .filter(({ lines, name }) => lines > FUNCTION_LINES && !LARGE_FUNCTIONS.includes(`${path}:${name}`))
       .map(({ name, lines }) => `${path}: ${name} has ${lines} lines`),

@@ -12,7 +12,7 @@ export interface NodePaths {
   readonly schedulerInputFolder: string;
   /** State files of agents; cleared when the host restarts. */
   readonly agentStateFolder: string;
-  /** Values of parameters that are not in the CIB: see `host/secrets/secret-store.ts`. */
+  /** Values of parameters that are not in the CIB: see `system/secrets/secret-store.ts`. */
   readonly secretFolder: string;
   /** Address of the web page with its key, while `pacemaker-web` runs. */
   readonly webAddressFile: string;

@@ -1,12 +1,12 @@
 /** Simulates the loss of nodes and tickets, and nodes in standby. */
 
 import { memoize } from '../base/memoize.ts';
+import { CibDraft } from '../injection/cib-draft.ts';
+import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
 import { listInactive } from '../report/overview/problems.ts';
 import { listRows } from '../report/overview/rows.ts';
 import type { ScheduleInput } from '../scheduler/schedule.ts';
-import { CibDraft } from '../simulation/cib-draft.ts';
-import { NO_INJECTIONS } from '../simulation/inject.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { XmlElement } from '../xml/element.ts';

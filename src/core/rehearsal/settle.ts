@@ -1,9 +1,9 @@
 /** Continues a simulation until the cluster has nothing more to do. */
 
+import { CibDraft } from '../injection/cib-draft.ts';
+import { executeGraph } from '../injection/execute.ts';
 import { getAllIds } from '../report/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
-import { CibDraft } from '../simulation/cib-draft.ts';
-import { executeGraph } from '../simulation/execute.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { TransitionGraph } from '../transition/graph.ts';

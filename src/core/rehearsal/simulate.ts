@@ -1,15 +1,15 @@
 /** Injects changes into a CIB, schedules a transition for it and executes it on paper. For `crm_simulate` and the web page. */
 import { type Instant, instant } from '../base/time.ts';
-import { type TimeZone, UTC } from '../model/calendar.ts';
-import { getAllIds } from '../report/resource-properties.ts';
-import { type Schedule, schedule } from '../scheduler/schedule.ts';
-import { type Execution, executeGraph } from '../simulation/execute.ts';
+import { type Execution, executeGraph } from '../injection/execute.ts';
 import {
   type InjectedResult,
   type InjectionResult,
   type Injections,
   injectAll,
-} from '../simulation/inject.ts';
+} from '../injection/inject.ts';
+import { type TimeZone, UTC } from '../model/calendar.ts';
+import { getAllIds } from '../report/resource-properties.ts';
+import { type Schedule, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';

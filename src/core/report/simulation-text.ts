@@ -1,6 +1,6 @@
 import { unreachable } from '../base/assert.ts';
-import type { ExecutedStep } from '../simulation/execute.ts';
-import type { AttributeStep, InjectionStep } from '../simulation/inject.ts';
+import type { ExecutedStep } from '../injection/execute.ts';
+import type { AttributeStep, InjectionStep } from '../injection/inject.ts';
 
 /** A line about a simulated step. `bare`: without the indentation and bullet of the list. */
 export interface StepLine {

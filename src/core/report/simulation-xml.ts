@@ -1,8 +1,8 @@
 import { unreachable } from '../base/assert.ts';
+import type { ExecutedStep } from '../injection/execute.ts';
+import type { AttributeStep, InjectionStep } from '../injection/inject.ts';
 import { formatScore } from '../model/score.ts';
 import type { Amounts, Change, ScoreLine } from '../scheduler/plan.ts';
-import type { ExecutedStep } from '../simulation/execute.ts';
-import type { AttributeStep, InjectionStep } from '../simulation/inject.ts';
 import { element, type XmlElement } from '../xml/element.ts';
 import { formatChangedNode, formatNodeTask } from './change-text.ts';
 import { ASSIGN_FUNCTIONS, ASSIGN_RESOURCE, CAPACITY_LABELS, sortAmounts } from './scores-text.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { runCommand } from '../../host/remote/run-command.ts';
+import { runCommand } from '../../system/ssh/run-command.ts';
 import { createBench } from '../shell-bench.ts';
 
 const METADATA = `<resource-agent><parameters>

@@ -1,11 +1,12 @@
 /** Compares primitives with the metadata of their agents on this host. */
+
+import type { Finding } from '../../core/crm-language/check-references.ts';
+import { Draft } from '../../core/crm-language/draft.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { attribute, child, element, type XmlElement } from '../../core/xml/element.ts';
 import { isAgentInstalled, listAgentTypes } from '../../tools/installed-agents.ts';
-import type { Finding } from '../language/check-references.ts';
-import { Draft } from '../language/draft.ts';
 import type { Session } from '../shell/session.ts';
 import { formatAgent, getName, listAgentNames, listMetadata, readMetadata } from './installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from './primitives.ts';

@@ -1,6 +1,6 @@
+import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { getAttributeValue, setAttributeValue } from '../language/attribute-values.ts';
-import { isResource, listObjects } from '../language/objects.ts';
 import type { Command } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { changeConfiguration } from './configure/commit.ts';

@@ -2,8 +2,8 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { describeFailure } from '../../host/remote/host-command.ts';
-import { readHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import { readHostFile } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
 import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -19,7 +19,7 @@ export async function checkHealth(session: Session): Promise<boolean> {
   if (!isQuorate) session.error('the cluster has no quorum');
   const [{ readClusterStatus }, { hostTime }] = await Promise.all([
     import('../../core/status/read-cluster-status.ts'),
-    import('../../host/clock.ts'),
+    import('../../system/clock.ts'),
   ]);
   const isStatusHealthy = checkStatus(session, readClusterStatus({ cib, ...hostTime() }));
   const isValid = await verifyDraft(session);

@@ -10,8 +10,8 @@ import {
   formatDocument,
   type Section,
 } from '../../core/corosync/document.ts';
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
-import { readHostFile, writeHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
 import { getCorosyncPath, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import type { Level } from '../shell/command.ts';
 import { getEditor, getPager } from '../shell/programs.ts';

@@ -1,8 +1,8 @@
+import { listObjects } from '../../core/crm-language/objects.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { formatScore, score } from '../../core/model/score.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
-import { listObjects } from '../language/objects.ts';
 import type { Session } from '../shell/session.ts';
 import { runTool } from './tool.ts';
 
@@ -62,7 +62,7 @@ async function printFailCount(session: Session, resourceId: string, node: string
   const [{ readClusterStatus }, { getFailCount }, { hostTime }] = await Promise.all([
     import('../../core/status/read-cluster-status.ts'),
     import('../../core/status/fail-counts.ts'),
-    import('../../host/clock.ts'),
+    import('../../system/clock.ts'),
   ]);
   const time = hostTime();
   const status = readClusterStatus({ cib, ...time });

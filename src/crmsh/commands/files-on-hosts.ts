@@ -1,7 +1,7 @@
 /** Commands and files on several hosts of the cluster: `run`, `copy` and `diff`. */
 
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
-import { readHostFile, writeHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

@@ -2,6 +2,7 @@ import { lookUp } from '../../core/base/table.ts';
 import { instant } from '../../core/base/time.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import { formatConfiguration } from '../../core/crm-language/format-configuration.ts';
 import { formatPatchsetText } from '../../core/report/patchset-text.ts';
 import { element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { parseReportTime } from '../../tools/report/report-time.ts';
@@ -19,7 +20,6 @@ import {
 } from '../history/source.ts';
 import { listIncidents } from '../history/story.ts';
 import { formatIncident, toJson } from '../history/story-text.ts';
-import { formatConfiguration } from '../language/format-configuration.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { listNodes, listResources } from './list-ids.ts';

@@ -1,4 +1,4 @@
-import { type CrmObject, isResource, listObjects } from '../language/objects.ts';
+import { type CrmObject, isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { Session } from '../shell/session.ts';
 
 /** Names of all configured nodes. */

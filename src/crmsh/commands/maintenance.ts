@@ -1,6 +1,6 @@
+import { getAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
-import { getAttributeValue } from '../language/attribute-values.ts';
-import { isResource, listObjects } from '../language/objects.ts';
 import type { Command, Level } from '../shell/command.ts';
 import { listResources } from './list-ids.ts';
 import { changeMetaAttribute } from './resource.ts';

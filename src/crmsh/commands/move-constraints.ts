@@ -1,6 +1,7 @@
 /** The constraints that `resource move` and `resource ban` create. */
+
+import { listObjects } from '../../core/crm-language/objects.ts';
 import { attribute, walk } from '../../core/xml/element.ts';
-import { listObjects } from '../language/objects.ts';
 import type { Session } from '../shell/session.ts';
 
 /** Converts a lifetime to ISO 8601. Returns nothing for other words, such as the name of a node. */

@@ -1,8 +1,8 @@
+import { setAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
-import { setAttributeValue } from '../language/attribute-values.ts';
-import { listObjects } from '../language/objects.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';

@@ -1,7 +1,4 @@
-import { isTrue } from '../../core/model/boolean.ts';
-import { isEqualTree } from '../../core/xml/edit.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
-import { getAttributeValue, setAttributeValue } from '../language/attribute-values.ts';
+import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import {
   type ChangeResult,
   type CrmObject,
@@ -9,7 +6,10 @@ import {
   isContainer,
   isResource,
   listObjects,
-} from '../language/objects.ts';
+} from '../../core/crm-language/objects.ts';
+import { isTrue } from '../../core/model/boolean.ts';
+import { isEqualTree } from '../../core/xml/edit.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { createAttributeCommand } from './attribute-command.ts';

@@ -1,7 +1,7 @@
 import { lookUp } from '../../core/base/table.ts';
+import { fillTemplate, TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
-import { fillTemplate, TEMPLATES } from '../templates/templates.ts';
 import { commitDraft, reportProblems } from './configure/commit.ts';
 import { loadStatements } from './configure/load.ts';
 

@@ -1,12 +1,12 @@
 /** The level `configure template`. A CONFIG is a form in the user's home folder. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { NAME_VALUE } from '../language/words.ts';
+import { createForm, fillForm } from '../../core/crm-language/recipes/form.ts';
+import { TEMPLATES } from '../../core/crm-language/recipes/templates.ts';
+import { NAME_VALUE } from '../../core/crm-language/words.ts';
 import type { Command, Level } from '../shell/command.ts';
 import { editFile } from '../shell/programs.ts';
 import type { Session } from '../shell/session.ts';
 import { getUserPath, readUserFile, writeUserFile } from '../shell/settings.ts';
-import { createForm, fillForm } from '../templates/form.ts';
-import { TEMPLATES } from '../templates/templates.ts';
 import { reportProblems } from './configure/commit.ts';
 import { loadStatements } from './configure/load.ts';
 

@@ -1,4 +1,7 @@
 /** The commands `trace` and `untrace`: agents write the shell's trace of an operation to a file. */
+
+import { getAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { type ChangeResult, getMemberIds, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { findPath, updateElementAt } from '../../core/xml/edit.ts';
@@ -11,8 +14,6 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { getAttributeValue } from '../language/attribute-values.ts';
-import { type ChangeResult, getMemberIds, listObjects } from '../language/objects.ts';
 import type { Command } from '../shell/command.ts';
 import { changeConfiguration } from './configure/commit.ts';
 import { listResources } from './list-ids.ts';

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Instant, instant, seconds } from '../../core/base/time.ts';
-import { quoteForShell } from '../../host/remote/host-command.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { collectNodes, findReportNodes } from '../../tools/report/collect-nodes.ts';
 import { ToolError } from '../../tools/tool.ts';
 import type { Session } from '../shell/session.ts';

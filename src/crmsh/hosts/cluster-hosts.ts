@@ -1,8 +1,8 @@
 /** The hosts of the cluster, as corosync.conf of this host lists them. Their daemons need not run. */
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
-import { readHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { readHostFile } from '../../system/ssh/host-files.ts';
 import type { Session } from '../shell/session.ts';
 
 export interface ClusterHost {

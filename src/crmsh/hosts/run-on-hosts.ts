@@ -1,4 +1,4 @@
-import { describeFailure, type HostCommand, type HostResult } from '../../host/remote/host-command.ts';
+import { describeFailure, type HostCommand, type HostResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
 

@@ -1,5 +1,5 @@
 /** Hosts for tests: files in memory, and the answers that a test gives to other commands. */
-import type { CommandRunner, HostCommand, HostResult } from '../../host/remote/host-command.ts';
+import type { CommandRunner, HostCommand, HostResult } from '../../system/ssh/host-command.ts';
 
 /** Returns the output of a command, a result, or nothing for a command without output. */
 type Answer = (host: string, command: HostCommand) => string | HostResult | undefined;

@@ -1,6 +1,6 @@
 /** A shell session for tests of commands that work on several hosts. */
 
-import type { CommandRunner } from '../../host/remote/host-command.ts';
+import type { CommandRunner } from '../../system/ssh/host-command.ts';
 import { DEFAULT_OPTIONS, Session } from '../shell/session.ts';
 
 interface TestSession {

@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
-import { readHostFile, writeHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

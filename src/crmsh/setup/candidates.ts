@@ -1,7 +1,7 @@
 /** Hosts that may become nodes: what they are, and whether they can form a cluster. */
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
-import { describeFailure } from '../../host/remote/host-command.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

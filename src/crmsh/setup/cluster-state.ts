@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import type { CommandRunner } from '../../host/remote/host-command.ts';
+import type { CommandRunner } from '../../system/ssh/host-command.ts';
 
 interface ClusterState {
   /** Whether the cluster has a DC with quorum. */

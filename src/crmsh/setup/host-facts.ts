@@ -1,5 +1,5 @@
 /** What the set-up of a cluster has to know about a host. */
-import type { HostCommand, HostResult } from '../../host/remote/host-command.ts';
+import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
 
 export interface InterfaceAddress {
   readonly device: string;

@@ -1,6 +1,6 @@
 /** Turns a host into a node of a cluster, and a node into a host without a cluster. */
 
-import { describeFailure, type HostResult } from '../../host/remote/host-command.ts';
+import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

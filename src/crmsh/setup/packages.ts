@@ -1,8 +1,8 @@
 /** Installs packages on all nodes, with the package manager of the distribution. */
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { quoteForShell } from '../../host/remote/host-command.ts';
-import { writeHostFile } from '../../host/remote/host-files.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

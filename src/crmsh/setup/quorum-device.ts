@@ -8,7 +8,7 @@ import {
   removeQuorumDevice,
   setQuorumDevice,
 } from '../../core/corosync/quorum-device.ts';
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

@@ -1,6 +1,6 @@
 import { formatDocument, type Section } from '../../core/corosync/document.ts';
-import { describeFailure } from '../../host/remote/host-command.ts';
-import { writeHostFile } from '../../host/remote/host-files.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import { writeHostFile } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

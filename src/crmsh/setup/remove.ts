@@ -1,6 +1,6 @@
 /** `crm cluster remove`: takes nodes out of the cluster. */
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
-import { describeFailure, quoteForShell } from '../../host/remote/host-command.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';

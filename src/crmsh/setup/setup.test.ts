@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument } from '../../core/corosync/document.ts';
-import type { HostCommand, HostResult } from '../../host/remote/host-command.ts';
+import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
 import { createTestSession } from '../hosts/test-session.ts';

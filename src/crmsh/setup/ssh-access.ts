@@ -1,6 +1,6 @@
 /** Gives root access over ssh from each host to all others, without a password. */
 
-import { describeFailure, type HostResult, quoteForShell } from '../../host/remote/host-command.ts';
+import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 

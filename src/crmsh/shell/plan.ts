@@ -5,20 +5,20 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
+import { Draft } from '../../core/crm-language/draft.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
 import { formatSpan, isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { hostTime } from '../../host/clock.ts';
-import { withTemporaryFolder } from '../../host/disk/temporary-folder.ts';
-import type { CommandRunner } from '../../host/remote/host-command.ts';
 import { createWrite } from '../../planning/change.ts';
 import { createPlan, type Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
+import { hostTime } from '../../system/clock.ts';
+import type { CommandRunner } from '../../system/ssh/host-command.ts';
+import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { waitIfRequested } from '../commands/tool.ts';
-import { Draft } from '../language/draft.ts';
 import { Session } from './session.ts';
 
 /** No command is executed on a host: it could change more than the CIB. */

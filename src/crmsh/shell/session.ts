@@ -1,9 +1,9 @@
 import type { Connection } from '../../client/connection.ts';
+import type { Draft } from '../../core/crm-language/draft.ts';
+import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
-import type { CommandRunner } from '../../host/remote/host-command.ts';
-import type { Draft } from '../language/draft.ts';
-import { type Display, getTextStyle, type TextStyle } from '../language/style.ts';
+import type { CommandRunner } from '../../system/ssh/host-command.ts';
 
 /** Input, output and connections of the shell. Tests pass their own. */
 export interface ShellIo {
@@ -135,7 +135,7 @@ export class Session {
 
   /** Validates a configuration against its schema and returns the error messages. */
   async validate(cib: XmlElement): Promise<readonly string[]> {
-    const { SchemaValidator } = await import('../../host/schema/schema-validator.ts');
+    const { SchemaValidator } = await import('../../system/schema/schema-validator.ts');
     const problems = new SchemaValidator().validate(cib);
     return problems.map(
       problem => (problem.element === undefined ? '' : `${problem.element}: `) + problem.message,

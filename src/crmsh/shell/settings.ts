@@ -4,8 +4,8 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import { lookUp } from '../../core/base/table.ts';
+import { COLORS, DISPLAYS } from '../../core/crm-language/style.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
-import { COLORS, DISPLAYS } from '../language/style.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './session.ts';
 
 export interface Setting {

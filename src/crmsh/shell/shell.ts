@@ -1,5 +1,5 @@
-import { splitWords } from '../language/statement.ts';
-import { quote } from '../language/words.ts';
+import { splitWords } from '../../core/crm-language/statement.ts';
+import { quote } from '../../core/crm-language/words.ts';
 import type { Command, InputLine, Level } from './command.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
-import { SecretStore } from '../secrets/secret-store.ts';
+import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { AgentRunner } from './agent-runner.ts';
 import { ProcessRecords } from './process-records.ts';
 

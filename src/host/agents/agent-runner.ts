@@ -1,7 +1,7 @@
 /** Runs agents of all standards for the executor, and kills their process groups on request. */
 import { unreachable } from '../../core/base/assert.ts';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
-import { SecretStore } from '../secrets/secret-store.ts';
+import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { AgentProcess, type ExitHandlers, type Program, type Spawner } from './agent-process.ts';
 import {
   commonEnvironment,

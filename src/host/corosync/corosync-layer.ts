@@ -13,7 +13,7 @@ import {
   type State,
 } from '../../core/cluster/process-group-state.ts';
 import { type NodeName, nodeId, nodeName } from '../../core/model/names.ts';
-import { now } from '../clock.ts';
+import { now } from '../../system/clock.ts';
 import type { ClusterHandlers, ClusterLayer } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { Loop } from '../loop.ts';

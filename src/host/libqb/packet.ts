@@ -10,7 +10,7 @@
  * | 32 | flags |
  * | 36 | version (1 byte) |
  */
-import { compress, decompress } from '../bzip2.ts';
+import { compress, decompress } from '../../system/bzip2.ts';
 
 const HEADER_SIZE = 40;
 const VERSION = 1;

@@ -9,7 +9,7 @@ import type { Instant } from '../../core/base/time.ts';
 import { type ClusterOptionName, readClusterOption } from '../../core/model/options/registry.ts';
 import { withAttributes, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { compressSync } from '../bzip2.ts';
+import { compressSync } from '../../system/bzip2.ts';
 
 export interface SchedulerInput {
   readonly cib: XmlElement;

@@ -6,7 +6,7 @@ import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { localTimeZone } from '../clock.ts';
+import { localTimeZone } from '../../system/clock.ts';
 import { InputSeries, type SchedulerInput } from './input-series.ts';
 import type { InputReport, SchedulerReply, SchedulerRequest, WorkerData } from './scheduler-thread.ts';
 import { releaseLock, runWithLock } from './termination-lock.ts';

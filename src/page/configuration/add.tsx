@@ -1,7 +1,7 @@
 /** New resources: from the metadata of an agent, or from a recipe. */
 import { type ReactNode, useState } from 'react';
-import { quoteIfNeeded } from '../../crmsh/language/words.ts';
-import { fillTemplate, TEMPLATES, type Template } from '../../crmsh/templates/templates.ts';
+import { fillTemplate, TEMPLATES, type Template } from '../../core/crm-language/recipes/templates.ts';
+import { quoteIfNeeded } from '../../core/crm-language/words.ts';
 import { splitStatements } from '../../planning/statements.ts';
 import { draftStore, editDraft } from '../data/draft.ts';
 import { backend } from '../data/live.ts';

@@ -1,7 +1,8 @@
 /** The words that can follow in a statement of crm syntax. */
+
+import type { Agent, AgentParameter } from '../../core/api/inventory.ts';
 import type { OptionScope } from '../../core/model/options/definition.ts';
 import { OPTIONS } from '../../core/model/options/registry.ts';
-import type { Agent, AgentParameter } from '../../planning/inventory.ts';
 
 export const KEYWORDS =
   'primitive group clone ms bundle location colocation order rsc_ticket property rsc_defaults op_defaults rsc_template node tag alert fencing_topology role acl_target acl_group'.split(

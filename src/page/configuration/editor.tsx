@@ -9,8 +9,8 @@ import { EditorView, keymap, lineNumbers, type ViewUpdate } from '@codemirror/vi
 import { classHighlighter } from '@lezer/highlight';
 import { diffLines } from 'diff';
 import { type ReactNode, useEffect, useEffectEvent, useLayoutEffect, useRef, useState } from 'react';
+import type { Agent } from '../../core/api/inventory.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
-import type { Agent } from '../../planning/inventory.ts';
 import { splitStatements } from '../../planning/statements.ts';
 import { backend } from '../data/live.ts';
 import { CLAUSES, KEYWORDS, listCandidates } from './completion.ts';

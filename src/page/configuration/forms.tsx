@@ -1,7 +1,7 @@
 /** Forms from the metadata of agents and from the registry of options. */
 import { type ReactNode, useState } from 'react';
+import type { Agent, AgentParameter } from '../../core/api/inventory.ts';
 import type { ObjectSummary } from '../../planning/details.ts';
-import type { Agent, AgentParameter } from '../../planning/inventory.ts';
 import { editDraft } from '../data/draft.ts';
 import { showFailure } from '../data/live.ts';
 import { type Reply, usePlanner, useRequest } from '../data/queries.ts';

@@ -1,5 +1,6 @@
 /** The plan of the draft: its cost, its actions with their reasons, and its checks. */
 import { type ReactNode, useState } from 'react';
+import type { Trial } from '../../core/api/inventory.ts';
 import {
   formatSpan,
   isChanging,
@@ -7,7 +8,6 @@ import {
   type TimedAction,
 } from '../../core/rehearsal/timeline.ts';
 import type { Change, ChangeProblem } from '../../planning/change.ts';
-import type { Trial } from '../../planning/inventory.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { backend, useLive } from '../data/live.ts';

@@ -113,7 +113,7 @@ export class SimNode {
     return this.clockFromNow()();
   }
 
-  /** Clock of a process: reads the system clock once, at its start, like `host/clock.ts`. */
+  /** Clock of a process: reads the system clock once, at its start, like `system/clock.ts`. */
   clockFromNow(): () => Instant {
     const origin = START_OF_TIME + this.#clockOffset;
     return () => instant(origin + this.#queue.now);

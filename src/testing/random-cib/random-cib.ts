@@ -5,9 +5,9 @@
 
 import { instant } from '../../core/base/time.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
+import { executeGraph } from '../../core/injection/execute.ts';
 import { getAllIds } from '../../core/report/resource-properties.ts';
 import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';
-import { executeGraph } from '../../core/simulation/execute.ts';
 import { element, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { generateConstraints } from './constraints.ts';
 import { editConfiguration } from './edits.ts';

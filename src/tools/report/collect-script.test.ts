@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
 import { pathsOf } from '../../core/model/node-paths.ts';
-import { runCommand } from '../../host/remote/run-command.ts';
+import { runCommand } from '../../system/ssh/run-command.ts';
 import { createCollectScript } from './collect-script.ts';
 import { parseReportTime } from './report-time.ts';
 import { unpackNode } from './write-report.ts';

@@ -4,7 +4,7 @@
  */
 import type { Instant } from '../../core/base/time.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
-import { quoteForShell } from '../../host/remote/host-command.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
 
 export interface CollectOptions {
   readonly node: string;

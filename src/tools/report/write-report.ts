@@ -1,8 +1,8 @@
 /** Puts the archives of all nodes into one folder, compares them, and packs the folder. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { describeFailure, type HostResult, quoteForShell } from '../../host/remote/host-command.ts';
-import { runCommand } from '../../host/remote/run-command.ts';
+import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
+import { runCommand } from '../../system/ssh/run-command.ts';
 
 /** Unpacks the output of the collecting script. Returns the reason if the node did not deliver an archive. */
 export async function unpackNode(folder: string, result: HostResult): Promise<string | undefined> {

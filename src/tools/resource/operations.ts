@@ -9,7 +9,7 @@ import { formatTime } from '../../core/report/operation-text.ts';
 import { resourceLine } from '../../core/report/resource-line.ts';
 import type { AgentName, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
-import { localTimeZone } from '../../host/clock.ts';
+import { localTimeZone } from '../../system/clock.ts';
 import type { CommandContext } from './context.ts';
 
 export function printOperations(context: CommandContext, { all }: { readonly all: boolean }): ExitCode {

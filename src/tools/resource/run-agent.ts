@@ -6,7 +6,7 @@ import type { AgentReference, ExecutorEvent } from '../../core/daemons/contract.
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import type { Spawner } from '../../host/agents/agent-process.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
-import { findProjectFolder } from '../../host/project-folder.ts';
+import { findProjectFolder } from '../../system/project-folder.ts';
 import { findNodeFolders } from '../node-folders.ts';
 
 export interface AgentCall {

@@ -8,7 +8,7 @@ import { schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { hostTime, now } from '../../host/clock.ts';
+import { hostTime, now } from '../../system/clock.ts';
 import type { Session } from '../session.ts';
 import { operationError, ToolError } from '../tool.ts';
 import {

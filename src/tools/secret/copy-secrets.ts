@@ -2,10 +2,10 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
-import { describeFailure, type HostResult, quoteForShell } from '../../host/remote/host-command.ts';
-import { writeHostFile } from '../../host/remote/host-files.ts';
-import { runCommand } from '../../host/remote/run-command.ts';
-import { SecretStore } from '../../host/secrets/secret-store.ts';
+import { SecretStore } from '../../system/secrets/secret-store.ts';
+import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
+import { writeHostFile } from '../../system/ssh/host-files.ts';
+import { runCommand } from '../../system/ssh/run-command.ts';
 import { findNodeFolders } from '../node-folders.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;

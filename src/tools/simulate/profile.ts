@@ -6,7 +6,7 @@ import type { ExitCode } from '../../core/model/exit-code.ts';
 import { getEffectiveTime } from '../../core/rehearsal/simulate.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
-import { localTimeZone, now } from '../../host/clock.ts';
+import { localTimeZone, now } from '../../system/clock.ts';
 import { type Report, ToolError } from '../tool.ts';
 import { fileError, readCibFile } from './cib-source.ts';
 

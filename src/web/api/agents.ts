@@ -1,10 +1,10 @@
 /** Resource agents and alert agents. */
 import { z } from 'zod';
+import type { Agent, AgentParameter } from '../../core/api/inventory.ts';
 import { readAlerts } from '../../core/cib/alerts.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import type { Change } from '../../planning/change.ts';
-import type { Agent, AgentParameter } from '../../planning/inventory.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { prepareChange } from '../commit.ts';
 import { reportMissing } from '../errors.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
 import { Random } from '../../core/base/random.ts';
-import { KEY, type SimulatedServer, startCluster, startServer } from '../../testing/web/simulated-server.ts';
+import { KEY, type SimulatedServer, startCluster, startServer } from '../../testing/simulated-server.ts';
 
 type Schema = z.core.JSONSchema.JSONSchema;
 

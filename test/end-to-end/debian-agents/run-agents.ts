@@ -11,8 +11,8 @@ import type { ExecutorEffect, ExecutorEvent } from '../../../src/core/daemons/co
 import * as executor from '../../../src/core/daemons/executor/executor.ts';
 import type { ExecutorAction, ExecutorResult } from '../../../src/core/messages/executor.ts';
 import { AgentRunner } from '../../../src/host/agents/agent-runner.ts';
-import { now } from '../../../src/host/clock.ts';
 import { Loop } from '../../../src/host/loop.ts';
+import { now } from '../../../src/system/clock.ts';
 
 const folder = process.argv[2] ?? '';
 const project = new URL('../../..', import.meta.url).pathname;

@@ -1,3 +1,6 @@
+import { applyStatements } from '../../../core/crm-language/apply-statements.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
+import { listObjects } from '../../../core/crm-language/objects.ts';
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { appendChildren } from '../../../core/xml/edit.ts';
 import {
@@ -11,9 +14,6 @@ import {
 import { findAdvisedTimeout } from '../../agents/check.ts';
 import { formatAgent, getName, readMetadata } from '../../agents/installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from '../../agents/primitives.ts';
-import { applyStatements } from '../../language/apply-statements.ts';
-import type { Draft } from '../../language/draft.ts';
-import { listObjects } from '../../language/objects.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
 import { listResources } from '../list-ids.ts';

@@ -1,7 +1,7 @@
+import { Draft } from '../../../core/crm-language/draft.ts';
+import type { ChangeResult } from '../../../core/crm-language/objects.ts';
+import type { SyntaxProblem } from '../../../core/crm-language/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
-import { Draft } from '../../language/draft.ts';
-import type { ChangeResult } from '../../language/objects.ts';
-import type { SyntaxProblem } from '../../language/statement.ts';
 import type { Session } from '../../shell/session.ts';
 import { waitIfRequested } from '../tool.ts';
 

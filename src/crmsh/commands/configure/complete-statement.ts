@@ -1,5 +1,5 @@
 import { lookUp } from '../../../core/base/table.ts';
-import { type CrmObject, isResource, listObjects } from '../../language/objects.ts';
+import { type CrmObject, isResource, listObjects } from '../../../core/crm-language/objects.ts';
 import type { Session } from '../../shell/session.ts';
 import { openDraft } from './commit.ts';
 

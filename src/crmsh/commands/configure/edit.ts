@@ -1,10 +1,10 @@
+import type { Draft } from '../../../core/crm-language/draft.ts';
+import { addGroupMember, removeGroupMember } from '../../../core/crm-language/group-members.ts';
+import { type ChangeResult, listObjects, replaceObject } from '../../../core/crm-language/objects.ts';
+import { eraseObjects, removeObjects } from '../../../core/crm-language/remove-objects.ts';
+import { renameObject } from '../../../core/crm-language/rename-object.ts';
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';
-import type { Draft } from '../../language/draft.ts';
-import { addGroupMember, removeGroupMember } from '../../language/group-members.ts';
-import { type ChangeResult, listObjects, replaceObject } from '../../language/objects.ts';
-import { eraseObjects, removeObjects } from '../../language/remove-objects.ts';
-import { renameObject } from '../../language/rename-object.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
 import { openDraft } from './commit.ts';
@@ -209,7 +209,7 @@ async function findActiveResources(
   if (cib === undefined || !listObjects(cib).some(object => ids.includes(object.id))) return [];
   const [{ readClusterStatus }, { hostTime }] = await Promise.all([
     import('../../../core/status/read-cluster-status.ts'),
-    import('../../../host/clock.ts'),
+    import('../../../system/clock.ts'),
   ]);
   const status = readClusterStatus({ cib, ...hostTime() });
   return ids.flatMap(id => {

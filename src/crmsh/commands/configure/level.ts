@@ -1,10 +1,15 @@
 import { lookUp } from '../../../core/base/table.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
+import {
+  type CrmObject,
+  getMemberIds,
+  isContainer,
+  listObjects,
+} from '../../../core/crm-language/objects.ts';
+import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse-configuration.ts';
+import { redirectConstraints } from '../../../core/crm-language/rename-object.ts';
 import { checkChangedAgents } from '../../agents/check.ts';
 import { findDefaultProvider } from '../../agents/installed.ts';
-import type { Draft } from '../../language/draft.ts';
-import { type CrmObject, getMemberIds, isContainer, listObjects } from '../../language/objects.ts';
-import { STATEMENT_KEYWORDS } from '../../language/parse-configuration.ts';
-import { redirectConstraints } from '../../language/rename-object.ts';
 import type { Command, InputLine, Level } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
 import { AGENT_COMMANDS } from './agent-commands.ts';

@@ -1,7 +1,7 @@
 import { lookUp } from '../../../core/base/table.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
+import { type CrmObject, getMemberIds, listObjects } from '../../../core/crm-language/objects.ts';
 import { attribute, attributePairs, idOf, walk } from '../../../core/xml/element.ts';
-import type { Draft } from '../../language/draft.ts';
-import { type CrmObject, getMemberIds, listObjects } from '../../language/objects.ts';
 
 export type Selection =
   | { readonly objects: ReadonlySet<CrmObject>; readonly hiddenParameters: readonly RegExp[] }

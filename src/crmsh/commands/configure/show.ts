@@ -1,14 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isTrue } from '../../../core/model/boolean.ts';
-import { child, element, withChildren, type XmlElement } from '../../../core/xml/element.ts';
-import { formatXml } from '../../../core/xml/format.ts';
-import { withTemporaryFolder } from '../../../host/disk/temporary-folder.ts';
-import { getAttributeValue } from '../../language/attribute-values.ts';
-import { formatConfiguration } from '../../language/format-configuration.ts';
-import { formatGraph } from '../../language/format-graph.ts';
-import { hideValues } from '../../language/hidden-values.ts';
+import { getAttributeValue } from '../../../core/crm-language/attribute-values.ts';
+import { formatConfiguration } from '../../../core/crm-language/format-configuration.ts';
+import { formatGraph } from '../../../core/crm-language/format-graph.ts';
+import { hideValues } from '../../../core/crm-language/hidden-values.ts';
 import {
   type CrmObject,
   getMemberIds,
@@ -16,8 +12,12 @@ import {
   listEntries,
   listObjects,
   replaceEntries,
-} from '../../language/objects.ts';
-import { PLAIN_STYLE, type TextStyle } from '../../language/style.ts';
+} from '../../../core/crm-language/objects.ts';
+import { PLAIN_STYLE, type TextStyle } from '../../../core/crm-language/style.ts';
+import { isTrue } from '../../../core/model/boolean.ts';
+import { child, element, withChildren, type XmlElement } from '../../../core/xml/element.ts';
+import { formatXml } from '../../../core/xml/format.ts';
+import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import type { Command } from '../../shell/command.ts';
 import { writePaged } from '../../shell/programs.ts';
 import type { Session } from '../../shell/session.ts';

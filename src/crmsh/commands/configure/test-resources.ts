@@ -1,5 +1,6 @@
 /** `rsctest` and `validate-all`: run the agents of resources in the draft, without the cluster. */
 import { join } from 'node:path';
+import { getMemberIds, isResource, listObjects } from '../../../core/crm-language/objects.ts';
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { NODE_FOLDER_VARIABLE } from '../../../core/model/node-paths.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
@@ -8,15 +9,14 @@ import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
-import { hostTime } from '../../../host/clock.ts';
-import { findProjectFolder } from '../../../host/project-folder.ts';
-import { type HostResult, quoteForShell } from '../../../host/remote/host-command.ts';
+import { hostTime } from '../../../system/clock.ts';
+import { findProjectFolder } from '../../../system/project-folder.ts';
+import { type HostResult, quoteForShell } from '../../../system/ssh/host-command.ts';
 import { getConfiguredId, getPrimitives } from '../../../tools/resource/context.ts';
 import { getName } from '../../agents/installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from '../../agents/primitives.ts';
 import { type ClusterHost, selectHosts } from '../../hosts/cluster-hosts.ts';
 import { runOnHost } from '../../hosts/run-on-hosts.ts';
-import { getMemberIds, isResource, listObjects } from '../../language/objects.ts';
 import type { Session } from '../../shell/session.ts';
 import { validateParameters } from '../agents.ts';
 import { openDraft } from './commit.ts';

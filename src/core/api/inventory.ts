@@ -1,0 +1,73 @@
+/** The replies of the HTTP API about agents, fencing, alerts, tokens and the login. The page and the server share these types. */
+import type { RoleName } from '../crm-language/acl-roles.ts';
+
+export interface AgentParameter {
+  readonly name: string;
+  readonly summary: string;
+  readonly help: string;
+  readonly default: string;
+  readonly isRequired: boolean;
+  /** The possible values, if there is a list. */
+  readonly values: readonly string[];
+}
+
+export interface Agent {
+  readonly name: string;
+  readonly summary: string;
+  readonly help: string;
+  readonly parameters: readonly AgentParameter[];
+  /** The advised operations in crm syntax. */
+  readonly operations: readonly string[];
+}
+
+export interface Fencing {
+  readonly isEnabled: boolean;
+  /** With the results of the periodic tests on the node of the server. */
+  readonly devices: readonly {
+    readonly id: string;
+    readonly agent: string;
+    readonly workedAt: string | null;
+    readonly problem: string;
+  }[];
+  /** The devices with which the node of the server can fence each node. */
+  readonly nodes: readonly { readonly name: string; readonly devices: readonly string[] }[];
+  readonly levels: readonly { readonly target: string; readonly index: number; readonly devices: string }[];
+  /** The newest first. */
+  readonly history: readonly {
+    readonly target: string;
+    readonly action: string;
+    readonly state: 'pending' | 'success' | 'failed';
+    readonly time: string | null;
+    readonly details: string;
+  }[];
+}
+
+export interface AlertRecipient {
+  readonly id: string;
+  readonly path: string;
+  readonly recipient: string;
+  readonly kinds: readonly string[];
+}
+
+/** The result of a test of a fence device, an alert agent or the parameters of a resource. */
+export interface Trial {
+  readonly ok: boolean;
+  readonly message: string;
+}
+
+export interface Token {
+  readonly name: string;
+  readonly role: RoleName;
+  readonly expires: string;
+  /** Empty: any address. */
+  readonly networks: readonly string[];
+}
+
+export interface Login {
+  readonly user: string;
+  readonly areAclsEnabled: boolean;
+  /** Addresses of the servers of the other nodes. */
+  readonly peers: readonly string[];
+  /** For some minutes, `?key=TICKET` continues the session on another node. Empty for a token. */
+  readonly ticket: string;
+}

@@ -1,0 +1,70 @@
+/** A form is a text with the values for some templates, which the user can edit: `[TEMPLATE]`, then lines `NAME=VALUE`. */
+import { lookUp } from '../../base/table.ts';
+import { type FilledTemplate, fillTemplate, TEMPLATES, type Template } from './templates.ts';
+
+const refuseTemplate = (name: string): FilledTemplate => ({
+  ok: false,
+  problem: `unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`,
+});
+
+/** `values` must have an `id`. With several templates, it is the beginning of their ids. */
+export function createForm(
+  names: readonly string[],
+  values: Readonly<Record<string, string>>,
+): FilledTemplate {
+  const sections: string[] = [];
+  const parameters = ['id'];
+  for (const name of names) {
+    const template = lookUp(TEMPLATES, name);
+    if (template === undefined) return refuseTemplate(name);
+    const id = names.length === 1 ? values.id : `${values.id}-${name}`;
+    sections.push(`[${name}]\nid=${id}\n${formatParameters(template, values)}`);
+    parameters.push(...Object.keys(template.parameters));
+  }
+  const unknown = Object.keys(values).find(name => !parameters.includes(name));
+  if (unknown !== undefined)
+    return { ok: false, problem: `unknown parameter ${unknown}; valid: ${parameters.join(', ')}` };
+  return { ok: true, text: sections.join('\n') };
+}
+
+const formatParameters = ({ parameters }: Template, values: Readonly<Record<string, string>>): string =>
+  Object.entries(parameters)
+    .map(
+      ([name, { help, isOptional, default: value = '' }]) =>
+        `# ${help}${isOptional ? ' (optional)' : ''}\n${name}=${values[name] ?? value}\n`,
+    )
+    .join('');
+
+/** Converts a form to crm syntax. */
+export function fillForm(form: string): FilledTemplate {
+  const sections = parseForm(form);
+  if (typeof sections === 'string') return { ok: false, problem: sections };
+  let text = '';
+  for (const { name, values } of sections) {
+    const template = lookUp(TEMPLATES, name);
+    const filled = template === undefined ? refuseTemplate(name) : fillTemplate(name, template, values);
+    if (!filled.ok) return filled;
+    text += filled.text;
+  }
+  return { ok: true, text };
+}
+
+interface Section {
+  readonly name: string;
+  readonly values: Record<string, string>;
+}
+
+/** Returns an error message for an invalid form. */
+function parseForm(form: string): readonly Section[] | string {
+  const sections: Section[] = [];
+  for (const [i, line] of form.split('\n').entries()) {
+    if (/^\s*(#|$)/.test(line)) continue;
+    const [, name, parameter, value] = /^(?:\[(.+)\]|(\w+)\s*=\s*(.*))$/.exec(line.trim()) ?? [];
+    const section = sections.at(-1);
+    if (name !== undefined) sections.push({ name, values: {} });
+    else if (section === undefined || parameter === undefined)
+      return `line ${i + 1}: expected [TEMPLATE] or NAME=VALUE`;
+    else if (value) section.values[parameter] = value;
+  }
+  return sections.length === 0 ? 'no line [TEMPLATE]' : sections;
+}

@@ -1,0 +1,13 @@
+import { createDaemonCommand, NOT_SUPPORTED, STAND_ALONE_OPTIONS } from '../tools/daemon-command.ts';
+import { main } from '../tools/tool.ts';
+
+export const tool = createDaemonCommand('pacemaker-based', {
+  summary: 'the CIB manager',
+  options: {
+    ...STAND_ALONE_OPTIONS,
+    'disk-writes': { short: 'w', takes: 'nothing', help: NOT_SUPPORTED },
+    'cib-root': { short: 'r', takes: 'value', valueName: 'DIR', help: NOT_SUPPORTED },
+  },
+});
+
+if (import.meta.main) void main(tool);

@@ -1,0 +1,86 @@
+import { join } from 'node:path';
+import { exitNumber } from '../core/model/exit-code.ts';
+import { AgentRunner } from '../host/agents/agent-runner.ts';
+import { AlertRunner } from '../host/agents/alert-runner.ts';
+import { PosixSpawner } from '../host/agents/posix-spawn.ts';
+import { defaultAgentFolders } from '../host/agents/resolve.ts';
+import { readNodeConfiguration } from '../host/node-configuration.ts';
+import { PacemakerExecd } from '../host/pacemaker-execd.ts';
+import { startService } from '../host/service/daemon-service.ts';
+import { findProjectFolder } from '../system/project-folder.ts';
+import { defineCommand } from '../tools/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
+
+const definition = defineCommand({
+  name: 'pacemaker-execd',
+  summary:
+    'pacemaker-execd - runs the resource agents and fence agents of a node; started by the init system',
+  operands: '[FOLDER]',
+  groups: OUTPUT_GROUP,
+  options: {
+    ...COMMON_OPTIONS,
+    logfile: {
+      short: 'l',
+      takes: 'value',
+      valueName: 'FILE',
+      help: 'Write the detailed log to this file, as with PCMK_logfile',
+    },
+  },
+  notes: 'FOLDER contains all files of a node, if the host runs several nodes.\n',
+});
+
+export const tool: Tool<typeof definition.options> = {
+  definition,
+  formats: ['text', 'xml'],
+  perform: ({ operands, values }) => {
+    if (values.logfile !== undefined) process.env.PCMK_logfile = values.logfile;
+    return runExecutor(operands[0]);
+  },
+};
+
+/** Does not resolve: the process ends when it gets a signal. */
+async function runExecutor(folder: string | undefined): Promise<never> {
+  const configuration = readNodeConfiguration(folder);
+  const { log, system } = await startService('pacemaker-execd', configuration);
+  // Inherited by agents and services, as in Pacemaker: their files are not readable for everybody.
+  process.umask(0o026);
+  const projectFolder = findProjectFolder();
+  const folders = defaultAgentFolders(projectFolder, process.env);
+  const { ocfRoot } = folders;
+  const stateFolder = configuration.paths.agentStateFolder;
+  const settings = {
+    commandFolder: join(projectFolder, 'bin'),
+    stateFolder,
+    usesHostLog: system !== undefined,
+  };
+  const account = system?.account === undefined ? {} : { account: system.account };
+  const daemon = new PacemakerExecd({
+    configuration,
+    log,
+    ...(system?.account === undefined ? {} : { clientAccount: system.account }),
+    agents: post =>
+      new AgentRunner({
+        ...settings,
+        folders,
+        environment: process.env,
+        secretFolder: configuration.paths.secretFolder,
+        spawner: new PosixSpawner(),
+        processRecordFolder: join(stateFolder, 'actions'),
+        post,
+      }),
+    alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),
+    exit: () => process.exit(exitNumber('ok')),
+  });
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) {
+    process.on(signal, () => {
+      log.write('notice', `exiting on ${signal}`);
+      daemon.stop();
+    });
+  }
+  await daemon.start();
+  system?.ready();
+  log.write('notice', 'ready');
+  return new Promise<never>(() => {});
+}
+
+if (import.meta.main) void main(tool);

@@ -1,0 +1,55 @@
+/**
+ * Checks the password of an account for `pacemaker-web`, which does not run as root. systemd starts one process for each
+ * connection to its socket. Request and reply are a line of JSON each: see `web/login.ts`.
+ */
+import { text } from 'node:stream/consumers';
+import { record, TEXT } from '../core/base/shape.ts';
+import { decodeShape } from '../core/messages/json.ts';
+import { readGroups } from '../host/ipc/peer-credentials.ts';
+import { libc } from '../host/service/libc.ts';
+import { type Credentials, findLoginProblem } from '../host/service/pam.ts';
+import { defineCommand } from '../tools/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
+
+const SERVICE = 'pacemaker-web';
+const CREDENTIALS = record({ user: TEXT, password: TEXT });
+
+const definition = defineCommand({
+  name: 'pacemaker-login',
+  summary: 'pacemaker-login - checks the passwords of the users of pacemaker-web',
+  groups: OUTPUT_GROUP,
+  options: COMMON_OPTIONS,
+  notes:
+    'systemd starts this program for each login. Only members of the group haclient can log in, and not root.\n',
+});
+
+type LoginReply =
+  | { readonly ok: true; readonly groups: readonly string[] }
+  | { readonly ok: false; readonly message: string };
+
+export const tool: Tool<typeof definition.options> = {
+  definition,
+  formats: ['text', 'xml'],
+  perform: async (_, report) => {
+    const request = decodeShape(await text(process.stdin), CREDENTIALS);
+    const reply = request.ok ? await checkLogin(request.value) : { ok: false, message: request.problem };
+    report.line(JSON.stringify(reply));
+    return 'ok' as const;
+  },
+};
+
+async function checkLogin(credentials: Credentials): Promise<LoginReply> {
+  // The password is checked first, so that the time of the answer does not reveal the members of the group.
+  const problem = findLoginProblem(SERVICE, credentials);
+  if (problem !== undefined) return { ok: false, message: problem };
+  const { user } = credentials;
+  if (user === 'root')
+    return { ok: false, message: 'root cannot log in: use a member of the group haclient' };
+  const account = libc().findAccount(user);
+  const groups = account === undefined ? [] : await readGroups(user, account.gid);
+  return groups.includes('haclient')
+    ? { ok: true, groups }
+    : { ok: false, message: `${user} is not a member of the group haclient` };
+}
+
+if (import.meta.main) void main(tool);

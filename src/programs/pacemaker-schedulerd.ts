@@ -1,0 +1,6 @@
+import { createDaemonCommand } from '../tools/daemon-command.ts';
+import { main } from '../tools/tool.ts';
+
+export const tool = createDaemonCommand('pacemaker-schedulerd', { summary: 'the scheduler' });
+
+if (import.meta.main) void main(tool);

@@ -1,0 +1,169 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createSecureContext } from 'node:tls';
+import { connectToCluster, type Environment } from '../client/open.ts';
+import { seconds } from '../core/base/time.ts';
+import type { User } from '../core/messages/client.ts';
+import { exitNumber } from '../core/model/exit-code.ts';
+import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
+import { hostTime } from '../system/clock.ts';
+import { findProjectFolder } from '../system/project-folder.ts';
+import { SchemaValidator } from '../system/schema/schema-validator.ts';
+import { defineCommand } from '../tools/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
+import type { Certificate } from '../web/authority.ts';
+import { Cluster } from '../web/cluster.ts';
+import { PlannerThread } from '../web/planner-thread.ts';
+import { readAddress, type ServerOptions, startServer } from '../web/server.ts';
+import { createAgents } from './web-agents.ts';
+
+/** The port of Hawk, which this page replaces. */
+const DEFAULT_PORT = 7630;
+const MAX_PORT = 65_535;
+/** Long enough for fencing. */
+const REQUEST_TIMEOUT = seconds(600);
+
+const definition = defineCommand({
+  name: 'pacemaker-web',
+  summary: 'pacemaker-web - shows the cluster on a web page',
+  groups: OUTPUT_GROUP,
+  options: {
+    ...COMMON_OPTIONS,
+    address: {
+      takes: 'value',
+      valueName: 'ADDRESS',
+      help: 'Address to listen on (default: 127.0.0.1). Any other than a loopback address is encrypted',
+    },
+    certificate: {
+      takes: 'value',
+      valueName: 'FILE',
+      help: 'Encrypt connections with this certificate and its private key, both in one PEM file (default: one from the authority of the cluster)',
+    },
+    port: { takes: 'value', valueName: 'PORT', help: `Port to listen on (default: ${DEFAULT_PORT}; 0: any)` },
+    'plain-port': {
+      takes: 'value',
+      valueName: 'PORT',
+      help: 'Also serve /health, /role and /metrics on this port, without encryption',
+    },
+    name: {
+      takes: 'value',
+      valueName: 'HOST',
+      help: 'Name under which browsers reach this host (default: the address, or the host name)',
+    },
+    page: {
+      takes: 'value',
+      valueName: 'FOLDER',
+      help: 'Folder with the files of the page (default: the installed ones)',
+    },
+    'show-address': {
+      takes: 'nothing',
+      help: 'Print the address of the running server with its key, and exit',
+    },
+  },
+  notes: [
+    'Members of the group haclient log in with their password; ACLs apply to them as to their commands. The page also opens',
+    'with a key, which changes at each start. The addresses /health, /role and /metrics, for load balancers and monitoring,',
+    'need neither. To open the page on another computer without --address, log in from there with',
+    '',
+    `  ssh -L ${DEFAULT_PORT}:127.0.0.1:${DEFAULT_PORT} HOST`,
+    '',
+    'and open the address that --show-address prints.',
+    '',
+  ].join('\n'),
+});
+
+export const tool: Tool<typeof definition.options> = {
+  definition,
+  formats: ['text', 'xml'],
+  perform: async ({ values }, report, { environment }) => {
+    const paths = pathsOf(environment[NODE_FOLDER_VARIABLE]);
+    if (values['show-address']) {
+      report.line(findAddress(paths.webAddressFile));
+      return 'ok' as const;
+    }
+    const { peers, history, cluster } = await startServer({
+      services: createServices(environment),
+      paths,
+      address: values.address ?? '127.0.0.1',
+      port: parsePort(values.port),
+      plainPort: values['plain-port'] === undefined ? undefined : parsePort(values['plain-port']),
+      name: values.name,
+      pageFolder: values.page ?? join(findProjectFolder(), 'dist/page'),
+      certificate: readCertificate(values.certificate),
+    }).catch(reportStartError);
+    // Without the key, because more users can read the log.
+    report.line(`Listening on ${peers.origin}`);
+    history.on(
+      'entry',
+      ({ kind, text, details }) =>
+        kind === 'request' && report.line(`${text}; ${details}`.replace(/\s/g, ' ')),
+    );
+    for (const signal of ['SIGTERM', 'SIGINT'] as const)
+      process.on(signal, () => void history.save().then(() => process.exit(exitNumber('ok'))));
+    await cluster.run();
+    return 'ok' as const;
+  },
+};
+
+function createServices(environment: Environment): ServerOptions['services'] {
+  const account = { user: 'hacluster', groups: [] };
+  const connect = async (user: User = account) => {
+    const opened = await connectToCluster({
+      environment,
+      name: 'pacemaker-web',
+      timeout: REQUEST_TIMEOUT,
+      user,
+    });
+    return opened.ok ? opened.connection : undefined;
+  };
+  // `npm run build` makes a bundle of the worker, too, with the extension cjs.
+  const worker = new URL(
+    `./planner-worker.${import.meta.url.endsWith('.ts') ? 'ts' : 'cjs'}`,
+    import.meta.url,
+  );
+  const validator = new SchemaValidator();
+  return {
+    account,
+    cluster: new Cluster({ connect, clock: hostTime }),
+    agents: createAgents(environment),
+    queryPlanner: new PlannerThread(worker).query,
+    validate: cib => validator.check(cib),
+  };
+}
+
+function parsePort(text: string | undefined): number {
+  const port = Number(text ?? DEFAULT_PORT);
+  if (Number.isInteger(port) && port >= 0 && port <= MAX_PORT) return port;
+  throw new ToolError('usage', `Invalid port: ${text}`);
+}
+
+function readCertificate(file: string | undefined): Certificate | undefined {
+  if (file === undefined) return undefined;
+  try {
+    const pem = readFileSync(file, 'utf8');
+    createSecureContext({ cert: pem, key: pem });
+    return { cert: pem, key: pem };
+  } catch (error) {
+    throw new ToolError('usage', `Cannot use the certificate ${file}: ${(error as Error).message}`);
+  }
+}
+
+function reportStartError(error: Error): never {
+  throw new ToolError('error', `Cannot start the server: ${error.message}`);
+}
+
+function findAddress(file: string): string {
+  try {
+    return readAddress(file);
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new ToolError(
+      'disconnected',
+      isMissing
+        ? 'pacemaker-web does not run on this host; start it with "systemctl start pacemaker-web"'
+        : `Cannot read ${file}: only root can; other users log in with their password`,
+    );
+  }
+}
+
+if (import.meta.main) void main(tool);

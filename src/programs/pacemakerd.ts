@@ -1,0 +1,98 @@
+import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
+import { formatBuildInfo } from '../core/model/version.ts';
+import { CibFolder } from '../host/disk/cib-folder.ts';
+import { findCluster } from '../host/find-cluster.ts';
+import { readNodeConfiguration } from '../host/node-configuration.ts';
+import { Pacemakerd } from '../host/pacemakerd.ts';
+import { startService } from '../host/service/daemon-service.ts';
+import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
+import { killNodeProcesses } from '../system/node-processes.ts';
+import { SchemaValidator } from '../system/schema/schema-validator.ts';
+import { defineCommand } from '../tools/command-line.ts';
+import { featuresElement } from '../tools/help.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
+import { runTool } from './run-tool.ts';
+
+const definition = defineCommand({
+  name: 'pacemakerd',
+  summary: 'pacemakerd - the cluster manager of a node; started by the init system',
+  operands: '[FOLDER]',
+  groups: OUTPUT_GROUP,
+  options: {
+    ...COMMON_OPTIONS,
+    features: { short: 'F', takes: 'nothing', help: 'Show the version and the supported features, and exit' },
+    shutdown: {
+      short: 'S',
+      takes: 'nothing',
+      help: 'Stop the services of this node and the running pacemakerd, and wait until it has ended',
+    },
+    standby: {
+      short: 's',
+      takes: 'nothing',
+      help: 'Join the cluster in standby, as with PCMK_node_start_state=standby',
+    },
+    foreground: { short: 'f', takes: 'nothing', help: 'Ignored: pacemakerd always runs in the foreground' },
+    'pid-file': { short: 'p', takes: 'value', valueName: 'FILE', help: 'Ignored: systemd knows the process' },
+  },
+  notes: 'FOLDER contains all files of a node, if the host runs several nodes.\n',
+});
+
+export const tool: Tool<typeof definition.options> = {
+  definition,
+  formats: ['text', 'xml'],
+  perform: ({ values, operands }, report) => {
+    if (values.features) {
+      report.text(formatBuildInfo());
+      report.xml(featuresElement());
+      return 'ok';
+    }
+    if (values.shutdown) return stopRunning(operands[0]);
+    if (values.standby) process.env.PCMK_node_start_state = 'standby';
+    return runPacemakerd(operands[0]);
+  },
+};
+
+/** The init system starts `pacemakerd` again only after `temporary-failure`. */
+const EXIT_CODES = { stopped: 'ok', restart: 'temporary-failure', fatal: 'fatal' } as const;
+
+async function stopRunning(folder: string | undefined): Promise<ExitCode> {
+  try {
+    await stopPacemakerd(readNodeConfiguration(folder).paths.clientSocket);
+    return 'ok';
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    throw new ToolError('disconnected', `Cannot stop pacemakerd: ${reason}`);
+  }
+}
+
+/** Does not resolve: `exit` ends the process. */
+async function runPacemakerd(folder: string | undefined): Promise<never> {
+  const configuration = readNodeConfiguration(folder);
+  const { log, system } = await startService('pacemakerd', configuration);
+  const stopServicesAtOnce =
+    system?.continueAsClusterUser() ?? (() => killNodeProcesses(configuration.folder as string));
+  const validator = new SchemaValidator();
+  const cluster = await findCluster(configuration, log);
+  const daemon = new Pacemakerd({
+    configuration,
+    cluster,
+    log,
+    disk: new CibFolder(configuration.paths.cibFolder),
+    validate: cib => validator.check(cib),
+    runCommand: runTool,
+    stopServicesAtOnce,
+    exit: outcome => {
+      process.exitCode = exitNumber(EXIT_CODES[outcome]);
+      // Gives pending replies one turn of the event loop to be sent.
+      setImmediate(() => process.exit());
+    },
+  });
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());
+  process.on('SIGHUP', () => daemon.handOver());
+  await daemon.start();
+  system?.ready();
+  log.write('notice', 'ready');
+  return new Promise<never>(() => {});
+}
+
+if (import.meta.main) void main(tool);

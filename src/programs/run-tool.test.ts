@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientRequest } from '../core/messages/client.ts';
+import { element } from '../core/xml/element.ts';
+import { runTool } from './run-tool.ts';
+
+const run = (name: string, ...args: readonly string[]) => {
+  const requests: ClientRequest[] = [];
+  const result = runTool(
+    { name, args, environment: {}, identity: { user: 'root', groups: [] } },
+    {
+      request: async request => {
+        requests.push(request);
+        return { ok: true, output: element('cib', { epoch: 7 }) };
+      },
+      close: () => undefined,
+    },
+  );
+  return { requests, result };
+};
+
+test('a tool sends its requests to pacemakerd and returns its output', async () => {
+  const { requests, result } = run('cibadmin', '-Q');
+  assert.deepEqual(await result, {
+    output: [{ stream: 'output', text: '<cib epoch="7"/>\n' }],
+    exitStatus: 0,
+  });
+  assert.deepEqual(requests, [{ kind: 'cib', operation: 'query' }]);
+});
+
+test('a tool does not run in pacemakerd if it reads or writes files of its caller', () => {
+  assert.equal(run('cibadmin', '-M', '-x', 'file').result, undefined);
+  assert.equal(run('cibadmin', '-Mp').result, undefined);
+  assert.equal(run('cibadmin', '-Q', '--output-to=file').result, undefined);
+  assert.equal(run('cibadmin', '--unknown').result, undefined);
+  assert.equal(run('crm_simulate', '-L').result, undefined);
+});
+
+test('of crm_resource, only short commands run in pacemakerd', async () => {
+  assert.equal((await run('crm_resource', '--locate', '-r', 'missing').result)?.exitStatus, 105);
+  for (const option of ['--force-start', '--why', '--restart', '--wait'])
+    assert.equal(run('crm_resource', '--locate', option, '-r', 'web').result, undefined);
+});

@@ -1,0 +1,85 @@
+/** The agents of this host, for `pacemaker-web`. They run with the account of the server. */
+
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import type { Environment } from '../client/open.ts';
+import type { Trial } from '../core/api/inventory.ts';
+import type { Alert } from '../core/cib/alerts.ts';
+import { OCF } from '../core/model/operation-status.ts';
+import { PACEMAKER_VERSION } from '../core/model/version.ts';
+import { formatTime } from '../host/agents/time-format.ts';
+import type { ObjectSummary } from '../planning/details.ts';
+import { now } from '../system/clock.ts';
+import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/installed-agents.ts';
+import { parseAgent } from '../tools/resource/agents.ts';
+import { runAgent } from '../tools/resource/run-agent.ts';
+import type { Agents } from '../web/services.ts';
+
+const LIST_AGE_MS = 60_000;
+const VALIDATION_TIMEOUT_MS = 20_000;
+
+export const createAgents = (environment: Environment): Agents => ({
+  list: createLister(environment),
+  readMetadata: async name => {
+    const agent = parseAgent(name);
+    return agent && readAgentMetadata(agent, environment);
+  },
+  validate: primitive => validateParameters(primitive, environment),
+  sendAlert: (alert, node) => sendAlert(alert, node, environment),
+});
+
+function listInstalledAgents(environment: Environment): readonly string[] {
+  return [
+    ...listProviderNames(environment).flatMap(provider =>
+      listAgentTypes(environment, 'ocf', provider).map(type => `ocf:${provider}:${type}`),
+    ),
+    ...listAgentTypes(environment, 'stonith').map(type => `stonith:${type}`),
+  ];
+}
+
+/** Listing the plugins of cluster-glue blocks the server, so the list is kept for a while. */
+function createLister(environment: Environment): Agents['list'] {
+  let last = { time: 0, names: [] as readonly string[] };
+  return () => {
+    if (now() - last.time > LIST_AGE_MS) last = { time: now(), names: listInstalledAgents(environment) };
+    return last.names;
+  };
+}
+
+async function validateParameters(
+  { id, agent: name, parameters }: ObjectSummary,
+  environment: Environment,
+): Promise<Trial> {
+  const agent = parseAgent(name);
+  if (agent?.standard !== 'ocf' && agent?.standard !== 'stonith') return { ok: true, message: '' };
+  const outcome = await runAgent(
+    { agent, action: 'validate-all', parameters, resource: id, timeout: VALIDATION_TIMEOUT_MS },
+    environment,
+  );
+  if (outcome.kind !== 'ended')
+    return {
+      ok: false,
+      message: outcome.kind === 'not-run' ? outcome.error : 'the agent gave no answer in time',
+    };
+  const message =
+    /^ocf-exit-reason:(.*)/m.exec(outcome.stderr)?.[1] ?? `the agent exited with status ${outcome.status}`;
+  return { ok: outcome.status === OCF.ok || outcome.status === OCF.unimplemented, message };
+}
+
+/** Sends the harmless event that the node is a member. */
+function sendAlert(alert: Alert, node: string, { PATH }: Environment): Promise<Trial> {
+  const env = {
+    PATH,
+    ...Object.fromEntries(alert.parameters),
+    CRM_alert_kind: 'node',
+    CRM_alert_node: node,
+    CRM_alert_desc: 'member (test of the alert)',
+    CRM_alert_recipient: alert.recipient,
+    CRM_alert_timestamp: formatTime(alert.timestampFormat, now()),
+    CRM_alert_version: PACEMAKER_VERSION,
+  };
+  return promisify(execFile)(alert.path, { env, timeout: alert.timeout, killSignal: 'SIGKILL' }).then(
+    () => ({ ok: true, message: `The agent succeeded on ${node}` }),
+    (error: Error) => ({ ok: false, message: error.message.trim() }),
+  );
+}
