@@ -1,5 +1,6 @@
 import type { Brand } from '../base/brand.ts';
 import { isDigit } from '../base/integer.ts';
+import { equalsIgnoringCase } from '../base/text.ts';
 
 /** Name of a cluster node or remote node (`uname`). */
 export type NodeName = Brand<string, 'NodeName'>;
@@ -11,6 +12,26 @@ export type ResourceId = Brand<string, 'ResourceId'>;
 export const nodeName = (text: string): NodeName => text as NodeName;
 export const nodeId = (text: string): NodeId => text as NodeId;
 export const resourceId = (text: string): ResourceId => text as ResourceId;
+
+/** Node names are host names, so their case does not matter. Returns the form of a name for keys of maps and sets. */
+export const nodeNameKey = (name: string): string => name.toLowerCase();
+
+/** Compares node names without regard to case. An absent name equals no name. */
+export const isSameNodeName = (left: string | undefined, right: string | undefined): boolean =>
+  right !== undefined && equalsIgnoringCase(left, right);
+
+/** Finds a node by a name from the configuration, a user or an agent. The exact spelling is preferred. */
+export const findNodeByName = <Node extends { readonly name: string }>(
+  nodes: readonly Node[],
+  name: string | undefined,
+): Node | undefined =>
+  nodes.find(node => node.name === name) ?? nodes.find(node => isSameNodeName(node.name, name));
+
+/** Returns the spelling that `names` has for a name from outside, or the name itself if it is not among them. */
+export function resolveNodeName(names: readonly NodeName[], name: string): NodeName {
+  if (names.includes(nodeName(name))) return nodeName(name);
+  return names.find(candidate => isSameNodeName(candidate, name)) ?? nodeName(name);
+}
 
 /** Removes the instance number from a resource id: `web:1` → `web`. */
 export function stripInstanceNumber(id: string): string {
