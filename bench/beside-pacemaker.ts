@@ -12,7 +12,8 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { buildPackage, findObstacle, LAB_FOLDER } from '../test/lab/hosts.ts';
+import { LAB_FOLDER } from '../src/testing/reference-data.ts';
+import { buildPackage, findObstacle } from '../test/lab/hosts.ts';
 
 /** The figures of one measurement, as measure.mjs writes them. */
 type Figures = Readonly<Record<string, { readonly unit: string; readonly values: readonly number[] }>>;

@@ -15,6 +15,7 @@ import { instant } from '../src/core/base/time.ts';
 import { schedule } from '../src/core/scheduler/schedule.ts';
 import type { XmlElement } from '../src/core/xml/element.ts';
 import { parseXml } from '../src/core/xml/parse.ts';
+import { CONFORMANCE_FOLDER } from '../src/testing/reference-data.ts';
 
 const { values } = parseArgs({
   options: {
@@ -25,10 +26,7 @@ const { values } = parseArgs({
   },
 });
 const fromRoot = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
-const generator = join(
-  process.env.PACEMAKER_CONFORMANCE ?? fromRoot('../shared/conformance'),
-  'scale-cib.mjs',
-);
+const generator = join(CONFORMANCE_FOLDER, 'scale-cib.mjs');
 
 /** Statements that record an origin: of a score, an ordering, or the need or obstacle of an action. */
 const ORIGIN_ASSIGNMENT = /^ *[\w.]+\.(?:addends|demand|obstacle|origin) (?:\?\?)?= .*;\n/gm;

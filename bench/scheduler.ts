@@ -23,6 +23,7 @@ import { schedule } from '../src/core/scheduler/schedule.ts';
 import { findPath, updateElementAt } from '../src/core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../src/core/xml/element.ts';
 import { parseXml } from '../src/core/xml/parse.ts';
+import { CONFORMANCE_FOLDER } from '../src/testing/reference-data.ts';
 import { createRemoteCib } from './remote-cib.ts';
 
 const { values } = parseArgs({
@@ -37,10 +38,7 @@ const { values } = parseArgs({
   },
 });
 const fromRoot = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
-const generator = join(
-  process.env.PACEMAKER_CONFORMANCE ?? fromRoot('../shared/conformance'),
-  'scale-cib.mjs',
-);
+const generator = join(CONFORMANCE_FOLDER, 'scale-cib.mjs');
 /** Number of cluster nodes for the kind `remote`. */
 const HOSTS = 16;
 

@@ -8,7 +8,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTemporaryFolder } from '../src/system/temporary-folder.ts';
-import { CONFORMANCE_FOLDER } from '../test/corpus/cases.ts';
+import { CONFORMANCE_FOLDER } from '../src/testing/reference-data.ts';
 
 const PROJECT = join(import.meta.dirname, '..');
 const [runs = '7', pattern = ''] = process.argv.slice(2);

@@ -54,8 +54,7 @@ export class Metrics {
     registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE as never);
     if (names === 'ha_cluster_exporter') addGauges(registry, listExporterGauges(state));
     else {
-      if (state !== undefined && state.overview.resources.every(row => row.state !== 'busy'))
-        this.#handleIdle(state);
+      if (state?.overview.resources.every(row => row.state !== 'busy')) this.#handleIdle(state);
       addGauges(registry, listGauges(state, this.#sweep.losses));
       for (const metric of [
         this.#operations,

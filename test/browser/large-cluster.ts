@@ -13,12 +13,10 @@ import { attribute, element, idOf, withAttributes, type XmlElement } from '../..
 import { select, type TreePath } from '../../src/core/xml/select.ts';
 import { ClientListener } from '../../src/host/ipc/client-listener.ts';
 import { readXml } from '../../src/planning/planner.ts';
+import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-export const GENERATOR = join(
-  process.env.PACEMAKER_CONFORMANCE ?? join(ROOT, '../shared/conformance'),
-  'scale-cib.mjs',
-);
+const GENERATOR = join(CONFORMANCE_FOLDER, 'scale-cib.mjs');
 
 export class LargeCluster {
   cib: XmlElement;

@@ -1,17 +1,18 @@
 /** `WEB_SOAK_SECONDS` sets the duration. Times are only reported, because they depend on the load of the machine. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { brotliCompressSync } from 'node:zlib';
+import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { createPageFolder, inspect, launchBrowser, openPage, skip } from './browsing.ts';
-import { GENERATOR, LargeCluster } from './large-cluster.ts';
+import { LargeCluster } from './large-cluster.ts';
 
 const SECONDS = Number(process.env.WEB_SOAK_SECONDS ?? 10);
 const MAX_SCRIPT_BYTES = 150_000;
 const MAX_GROWTH_MIB = 5;
 const options = {
-  skip: skip || (!existsSync(GENERATOR) && 'the generator of CIBs is missing'),
+  skip: skip || skipWithoutConformance,
   timeout: (SECONDS + 600) * 1000,
 };
 

@@ -55,7 +55,7 @@ test('the web page of the demo', { skip, timeout: 1_800_000 }, async context => 
         await run({ demo, browser, page });
         assert.deepEqual(await page.pageErrors(), []);
       } catch (cause) {
-        throw new Error(`${await page.pageErrors()} The page shows: ${await page.innerText('body')}`, {
+        throw new Error(`${await page.pageErrors()} The page shows: ${await page.textContent('body')}`, {
           cause,
         });
       } finally {
@@ -311,7 +311,7 @@ async function administer({ page, demo }: Scene): Promise<void> {
   await press(page, 'Create a token…');
   await page.getByLabel('Name').fill('monitoring');
   await press(page, 'Create');
-  const headers = { Authorization: `Bearer ${await page.getByText(/^pcmk_/).innerText()}` };
+  const headers = { Authorization: `Bearer ${await page.getByText(/^pcmk_/).textContent()}` };
   assert.equal((await fetch(new URL('/api/v1/status', demo.pageUrl), { headers })).status, 200);
   assert.equal(
     (await fetch(new URL('/api/v1/nodes/hamper/standby', demo.pageUrl), { headers, method: 'POST' })).status,
@@ -342,7 +342,9 @@ async function exportAndImport({ page, demo }: Scene): Promise<void> {
   await exportText();
   await importText('property stonith-enabled=false\n');
   await press(page, /^Commit, stopping/);
-  await page.getByLabel(/^Type/).fill(/“(.+)”/.exec(await page.getByText(/^Type “/).innerText())?.[1] ?? '');
+  await page
+    .getByLabel(/^Type/)
+    .fill(/“(.+)”/.exec((await page.getByText(/^Type “/).textContent()) ?? '')?.[1] ?? '');
   await press(page, 'Delete');
   await region(page, 'Committed').waitFor();
   await waitUntilIdle(demo);

@@ -10,6 +10,7 @@ import { type Schedule, type ScheduleInput, schedule } from '../../src/core/sche
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
+import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
 import { formatSimulation } from '../../src/tools/simulate/text.ts';
 
 /** A case of Pacemaker's scheduler regression tests, with additional arguments of `crm_simulate`. */
@@ -21,8 +22,6 @@ export interface TestCase {
 export type Output = 'graph' | 'dot' | 'scores' | 'summary';
 export const OUTPUTS: readonly Output[] = ['graph', 'dot', 'scores', 'summary'];
 
-const ROOT = new URL('../../', import.meta.url).pathname;
-export const CONFORMANCE_FOLDER = process.env.PACEMAKER_CONFORMANCE ?? join(ROOT, '../shared/conformance');
 const FOLDER = join(CONFORMANCE_FOLDER, 'scheduler');
 
 export const readCases = (): readonly TestCase[] =>

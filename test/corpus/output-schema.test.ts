@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { RelaxNGValidator, XmlDocument } from 'libxml2-wasm';
 import { xmlRegisterFsInputProviders } from 'libxml2-wasm/lib/nodejs.mjs';
+import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { tool } from '../../src/tools/crm-simulate.ts';
 import { executeTool } from '../../src/tools/tool.ts';
 import { inputPath, readCases } from './cases.ts';
@@ -19,7 +20,7 @@ const SOME_SECTIONS: readonly (readonly string[])[] = [['-S'], ['-R', '-s'], ['-
 const missing = existsSync(SCHEMA) ? false : `${SCHEMA} is not installed (Debian: package pacemaker-common)`;
 
 test("the XML output of crm_simulate for every case is valid against Pacemaker's schema", {
-  skip: missing,
+  skip: skipWithoutConformance || missing,
 }, async () => {
   xmlRegisterFsInputProviders();
   using schema = XmlDocument.fromBuffer(readFileSync(SCHEMA), { url: pathToFileURL(SCHEMA).href });

@@ -10,13 +10,13 @@ import { formatDot } from '../../src/core/report/dot-text.ts';
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { attribute, attributePairs, child, type XmlElement } from '../../src/core/xml/element.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
+import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
 import { formatSimulation } from '../../src/tools/simulate/text.ts';
-import { CONFORMANCE_FOLDER } from './cases.ts';
 
 /** A random cluster state, and Pacemaker's output for it. */
 export interface RandomCase {
   readonly name: string;
-  /** Names of the rules in KNOWN.md by which the decisions differed when the case was recorded. */
+  /** Names of the rules by which the decisions differed when the case was recorded. */
   readonly classes: readonly string[];
   readonly xml: string;
   /** Current time, as text. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import {
   ASPECTS,
   expectedLines,
@@ -8,7 +9,7 @@ import {
   simulateRandomCase,
 } from './random-cases.ts';
 
-/** Classes of cases that are decided otherwise on purpose, with the reason. KNOWN.md beside the cases explains them. */
+/** Classes of cases that are decided otherwise on purpose, with the reason. */
 const EXCEPTED_CLASSES: Readonly<Record<string, string>> = {
   years: 'a year added to a date keeps the day of the month (docs/differences.md)',
   'pending-arrival': 'a resource may be active on the target of a pending migration (docs/differences.md)',
@@ -25,7 +26,7 @@ const EXCEPTED_CASES: Readonly<Record<string, string>> = {
 const isExcepted = ({ name, classes }: RandomCase): boolean =>
   name in EXCEPTED_CASES || classes.some(name => name in EXCEPTED_CLASSES);
 
-test("decisions for random cluster states equal Pacemaker's", () => {
+test("decisions for random cluster states equal Pacemaker's", { skip: skipWithoutConformance }, () => {
   const differences: string[] = [];
   let count = 0;
   for (const randomCase of readRandomCases()) {

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { sumScores } from '../../src/core/scheduler/assign/node-scores.ts';
 import { getAddends } from '../../src/core/scheduler/explain/score-reasons.ts';
 import type { Schedule } from '../../src/core/scheduler/schedule.ts';
+import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { readCases, readInput, scheduleCase } from './cases.ts';
 import { explainAll, undoCauses } from './why.ts';
 
@@ -21,7 +22,9 @@ const withMembers = (resource: Resource): readonly Resource[] => [
   ...resource.children.flatMap(withMembers),
 ];
 
-test('in every case, each planned action and each stopped resource has a reason, and scores equal their parts', () => {
+test('in every case, each planned action and each stopped resource has a reason, and scores equal their parts', {
+  skip: skipWithoutConformance,
+}, () => {
   const wrong: string[] = [];
   for (const testCase of readCases()) {
     const plan = scheduleCase(testCase);
@@ -39,7 +42,9 @@ test('in every case, each planned action and each stopped resource has a reason,
   assert.deepEqual(wrong, []);
 });
 
-test('undoing a cause alters the decision that it explains, except for the listed causes', () => {
+test('undoing a cause alters the decision that it explains, except for the listed causes', {
+  skip: skipWithoutConformance,
+}, () => {
   const counts = new Map<string, number>();
   let all = 0;
   for (const [index, testCase] of readCases().entries()) {

@@ -8,9 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { LAB_FOLDER } from '../../src/testing/reference-data.ts';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
-export const LAB_FOLDER = process.env.PACEMAKER_LAB ?? join(PROJECT, '..', 'shared', 'lab');
 const PROGRAM = join(LAB_FOLDER, 'lab');
 const POLL_MS = 100;
 const COMMAND_TIMEOUT_MS = 600_000;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/reference-data.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
@@ -68,11 +69,10 @@ rsc_defaults rsc-options: \\
   assert.equal(load(cib, text, 'replace'), cib);
 });
 
-test('loading any formatted configuration of the scheduler cases changes nothing', context => {
-  const data =
-    process.env.PACEMAKER_CONFORMANCE ?? new URL('../../../../shared/conformance', import.meta.url).pathname;
-  const folder = `${data}/scheduler/xml`;
-  if (!existsSync(folder)) return context.skip('no conformance data');
+test('loading any formatted configuration of the scheduler cases changes nothing', {
+  skip: skipWithoutConformance,
+}, () => {
+  const folder = `${CONFORMANCE_FOLDER}/scheduler/xml`;
   for (const file of readdirSync(folder)) {
     const cib = parse(readFileSync(`${folder}/${file}`, 'utf8'));
     const text = formatConfiguration(cib);

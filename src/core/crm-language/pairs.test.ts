@@ -1,7 +1,8 @@
 /** Compares the conversion between crm syntax and XML with pairs from the tests of crmsh. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/reference-data.ts';
 import { attribute, COMMENT, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -12,10 +13,7 @@ import { parseConfiguration } from './parse-configuration.ts';
 import { PLAIN_STYLE, type TextStyle } from './style.ts';
 import { quoteIfNeeded } from './words.ts';
 
-const DATA =
-  process.env.PACEMAKER_CONFORMANCE ?? new URL('../../../../shared/conformance', import.meta.url).pathname;
-
-const FILE = `${DATA}/crm-syntax/pairs.jsonl`;
+const FILE = `${CONFORMANCE_FOLDER}/crm-syntax/pairs.jsonl`;
 
 interface Pair {
   /** A statement, or its words. */
@@ -25,12 +23,13 @@ interface Pair {
   readonly dir: 'cli2xml' | 'cli2xml-raw' | 'xml2cli';
 }
 
-const pairs: readonly Pair[] = existsSync(FILE)
-  ? readFileSync(FILE, 'utf8')
-      .split('\n')
-      .filter(line => line !== '')
-      .map(line => JSON.parse(line) as Pair)
-  : [];
+const pairs: readonly Pair[] =
+  skipWithoutConformance === false
+    ? readFileSync(FILE, 'utf8')
+        .split('\n')
+        .filter(line => line !== '')
+        .map(line => JSON.parse(line) as Pair)
+    : [];
 
 const parse = (xml: string): XmlElement => {
   const result = parseXml(xml);
@@ -131,7 +130,8 @@ function checkFormatter(pair: Pair): void {
   assert.ok(isEqual, `${text}\n≠\n${expected}`);
 }
 
-test('crm syntax and XML are converted into each other as in crmsh', { skip: pairs.length === 0 }, () => {
+test('crm syntax and XML are converted into each other as in crmsh', { skip: skipWithoutConformance }, () => {
+  assert.notEqual(pairs.length, 0);
   const failures: string[] = [];
   for (const pair of pairs) {
     try {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Problem } from '../../core/cib/call.ts';
@@ -7,7 +7,7 @@ import { SCHEMAS } from '../../core/cib/schema/versions.ts';
 import { updateElementAt } from '../../core/xml/edit.ts';
 import { withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { findProjectFolder } from '../project-folder.ts';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/reference-data.ts';
 import { describeSchemaProblems } from './libxml2-validator.ts';
 import { SchemaValidator } from './schema-validator.ts';
 
@@ -97,10 +97,8 @@ for (const [description, parts, where] of INVALID) {
   });
 }
 
-const CASES = process.env.PACEMAKER_CONFORMANCE ?? join(findProjectFolder(), '..', 'shared', 'conformance');
-
-test('the configurations of all conformance cases are valid', { skip: !existsSync(CASES) }, () => {
-  const folder = join(CASES, 'scheduler', 'xml');
+test('the configurations of all conformance cases are valid', { skip: skipWithoutConformance }, () => {
+  const folder = join(CONFORMANCE_FOLDER, 'scheduler', 'xml');
   const names = readdirSync(folder).filter(name => name.endsWith('.xml'));
   assert.ok(names.length > 700);
   for (const name of names) assert.equal(check(readFileSync(join(folder, name), 'utf8')), '', name);

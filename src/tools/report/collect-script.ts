@@ -51,7 +51,7 @@ function createMask(pattern: string): string {
   ].join(';');
 }
 
-const SCRIPT = String.raw`
+const SCRIPT = `
 umask 077
 folder=$(mktemp -d) || exit 1
 trap 'rm -rf "$folder"' EXIT

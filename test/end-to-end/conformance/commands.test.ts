@@ -7,12 +7,11 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../../src/testing/reference-data.ts';
 import { Installation } from '../installation.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';
 
-const RECORDS =
-  process.env.PACEMAKER_CONFORMANCE ?? join(import.meta.dirname, '../../../../shared/conformance');
-const CHECKER = join(RECORDS, 'cli/check.mjs');
+const CHECKER = join(CONFORMANCE_FOLDER, 'cli/check.mjs');
 const SAMPLE_INTERVAL = process.env.PACEMAKER_ALL_RECORDS === '1' ? 1 : 10;
 
 interface Verdict {
@@ -42,9 +41,7 @@ const OUTSIDE_OFFICE_HOURS: ReadonlySet<string> = new Set([
 const isInOfficeHours = (date: Date): boolean =>
   date.getUTCDay() >= 1 && date.getUTCDay() <= 5 && date.getUTCHours() >= 9 && date.getUTCHours() < 17;
 
-const skip = !existsSync(CHECKER) && `${CHECKER} is missing`;
-
-test('the commands answer like those of Pacemaker', { skip }, context => {
+test('the commands answer like those of Pacemaker', { skip: skipWithoutConformance }, context => {
   const start = new Date();
   const needsOtherTime = ({ id }: Verdict) =>
     OUTSIDE_OFFICE_HOURS.has(id) && [start, new Date()].some(isInOfficeHours);
