@@ -3,7 +3,6 @@ import { closeSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
-import { now } from '../system/clock.ts';
 
 export type Fields = Readonly<Record<string, string | number | undefined>>;
 
@@ -52,7 +51,7 @@ export class Log {
   write(level: LogLevel, text: string, fields: Fields = {}): void {
     const outputs = this.#outputs.filter(output => SEVERITY[level] <= SEVERITY[output.level]);
     if (outputs.length === 0) return;
-    const entry = { time: new Date(now()), level, text, fields: omitUndefined(fields) };
+    const entry = { time: new Date(), level, text, fields: omitUndefined(fields) };
     for (const output of outputs) output.write(entry);
   }
 }

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import * as executor from '../core/daemons/executor/executor.ts';
-import { now } from '../system/clock.ts';
+import { createClockOffsetMeter, now } from '../system/clock.ts';
 import type { AgentRunner } from './agents/agent-runner.ts';
 import type { AlertRunner } from './agents/alert-runner.ts';
 import { ActiveResourceStore } from './executor/active-resource-store.ts';
@@ -31,6 +31,7 @@ export class PacemakerExecd {
   readonly #alerts: AlertRunner;
   readonly #log: Log;
   readonly #activeResources: ActiveResourceStore;
+  readonly #measureClockOffset = createClockOffsetMeter();
   readonly #loop: Loop<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
   #bus: BusClient | undefined;
 
@@ -66,7 +67,7 @@ export class PacemakerExecd {
     this.#loop = new Loop({
       machine: executor,
       performers,
-      env: () => ({ now: now() }),
+      env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset() }),
     });
     this.#listener = new ExecutorListener(event => this.#loop.post(event));
     this.#agents = agents(event => this.#loop.post(event));

@@ -11,7 +11,7 @@ import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
 import type { NodeName } from '../core/model/names.ts';
-import { localNow } from '../system/clock.ts';
+import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
@@ -48,6 +48,7 @@ interface CibDisk {
 }
 
 const SEED_COUNT = 2 ** 32;
+const CLOCK_CHECK_INTERVAL_MS = 1000;
 
 export class Pacemakerd {
   readonly #options: PacemakerdOptions;
@@ -61,6 +62,7 @@ export class Pacemakerd {
   readonly #sbdStatus = new SbdStatus(process.env);
   #sbdLink: SbdLink | undefined;
   readonly #pendingStores: StoreCib[] = [];
+  readonly #measureClockOffset = createClockOffsetMeter();
   #isStoring = false;
   #isHandingOver = false;
 
@@ -73,18 +75,19 @@ export class Pacemakerd {
     this.#loop = new Loop({
       machine: { ...supervisor, step: stepContainingErrors },
       performers: this.#performers(),
-      env: () => {
+      env: (): SupervisorEnv => {
         // Several nodes on one host cannot share its watchdog.
         const watchdogTimeout =
           infrastructure === 'corosync' ? this.#sbdStatus.readWatchdogTimeout() : undefined;
-        const { time, zoneOffset } = localNow();
+        const { zoneOffset } = localNow();
         const host = {
           ...properties,
           clusterInfrastructure: infrastructure,
           watchdogTimeout,
           zoneOffset,
+          clockOffset: this.#measureClockOffset(),
         };
-        return { now: time, node, host, random, validate };
+        return { now: now(), node, host, random, validate };
       },
     });
     this.#attributes = new AttributeStore({
@@ -115,6 +118,7 @@ export class Pacemakerd {
     const { configuration, cluster, disk } = this.#options;
     const { paths } = configuration;
     this.#loop.post({ kind: 'started', ...loadCib(disk), attributes: this.#attributes.read() });
+    this.#watchClock();
     await this.#clients.listen(paths.clientSocket);
     await this.#commands.listen(paths.commandSocket);
     this.#executor = new ExecutorConnection(paths.executorSocket, {
@@ -127,6 +131,16 @@ export class Pacemakerd {
       membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
       message: (from, payload) => this.#handleMessage(from, payload),
     });
+  }
+
+  /** The supervisor notices a step of the clock at its next event, which an idle node may not have for a while. */
+  #watchClock(): void {
+    let lastOffset = this.#measureClockOffset();
+    setInterval(() => {
+      const offset = this.#measureClockOffset();
+      if (offset !== lastOffset) this.#loop.post({ kind: 'tick' });
+      lastOffset = offset;
+    }, CLOCK_CHECK_INTERVAL_MS).unref();
   }
 
   async #connectToSbd(): Promise<void> {

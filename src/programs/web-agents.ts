@@ -9,7 +9,7 @@ import { OCF } from '../core/model/operation-status.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { formatTime } from '../host/agents/time-format.ts';
 import type { ObjectSummary } from '../planning/details.ts';
-import { now } from '../system/clock.ts';
+import { now, systemTime } from '../system/clock.ts';
 import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/installed-agents.ts';
 import { parseAgent } from '../tools/resource/agents.ts';
 import { runAgent } from '../tools/resource/run-agent.ts';
@@ -75,7 +75,7 @@ function sendAlert(alert: Alert, node: string, { PATH }: Environment): Promise<T
     CRM_alert_node: node,
     CRM_alert_desc: 'member (test of the alert)',
     CRM_alert_recipient: alert.recipient,
-    CRM_alert_timestamp: formatTime(alert.timestampFormat, now()),
+    CRM_alert_timestamp: formatTime(alert.timestampFormat, systemTime()),
     CRM_alert_version: PACEMAKER_VERSION,
   };
   return promisify(execFile)(alert.path, { env, timeout: alert.timeout, killSignal: 'SIGKILL' }).then(

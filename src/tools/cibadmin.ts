@@ -11,7 +11,7 @@ import { FEATURE_SET, formatBuildInfo } from '../core/model/version.ts';
 import { attribute, COMMENT, idOf, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { select, type TreePath } from '../core/xml/select.ts';
-import { now } from '../system/clock.ts';
+import { systemTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
 import { ConnectionError, formatProblem, type Session, withCib } from './session.ts';
 import { COMMON_OPTIONS, type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
@@ -239,7 +239,7 @@ async function printAccess(
 ): Promise<ExitCode> {
   const user = { name: values.user ?? '' };
   const cib = await session.queryCib();
-  const accessByElement = hasAclTargets(cib) ? mapAccess(cib, user, now()) : undefined;
+  const accessByElement = hasAclTargets(cib) ? mapAccess(cib, user, systemTime()) : undefined;
   if (accessByElement === undefined) {
     const [reason, hint] = hasAclTargets(cib)
       ? ['Already in requested state', 'The ACLs do not restrict this user.']

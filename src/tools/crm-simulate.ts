@@ -10,7 +10,7 @@ import { drawGraph } from '../core/scheduler/graph/drawing.ts';
 import { formatGraph } from '../core/transition/graph-xml.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { localNow, localTimeZone, now } from '../system/clock.ts';
+import { localNow, localTimeZone, systemTime } from '../system/clock.ts';
 import type { OptionValues } from './command-line.ts';
 import { JSON_NOT_SUPPORTED, printAnswers } from './explanation.ts';
 import { getCibSource, transferStatus, updateVersion, writeOutputFile } from './simulate/cib-source.ts';
@@ -42,7 +42,7 @@ export const tool: Tool<typeof definition.options> = {
     const run = runSimulation({
       cib,
       requestedTime,
-      currentTime: now(),
+      currentTime: systemTime(),
       timeZone: localTimeZone,
       injections: getInjections(values),
       failures,

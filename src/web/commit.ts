@@ -111,8 +111,8 @@ async function restart(caller: Caller, id: string, plan: Plan): Promise<void> {
     object => object.id === id && object.kind !== 'node',
   )?.meta['target-role'];
   await writeTargetRole(caller, id, 'Stopped');
-  const deadline = Date.now() + Math.max(...plan.actions.map(getEnd)) + STOP_MARGIN_MS;
-  while (isActive() && Date.now() < deadline) await wait(POLL_MS);
+  const deadline = performance.now() + Math.max(...plan.actions.map(getEnd)) + STOP_MARGIN_MS;
+  while (isActive() && performance.now() < deadline) await wait(POLL_MS);
   const hasStopped = !isActive();
   await writeTargetRole(caller, id, role);
   if (!hasStopped) throw new ApiError(409, 'timeout', `${id} did not stop in time`);

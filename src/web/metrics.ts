@@ -40,7 +40,7 @@ export class Metrics {
   /** The last transition, which can get more actions, and the id of the last counted one. */
   #transition: JournalEntry | undefined;
   #countedId = 0;
-  #sweep = { version: '', startedAt: 0, losses: [] as readonly NodeLoss[] };
+  #sweep = { version: '', startedAt: Number.NEGATIVE_INFINITY, losses: [] as readonly NodeLoss[] };
 
   constructor(services: Services) {
     this.#services = services;
@@ -91,8 +91,9 @@ export class Metrics {
   /** A later request gets the result of the sweep. */
   #handleIdle({ cib, overview: { version } }: ClusterState): void {
     this.#countTransition();
-    if (version === this.#sweep.version || Date.now() - this.#sweep.startedAt < SWEEP_INTERVAL_MS) return;
-    this.#sweep.startedAt = Date.now();
+    if (version === this.#sweep.version || performance.now() - this.#sweep.startedAt < SWEEP_INTERVAL_MS)
+      return;
+    this.#sweep.startedAt = performance.now();
     this.#services.queryPlanner(cib, 'sweep', 'node').then(
       losses => Object.assign(this.#sweep, { version, losses }),
       () => undefined,

@@ -1,4 +1,5 @@
 /** Requests to run the configured alert agents for an event. The agents run in the executor; there is no result. */
+
 import type { Duration } from '../base/time.ts';
 import { type Alert, readAlerts } from '../cib/alerts.ts';
 import { parseExpectedExitStatus } from '../history/transition-key.ts';
@@ -9,6 +10,7 @@ import { formatExecutionStatus, formatExitStatus } from '../model/operation-stat
 import { PACEMAKER_VERSION } from '../model/version.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { DaemonEnv, FencingEnded } from './daemon-messages.ts';
+import { ruleTime } from './host-clock.ts';
 
 export type AlertEvent =
   | {
@@ -37,15 +39,15 @@ interface SendToExecutor {
 export function createAlerts(
   cib: XmlElement | undefined,
   event: AlertEvent,
-  { now, host }: Pick<DaemonEnv, 'now' | 'host'>,
+  env: Pick<DaemonEnv, 'now' | 'host'>,
 ): readonly SendToExecutor[] {
-  const context = { now, zoneOffset: host.zoneOffset };
+  const context = ruleTime(env);
   const alerts = cib === undefined ? [] : readAlerts(cib, context).filter(alert => isSelected(alert, event));
   if (alerts.length === 0 || isExpectedProbeResult(event)) return [];
   const variables = { kind: event.kind, version: PACEMAKER_VERSION, ...describeEvent(event) };
   return alerts.map(({ id, path, timeout, timestampFormat, recipient = '', parameters }) => {
     const environment = { ...addPrefix({ ...variables, recipient }), ...Object.fromEntries(parameters) };
-    const alert = { id, path, timeout, time: now, timestampFormat, environment };
+    const alert = { id, path, timeout, time: context.now, timestampFormat, environment };
     return { kind: 'send-to-executor', request: { kind: 'alert', alert } };
   });
 }

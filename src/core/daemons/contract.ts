@@ -4,7 +4,7 @@
  * and the fencer, and the `executor` in `pacemaker-execd`.
  *
  * A machine never waits. An effect with a result has a number in `effect`; its result is a later event with the same
- * number. The time is `Env.now`; at the time that `deadline(state)` returns, the machine gets a `tick`.
+ * number. The time is `Env.now`, which is monotonic; at the time that `deadline(state)` returns, the machine gets a `tick`.
  */
 import type { Random } from '../base/random.ts';
 import type { Duration, Instant } from '../base/time.ts';
@@ -45,6 +45,8 @@ export interface HostProperties {
   readonly processors: number;
   /** Local time: minutes east of UTC. */
   readonly zoneOffset: number;
+  /** How far the host's clock is ahead of `now`: the sum of its steps since the process started. See `host-clock.ts`. */
+  readonly clockOffset?: Duration;
   /** `PCMK_node_action_limit`: takes precedence over the option `node-action-limit`. */
   readonly actionLimit?: number;
   /** `PCMK_node_start_state` */

@@ -43,6 +43,12 @@ export interface Tick {
   readonly kind: 'tick';
 }
 
+/** The host's clock was set forward, or back if `step` is negative. Results of rules and their deadlines are outdated. */
+export interface ClockStepped {
+  readonly kind: 'clock-stepped';
+  readonly step: Duration;
+}
+
 /** A message to another daemon of this node, or to all others. The receiver gets `body` as an event. */
 type DaemonMessage =
   | { readonly kind: 'send-to-cib'; readonly body: CibWrite }

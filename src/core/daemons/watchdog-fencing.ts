@@ -2,6 +2,7 @@
  * Fencing by watchdog: a node that is lost resets itself, because `sbd` no longer feeds its watchdog. After
  * `fencing-watchdog-timeout` the other nodes may assume that it has.
  */
+
 import { type Duration, type Instant, milliseconds } from '../base/time.ts';
 import { unpackNvpairs } from '../cib/nvpairs.ts';
 import { sectionOf } from '../cib/sections.ts';
@@ -9,6 +10,7 @@ import { parseDuration, parseInterval } from '../model/interval.ts';
 import { readClusterOption } from '../model/options/registry.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { HostProperties } from './contract.ts';
+import { ruleTime } from './host-clock.ts';
 
 const DISABLED = milliseconds(0);
 
@@ -24,7 +26,7 @@ function parseWatchdogFencingTimeout(
 export function readWatchdogFencingTimeout(cib: XmlElement, now: Instant, host: HostProperties): Duration {
   const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
     setName: 'cluster_property_set',
-    context: { now, zoneOffset: host.zoneOffset },
+    context: ruleTime({ now, host }),
     firstSetId: 'cib-bootstrap-options',
   });
   return parseWatchdogFencingTimeout(readClusterOption('fencing-watchdog-timeout', values), host);

@@ -32,7 +32,7 @@ export class ExecutorProcess {
     this.#node = node;
     const clock = node.clockFromNow();
     this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
-      env: () => ({ now: clock() }),
+      env: () => ({ now: clock(), clockOffset: node.clock() - clock() }),
       tick: { kind: 'tick' },
       perform: effect => {
         for (const executorEffect of node.world.bug?.executorEffect?.(effect, node) ?? [effect])

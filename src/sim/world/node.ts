@@ -14,6 +14,7 @@ import type { World } from './world.ts';
 /** The date at virtual time 0. */
 const START_OF_TIME = Date.UTC(2026, 0, 1);
 const FIRST_PID = 500;
+const CLOCK_CHECK_DELAY = 1000;
 export const RELEASED_PROTOCOL: Protocol = { version: 1, oldest: 1 };
 
 export interface NodeParts {
@@ -113,7 +114,7 @@ export class SimNode {
     return this.clockFromNow()();
   }
 
-  /** Clock of a process: reads the system clock once, at its start, like `system/clock.ts`. */
+  /** Monotonic clock of a process: it starts at the time of the system clock, like `system/clock.ts`. */
   clockFromNow(): () => Instant {
     const origin = START_OF_TIME + this.#clockOffset;
     return () => instant(origin + this.#queue.now);
@@ -122,6 +123,10 @@ export class SimNode {
   /** Sets the system clock to `offset` milliseconds after the virtual time. */
   setClock(offset: number): void {
     this.#clockOffset = offset;
+    // A real `pacemakerd` compares the clocks every second.
+    this.schedule(CLOCK_CHECK_DELAY, () => {
+      if (this.#supervisor?.isStarted) this.#supervisor.handle({ kind: 'tick' });
+    });
   }
 
   /** Schedules a function on the node. It is dropped at a power loss, and postponed while the node is frozen. */

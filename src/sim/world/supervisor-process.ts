@@ -1,4 +1,5 @@
 import { assert } from '../../core/base/assert.ts';
+import { durationBetween } from '../../core/base/time.ts';
 import type { Problem } from '../../core/cib/call.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type {
@@ -61,7 +62,7 @@ export class SupervisorProcess {
           now: clock(),
           node: node.member,
           random,
-          host,
+          host: { ...host, clockOffset: durationBetween(clock(), node.clock()) },
           validate: findIncompleteResources,
         }),
         tick: { kind: 'tick' },

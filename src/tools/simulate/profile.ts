@@ -6,7 +6,7 @@ import type { ExitCode } from '../../core/model/exit-code.ts';
 import { getEffectiveTime } from '../../core/rehearsal/simulate.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
-import { localTimeZone, now } from '../../system/clock.ts';
+import { localTimeZone, systemTime } from '../../system/clock.ts';
 import { type Report, ToolError } from '../tool.ts';
 import { fileError, readCibFile } from './cib-source.ts';
 
@@ -60,7 +60,7 @@ function measureSchedule(
   { options, report }: { readonly options: ProfileOptions; readonly report: Report },
 ): XmlElement {
   const { repeat, requestedTime, requestedTimeText } = options;
-  const { now: time } = getEffectiveTime(cib, { requestedTime, currentTime: now() });
+  const { now: time } = getEffectiveTime(cib, { requestedTime, currentTime: systemTime() });
   const start = process.cpuUsage();
   for (let i = 0; i < repeat; i += 1) {
     if (requestedTimeText !== undefined) report.line(`Setting effective cluster time: ${requestedTimeText}`);

@@ -9,6 +9,7 @@ import type { NodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
+import { hostNow } from '../host-clock.ts';
 import { describeAttributeChanges } from './cib-writes.ts';
 import { multicast, type Turn } from './state.ts';
 import { findLengthProblem, type Table } from './table.ts';
@@ -24,7 +25,7 @@ export function handleRequest(
     body.operation === 'refresh'
       ? undefined
       : (validateRequest(body, turn.state.table) ??
-        (isPermitted(turn.state.cib, identity, turn.env.now, () => describeChanges(turn, body))
+        (isPermitted(turn.state.cib, identity, hostNow(turn.env), () => describeChanges(turn, body))
           ? undefined
           : DENIED));
   if (body.operation === 'query') {

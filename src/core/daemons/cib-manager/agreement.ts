@@ -15,6 +15,7 @@ import type { Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import { reuseEqualBranches } from '../../xml/edit.ts';
 import type { XmlElement } from '../../xml/element.ts';
+import { hostNow } from '../host-clock.ts';
 import { clearStatus, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
 import type { Agreed, PendingWrite, View } from './state.ts';
 import { selectLineage } from './term.ts';
@@ -72,7 +73,7 @@ export function sendPosition(turn: Turn): void {
     isConfigured: lineage.term > 0 || isConfigured(cib),
     wasQuorate,
     readsBatches: true,
-    sentAt: turn.env.now,
+    sentAt: hostNow(turn.env),
   });
 }
 

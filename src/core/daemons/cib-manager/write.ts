@@ -1,4 +1,5 @@
 /** Writes are multicast to all peers and applied by each in the same order. `progress.ts` answers them. */
+
 import { expectDefined } from '../../base/assert.ts';
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
 import { type CibOutcome, refuse } from '../../cib/call.ts';
@@ -9,6 +10,7 @@ import type { CibWriteMessage, Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { userOf } from '../client-access.ts';
+import { hostNow, ruleTime } from '../host-clock.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { isDaemon } from './daemon-identities.ts';
@@ -41,7 +43,7 @@ function answerQuery(turn: Turn, { requester, body, identity }: Request): void {
     turn.reply(requester, { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' });
     return;
   }
-  const caller = { user: userOf(identity), now: turn.env.now };
+  const caller = { user: userOf(identity), now: hostNow(turn.env) };
   const outcome = performCall(turn.state.cib, body, { validate: () => [] }, caller);
   turn.reply(requester, outcome.ok ? { ok: true, ...outputOf(outcome) } : createRefusal(outcome));
 }
@@ -85,8 +87,7 @@ function prepareWrite(
   if (refuseUnsavableChange(turn, request)) return undefined;
   const { requester, body, identity } = request;
   const call = turn.state.nextCall;
-  const { now: sentAt, host } = turn.env;
-  const { zoneOffset } = host;
+  const { now: sentAt, zoneOffset } = ruleTime(turn.env);
   const unchecked: CibWriteMessage = { kind: 'write', call, request: body, identity, sentAt, zoneOffset };
   const write = { ...unchecked, validAt: place };
   const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.self, write }));

@@ -12,6 +12,7 @@ import { attribute, child, childrenNamed, element, walk, type XmlElement } from 
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
+import { hostNow } from '../host-clock.ts';
 import { clearFailCounts } from './dc/fail-counts.ts';
 import { nodeStateOf, xpathOfResource } from './node/history.ts';
 import { startShutdown } from './node/shutdown.ts';
@@ -23,7 +24,7 @@ export function handleClientRequest(
   { client, request, body, identity }: ClientEvent<ControllerRequest>,
 ): void {
   const { cib } = turn.state;
-  if (!isPermitted(cib, identity, turn.env.now, () => describeChanges(turn, body))) {
+  if (!isPermitted(cib, identity, hostNow(turn.env), () => describeChanges(turn, body))) {
     turn.effects.push({ kind: 'reply', client, request, reply: DENIED });
     return;
   }

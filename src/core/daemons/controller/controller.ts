@@ -24,12 +24,14 @@ import type {
   Announcement,
   CibWriteResult,
   ClientEvent,
+  ClockStepped,
   DaemonEnv,
   EventOf,
   FenceOutcome,
   PeerEvent,
   Tick,
 } from '../daemon-messages.ts';
+import { ruleTime } from '../host-clock.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
@@ -97,6 +99,7 @@ export type Event =
   | FenceOutcome
   | CibWriteResult
   | Announcement
+  | ClockStepped
   | Tick;
 
 export type Effect = ControllerEffect;
@@ -188,6 +191,9 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'transition-computed':
       startTransition(turn, event.effect, event.result);
       return;
+    case 'clock-stepped':
+      handleClockStep(turn, event);
+      return;
     case 'shut-down':
       startShutdown(turn);
       return;
@@ -229,6 +235,13 @@ function handleTick(turn: Turn): void {
   requestTransition(turn, `pacemakerd on ${lostPeers.join(', ')} has not restarted in time`);
 }
 
+function handleClockStep(turn: Turn, { step }: ClockStepped): void {
+  const reason = `the clock of this host was set ${step > 0 ? 'forward' : 'back'} by ${Math.abs(step) / 1000} s`;
+  log(turn, 'notice', reason);
+  updateState(turn, { options: readOptions(turn.state.cib, ruleTime(turn.env)) });
+  requestTransition(turn, reason);
+}
+
 function handleCibChange(
   turn: Turn,
   { before, after }: Extract<Event, { readonly kind: 'cib-changed' }>,
@@ -236,9 +249,7 @@ function handleCibChange(
   const isFirst = turn.state.cib === undefined;
   const haveOptionsChanged =
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
-  const options = haveOptionsChanged
-    ? readOptions(after, { now: turn.env.now, zoneOffset: turn.env.host.zoneOffset })
-    : turn.state.options;
+  const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
   updateState(turn, { cib: after, options });
   if (haveOptionsChanged) checkWatchdog(turn, after);
   if (isFirst) announceNode(turn);

@@ -29,6 +29,8 @@ export type Event = ExecutorEvent;
 export type Effect = ExecutorEffect;
 export interface Env {
   readonly now: Instant;
+  /** See `HostProperties.clockOffset`. */
+  readonly clockOffset?: number;
 }
 
 export const initial: State = INITIAL_STATE;
@@ -36,8 +38,12 @@ export const initial: State = INITIAL_STATE;
 /** An alert can be important, such as the last message before the host is switched off. */
 const MAX_EXIT_DELAY = seconds(30);
 
-export function step(state: State, event: Event, { now }: Env): readonly [State, readonly Effect[]] {
-  const turn: Turn = { state, effects: [], now };
+export function step(
+  state: State,
+  event: Event,
+  { now, clockOffset = 0 }: Env,
+): readonly [State, readonly Effect[]] {
+  const turn: Turn = { state, effects: [], now, clockOffset };
   handleEvent(turn, event);
   for (const name of turn.state.queues.keys()) startNextAction(turn, name);
   startAlerts(turn);

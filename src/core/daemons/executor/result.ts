@@ -1,4 +1,4 @@
-import type { Instant } from '../../base/time.ts';
+import { type Instant, instant } from '../../base/time.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../messages/executor.ts';
 import type { Outcome } from './outcome.ts';
 import { recordResourceAction, type Turn } from './state.ts';
@@ -16,12 +16,16 @@ export interface FinishedAction {
 
 /** Sends the result to `pacemakerd` and keeps it until it is acknowledged. */
 export function reportResult(turn: Turn, { action, outcome, ...times }: FinishedAction): ExecutorResult {
+  // All times of a result get the same offset, so that a step of the clock does not change its durations.
+  const toHostTime = (time: Instant): Instant => instant(time + turn.clockOffset);
   const result: ExecutorResult = {
     result: turn.state.nextResult,
     action,
     ...outcome,
-    ...times,
-    endedAt: turn.now,
+    queuedAt: toHostTime(times.queuedAt),
+    startedAt: toHostTime(times.startedAt),
+    ...(times.changedAt === undefined ? {} : { changedAt: toHostTime(times.changedAt) }),
+    endedAt: toHostTime(turn.now),
   };
   const unacknowledged = [...turn.state.unacknowledged, result];
   turn.state = {

@@ -106,6 +106,7 @@ export interface Turn {
   state: ExecutorState;
   readonly effects: ExecutorEffect[];
   readonly now: Instant;
+  readonly clockOffset: number;
 }
 
 const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };

@@ -1,7 +1,9 @@
 /** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
+
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
 import type { FenceRunResult, FencingRefusal, OfferedDevice } from '../../messages/fencer.ts';
 import type { NodeName } from '../../model/names.ts';
+import { hostNow } from '../host-clock.ts';
 import { WATCHDOG_DEVICE } from './device.ts';
 import * as planning from './plan.ts';
 import { startSelfFencing } from './self-fencing.ts';
@@ -202,7 +204,7 @@ function multicastResult(
   updateState(turn, { coordinated: withoutKey(turn.state.coordinated, operation.id) });
   const { id, target, action, origin, client } = operation;
   const entry = {
-    ...{ id, target, action, origin, client, ok: failure === undefined, completedAt: turn.env.now },
+    ...{ id, target, action, origin, client, ok: failure === undefined, completedAt: hostNow(turn.env) },
     ...(delegate === undefined ? {} : { delegate }),
     ...failure,
   };

@@ -23,6 +23,7 @@ import type {
   CibWriteResult,
   ClearNode,
   ClientEvent,
+  ClockStepped,
   DaemonEnv,
   EventOf,
   FenceOrder,
@@ -47,6 +48,7 @@ import {
 } from './operation.ts';
 import {
   clearMetadataRequests,
+  handleClockStep,
   recordMetadata,
   requestMetadata,
   setPlacement,
@@ -74,6 +76,7 @@ export type Event =
   | ClearNode
   | CibWriteResult
   | Announcement
+  | ClockStepped
   | Tick;
 
 export type Effect = FencerEffect;
@@ -115,6 +118,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'client-request':
       handleRequest(turn, event);
+      return;
+    case 'clock-stepped':
+      handleClockStep(turn);
       return;
     case 'fence':
       handleFenceOrder(turn, event);

@@ -1,8 +1,10 @@
 /** All pending fencings of the cluster and the fencing history. Every peer keeps the same records. */
+
 import type { FencingAction } from '../../messages/client.ts';
 import type { FenceRequest, FenceRun, FenceRunResult, FencingEntry } from '../../messages/fencer.ts';
 import { type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
+import { hostNow } from '../host-clock.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, multicastRunResult } from './local-runs.ts';
@@ -134,7 +136,7 @@ function finishTransferredFencing(
       client,
       ok: runResult.ok,
       delegate: coordinator,
-      completedAt: turn.env.now,
+      completedAt: hostNow(turn.env),
     },
     ...(runResult.ok ? {} : { refusal: 'failed', reason: runResult.reason ?? 'the agent failed' }),
   };

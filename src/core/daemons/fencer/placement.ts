@@ -1,8 +1,10 @@
 /** The devices that this node may use according to the CIB, and the metadata of their agents. */
+
 import { sectionOf } from '../../cib/sections.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import type { DevicePlacement } from '../contract.ts';
+import { hostNow } from '../host-clock.ts';
 import { readMetadata } from './device.ts';
 import { createNumber, getDevices, type Turn, updateState } from './turn.ts';
 
@@ -19,7 +21,15 @@ export function updatePlacement(turn: Turn, cib: XmlElement): void {
     return;
   const effect = createNumber(turn);
   updateState(turn, { placement: { ...placement, pendingEffect: effect, configuration } });
-  turn.effects.push({ kind: 'compute-device-placement', effect, cib, now: turn.env.now });
+  turn.effects.push({ kind: 'compute-device-placement', effect, cib, now: hostNow(turn.env) });
+}
+
+/** The rules of the devices' constraints and parameters can have other results now. */
+export function handleClockStep(turn: Turn): void {
+  const { cib, placement } = turn.state;
+  const { configuration: _, ...outdatedPlacement } = placement;
+  updateState(turn, { clockSteppedAt: turn.env.now, placement: outdatedPlacement });
+  if (cib !== undefined) updatePlacement(turn, cib);
 }
 
 export function setPlacement(turn: Turn, effect: number, devices: DevicePlacement): void {

@@ -1,4 +1,5 @@
 /** Requests of clients and of the controller. */
+
 import { durationBetween, seconds } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
@@ -14,6 +15,7 @@ import {
 } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
 import type { ClientEvent, FenceOrder } from '../daemon-messages.ts';
+import { hostNow } from '../host-clock.ts';
 import { getHostCheck, getTargets, type Parameters } from './device.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
@@ -73,7 +75,7 @@ const STATUS_OPERATIONS: ReadonlySet<string> = new Set<FencerRequest['operation'
 function isPermitted({ state, env }: Turn, { body, identity }: ClientEvent<FencerRequest>): boolean {
   if (isUnrestricted(identity.user)) return true;
   if (!STATUS_OPERATIONS.has(body.operation)) return !CONFIGURATION_OPERATIONS.has(body.operation);
-  return state.cib !== undefined && canWriteSection(state.cib, 'status', userOf(identity), env.now);
+  return state.cib !== undefined && canWriteSection(state.cib, 'status', userOf(identity), hostNow(env));
 }
 
 export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): void {
@@ -156,12 +158,14 @@ const formatClientName = ({ name, pid }: ClientEvent<FencerRequest>['identity'])
 /** Whether the same fencing succeeded within the time that the client tolerates. */
 function hasRecentSuccess({ state, env }: Turn, { target, action, tolerance }: ClientFenceRequest): boolean {
   if (tolerance === undefined || tolerance === 0) return false;
+  // After a step of the clock, an old fencing can look recent.
+  if (state.clockSteppedAt !== undefined && env.now - state.clockSteppedAt <= tolerance) return false;
   return state.history.some(
     entry =>
       entry.ok &&
       entry.target === target &&
       entry.action === action &&
-      durationBetween(entry.completedAt, env.now) <= tolerance,
+      Math.abs(durationBetween(entry.completedAt, hostNow(env))) <= tolerance,
   );
 }
 
@@ -177,7 +181,7 @@ function confirmFencing(turn: Turn, { identity }: ClientEvent<FencerRequest>, ta
     client,
     ok: true,
     delegate: MANUAL_CONFIRMATION,
-    completedAt: turn.env.now,
+    completedAt: hostNow(turn.env),
   } as const;
   multicast(turn, { kind: 'result', entry });
 }

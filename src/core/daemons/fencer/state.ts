@@ -37,6 +37,8 @@ export interface FencerState {
   /** Results of the runs on this node, by device. */
   readonly deviceResults: ReadonlyMap<string, DeviceResults>;
   readonly selfTestAt: Instant | undefined;
+  /** The last step of the host's clock. */
+  readonly clockSteppedAt: Instant | undefined;
   readonly nextNumber: number;
 }
 
@@ -157,5 +159,6 @@ export const INITIAL_STATE: FencerState = {
   history: [],
   deviceResults: new Map(),
   selfTestAt: undefined,
+  clockSteppedAt: undefined,
   nextNumber: 1,
 };

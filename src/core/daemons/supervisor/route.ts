@@ -1,5 +1,7 @@
 /** Routes events of the node to the daemons, and effects of the daemons to other daemons or to the world. */
+
 import { assert, unreachable } from '../../base/assert.ts';
+import type { Duration } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { createPatchset } from '../../cib/patchset/create.ts';
 import type { ClientIdentity, Notification, Topic } from '../../messages/client.ts';
@@ -67,6 +69,15 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
     default:
       return unreachable(event);
   }
+}
+
+export function routeClockStep(step: Duration): readonly Delivery[] {
+  if (step === 0) return [];
+  const event = { kind: 'clock-stepped', step } as const;
+  return [
+    { to: 'fencer', event },
+    { to: 'controller', event },
+  ];
 }
 
 function routeMessage({ from, message }: EventOf<'message'>): Delivery {

@@ -5,16 +5,17 @@
  * 2. Messages between the daemons are delivered within the same step, in their order.
  * 3. All other effects are returned in their order.
  * 4. Replies to clients that have disconnected are dropped.
+ * 5. After a step of the host's clock, `clock-stepped` is delivered before the next event.
  */
 import { assert, unreachable } from '../../base/assert.ts';
-import { earliest, type Instant } from '../../base/time.ts';
+import { earliest, type Instant, milliseconds } from '../../base/time.ts';
 import type { ClientIdentity, Topic } from '../../messages/client.ts';
 import * as attributes from '../attributes/attributes.ts';
 import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
-import { type DaemonEffect, type Delivery, routeEffect, routeEvent } from './route.ts';
+import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
 
 export type Event = SupervisorEvent;
 export type Effect = SupervisorEffect;
@@ -31,6 +32,8 @@ export interface State {
   readonly fencer: fencer.State;
   readonly controller: controller.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
+  /** `HostProperties.clockOffset` at the last step. */
+  readonly clockOffset: number;
 }
 
 export const initial: State = {
@@ -39,6 +42,7 @@ export const initial: State = {
   fencer: fencer.initial,
   controller: controller.initial,
   clients: new Map(),
+  clockOffset: 0,
 };
 
 /** More deliveries in one step mean that two daemons answer each other endlessly. */
@@ -47,8 +51,10 @@ const MAX_DELIVERIES = 100_000;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const [updatedState, replies] = updateClients(state, event);
   const worldEffects: Effect[] = [...replies];
-  const queue: Delivery[] = [...routeEvent(event, updatedState)];
-  let currentState = updatedState;
+  const clockOffset = env.host.clockOffset ?? 0;
+  const clockStep = milliseconds(clockOffset - state.clockOffset);
+  const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, updatedState)];
+  let currentState = clockStep === 0 ? updatedState : { ...updatedState, clockOffset };
   for (let i = 0; i < queue.length; i += 1) {
     assert(i < MAX_DELIVERIES, 'two daemons answer each other endlessly');
     const delivery = queue[i] as Delivery;

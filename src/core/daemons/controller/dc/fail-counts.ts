@@ -6,6 +6,7 @@
  * 2. The scheduler waits for the count of a new failure. A transition without it would be aborted, possibly between the
  *    stop and the start of the resource, which then has no stickiness and may move.
  */
+
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import {
@@ -19,6 +20,7 @@ import type { NodeName } from '../../../model/names.ts';
 import { parseOperationKey } from '../../../model/operation-key.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { hostNow } from '../../host-clock.ts';
 import { nodeStateOf } from '../node/history.ts';
 import type { Options } from '../options.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
@@ -75,7 +77,7 @@ export function countFailure(
     operation: `${resource}#${operation}_${interval}`,
     failureId: resultIdentity(record),
     // Not before the time in the history, even if that node's clock is ahead.
-    epochSeconds: Math.max(Math.floor(turn.env.now / 1000), record.lastChange ?? 0),
+    epochSeconds: Math.max(Math.floor(hostNow(turn.env) / 1000), record.lastChange ?? 0),
   } as const;
   turn.effects.push({ kind: 'send-to-attributes', body: ignored ? failure : { ...failure, count } });
   return true;

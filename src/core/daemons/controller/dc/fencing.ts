@@ -6,6 +6,7 @@
  *    its present incarnation is not fenced.
  * 3. After `fencing-max-attempts` failures in a row, or without a device, the DC waits for a change in the cluster.
  */
+
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
@@ -18,6 +19,7 @@ import {
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child } from '../../../xml/element.ts';
 import type { Announcement, FenceOutcome } from '../../daemon-messages.ts';
+import { hostNow } from '../../host-clock.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import { log, type Turn, updateDcState, updateState, writeNodeAttribute } from '../turn.ts';
 import { deleteJoins } from './joins.ts';
@@ -131,7 +133,7 @@ export function enforceFencingTimeouts(turn: Turn): void {
 
 /** Sets the node attributes by which the scheduler knows that the node is unfenced. They are lost when the node leaves. */
 function recordUnfencedNode(turn: Turn, target: NodeName, digests: Readonly<Record<string, string>>): void {
-  const time = String(Math.floor(turn.env.now / 1000));
+  const time = String(Math.floor(hostNow(turn.env) / 1000));
   for (const [name, value] of Object.entries({ '#node-unfenced': time, ...digests })) {
     writeNodeAttribute(turn, target, name, value);
   }

@@ -8,6 +8,7 @@
  *    the next one start.
  * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do.
  */
+
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import {
   type ActiveTransition,
@@ -18,6 +19,7 @@ import {
 } from '../../../transition/active-transition.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
+import { hostNow, toDeadline } from '../../host-clock.ts';
 import type { ControllerState, DcState } from '../state.ts';
 import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
@@ -149,7 +151,7 @@ const hasRealActions = ({ index }: ActiveTransition): boolean =>
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   const { recheckInterval } = turn.state.options;
   const regularRecheck = recheckInterval > 0 ? addDuration(turn.env.now, recheckInterval) : undefined;
-  updateDcState(turn, { recheckAt: earliest(regularRecheck, graph.recheckAt) });
+  updateDcState(turn, { recheckAt: earliest(regularRecheck, toDeadline(turn.env, graph.recheckAt)) });
 }
 
 /** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running. */
@@ -175,7 +177,7 @@ function runScheduler(turn: Turn): void {
     kind: 'compute-transition',
     effect: nextEffect,
     cib: addQuorumLoss(turn.state, cib),
-    now: turn.env.now,
+    now: hostNow(turn.env),
     transition,
   });
 }

@@ -1,9 +1,11 @@
 /** The target of live migrations. The invariants are in `protocol.ts`. */
+
 import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { createRecords } from '../../../history/format-record.ts';
 import { isPending, type OperationRecord } from '../../../history/operation-record.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { hostNow } from '../../host-clock.ts';
 import { withoutRecords, withRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
 import { isConfigured } from '../node/local-probes.ts';
@@ -80,7 +82,7 @@ function recordMigration(
     call: -1,
     executionStatus: EXECUTION.pending,
     exitStatus: OCF.unknown,
-    changedAt: changeTimeAfterPeers(turn, { resource, operation }, turn.env.now),
+    changedAt: changeTimeAfterPeers(turn, { resource, operation }, hostNow(turn.env)),
     parameters: { CRM_meta_migrate_source: source, CRM_meta_migrate_target: turn.env.node.name },
     origin: 'record_pending_op',
   });

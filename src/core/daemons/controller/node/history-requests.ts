@@ -2,12 +2,14 @@
  * Requests of the DC and of clients to change the history of this node. They wait until the history is known: a history
  * that is read from the CIB later would undo the change.
  */
+
 import { unreachable } from '../../../base/assert.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { createRecords } from '../../../history/format-record.ts';
 import { isLastFailure, isRecurring } from '../../../history/operation-record.ts';
 import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../history/transition-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { hostNow } from '../../host-clock.ts';
 import type { HistoryRequest } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { withoutRecords, withRecords } from './history.ts';
@@ -65,7 +67,7 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     executionStatus: EXECUTION.error,
     exitStatus: OCF.unknownError,
     exitReason: 'Simulated failure',
-    changedAt: turn.env.now,
+    changedAt: hostNow(turn.env),
     parameters: runningParameters.get(resource) ?? {},
     origin: 'do_update_resource',
   });

@@ -1,4 +1,5 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
+
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import { createRecords } from '../../../history/format-record.ts';
 import { isLastFailure, isPending, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
@@ -6,6 +7,7 @@ import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.t
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';
 import { send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
@@ -209,7 +211,7 @@ function addPendingRecord(turn: Turn, action: ExecutorAction): void {
     call: -1,
     executionStatus: EXECUTION.pending,
     exitStatus: OCF.unknown,
-    changedAt: changeTimeAfterPeers(turn, action, turn.env.now),
+    changedAt: changeTimeAfterPeers(turn, action, hostNow(turn.env)),
     origin: 'record_pending_op',
   });
   updateLocal(turn, { history: withRecords(history, action.resource, agentOf(action), records) });

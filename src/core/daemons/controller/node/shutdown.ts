@@ -2,9 +2,11 @@
  * Orderly shutdown of a node: it asks the DC, the next transition stops its resources, and the DC orders it to exit.
  * Without a DC it exits as soon as no resource is active, and in any case when `shutdown-escalation` is over.
  */
+
 import { addDuration } from '../../../base/time.ts';
 import { mayBeActive } from '../../../history/operation-record.ts';
 import type { NodeName } from '../../../model/names.ts';
+import { hostNow } from '../../host-clock.ts';
 import { log, send, stopController, type Turn, updateState, writeNodeAttribute } from '../turn.ts';
 import { executorStartDeadline } from './join.ts';
 
@@ -46,5 +48,5 @@ function isAnyResourceActive(turn: Turn): boolean {
 export function handleShutdownRequest(turn: Turn, node: NodeName): void {
   if (turn.state.dcState === undefined) return;
   log(turn, 'notice', `${node} requests its shutdown`);
-  writeNodeAttribute(turn, node, 'shutdown', String(Math.floor(turn.env.now / 1000)));
+  writeNodeAttribute(turn, node, 'shutdown', String(Math.floor(hostNow(turn.env) / 1000)));
 }
