@@ -10,8 +10,13 @@ import { AttributeStore } from './attribute-store.ts';
 test('saved attributes are read by the next process, unless they were cleared or the file is damaged', () =>
   withTemporaryFolder(async folder => {
     const path = join(folder, 'saved');
+    const messages: string[] = [];
     const open = () =>
-      new AttributeStore({ path, reportProblem: problem => assert.equal(problem, undefined) });
+      new AttributeStore({
+        path,
+        reportProblem: problem => assert.equal(problem, undefined),
+        reportUnreadable: message => messages.push(message),
+      });
     const attribute = {
       ...{ name: 'pingd', private: false, utilization: false, dampening: milliseconds(5) },
       values: [[nodeName('a'), '100']],
@@ -25,4 +30,6 @@ test('saved attributes are read by the next process, unless they were cleared or
     open().save([attribute]);
     open().clear();
     assert.deepEqual(open().read(), []);
+    assert.equal(messages.length, 1);
+    assert.match(messages[0] ?? '', /attributes.json: attributes\[0\].name is not a text; moved it to /);
   }));

@@ -1,27 +1,31 @@
 /** Saves the transient attributes for the next `pacemakerd`, in a file that is deleted when the host restarts. */
-import { list } from '../core/base/shape.ts';
+import { list, record, type TypeOf } from '../core/base/shape.ts';
 import { ATTRIBUTE_STATE, type AttributeState } from '../core/messages/attributes.ts';
-import { decodeShape, encodeMessage } from '../core/messages/json.ts';
-import { RecordFolder, type RecordFolderOptions } from './executor/record-folder.ts';
+import { RecordFolder, type RecordFolderOptions } from './record-folder.ts';
 
 const FILE = 'attributes.json';
+const SAVED_ATTRIBUTES = record({ attributes: list(ATTRIBUTE_STATE) }, { isOpen: true });
 
 export class AttributeStore {
-  readonly #folder: RecordFolder;
+  readonly #folder: RecordFolder<TypeOf<typeof SAVED_ATTRIBUTES>>;
 
   constructor(options: RecordFolderOptions) {
-    this.#folder = new RecordFolder(options);
+    this.#folder = new RecordFolder({
+      ...options,
+      format: 'saved attributes',
+      shape: SAVED_ATTRIBUTES,
+      // Version 1 is only the list.
+      convert: value => (Array.isArray(value) ? { attributes: value } : value),
+    });
   }
 
   /** Without a valid file, the node gets the attributes of its peers. */
   read(): readonly AttributeState[] {
-    const text = this.#folder.read().files.get(FILE);
-    const decoded = text === undefined ? undefined : decodeShape(text, list(ATTRIBUTE_STATE));
-    return decoded?.ok === true ? decoded.value : [];
+    return this.#folder.read(FILE)?.attributes ?? [];
   }
 
   save(attributes: readonly AttributeState[]): void {
-    this.#folder.save(FILE, encodeMessage(attributes));
+    this.#folder.save(FILE, { attributes });
   }
 
   clear(): void {

@@ -1,5 +1,6 @@
 /** The daemon `pacemaker-execd`: runs the executor machine and connects it to agents, `pacemakerd` and the disk. */
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import * as executor from '../core/daemons/executor/executor.ts';
 import { createClockOffsetMeter, now } from '../system/clock.ts';
@@ -11,6 +12,9 @@ import { BusClient } from './local-bus/bus-client.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
+
+const LEFTOVER_POLL_MS = 50;
+const ROUNDS_BEFORE_WARNING = 40;
 
 export interface PacemakerExecdOptions {
   readonly configuration: NodeConfiguration;
@@ -63,6 +67,7 @@ export class PacemakerExecd {
         if (reason === undefined) log.write('notice', 'the active resources are recorded again');
         else log.write('crit', `cannot record which resources are active, services continue: ${reason}`);
       },
+      reportUnreadable: message => log.write('err', message),
     });
     this.#loop = new Loop({
       machine: executor,
@@ -80,14 +85,8 @@ export class PacemakerExecd {
    */
   async start(): Promise<void> {
     const { paths, localBus } = this.#configuration;
-    const killed = this.#agents.killLeftovers();
-    if (killed > 0)
-      this.#log.write('warning', `killed ${killed} agents left over from the previous executor`);
-    const { actions, problems } = this.#activeResources.read();
-    for (const problem of problems) {
-      this.#log.write('err', `cannot read the record of an active resource: ${problem}`);
-    }
-    this.#loop.post({ kind: 'started', activeResources: actions });
+    await this.#endLeftovers();
+    this.#loop.post({ kind: 'started', activeResources: this.#activeResources.read() });
     await this.#listener.listen(paths.executorSocket, this.#clientAccount);
     // Corosync itself keeps the node a member.
     if (localBus === undefined) return;
@@ -97,6 +96,19 @@ export class PacemakerExecd {
       role: 'presence',
       handlers: { membership: () => undefined, message: () => undefined },
     });
+  }
+
+  /** A killed process can still complete a system call, such as a mount. So no action starts before it has ended. */
+  async #endLeftovers(): Promise<void> {
+    const killLeftovers = () => this.#agents.killLeftovers(message => this.#log.write('err', message));
+    const killed = killLeftovers();
+    if (killed === 0) return;
+    this.#log.write('warning', `killed ${killed} agents left over from the previous executor`);
+    for (let round = 1; killLeftovers() > 0; round += 1) {
+      if (round === ROUNDS_BEFORE_WARNING)
+        this.#log.write('crit', 'the kernel blocks a killed agent: no action starts until it has ended');
+      await wait(LEFTOVER_POLL_MS);
+    }
   }
 
   /** Ends the process as soon as the running alert agents have ended. */

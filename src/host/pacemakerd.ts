@@ -96,6 +96,7 @@ export class Pacemakerd {
         if (reason === undefined) log.write('notice', 'the transient attributes are saved again');
         else log.write('warning', `cannot save the transient attributes: ${reason}`);
       },
+      reportUnreadable: message => log.write('err', message),
     });
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener(command => this.#runCommand(command));

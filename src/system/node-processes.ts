@@ -2,27 +2,15 @@
  * Finds and kills all processes of one node, on a host that runs several nodes. They are recognized by a variable in
  * their environment, which agents and services inherit even if they start a session of their own.
  */
-import { readdirSync, readFileSync } from 'node:fs';
 import { NODE_PROCESS_VARIABLE } from '../core/model/node-paths.ts';
+import { listProcessIds, readProcessFile, sendSignal } from './process-table.ts';
 
 /** Ids of the node's processes, without the calling process. */
 export function listNodeProcesses(folder: string): readonly number[] {
   const variable = `${NODE_PROCESS_VARIABLE}=${folder}`;
-  return readdirSync('/proc').flatMap(entry => {
-    const pid = Number(entry);
-    return Number.isInteger(pid) && pid !== process.pid && readEnvironment(pid).includes(variable)
-      ? [pid]
-      : [];
-  });
-}
-
-function readEnvironment(pid: number): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/environ`, 'latin1').split('\0');
-  } catch {
-    // The process has ended or belongs to another user. In both cases it is not a process of the node.
-    return [];
-  }
+  return listProcessIds().filter(
+    pid => pid !== process.pid && readProcessFile(pid, 'environ')?.split('\0').includes(variable),
+  );
 }
 
 /** Each round lists and kills the processes. A process that forks during a round leaves a child for the next one. */
@@ -41,12 +29,3 @@ export function killNodeProcesses(folder: string): boolean {
 }
 
 const isDead = (pid: number): boolean => !sendSignal(pid, 0);
-
-/** Returns false if the process does not exist. */
-function sendSignal(pid: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(pid, signal);
-  } catch {
-    return false;
-  }
-}

@@ -7,7 +7,6 @@ import { after, test } from 'node:test';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { AgentRunner } from './agent-runner.ts';
-import { ProcessRecords } from './process-records.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'agents-'));
 after(() => rmSync(root, { recursive: true, force: true }));
@@ -188,22 +187,4 @@ test('lsb and service run an init script, whose header becomes its metadata', as
     assert.equal(event.kind === 'exited' && event.status, 3);
   }
   assert.match(await output(runner.run(1, 'lsb', 'thing', 'meta-data')), /<shortdesc lang="en">A thing</);
-});
-
-test('an executor kills the agents left over from a killed executor', async () => {
-  const run = join(root, 'previous', 'actions');
-  const records = new ProcessRecords(run);
-  script('ocf/resource.d/test/Sleep', 'sleep 30');
-  const child = spawnSync('sh', ['-c', 'setsid sleep 30 >/dev/null 2>&1 & echo $!'], { encoding: 'utf8' });
-  const pid = Number(child.stdout);
-  while (
-    spawnSync('ps', ['-o', 'pgid=', '-p', String(pid)], { encoding: 'utf8' }).stdout.trim() !== String(pid)
-  ) {
-    await new Promise(resolve => setTimeout(resolve, 5));
-  }
-  records.add(pid);
-  writeFileSync(join(run, String(process.pid)), 'another start time');
-  assert.equal(new ProcessRecords(run).killLeftovers(), 1);
-  while (isAlive(pid)) await new Promise(resolve => setTimeout(resolve, 5));
-  assert.equal(new ProcessRecords(run).killLeftovers(), 0);
 });

@@ -62,9 +62,9 @@ export class AgentRunner {
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
   }
 
-  /** Kills agents that are still running from the previous executor. Returns their number. Call it before `spawn`. */
-  killLeftovers(): number {
-    return this.#processRecords?.killLeftovers() ?? 0;
+  /** Kills agents of the previous executor, and returns their number. Call it before `spawn`, until it returns 0. */
+  killLeftovers(reportUnreadable: (message: string) => void): number {
+    return this.#processRecords?.killLeftovers(reportUnreadable) ?? 0;
   }
 
   /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */

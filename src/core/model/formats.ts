@@ -1,0 +1,29 @@
+/**
+ * Versions of the files and sockets of a node; docs/upgrades.md describes them. Data without a version have version 1.
+ * A version is raised when a reader of the previous one would misread the data. A field that it can ignore needs none.
+ */
+export const FORMAT_VERSIONS = {
+  'saved attributes': 2,
+  'active resource': 1,
+  'running agent': 2,
+  journal: 1,
+  'node configuration': 1,
+  'bus configuration': 1,
+  'executor socket': 1,
+  'client socket': 1,
+  'command socket': 1,
+  'login socket': 1,
+  'local bus': 1,
+} as const;
+
+export type Format = keyof typeof FORMAT_VERSIONS;
+
+/** Returns why this release cannot read data with this version, if it cannot. */
+export function findVersionProblem(format: Format, version: unknown = 1): string | undefined {
+  if (typeof version !== 'number' || !Number.isSafeInteger(version) || version < 1)
+    return `the version of the format "${format}" is not a whole number from 1`;
+  const supported = FORMAT_VERSIONS[format];
+  return version > supported
+    ? `version ${version} of the format "${format}" is from a newer release; this release supports up to version ${supported}`
+    : undefined;
+}

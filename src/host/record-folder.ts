@@ -1,0 +1,122 @@
+/**
+ * A folder of small JSON files with a version, which a daemon saves for its successor. A daemon that ends because of a
+ * full or broken disk would leave the services without monitors, so a change that fails is kept and repeated later.
+ */
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Shape } from '../core/base/shape.ts';
+import { decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
+import type { Format } from '../core/model/formats.ts';
+
+const RETRY_MS = 5000;
+/** A resource id can end with `.new`, but has no `+`. */
+const TEMPORARY_SUFFIX = '+new';
+const REFUSED_FOLDER = '+refused';
+
+export interface RecordFolderOptions {
+  /** Must be emptied at boot, as everything under /run is. */
+  readonly path: string;
+  /** Called when changes start to fail, and without a reason when all are saved. */
+  readonly reportProblem: (reason: string | undefined) => void;
+  /** Called with a message for the log, which names the file. */
+  readonly reportUnreadable: (message: string) => void;
+}
+
+interface RecordFormat<T> {
+  readonly format: Format;
+  readonly shape: Shape<T>;
+  /** Converts a value of an earlier version to the present shape. Returns other values unchanged. */
+  readonly convert?: (value: unknown) => unknown;
+}
+
+export class RecordFolder<T extends object> {
+  readonly #options: RecordFolderOptions & RecordFormat<T>;
+  /** Changes that are not saved, by file name: the new text, or `undefined` to delete the file. */
+  readonly #unsaved = new Map<string, string | undefined>();
+  #problem: string | undefined;
+  #retryTimer: NodeJS.Timeout | undefined;
+
+  constructor(options: RecordFolderOptions & RecordFormat<T>) {
+    this.#options = options;
+  }
+
+  /** The names of all records. */
+  list(): readonly string[] {
+    const { path, reportUnreadable } = this.#options;
+    try {
+      mkdirSync(path, { recursive: true, mode: 0o700 });
+      return readdirSync(path)
+        .filter(name => !name.endsWith(TEMPORARY_SUFFIX) && name !== REFUSED_FOLDER)
+        .sort();
+    } catch (error) {
+      reportUnreadable(`cannot read ${path}: ${describe(error)}`);
+      return [];
+    }
+  }
+
+  /** Returns nothing if the record does not exist. One that is damaged or too new is reported, and moved out of the way. */
+  read(name: string): T | undefined {
+    const { path, format, shape, convert = value => value, reportUnreadable } = this.#options;
+    const file = join(path, name);
+    let problem: string | undefined;
+    try {
+      const decoded = decodeVersioned(format, readFileSync(file, 'utf8'));
+      const value = decoded.ok ? convert(decoded.value) : undefined;
+      problem = decoded.ok ? shape.check(value)?.replace(/^\./, '').replace(/^ /, 'it ') : decoded.problem;
+      if (problem === undefined) return value as T;
+    } catch (error) {
+      if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+      problem = describe(error);
+    }
+    reportUnreadable(`cannot read ${file}: ${problem}; ${this.#setAside(name)}`);
+    return undefined;
+  }
+
+  /** Replaces a record, or deletes it if `value` is undefined. */
+  save(name: string, value: T | undefined): void {
+    this.#unsaved.set(name, value === undefined ? undefined : encodeVersioned(this.#options.format, value));
+    this.#saveAll();
+  }
+
+  /** Keeps the file from being replaced by the next change. Returns the outcome, for a message. */
+  #setAside(name: string): string {
+    const folder = join(this.#options.path, REFUSED_FOLDER);
+    try {
+      mkdirSync(folder, { recursive: true, mode: 0o700 });
+      renameSync(join(this.#options.path, name), join(folder, name));
+      return `moved it to ${folder}`;
+    } catch (error) {
+      return `cannot move it to ${folder}: ${describe(error)}`;
+    }
+  }
+
+  #saveAll(): void {
+    clearTimeout(this.#retryTimer);
+    let problem: string | undefined;
+    for (const [name, text] of this.#unsaved) {
+      try {
+        this.#perform(name, text);
+        this.#unsaved.delete(name);
+      } catch (error) {
+        problem ??= describe(error);
+      }
+    }
+    if (problem !== undefined) this.#retryTimer = setTimeout(() => this.#saveAll(), RETRY_MS).unref();
+    const hasChanged = (problem === undefined) !== (this.#problem === undefined);
+    this.#problem = problem;
+    if (hasChanged) this.#options.reportProblem(problem);
+  }
+
+  #perform(name: string, text: string | undefined): void {
+    const file = join(this.#options.path, name);
+    if (text === undefined) {
+      rmSync(file, { force: true });
+      return;
+    }
+    mkdirSync(this.#options.path, { recursive: true, mode: 0o700 });
+    writeFileSync(`${file}${TEMPORARY_SUFFIX}`, text, { mode: 0o600 });
+    renameSync(`${file}${TEMPORARY_SUFFIX}`, file);
+  }
+}
+
+const describe = (error: unknown): string => (error instanceof Error ? error.message : String(error));
