@@ -52,6 +52,7 @@ async function runExecutor(folder: string | undefined): Promise<never> {
     commandFolder: join(projectFolder, 'bin'),
     stateFolder,
     usesHostLog: system !== undefined,
+    spawner: new PosixSpawner(),
   };
   const account = system?.account === undefined ? {} : { account: system.account };
   const daemon = new PacemakerExecd({
@@ -64,7 +65,6 @@ async function runExecutor(folder: string | undefined): Promise<never> {
         folders,
         environment: process.env,
         secretFolder: configuration.paths.secretFolder,
-        spawner: new PosixSpawner(),
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),

@@ -72,15 +72,16 @@ export function listAgentTypes(
   }
 }
 
-const UNIT_FOLDERS = ['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'].map(
-  root => `${root}/systemd/system`,
-);
+const UNIT_FOLDERS = [
+  ...['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'].map(root => `${root}/systemd/system`),
+  ...['transient', 'generator.early', 'generator', 'generator.late'].map(name => `/run/systemd/${name}`),
+];
 
 const listUnits = (): readonly string[] =>
   sortUnique(
-    UNIT_FOLDERS.flatMap(folder => listNames(folder, path => path.endsWith('.service'))).map(name =>
-      name.slice(0, -'.service'.length),
-    ),
+    UNIT_FOLDERS.flatMap(folder =>
+      listNames(folder, path => /\.(?:service|socket|mount|timer|path)$/.test(path)),
+    ).map(name => name.replace(/\.service$/, '')),
   );
 
 const listFenceAgents = (projectFolder: string, systemFolders: readonly string[]): readonly string[] => [

@@ -1,21 +1,11 @@
 /** Runs the commands of `docs/three-servers.md` on three hosts. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts } from './hosts.ts';
+import { readCommands } from './manual.ts';
 
-const GUIDE = join(import.meta.dirname, '..', '..', 'docs', 'three-servers.md');
-
-/** The commands of all `sh` blocks. Lines that cannot work on test hosts are replaced. */
-function readCommands(): readonly string[] {
-  const blocks = [...readFileSync(GUIDE, 'utf8').matchAll(/^```sh\n(.*?)^```/gms)].map(
-    ([, text = '']) => text,
-  );
-  return blocks.flatMap(text => text.trim().split('\n').map(adapt));
-}
-
+/** Replaces what cannot work on test hosts. */
 function adapt(command: string): string {
   // The hosts have no package archive, and their power switch is not IPMI.
   if (command.startsWith('apt-get install')) return 'dpkg -i /root/pacemaker-ts.deb';
@@ -34,7 +24,7 @@ test('the guide for three servers', { skip, timeout: 900_000 }, async context =>
     await hosts.allowSsh();
     const packageFile = buildPackage(hosts.sharedFolder, '0.0.1');
     await hosts.executeOnAll(`cp ${packageFile} /root/pacemaker-ts.deb`);
-    const commands = readCommands();
+    const commands = readCommands('three-servers.md').map(adapt);
     assert.ok(commands.length > 15);
     let hasCluster = false;
     for (const command of commands) {

@@ -18,10 +18,11 @@ export const SHARED_DISK = '/var/lib/shared-disk';
 export const CIB_FOLDER = '/var/lib/pacemaker/cib';
 /**
  * Hosts see what is installed on this machine: services that start with Corosync (sbd needs a watchdog), the shell of
- * crmsh, and the index of manual pages, whose update takes longer than the rest of an installation.
+ * crmsh, the index of manual pages, whose update takes longer than the rest of an installation, and the policy of containers
+ * that forbids packages to restart services.
  */
 const PREPARATION = `until systemctl show -P Version >/dev/null 2>&1; do sleep 0.1; done
-rm -rf /etc/systemd/system/*.requires /usr/sbin/crm /var/lib/man-db/auto-update
+rm -rf /etc/systemd/system/*.requires /usr/sbin/crm /var/lib/man-db/auto-update /usr/sbin/policy-rc.d
 systemctl daemon-reload`;
 const LOG_LINES = 40;
 const LARGE_OUTPUT = { maxBuffer: 1024 ** 3 };

@@ -36,7 +36,8 @@ export type Child = Pick<ChildProcess, 'pid' | 'stdin' | 'stdout' | 'stderr'> & 
 
 /** Starts processes in the place of Node.js, see `posix-spawn.ts`. */
 export interface Spawner {
-  readonly start: (program: Program) => Child | undefined;
+  /** Calls `fallback` for a program that only Node.js can start. */
+  readonly start: (program: Program, fallback: () => Child | undefined) => Child | undefined;
 }
 
 export class AgentProcess {
@@ -46,8 +47,8 @@ export class AgentProcess {
   #isKilled = false;
 
   constructor(program: Program, { exited, failed }: ExitHandlers, spawner?: Spawner) {
-    const child =
-      spawner?.start(program) ?? startProcess(program, error => setImmediate(() => failed(error)));
+    const startWithNode = () => startProcess(program, error => setImmediate(() => failed(error)));
+    const child = spawner === undefined ? startWithNode() : spawner.start(program, startWithNode);
     this.#process = child;
     this.#stdout = new OutputBuffer(child?.stdout);
     this.#stderr = new OutputBuffer(child?.stderr);

@@ -12,7 +12,7 @@ import {
 import { readLsbMetadata } from './lsb-metadata.ts';
 import { ProcessRecords } from './process-records.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent } from './resolve.ts';
-import { formatUnitMetadata, SystemdConnection, SystemdJob } from './systemd.ts';
+import { Systemd } from './systemd.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' }>;
@@ -42,7 +42,7 @@ export class AgentRunner {
   readonly #environmentSettings: EnvironmentSettings;
   readonly #commonEnvironment: Program['environment'];
   readonly #processRecords: ProcessRecords | undefined;
-  readonly #systemd = new SystemdConnection();
+  readonly #systemd = new Systemd();
   readonly #running = new Map<EffectId, RunningAction>();
   readonly #secrets: SecretStore;
 
@@ -89,7 +89,7 @@ export class AgentRunner {
         return;
       }
       case 'systemd':
-        this.#startSystemdJob(effect, resolved.unit);
+        this.#startUnitAction(effect, resolved.unit);
         return;
       case 'ocf':
       case 'stonith':
@@ -158,16 +158,13 @@ export class AgentRunner {
     if (pid !== undefined) this.#processRecords?.remove(pid);
   }
 
-  #startSystemdJob(effect: Spawn, unit: string): void {
-    if (effect.action === 'meta-data') {
-      this.#postOutput(effect, formatUnitMetadata(unit));
-      return;
-    }
-    const job = new SystemdJob(this.#systemd, { unit, action: effect.action }, ({ status, stderr }) => {
-      this.#running.delete(effect.effect);
-      this.#postLater({ kind: 'exited', effect: effect.effect, status, stdout: '', stderr });
+  #startUnitAction({ effect, action }: Spawn, unit: string): void {
+    const end = new AbortController();
+    this.#running.set(effect, { kill: () => end.abort() });
+    void this.#systemd.run({ agent: unit, action }, end.signal).then(result => {
+      this.#running.delete(effect);
+      this.#postLater({ kind: 'exited', effect, ...result });
     });
-    this.#running.set(effect.effect, job);
   }
 
   #postOutput({ effect }: Spawn, stdout: string): void {

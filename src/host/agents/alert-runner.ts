@@ -1,7 +1,7 @@
 /** Runs alert agents for the executor, as the user of the cluster. */
 import { getSystemErrorMessage } from 'node:util';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
-import { AgentProcess } from './agent-process.ts';
+import { AgentProcess, type Spawner } from './agent-process.ts';
 import { commonEnvironment, type EnvironmentSettings } from './environment.ts';
 import { formatTime } from './time-format.ts';
 
@@ -11,6 +11,8 @@ type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-fail
 interface AlertRunnerOptions extends EnvironmentSettings {
   /** Account of the agents. Default: that of this process. */
   readonly account?: { readonly uid: number; readonly gid: number };
+  /** Default: Node.js starts the agents. */
+  readonly spawner?: Spawner;
 }
 
 export class AlertRunner {
@@ -25,29 +27,33 @@ export class AlertRunner {
 
   /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */
   spawn({ effect, path, ...alert }: AlertEffect): void {
-    const { account } = this.#options;
+    const { account, spawner } = this.#options;
     const program = {
       path,
       arguments: [],
       environment: this.#createEnvironment(alert),
       ...(account === undefined ? {} : { account }),
     };
-    const agent = new AgentProcess(program, {
-      exited: result => {
-        this.#running.delete(effect);
-        this.#post({ kind: 'exited', effect, ...result });
+    const agent = new AgentProcess(
+      program,
+      {
+        exited: result => {
+          this.#running.delete(effect);
+          this.#post({ kind: 'exited', effect, ...result });
+        },
+        failed: ({ errno, message }) => {
+          this.#running.delete(effect);
+          const reason = errno === undefined ? message : getSystemErrorMessage(errno);
+          this.#post({
+            kind: 'spawn-failed',
+            effect,
+            reason: 'failed',
+            error: `cannot run ${path}: ${reason}`,
+          });
+        },
       },
-      failed: ({ errno, message }) => {
-        this.#running.delete(effect);
-        const reason = errno === undefined ? message : getSystemErrorMessage(errno);
-        this.#post({
-          kind: 'spawn-failed',
-          effect,
-          reason: 'failed',
-          error: `cannot run ${path}: ${reason}`,
-        });
-      },
-    });
+      spawner,
+    );
     this.#running.set(effect, agent);
   }
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { AgentProcess, type ExitResult, type Program } from './agent-process.ts';
@@ -53,4 +53,14 @@ test('agents that end at once each get their result, and no descriptor stays ope
   );
   await assert.rejects(run('', { path: '/missing' }), { code: 'ENOENT' });
   assert.equal(await countDescriptors(), before);
+});
+
+test('an agent gets the limit of open files from before the start of Node.js, which keeps its own', async () => {
+  const readOwnLimit = () => /Max open files.*/.exec(readFileSync('/proc/self/limits', 'utf8'))?.[0];
+  const ownLimit = readOwnLimit();
+  assert.equal((await run('ulimit -Sn')).stdout, '1024\n');
+  process.env.NODE_INITIAL_OPEN_FILES = '999';
+  const account = { uid: process.getuid(), gid: process.getgid() };
+  for (const more of [{}, { account }]) assert.equal((await run('ulimit -Sn', more)).stdout, '999\n');
+  assert.equal(readOwnLimit(), ownLimit);
 });

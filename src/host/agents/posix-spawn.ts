@@ -8,6 +8,7 @@ import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import koffi from 'koffi';
 import type { Child, Program } from './agent-process.ts';
+import { withInitialFileLimit } from './open-files.ts';
 
 const O_CLOEXEC = 0o2000000;
 const O_RDONLY = 0;
@@ -71,8 +72,12 @@ export class PosixSpawner {
     }
   }
 
-  /** Returns `undefined` if no process was started. Node.js then reports the reason, or runs a script that lacks `#!`. */
-  start(program: Program): Child | undefined {
+  /** If no process was started, Node.js reports the reason, or runs a script that lacks `#!`. */
+  start(program: Program, fallback: () => Child | undefined): Child | undefined {
+    return this.#spawn(program) ?? withInitialFileLimit(fallback);
+  }
+
+  #spawn(program: Program): Child | undefined {
     const library = this.#library;
     if (library === undefined || program.account !== undefined) return undefined;
     const streams = program.input === undefined ? [1, 2] : [1, 2, 0];
@@ -130,7 +135,9 @@ function spawnProgram(library: Library, program: Program, pipes: readonly Pipe[]
   const pid: [number] = [0];
   const isStarted =
     errors.every(error => error === 0) &&
-    library.spawn(pid, program.path, actions, library.attributes, words, variables) === 0;
+    withInitialFileLimit(() =>
+      library.spawn(pid, program.path, actions, library.attributes, words, variables),
+    ) === 0;
   library.freeActions(actions);
   return isStarted ? pid[0] : undefined;
 }

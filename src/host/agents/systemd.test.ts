@@ -1,125 +1,204 @@
+/** Races and states that a real systemd does not produce on request. test/lab/systemd.test.ts uses the real one. */
 import assert from 'node:assert/strict';
-import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { after, before, test } from 'node:test';
-import { Message, type MessageBus, sessionBus, Variant } from '@jellybrick/dbus-next';
-import { SystemdConnection, SystemdJob, type SystemdResult } from './systemd.ts';
+import { test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
+import { Message, sessionBus, Variant } from '@jellybrick/dbus-next';
+import { Systemd } from './systemd.ts';
+import { toUnitName } from './systemd-unit.ts';
 
-const root = mkdtempSync(join(tmpdir(), 'systemd-'));
-const address = `unix:path=${join(root, 'bus')}`;
-let daemon: ChildProcess | undefined;
-const connection = new SystemdConnection(join(root, 'overrides'));
-let mock: MessageBus | undefined;
-let skip: string | false = false;
+const skip = spawnSync('dbus-daemon', ['--version']).status === 0 ? false : 'dbus-daemon is not installed';
 
-before(async () => {
-  daemon = spawn('dbus-daemon', ['--session', '--nofork', `--address=${address}`, '--print-address']);
-  await new Promise<void>(resolve => {
-    daemon?.once('error', () => {
-      skip = 'dbus-daemon is not installed';
-      resolve();
-    });
-    daemon?.stdout?.once('data', () => resolve());
-  });
-  if (skip !== false) return;
-  process.env.DBUS_SYSTEM_BUS_ADDRESS = address;
-  await startFakeSystemd();
-});
-after(() => {
-  connection.close();
-  mock?.disconnect();
-  daemon?.kill();
-  rmSync(root, { recursive: true, force: true });
-});
-
-const units = new Map([['web.service', 'inactive']]);
-/** Methods that change units, in the order of their calls. */
-const changes: string[] = [];
-
-/** A D-Bus service with the part of systemd's interface that starting and stopping one unit needs. */
-async function startFakeSystemd(): Promise<void> {
-  const bus = sessionBus({ busAddress: address });
-  mock = bus;
-  await bus.requestName('org.freedesktop.systemd1', 0);
-  let job = 0;
-  bus.addMethodHandler((message: Message) => {
-    const [unit = ''] = (message.body ?? []).map(String);
-    if (/^(?:StartUnit|StopUnit|Reload)$/.test(message.member ?? '')) changes.push(message.member ?? '');
-    switch (message.member) {
-      case 'LoadUnit':
-        bus.send(Message.newMethodReturn(message, 'o', [`/unit/${unit.replaceAll(/[^a-z]/g, '_')}`]));
-        return true;
-      case 'Get': {
-        const name = [...units.keys()].find(
-          key => message.path === `/unit/${key.replaceAll(/[^a-z]/g, '_')}`,
-        );
-        const state = name === undefined ? undefined : units.get(name);
-        const [, property] = (message.body ?? []).map(String);
-        const loaded = state === undefined ? 'not-found' : 'loaded';
-        const value = property === 'LoadState' ? loaded : (state ?? 'inactive');
-        bus.send(Message.newMethodReturn(message, 'v', [new Variant('s', value)]));
-        return true;
-      }
-      case 'StartUnit':
-      case 'StopUnit': {
-        job += 1;
-        const path = `/job/${job}`;
-        units.set(unit, message.member === 'StartUnit' ? 'active' : 'inactive');
-        bus.send(Message.newMethodReturn(message, 'o', [path]));
-        const removed = Message.newSignal(
-          '/org/freedesktop/systemd1',
-          'org.freedesktop.systemd1.Manager',
-          'JobRemoved',
-          'uoss',
-          [job, path, unit, 'done'],
-        );
-        bus.send(removed);
-        return true;
-      }
-      case 'Reload':
-      case 'Subscribe':
-        bus.send(Message.newMethodReturn(message));
-        return true;
-      default:
-        return false;
+/** One unit behind a D-Bus daemon of its own. `intercept` can answer a call, or leave it without an answer. */
+async function startFake(context, intercept = (_message, _bus) => false) {
+  const folder = mkdtempSync(join(tmpdir(), 'systemd-'));
+  const address = `unix:path=${join(folder, 'bus')}`;
+  const override = join(folder, 'web.service.d/50-pacemaker.conf');
+  const unit = { state: 'inactive', job: 0, hasOverride: false, processes: [], properties: {} };
+  const changes = [];
+  const answer = ({ member, body }) => {
+    if (/Reload|StartUnit|StopUnit/.test(member)) changes.push(member);
+    if (member === 'Reload') unit.hasOverride = existsSync(override);
+    if (member === 'StartUnit') unit.state = 'active';
+    if (member === 'StopUnit' && unit.state !== 'failed') unit.state = 'inactive';
+    if (member === 'Reload') return [];
+    if (member === 'GetUnitProcesses') return ['a(sus)', [unit.processes]];
+    if (member === 'Get') {
+      const properties = {
+        DropInPaths: new Variant('as', unit.hasOverride ? [override] : []),
+        ...unit.properties,
+      };
+      return ['v', [properties[body[1]]]];
     }
+    if (member !== 'ListUnitsByNames') return ['o', ['/job/1']];
+    const row = ['web.service', 'Web', 'not-found', unit.state, '', '', '/unit', unit.job, '', '/job/1'];
+    return ['a(ssssssouso)', [[row]]];
+  };
+  let daemon: ChildProcess;
+  const startBus = async () => {
+    daemon = spawn('dbus-daemon', ['--session', '--nofork', `--address=${address}`, '--print-address']);
+    await once(daemon.stdout, 'data');
+    const bus = sessionBus({ busAddress: address }).on('error', () => {});
+    bus.addMethodHandler(message => {
+      if (!intercept(message, bus)) bus.send(Message.newMethodReturn(message, ...answer(message)));
+      return true;
+    });
+    await bus.requestName('org.freedesktop.systemd1', 0);
+  };
+  const stopBus = () => daemon.kill('SIGKILL') && once(daemon, 'exit');
+  context.after(async () => {
+    await stopBus();
+    rmSync(folder, { recursive: true });
   });
+  await startBus();
+  const systemd = new Systemd({ address, overrideFolder: folder });
+  const run = (action, signal = AbortSignal.timeout(30_000)) => systemd.run({ agent: 'web', action }, signal);
+  const status = async action => (await run(action)).status;
+  return { unit, changes, override, run, status, startBus, stopBus };
 }
 
-const runAction = (unit: string, action: string): Promise<SystemdResult> =>
-  new Promise(resolve => new SystemdJob(connection, { unit, action }, resolve));
+const isPending = (promise): Promise<boolean> => Promise.race([promise.then(() => false), wait(400, true)]);
 
-test('a unit is started, monitored and stopped', async context => {
-  if (skip !== false) return context.skip(skip);
+test('names of agents become names of units as in Pacemaker', () => {
+  assert.deepEqual(['web', 'a.b', 'a@1', 'data.mount', 'a.target', 'a@.service'].map(toUnitName), [
+    'web.service',
+    'a.b.service',
+    'a@1.service',
+    'data.mount',
+    'a.target.service',
+    'a@pacemaker.service',
+  ]);
+});
+
+test('on a host without systemd, a unit is not installed and its stop succeeds', async () => {
+  const systemd = new Systemd({ address: undefined, overrideFolder: '/missing' });
+  const results = ['status', 'start', 'stop'].map(action =>
+    systemd.run({ agent: 'web', action }, new AbortController().signal),
+  );
+  assert.deepEqual(
+    (await Promise.all(results)).map(({ status }) => status),
+    [150, 5, 0],
+  );
+});
+
+test('without signals and without a unit file, the state decides each result', { skip }, async context => {
+  const { status, changes } = await startFake(context);
   const statuses = [];
-  for (const action of ['status', 'start', 'status', 'stop', 'status']) {
-    statuses.push((await runAction('web', action)).status);
-  }
+  for (const action of ['status', 'start', 'status', 'stop', 'status']) statuses.push(await status(action));
   assert.deepEqual(statuses, [3, 0, 0, 0, 3]);
+  assert.deepEqual(changes, ['Reload', 'StartUnit', 'Reload', 'StopUnit']);
 });
 
-test('the order after pacemaker.service is removed before the unit is stopped', async context => {
-  if (skip !== false) return context.skip(skip);
-  await runAction('web', 'start');
-  changes.length = 0;
-  await runAction('web', 'stop');
-  assert.deepEqual(changes, ['Reload', 'StopUnit']);
+test('a monitor waits for changing and unknown states, and for the job of an inactive unit', {
+  skip,
+}, async context => {
+  const { unit, status } = await startFake(context);
+  for (const [state, job] of [
+    ['activating', 0],
+    ['deactivating', 0],
+    ['hibernating', 0],
+    ['inactive', 1],
+  ]) {
+    Object.assign(unit, { state, job });
+    const result = status('status');
+    assert.ok(await isPending(result), state);
+    Object.assign(unit, { state: 'refreshing', job: 0 });
+    assert.equal(await result, 0);
+  }
+  unit.state = 'maintenance';
+  assert.equal(await status('status'), 3);
 });
 
-test('a missing unit cannot be started, but stopping it succeeds', async context => {
-  if (skip !== false) return context.skip(skip);
-  const statuses = [];
-  for (const action of ['status', 'start', 'stop'])
-    statuses.push((await runAction('nothing', action)).status);
-  assert.deepEqual(statuses, [150, 5, 0]);
+test('a start whose job is done fails if the unit is inactive, a stop if it is active', {
+  skip,
+}, async context => {
+  const { unit, status } = await startFake(context, (message, bus) => {
+    if (!/StartUnit|StopUnit/.test(message.member)) return false;
+    bus.send(Message.newMethodReturn(message, 'o', ['/job/1']));
+    return true;
+  });
+  assert.equal(await status('start'), 1);
+  unit.state = 'active';
+  assert.equal(await status('stop'), 1);
 });
 
-test('a status request waits until the unit has started', async context => {
-  if (skip !== false) return context.skip(skip);
-  units.set('web.service', 'activating');
-  const result = runAction('web', 'status');
-  setTimeout(() => units.set('web.service', 'active'), 100);
-  assert.equal((await result).status, 0);
+test('a unit whose processes have survived the timeout of systemd is not stopped', {
+  skip,
+}, async context => {
+  const { unit, status } = await startFake(context);
+  const properties = { Result: new Variant('s', 'timeout'), KillMode: new Variant('s', 'control-group') };
+  Object.assign(unit, { state: 'failed', processes: [['/web', 7, 'web']], properties });
+  assert.equal(await status('status'), 4);
+  const stop = status('stop');
+  assert.ok(await isPending(stop));
+  unit.processes = [];
+  assert.equal(await stop, 0);
+});
+
+test('the override is readable for all, and a stop unloads it even if its file has gone', {
+  skip,
+}, async context => {
+  const { unit, status, override } = await startFake(context);
+  const umask = process.umask(0o026);
+  await status('start');
+  process.umask(umask);
+  assert.deepEqual(
+    [override, join(override, '..')].map(path => statSync(path).mode & 0o777),
+    [0o644, 0o755],
+  );
+  rmSync(override);
+  await status('stop');
+  assert.equal(unit.hasOverride, false);
+});
+
+test('a start that has timed out during the reload does not start the unit later', {
+  skip,
+}, async context => {
+  const reload = Promise.withResolvers();
+  const { run, changes } = await startFake(context, (message, bus) => {
+    if (message.member === 'Reload') reload.resolve(() => bus.send(Message.newMethodReturn(message)));
+    return message.member === 'Reload';
+  });
+  const end = new AbortController();
+  const start = run('start', end.signal);
+  const finishReload = await reload.promise;
+  end.abort();
+  assert.equal((await start).status, 1);
+  finishReload();
+  await wait(300);
+  assert.deepEqual(changes, []);
+});
+
+test('a unit starts although systemd refuses the reload', { skip }, async context => {
+  const { status } = await startFake(context, (message, bus) => {
+    if (message.member === 'Reload')
+      bus.send(Message.newError(message, 'org.freedesktop.DBus.Error.LimitsExceeded', 'no'));
+    return message.member === 'Reload';
+  });
+  assert.equal(await status('start'), 0);
+});
+
+test('a call is repeated after an error of the bus, and after the loss of the connection', {
+  skip,
+}, async context => {
+  const unanswered = Promise.withResolvers();
+  let calls = 0;
+  const { unit, status, startBus, stopBus } = await startFake(context, (message, bus) => {
+    calls += 1;
+    if (calls === 1)
+      bus.send(Message.newError(message, 'org.freedesktop.DBus.Error.NoReply', 'disconnected'));
+    if (calls === 2) unanswered.resolve();
+    return calls <= 2;
+  });
+  unit.state = 'active';
+  const result = status('status');
+  await unanswered.promise;
+  await stopBus();
+  assert.ok(await isPending(result));
+  await startBus();
+  assert.equal(await result, 0);
 });

@@ -1,265 +1,261 @@
 /**
- * Starts, stops and monitors systemd units over D-Bus. Results use the exit statuses of init scripts. Status: 0 running,
- * 3 not running, 4 unknown, 150 no such unit. Other actions: 0 success, 1 failure, 5 no such unit.
+ * Starts, stops and monitors systemd units. Invariants:
+ *
+ * 1. The state of the unit decides each result. The result of a job only explains a failure: systemd also reports `done`
+ *    for a unit that it has skipped, and the signal is lost while systemd restarts.
+ * 2. A unit counts as stopped only if it is inactive, has no job, and systemd has not given up on its processes. Whether
+ *    it has a file does not matter.
+ * 3. An error of the connection is no result. The call is repeated until the executor ends the action.
+ * 4. An action that was ended sends no further call: a late start would follow the stop.
+ *
+ * Results use the exit statuses of init scripts.
  */
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import type { MessageBus, Message as MessageType } from '@jellybrick/dbus-next';
+import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
+import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
+import { removeOverride, toUnitName, Unit, type UnitState, writeOverride } from './systemd-unit.ts';
 
 export interface SystemdResult {
   readonly status: number;
+  readonly stdout: string;
   readonly stderr: string;
 }
 
-const SYSTEMD = 'org.freedesktop.systemd1';
-const MANAGER_PATH = '/org/freedesktop/systemd1';
-const MANAGER = 'org.freedesktop.systemd1.Manager';
-/** Interval for polling a unit that is starting or stopping. The timeout of the operation limits the polling. */
-const STATE_POLL_MS = 500;
+const STATUS = { running: 0, stopped: 3, unknown: 4, notInstalled: 150 };
+const EXIT = { ok: 0, failed: 1, unimplemented: 3, notInstalled: 5 };
+const POLL_MS = 250;
+const DESCRIPTION_TIMEOUT_MS = 2000;
 
-function toUnitName(name: string): string {
-  return /\.(?:service|socket|mount|timer|path)$/.test(name) ? name : `${name}.service`;
+const RUNNING_STATES = ['active', 'reloading', 'refreshing'];
+/** All other states, also those of later versions of systemd, are changes whose end is awaited. */
+const STOPPED_STATES = ['inactive', 'failed', 'maintenance'];
+
+const isRunning = ({ activeState }: UnitState): boolean => RUNNING_STATES.includes(activeState);
+const isSettled = (state: UnitState): boolean =>
+  state.job === undefined && (isRunning(state) || STOPPED_STATES.includes(state.activeState));
+
+const toResult = (status: number, reason?: string): SystemdResult => ({
+  status,
+  stdout: '',
+  stderr: reason === undefined ? '' : `ocf-exit-reason:${reason}\n`,
+});
+
+const isQuery = (action: string): boolean => action === 'status' || action === 'monitor';
+
+export interface SystemdOptions {
+  /** Absent if the host does not run systemd. */
+  readonly address: string | undefined;
+  /** Folder for temporary settings of units. */
+  readonly overrideFolder: string;
 }
 
-export function formatUnitMetadata(name: string): string {
-  return formatServiceMetadata(name, `systemd unit file for ${name}`, `systemd unit file for ${name}`);
-}
-
-/** Runs one action on a unit, then calls `onEnd` once: when the action has ended or was killed. */
-export class SystemdJob {
-  readonly #connection: SystemdConnection;
-  readonly #unit: string;
-  readonly #onEnd: (result: SystemdResult) => void;
-  #hasEnded = false;
+export class Systemd {
+  readonly #connection: SystemdConnection | undefined;
+  readonly #overrideFolder: string;
 
   constructor(
-    connection: SystemdConnection,
-    { unit, action }: { readonly unit: string; readonly action: string },
-    onEnd: (result: SystemdResult) => void,
+    { address, overrideFolder }: SystemdOptions = {
+      address: findSystemdAddress(),
+      overrideFolder: '/run/systemd/system',
+    },
   ) {
-    this.#connection = connection;
-    this.#unit = toUnitName(unit);
-    this.#onEnd = onEnd;
-    this.#run(action).then(
-      result => this.#end(result),
-      (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
-        this.#end({ status: action === 'status' ? 4 : 1, stderr: `ocf-exit-reason:${message}\n` });
-      },
-    );
+    this.#connection = address === undefined ? undefined : new SystemdConnection(address);
+    this.#overrideFolder = overrideFolder;
   }
 
-  /** Stops waiting for the job. systemd continues it. */
-  kill(): void {
-    this.#end({ status: 1, stderr: '' });
-  }
-
-  #end(result: SystemdResult): void {
-    if (this.#hasEnded) return;
-    this.#hasEnded = true;
-    this.#onEnd(result);
-  }
-
-  async #run(action: string): Promise<SystemdResult> {
-    const systemd = await this.#connection.connect();
-    switch (action) {
-      case 'status':
-      case 'monitor':
-        return this.#readStatus(systemd);
-      case 'start':
-        return this.#runJob(systemd, 'StartUnit');
-      case 'stop': {
-        // With the override, the unit's stop would wait for that of pacemaker.service, which waits for this action.
-        if (removeOverride(this.#connection.overrideFolder, this.#unit)) await systemd.call('Reload');
-        const result = await this.#runJob(systemd, 'StopUnit');
-        return result.status === 5 ? { status: 0, stderr: '' } : result;
-      }
-      case 'restart':
-        return this.#runJob(systemd, 'RestartUnit');
-      default:
-        return { status: 3, stderr: `ocf-exit-reason:unsupported action ${action} for a systemd unit\n` };
-    }
-  }
-
-  async #readStatus(systemd: SystemdManager): Promise<SystemdResult> {
-    const [path] = await systemd.call('LoadUnit', 's', [this.#unit]);
-    for (;;) {
-      if ((await systemd.property(String(path), 'LoadState')) === 'not-found') return this.#notFound(150);
-      const state = await systemd.property(String(path), 'ActiveState');
-      if (state === 'active' || state === 'reloading') return { status: 0, stderr: '' };
-      if (this.#hasEnded || (state !== 'activating' && state !== 'deactivating'))
-        return { status: 3, stderr: '' };
-      await new Promise(resolve => setTimeout(resolve, STATE_POLL_MS));
-    }
-  }
-
-  async #runJob(
-    systemd: SystemdManager,
-    method: 'StartUnit' | 'StopUnit' | 'RestartUnit',
+  /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
+  async run(
+    { agent, action }: { readonly agent: string; readonly action: string },
+    signal: AbortSignal,
   ): Promise<SystemdResult> {
-    const [path] = await systemd.call('LoadUnit', 's', [this.#unit]);
-    if ((await systemd.property(String(path), 'LoadState')) === 'not-found') return this.#notFound(5);
-    if (method === 'StartUnit') {
-      writeOverride(this.#connection.overrideFolder, this.#unit);
-      await systemd.call('Reload');
+    if (action === 'meta-data') return this.#readMetadata(agent);
+    const connection = this.#connection;
+    if (connection === undefined) return reportImpossibleUnit(action, 'this host does not run systemd');
+    const run = new UnitAction(connection, {
+      name: toUnitName(agent),
+      overrideFolder: this.#overrideFolder,
+      signal,
+    });
+    try {
+      return await rejectOnAbort(
+        connection.use(() => run.perform(action)),
+        signal,
+      );
+    } catch (error) {
+      const reason = signal.aborted ? run.describeDelay() : (error as Error).message;
+      return toResult(isQuery(action) ? STATUS.unknown : EXIT.failed, reason);
     }
-    const result = await systemd.job(method, this.#unit);
-    if (result === 'done' || result === 'skipped') return { status: 0, stderr: '' };
-    return { status: 1, stderr: `ocf-exit-reason:${method} of ${this.#unit} failed: ${result}\n` };
   }
 
-  #notFound(status: number): SystemdResult {
-    return { status, stderr: `ocf-exit-reason:systemd unit ${this.#unit} not found\n` };
-  }
-}
-
-const overridePath = (folder: string, unit: string): string => join(folder, `${unit}.d`, '50-pacemaker.conf');
-
-/** Adds settings to a unit while it is a resource: stop it after Pacemaker at shutdown, and do not restart it. */
-function writeOverride(folder: string, unit: string): void {
-  const order = '[Unit]\nBefore=pacemaker.service pacemaker_remote.service\n';
-  const service = unit.endsWith('.service') ? '\n[Service]\nRestart=no\n' : '';
-  const file = overridePath(folder, unit);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, `# Written by Pacemaker while it runs this unit\n${order}${service}`);
-}
-
-/** Returns false if the unit had no override file. */
-function removeOverride(folder: string, unit: string): boolean {
-  const file = overridePath(folder, unit);
-  if (!existsSync(file)) return false;
-  rmSync(file);
-  return true;
-}
-
-/** The interface `org.freedesktop.systemd1.Manager`. */
-class SystemdManager {
-  readonly #bus: MessageBus;
-  readonly #newMessage: (call: MethodCall) => MessageType;
-  /** Results of ended jobs, by job path. */
-  readonly #results = new Map<string, string>();
-  /** Functions that wait for the result of a job, by job path. */
-  readonly #callbacks = new Map<string, (result: string) => void>();
-
-  constructor(bus: MessageBus, newMessage: (call: MethodCall) => MessageType) {
-    this.#bus = bus;
-    this.#newMessage = newMessage;
-    bus.on('message', message => {
-      if (message.interface !== MANAGER || message.member !== 'JobRemoved') return;
-      const [, path, , outcome] = message.body;
-      const [job, result] = [String(path), String(outcome)];
-      const callback = this.#callbacks.get(job);
-      if (callback === undefined) this.#results.set(job, result);
-      else callback(result);
-    });
-  }
-
-  async subscribe(): Promise<void> {
-    const rule = `type='signal',sender='${SYSTEMD}',interface='${MANAGER}',member='JobRemoved'`;
-    await this.#callMethod({
-      destination: 'org.freedesktop.DBus',
-      path: '/org/freedesktop/DBus',
-      interface: 'org.freedesktop.DBus',
-      member: 'AddMatch',
-      signature: 's',
-      body: [rule],
-    });
-    await this.call('Subscribe');
-  }
-
-  call(member: string, signature = '', body: unknown[] = []): Promise<readonly unknown[]> {
-    return this.#callMethod({
-      destination: SYSTEMD,
-      path: MANAGER_PATH,
-      interface: MANAGER,
-      member,
-      signature,
-      body,
-    });
-  }
-
-  async property(path: string, name: string): Promise<unknown> {
-    const [variant] = await this.#callMethod({
-      destination: SYSTEMD,
-      path,
-      interface: 'org.freedesktop.DBus.Properties',
-      member: 'Get',
-      signature: 'ss',
-      body: [`${SYSTEMD}.Unit`, name],
-    });
-    return (variant as { readonly value?: unknown } | undefined)?.value;
-  }
-
-  /** Starts a job and returns its result, such as `done` or `failed`. */
-  async job(method: string, unit: string): Promise<string> {
-    const [path] = await this.call(method, 'ss', [unit, 'replace']);
-    const job = String(path);
-    // The job may have ended before the reply to the call arrived.
-    const earlyResult = this.#results.get(job);
-    // The other results are of jobs that other programs started.
-    this.#results.clear();
-    if (earlyResult !== undefined) return earlyResult;
-    const result = await new Promise<string>(resolve => this.#callbacks.set(job, resolve));
-    this.#callbacks.delete(job);
-    return result;
-  }
-
-  async #callMethod(call: MethodCall): Promise<readonly unknown[]> {
-    const reply = await this.#bus.call(this.#newMessage(call));
-    return reply?.body ?? [];
+  async #readMetadata(agent: string): Promise<SystemdResult> {
+    const summary = `systemd unit file for ${agent}`;
+    const signal = AbortSignal.timeout(DESCRIPTION_TIMEOUT_MS);
+    const connection = this.#connection;
+    const name = toUnitName(agent.replace(/@$/, '@.service'));
+    const reading = connection?.use(() => new Unit(connection, name, signal).readState());
+    const state = reading && (await rejectOnAbort(reading, signal).catch(() => undefined));
+    return {
+      ...toResult(EXIT.ok),
+      stdout: formatServiceMetadata(agent, summary, state?.description ?? summary),
+    };
   }
 }
 
-interface MethodCall {
-  readonly destination: string;
-  readonly path: string;
-  readonly interface: string;
-  readonly member: string;
-  readonly signature: string;
-  readonly body: unknown[];
+function rejectOnAbort<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
+  return new Promise((resolve, reject) => {
+    signal.addEventListener('abort', () => reject(signal.reason), { once: true });
+    work.then(resolve, reject);
+  });
 }
 
-/** Connection to systemd, opened when it is first needed. */
-export class SystemdConnection {
-  /** Folder for temporary settings of units: see `writeOverride`. */
+/** The result for a unit that can never run on this host. */
+function reportImpossibleUnit(action: string, reason: string): SystemdResult {
+  if (action === 'stop') return toResult(EXIT.ok);
+  return toResult(isQuery(action) ? STATUS.notInstalled : EXIT.notInstalled, reason);
+}
+
+interface UnitActionOptions {
+  readonly name: string;
   readonly overrideFolder: string;
-  #bus: MessageBus | undefined;
-  #manager: Promise<SystemdManager> | undefined;
+  readonly signal: AbortSignal;
+}
 
-  constructor(overrideFolder = '/run/systemd/system') {
-    this.overrideFolder = overrideFolder;
+/** The end of a request for a job: systemd has refused it, or the job has ended, with a result unless that was lost. */
+interface JobEnd {
+  readonly state: UnitState;
+  readonly refusal?: Refusal;
+  readonly result?: string | undefined;
+}
+
+class UnitAction {
+  readonly #systemd: SystemdConnection;
+  readonly #unit: Unit;
+  readonly #options: UnitActionOptions;
+  #delay = 'systemd has not answered';
+  #isReloadRefused = false;
+
+  constructor(systemd: SystemdConnection, options: UnitActionOptions) {
+    this.#systemd = systemd;
+    this.#unit = new Unit(systemd, options.name, options.signal);
+    this.#options = options;
   }
 
-  connect(): Promise<SystemdManager> {
-    this.#manager ??= this.#open().catch((error: unknown) => {
-      this.#manager = undefined;
-      throw error;
+  describeDelay(): string {
+    const { problem } = this.#systemd;
+    return problem === undefined ? this.#delay : `no answer from systemd: ${problem}`;
+  }
+
+  async perform(action: string): Promise<SystemdResult> {
+    if (!isQuery(action) && !['start', 'stop', 'restart'].includes(action))
+      return toResult(EXIT.unimplemented, `unsupported action ${action} for a systemd unit`);
+    const state = await this.#unit.readState();
+    if (state === undefined)
+      return reportImpossibleUnit(action, `${this.#unit.name} is not a valid name of a systemd unit`);
+    if (isQuery(action)) return this.#monitor(state);
+    return action === 'stop'
+      ? this.#stop(state)
+      : this.#start(action === 'start' ? 'StartUnit' : 'RestartUnit');
+  }
+
+  async #monitor(first: UnitState): Promise<SystemdResult> {
+    const state = await this.#waitUntil(first, current => isRunning(current) || isSettled(current));
+    if (isRunning(state)) return toResult(STATUS.running);
+    if (await this.#unit.hasSurvivingProcesses(state))
+      return toResult(STATUS.unknown, this.#describeSurvivors());
+    const failure = await this.#unit.readFailure(state);
+    return toResult(STATUS.stopped, failure && `${this.#unit.name} has failed (${failure})`);
+  }
+
+  async #start(method: 'StartUnit' | 'RestartUnit'): Promise<SystemdResult> {
+    const { name, overrideFolder, signal } = this.#options;
+    signal.throwIfAborted();
+    writeOverride(overrideFolder, name);
+    // Also finds a unit file that has appeared since the probe, for example on a file system of the cluster.
+    await this.#reload();
+    const end = await this.#runJob(method);
+    if (isRunning(end.state)) return toResult(EXIT.ok);
+    if (end.refusal?.code !== 'NoSuchUnit') return toResult(EXIT.failed, await this.#explainFailedStart(end));
+    // The missing unit can also be one that this unit requires.
+    return toResult(EXIT.notInstalled, end.refusal.message);
+  }
+
+  async #explainFailedStart({ state, refusal, result }: JobEnd): Promise<string> {
+    const { name } = this.#unit;
+    if (refusal !== undefined) return refusal.message;
+    if (result !== undefined && result !== 'done' && result !== 'failed')
+      return `the start job of ${name} has ended with the result '${result}'`;
+    const failure = await this.#unit.readFailure(state);
+    if (failure !== undefined) return `${name} has failed (${failure})`;
+    return result === 'failed' || state.activeState === 'failed'
+      ? `${name} has failed`
+      : `${name} is inactive after its start: a condition is not met, or it has ended without RemainAfterExit=yes`;
+  }
+
+  async #stop(before: UnitState): Promise<SystemdResult> {
+    const { name, overrideFolder, signal } = this.#options;
+    const needsReload = await this.#unit.usesOverride(before);
+    signal.throwIfAborted();
+    removeOverride(overrideFolder, name);
+    // With the override, the unit's stop would wait for that of pacemaker.service, which waits for this action.
+    if (needsReload) await this.#reload();
+    const { state, refusal, result = 'unknown' } = await this.#runJob('StopUnit');
+    if (!isSettled(state) || isRunning(state)) {
+      const reason = `${name} is ${state.activeState} after its stop job, which has the result '${result}'`;
+      return toResult(EXIT.failed, refusal?.message ?? reason);
+    }
+    while (await this.#unit.hasSurvivingProcesses(state)) {
+      this.#delay = this.#describeSurvivors();
+      await wait(POLL_MS);
+    }
+    return toResult(EXIT.ok);
+  }
+
+  /** systemd refuses reloads above `ReloadLimitBurst=`, or if /run is almost full. Most jobs succeed without one. */
+  async #reload(): Promise<void> {
+    this.#isReloadRefused = false;
+    await this.#systemd.reload(this.#options.signal).catch((error: unknown) => {
+      if (!(error instanceof Refusal)) throw error;
+      this.#isReloadRefused = true;
     });
-    return this.#manager;
   }
 
-  close(): void {
-    this.#bus?.disconnect();
-    this.#manager = undefined;
+  /** Waits until the unit has settled. A start job that has failed ends the waiting, too: systemd may try again for ever. */
+  async #runJob(member: 'StartUnit' | 'RestartUnit' | 'StopUnit'): Promise<JobEnd> {
+    const { name, signal } = this.#options;
+    let job: string;
+    try {
+      job = String(await this.#systemd.call({ member, signature: 'ss', body: [name, 'replace'] }, signal));
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error;
+      return { state: await this.#readState(), refusal: error };
+    }
+    const hasFailed = (): boolean =>
+      member !== 'StopUnit' && !['done', 'canceled'].includes(this.#systemd.getJobResult(job) ?? 'done');
+    const state = await this.#waitUntil(
+      await this.#readState(),
+      current => isSettled(current) || hasFailed(),
+    );
+    return { state, result: this.#systemd.getJobResult(job) };
   }
 
-  async #open(): Promise<SystemdManager> {
-    const { Message, systemBus } = await import('@jellybrick/dbus-next');
-    const bus = systemBus();
-    this.#bus = bus;
-    const lost = new Promise<never>((_, reject) => {
-      // The library emits this event, but its types do not declare it.
-      const errors: NodeJS.EventEmitter = bus;
-      errors.on('error', (error: unknown) => {
-        this.#manager = undefined;
-        reject(error instanceof Error ? error : new Error(`cannot connect to systemd: ${String(error)}`));
-      });
-    });
-    const systemd = new SystemdManager(bus, call => new Message(call));
-    await Promise.race([systemd.subscribe(), lost]);
-    // A later loss of the connection needs no handler: the next action reconnects.
-    lost.catch(() => undefined);
-    return systemd;
+  async #waitUntil(first: UnitState, isFinal: (state: UnitState) => boolean): Promise<UnitState> {
+    let state = first;
+    while (!isFinal(state)) {
+      this.#delay = `${this.#unit.name} is ${state.activeState}${state.job === undefined ? '' : ' and has a job'}`;
+      await (state.job === undefined ? wait(POLL_MS) : this.#systemd.waitForJob(state.job, POLL_MS));
+      if (this.#isReloadRefused) await this.#reload();
+      state = await this.#readState();
+    }
+    return state;
+  }
+
+  async #readState(): Promise<UnitState> {
+    const state = await this.#unit.readState();
+    if (state === undefined) throw new Error(`systemd has not reported the state of ${this.#unit.name}`);
+    return state;
+  }
+
+  #describeSurvivors(): string {
+    return `processes of ${this.#unit.name} still run after the timeout of systemd`;
   }
 }

@@ -1,4 +1,4 @@
-/** Functions of the C library that Node.js lacks. Only daemons that the init system started, and alerts, need them. */
+/** Functions of the C library that Node.js lacks. Only daemons and the start of agents need them. */
 import koffi from 'koffi';
 
 interface Account {
@@ -22,6 +22,8 @@ function load() {
     ),
     initgroups: library.func('int initgroups(const char *user, uint32_t group)'),
     capset: library.func('int capset(void *header, void *data)'),
+    getrlimit: library.func('int getrlimit(int resource, void *limits)'),
+    setrlimit: library.func('int setrlimit(int resource, const void *limits)'),
     sync: library.func('void sync()'),
     madvise: library.func('int madvise(uintptr_t address, size_t length, int advice)'),
     malloc_trim: library.func('int malloc_trim(size_t padding)'),

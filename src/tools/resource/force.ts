@@ -3,7 +3,9 @@
  * are those of a resource, or those on the command line (`--class`, `--provider`, `--agent`, `--option`).
  */
 
+import type { Environment } from '../../client/open.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
+import { convertServiceStatus, isService } from '../../core/daemons/executor/outcome.ts';
 import { type ExitCode, exitCodeOf } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../core/model/operation-status.ts';
@@ -23,7 +25,7 @@ import {
   type HostContext,
 } from './context.ts';
 import type { Values } from './definition.ts';
-import { type AgentOutcome, runAgent } from './run-agent.ts';
+import { type AgentCall, type AgentOutcome, runAgent } from './run-agent.ts';
 
 export type ForcedAction = 'start' | 'stop' | 'promote' | 'demote' | 'monitor' | 'validate-all';
 
@@ -144,11 +146,23 @@ async function runForcedAction(
     ...getCheckLevel(values, action),
     ...settings.overrides,
   };
-  const outcome = await runAgent({ agent, action, parameters, resource, timeout }, invocation.environment);
-  const result = getActionResult(outcome);
+  const call = { agent, action, parameters, resource, timeout };
+  const run = isService(agent.standard) ? runService : runAgent;
+  const result = getActionResult(await run(call, invocation.environment));
   printActionResult(context, action, settings, result);
   if (result.exitStatus !== OCF.ok) throw operationError(exitCodeOf(result.exitStatus));
   return 'ok';
+}
+
+/** Init scripts and systemd units have `status` for `monitor`, and other exit statuses. */
+async function runService(call: AgentCall, environment: Environment): Promise<AgentOutcome> {
+  const outcome = await runAgent(
+    call.action === 'monitor' ? { ...call, action: 'status' } : call,
+    environment,
+  );
+  return outcome.kind === 'ended'
+    ? { ...outcome, status: convertServiceStatus(call.action, outcome.status) }
+    : outcome;
 }
 
 function getCheckLevel(values: Values, action: ForcedAction): Parameters {

@@ -22,7 +22,7 @@ export interface AgentExit {
 }
 
 /** Standards with the exit statuses of init scripts. */
-const isService = (standard: string): boolean =>
+export const isService = (standard: string): boolean =>
   standard === 'lsb' || standard === 'service' || standard === 'systemd';
 
 /**
@@ -81,13 +81,14 @@ export function createSpawnFailure(
 }
 
 function convertExitStatus({ agent, operation, asker }: ExecutorAction, status: number): number {
-  if (isService(agent.standard)) {
-    return operation === 'monitor' ? convertServiceState(status) : convertServiceExit(status);
-  }
+  if (isService(agent.standard)) return convertServiceStatus(operation, status);
   // The fencer needs the agent's own exit status: 2 means that the node is off.
   if (agent.standard === 'stonith' && asker !== 'fencer' && status !== OCF.ok) return OCF.unknownError;
   return status;
 }
+
+export const convertServiceStatus = (operation: string, status: number): number =>
+  operation === 'monitor' ? convertServiceState(status) : convertServiceExit(status);
 
 /** For `status`, 1 and 2 mean a dead service with leftovers, 3 a stopped one; 150 and 151 are added by Pacemaker. */
 function convertServiceState(status: number): number {

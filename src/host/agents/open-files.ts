@@ -1,0 +1,27 @@
+/**
+ * Node.js raises its soft limit of open files to the hard limit. Agents and their services need the limit that the
+ * administrator has set: `select` fails with more than 1024 descriptors, and some programs close all possible ones.
+ */
+import { libc } from '../service/libc.ts';
+
+const RLIMIT_NOFILE = 7;
+const USUAL_LIMIT = 1024n;
+
+/** `bin/launch` has saved the limit before the start of Node.js. */
+function readInitialLimit(): bigint {
+  const text = process.env.NODE_INITIAL_OPEN_FILES ?? '';
+  return /^\d+$/.test(text) ? BigInt(text) : USUAL_LIMIT;
+}
+
+/** Processes that `start` creates inherit the initial limit. This process keeps the higher one for its pipes. */
+export function withInitialFileLimit<Result>(start: () => Result): Result {
+  const { getrlimit, setrlimit } = libc();
+  const limits = new BigUint64Array(2);
+  if (getrlimit(RLIMIT_NOFILE, limits) !== 0) return start();
+  setrlimit(RLIMIT_NOFILE, limits.with(0, readInitialLimit()));
+  try {
+    return start();
+  } finally {
+    setrlimit(RLIMIT_NOFILE, limits);
+  }
+}

@@ -1,0 +1,114 @@
+/** A unit as systemd reports it, and the settings that it has while it is a resource. */
+import { chmodSync, mkdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Refusal, type SystemdConnection } from './systemd-connection.ts';
+
+const OVERRIDE_NAME = '50-pacemaker.conf';
+
+/** As in Pacemaker, other endings are part of the name of a service, and a template gets the instance `pacemaker`. */
+export function toUnitName(agent: string): string {
+  const [, stem, ending] = /^(.*)\.(service|socket|mount|timer|path)$/.exec(agent) ?? [];
+  return stem === undefined ? `${agent}.service` : `${stem.replace(/@$/, '@pacemaker')}.${ending}`;
+}
+
+export interface UnitState {
+  readonly description: string;
+  readonly activeState: string;
+  /** Path of the unit's object. */
+  readonly path: string;
+  /** Path of the job that is queued or running. */
+  readonly job: string | undefined;
+}
+
+/** Name, description, load state, active state, sub-state, followed unit, path, and number, type and path of the job. */
+type UnitRow = readonly [string, string, string, string, string, string, string, number, string, string];
+
+/** Queries about one unit. They reject after `signal` has aborted. */
+export class Unit {
+  readonly name: string;
+  readonly #systemd: SystemdConnection;
+  readonly #signal: AbortSignal;
+
+  constructor(systemd: SystemdConnection, name: string, signal: AbortSignal) {
+    this.name = name;
+    this.#systemd = systemd;
+    this.#signal = signal;
+  }
+
+  /** Reads the state and the job at one moment. A unit without a file has a state, too; an invalid name has none. */
+  async readState(): Promise<UnitState | undefined> {
+    const [rows] = await this.#systemd
+      .call({ member: 'ListUnitsByNames', signature: 'as', body: [[this.name]] }, this.#signal)
+      .catch((error: unknown) => {
+        if (error instanceof Refusal && error.code === 'InvalidArgs') return [[]];
+        throw error;
+      });
+    const [row] = rows as readonly UnitRow[];
+    if (row === undefined) return undefined;
+    const [, description, , activeState, , , path, jobNumber, , job] = row;
+    return { description, activeState, path, job: jobNumber === 0 ? undefined : job };
+  }
+
+  async readProperty({ path }: UnitState, name: `${'Unit' | 'Service'}.${string}`): Promise<unknown> {
+    const body = `org.freedesktop.systemd1.${name}`.split(/\.(?=\w+$)/);
+    const [variant] = await this.#systemd.call(
+      { path, interface: 'org.freedesktop.DBus.Properties', member: 'Get', signature: 'ss', body },
+      this.#signal,
+    );
+    return (variant as { readonly value: unknown }).value;
+  }
+
+  /** Why a failed service has failed, such as `exit-code`. */
+  async readFailure(state: UnitState): Promise<string | undefined> {
+    if (state.activeState !== 'failed' || !this.name.endsWith('.service')) return undefined;
+    return String(await this.readProperty(state, 'Service.Result'));
+  }
+
+  /** systemd gives up on processes that it must not kill (`SendSIGKILL=no`) or cannot kill, and calls the unit failed. */
+  async hasSurvivingProcesses(state: UnitState): Promise<boolean> {
+    if ((await this.readFailure(state)) !== 'timeout') return false;
+    const call = { member: 'GetUnitProcesses', signature: 's', body: [this.name] };
+    const [processes] = await this.#systemd.call(call, this.#signal);
+    if ((processes as readonly unknown[]).length === 0) return false;
+    // With these settings the main process was killed, and the others are meant to stay.
+    return !(
+      (await this.readProperty(state, 'Service.KillMode')) === 'process' &&
+      (await this.readProperty(state, 'Service.SendSIGKILL')) === true
+    );
+  }
+
+  /** Whether systemd has loaded the override. Its file may be gone: an earlier stop can have ended before the reload. */
+  async usesOverride(state: UnitState): Promise<boolean> {
+    const paths = (await this.readProperty(state, 'Unit.DropInPaths')) as readonly string[];
+    return paths.some(path => path.endsWith(`/${OVERRIDE_NAME}`));
+  }
+}
+
+const overridePath = (folder: string, unit: string): string => join(folder, `${unit}.d`, OVERRIDE_NAME);
+
+/** With these settings, systemd does not restart the unit, and leaves its stop at a shutdown to the cluster. */
+export function writeOverride(folder: string, unit: string): void {
+  const lines = [
+    '# Written by Pacemaker while it runs this unit',
+    '[Unit]',
+    `Description=Cluster Controlled ${unit}`,
+    'Before=pacemaker.service pacemaker_remote.service',
+    ...(unit.endsWith('.service') ? ['', '[Service]', 'Restart=no'] : []),
+  ];
+  const file = overridePath(folder, unit);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, `${lines.join('\n')}\n`);
+  // The executor's umask hides new files from other users, and systemd warns about such files at each reload.
+  chmodSync(dirname(file), 0o755);
+  chmodSync(file, 0o644);
+}
+
+/** Never throws: a unit is stopped even if its override stays. */
+export function removeOverride(folder: string, unit: string): void {
+  const file = overridePath(folder, unit);
+  try {
+    rmSync(file);
+    // Fails if the folder has files of others.
+    rmdirSync(dirname(file));
+  } catch {}
+}
