@@ -1,7 +1,7 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
 import { md5Of } from '../core/cib/digest.ts';
+import { assumeRestart } from '../core/cib/restart-request.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
-import { setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format-configuration.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
@@ -137,7 +137,7 @@ function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): r
 function assumeRequest(input: ScheduleInput, { verb, subject, node }: Step): XmlElement {
   if (verb === 'fence' || verb === 'confirm')
     return applyAssumptions(readClusterStatus(input), { lostNodes: [subject] });
-  if (verb === 'restart') return setTargetRole(input.cib, subject, 'Stopped');
+  if (verb === 'restart') return assumeRestart(input.cib, { resource: subject, node });
   const objects = listObjects(input.cib);
   const resources = objects
     .filter(({ id }) => id === subject)
@@ -148,10 +148,6 @@ function assumeRequest(input: ScheduleInput, { verb, subject, node }: Step): Xml
     .flatMap(node => resources.map(({ id }) => ({ kind: 'clear-failures', resource: id, node }) as const))
     .reduce((cib, edit) => applyEdit(cib, edit) ?? cib, input.cib);
 }
-
-/** Unlike the step `stop`, keeps the target roles of members, so that a restart can be reversed. */
-export const setTargetRole = (cib: XmlElement, object: string, role: string | undefined): XmlElement =>
-  setAttributeValue(cib, { kind: 'primitive', object, set: 'meta_attributes', name: 'target-role' }, role);
 
 function appendActions(
   first: readonly PlannedAction[],

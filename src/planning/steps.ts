@@ -21,7 +21,7 @@ export interface Step {
   readonly verb: Verb;
   /** Id of the resource or name of the node. `delete` accepts any object. */
   readonly subject: string;
-  /** For `move`, `ban`, `cleanup` and `refresh`. */
+  /** For `move`, `ban`, `restart`, `cleanup` and `refresh`. */
   readonly node?: string | undefined;
   /** Restricts a `move` or `ban` to the primary of a promotable clone. */
   readonly role?: 'Promoted' | undefined;
@@ -40,6 +40,7 @@ export const isRequest = ({ verb }: Step): boolean =>
 /** The command of the shell with the same effect. */
 export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
   if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
+  if (verb === 'restart' && node !== undefined) return `crm_resource --restart -r ${subject} -N ${node}`;
   const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';
   const lifetime =
     (verb === 'move' || verb === 'ban') && lifetimeMs > 0 && `PT${Math.ceil(lifetimeMs / 60_000)}M`;

@@ -31,7 +31,8 @@ import {
   printResourceIds,
   printResources,
 } from './resource/query.ts';
-import { restartResource, waitUntilSettled } from './resource/wait.ts';
+import { restartResource } from './resource/restart.ts';
+import { waitUntilSettled } from './resource/wait.ts';
 import { explainAction, explainResources } from './resource/why.ts';
 import { ConnectionError, withCib } from './session.ts';
 import { main, OperationError, operationError, type Tool, ToolError } from './tool.ts';

@@ -1,14 +1,15 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
-import { setTimeout as wait } from 'node:timers/promises';
+import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { performCall } from '../core/cib/perform-call.ts';
+import { createRestartCall } from '../core/cib/restart-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
-import { type Change, createRequest, createWrite } from '../planning/change.ts';
-import { describeObjects } from '../planning/details.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
-import { type Plan, type PlanOptions, setTargetRole } from '../planning/plan.ts';
+import type { Plan, PlanOptions } from '../planning/plan.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
-import { type Caller, findClientAddress, readState, requireAnyWriteAccess } from './access.ts';
+import { type Caller, findClientAddress, readState, requireAnyWriteAccess, requireCib } from './access.ts';
 import { ApiError, expectSuccess } from './errors.ts';
 
 export interface CommitOptions {
@@ -45,7 +46,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   recordCommit(caller, { plan, steps, reason: options.reason });
   try {
     for (const request of [write, ...steps.map(createRequest)]) await send(caller, request);
-    for (const { verb, subject } of steps) if (verb === 'restart') await restart(caller, subject, plan);
+    for (const step of steps) if (step.verb === 'restart') await restart(caller, step, plan);
   } catch (error) {
     const text = `The request of ${caller.user.user} failed`;
     caller.history.journal.add(caller.cluster.clock().now, {
@@ -95,38 +96,23 @@ function recordCommit(
   });
 }
 
-const POLL_MS = 100;
 const STOP_MARGIN_MS = 120_000;
-const MAX_WRITE_ATTEMPTS = 10;
 
-/** Like `crm_resource --restart`: stops the resource by its target role, then restores that role. */
-async function restart(caller: Caller, id: string, plan: Plan): Promise<void> {
-  const isActive = (): boolean =>
-    caller.cluster.state?.overview.resources.some(
-      row => row.id === id && Object.keys(row.cells).length > 0,
-    ) ?? true;
-  if (!isActive() || plan.actions.length === 0)
-    throw new ApiError(409, 'not-running', `${id} is not running or not managed`);
-  const role = describeObjects(readState(caller).cib).find(
-    object => object.id === id && object.kind !== 'node',
-  )?.meta['target-role'];
-  await writeTargetRole(caller, id, 'Stopped');
-  const deadline = performance.now() + Math.max(...plan.actions.map(getEnd)) + STOP_MARGIN_MS;
-  while (isActive() && performance.now() < deadline) await wait(POLL_MS);
-  const hasStopped = !isActive();
-  await writeTargetRole(caller, id, role);
-  if (!hasStopped) throw new ApiError(409, 'timeout', `${id} did not stop in time`);
-}
-
-/** A concurrent change of the configuration must not leave the resource stopped. */
-async function writeTargetRole(caller: Caller, id: string, role: string | undefined): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      const { cib } = readState(caller);
-      return await send(caller, createWrite(cib, setTargetRole(cib, id, role)));
-    } catch (error) {
-      if (attempt === MAX_WRITE_ATTEMPTS || (error as ApiError).status === 403) throw error;
-      await wait(attempt * POLL_MS);
-    }
-  }
+/** Ends when the resource has stopped. The cluster completes the restart without this server. */
+async function restart(caller: Caller, { subject: resource, node }: Step, plan: Plan): Promise<void> {
+  const readStatus = async () => readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() });
+  const target = { resource, node };
+  const status = await readStatus();
+  const call = createRestartCall(status.cib, target);
+  const refusal = checkRestart(status, target);
+  if (call === undefined || refusal !== undefined)
+    throw new ApiError(409, 'not-running', refusal?.message ?? `${resource} does not exist`);
+  await send(caller, { kind: 'cib', ...call });
+  const client = {
+    readStatus,
+    send: (request: ClientRequest) => send(caller, request),
+    deadline: performance.now() + Math.max(0, ...plan.actions.map(getEnd)) + STOP_MARGIN_MS,
+  };
+  if (!(await awaitRestartStop(client, target)))
+    throw new ApiError(409, 'timeout', `${resource} did not stop in time`);
 }

@@ -175,7 +175,10 @@ export const definition = defineCommand({
       short: 'F',
       ...flag('advanced', '(Advanced) Report a failure of the resource on the node of -N to the cluster'),
     },
-    restart: flag('advanced', '(Advanced) Restart the resource and all resources that depend on it'),
+    restart: flag(
+      'advanced',
+      '(Advanced) Restart the resource and all resources that depend on it; with -N, only the instances of a clone on that node',
+    ),
     wait: flag('advanced', '(Advanced) Wait until the cluster has no pending actions'),
     digests: flag(
       'advanced',

@@ -28,6 +28,7 @@ import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
+import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 import { findUnplannedStop } from './unplanned-stops.ts';
@@ -151,7 +152,9 @@ const hasRealActions = ({ index }: ActiveTransition): boolean =>
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   const { recheckInterval } = turn.state.options;
   const regularRecheck = recheckInterval > 0 ? addDuration(turn.env.now, recheckInterval) : undefined;
-  updateDcState(turn, { recheckAt: earliest(regularRecheck, toDeadline(turn.env, graph.recheckAt)) });
+  updateDcState(turn, {
+    recheckAt: earliest(regularRecheck, toDeadline(turn.env, graph.recheckAt), turn.state.dcState?.recheckAt),
+  });
 }
 
 /** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running. */
@@ -209,6 +212,7 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
     actionDeadlines: new Map(),
   });
   publishTransition(turn, transition, 'active');
+  completeRestarts(turn, activeTransition.index.actions);
 }
 
 function publishTransition(turn: Turn, transition: number, state: string): void {
