@@ -2,7 +2,7 @@
  * Connection to a CIB file instead of a cluster, for `CIB_file` and `CIB_shadow`. Refuses all requests that need a running
  * cluster.
  */
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { type Instant, instant } from '../core/base/time.ts';
 import type { CibUser } from '../core/cib/access/permissions.ts';
 import type { WriteContext } from '../core/cib/finalize-change.ts';
@@ -10,7 +10,8 @@ import { performCall } from '../core/cib/perform-call.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { parseXml } from '../core/xml/parse.ts';
+import { findDepthProblem, findUnprintable } from '../core/xml/printable.ts';
+import { readXmlFile, writeCibFile } from '../system/input-file.ts';
 import type { Connection } from './connection.ts';
 
 /** Called before the first change, because the schema validator takes a while to load. */
@@ -41,21 +42,17 @@ export type FileReading =
 
 /** Reads a CIB file. */
 export function readCibFile(path: string): FileReading {
-  let source: string;
-  try {
-    source = readFileSync(path === STANDARD_INPUT ? 0 : path, 'utf8');
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return isMissing
-      ? { ok: false, error: 'ENOENT', message: `${path} does not exist` }
-      : { ok: false, error: 'invalid', message: `${path} cannot be read: ${(error as Error).message}` };
-  }
-  const parsed = parseXml(source);
-  if (parsed.ok && parsed.root.name === 'cib') return { ok: true, cib: parsed.root };
-  const problem = parsed.ok
-    ? `the root element is ${parsed.root.name}`
-    : `line ${parsed.line}: ${parsed.message}`;
-  return { ok: false, error: 'invalid', message: `${path} is not a CIB: ${problem}` };
+  const input = readXmlFile(path === STANDARD_INPUT ? 0 : path);
+  if (input.ok && input.root.name === 'cib') return { ok: true, cib: input.root };
+  const refuse = (reason: string): FileReading => ({
+    ok: false,
+    error: 'invalid',
+    message: `${path} ${reason}`,
+  });
+  if (input.ok) return refuse(`is not a CIB: the root element is ${input.root.name}`);
+  if (input.code === 'ENOENT') return { ok: false, error: 'ENOENT', message: `${path} does not exist` };
+  const { line, message } = input;
+  return refuse(line > 0 ? `is not a CIB: line ${line}: ${message}` : `cannot be read: ${message}`);
 }
 
 export class FileConnection implements Connection {
@@ -78,13 +75,17 @@ export class FileConnection implements Connection {
 
   async #callCib(request: CibRequest): Promise<ClientReply> {
     const { loadWriteContext, user } = this.#options;
-    const problem = this.#readChanges();
+    const problem = (request.input && findUnprintable(request.input)) ?? this.#readChanges();
     if (problem !== undefined) return { ok: false, refusal: 'invalid', message: problem };
     const writeContext = request.operation === 'query' ? UNCHECKED : await loadWriteContext();
     const caller = user === undefined ? undefined : { user, now: currentTime() };
     const outcome = performCall(this.#cib, request, writeContext, caller);
     if (!outcome.ok) return outcome;
-    if (outcome.cib !== this.#cib) this.#write(outcome.cib);
+    if (outcome.cib !== this.#cib) {
+      const message = findDepthProblem(this.#cib, outcome.cib);
+      if (message !== undefined) return { ok: false, refusal: 'invalid', message };
+      this.#write(outcome.cib);
+    }
     return outcome.output === undefined ? { ok: true } : { ok: true, output: outcome.output };
   }
 
@@ -106,7 +107,7 @@ export class FileConnection implements Connection {
     this.#cib = cib;
     const text = formatXml(cib, { pretty: true });
     if (path === STANDARD_INPUT) process.stdout.write(text);
-    else writeFileSync(path, text, { mode: 0o600 });
+    else writeCibFile(path, text);
     this.#fileVersion = readFileVersion(path);
   }
 }

@@ -7,6 +7,7 @@ import {
   type User,
 } from '../core/messages/client.ts';
 import { decodeMessage, encodeMessage } from '../core/messages/json.ts';
+import { findUnprintable } from '../core/xml/printable.ts';
 import type { Connection } from './connection.ts';
 import { UnixStream } from './unix-stream.ts';
 
@@ -59,7 +60,8 @@ class SocketConnection implements Connection {
     this.#lastRequest += 1;
     const number = this.#lastRequest;
     const line = encodeMessage({ request: number, body: request });
-    const problem = findLengthProblem(line);
+    const input = request.kind === 'cib' ? request.input : undefined;
+    const problem = findLengthProblem(line) ?? (input && findUnprintable(input));
     if (problem !== undefined) return Promise.resolve({ ok: false, refusal: 'invalid', message: problem });
     return new Promise(resolve => {
       const timer =

@@ -1,12 +1,11 @@
 /** `crm`: the cluster shell. Executes one command, the lines of a file or pipe, or an interactive session. */
 
-import { createReadStream, existsSync } from 'node:fs';
 import { createInterface } from 'node:readline/promises';
-import { text as readAll } from 'node:stream/consumers';
 import type { WriteContextLoader } from '../client/file-connection.ts';
 import { openConnection } from '../client/open.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
+import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
 import { Session } from './shell/session.ts';
@@ -40,7 +39,7 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
       runCommand,
       writeOutput: text => void process.stdout.write(text),
       writeError: text => void process.stderr.write(text),
-      readStandardInput: () => readAll(process.stdin),
+      readStandardInput: () => readInputStream(process.stdin),
       isTerminal: process.stdout.isTTY === true,
       ...(process.stdin.isTTY === true ? { promptUser: promptAtTerminal } : {}),
     },
@@ -49,7 +48,9 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
 }
 
 async function main(): Promise<number> {
-  const args = parseArguments(process.argv.slice(2), readSavedOptions(process.env));
+  const words = process.argv.slice(2);
+  const problem = checkArgumentBytes(words);
+  const args = problem === undefined ? parseArguments(words, readSavedOptions(process.env)) : { problem };
   if ('problem' in args) {
     process.stderr.write(`crm: ${args.problem}\n${USAGE}`);
     return 64;
@@ -80,14 +81,11 @@ async function runCommands(shell: Shell, { file, command }: ShellArguments): Pro
     // A command such as `crm configure` only enters a level: the session continues there.
     shell.session.isSingleCommand = false;
   }
-  const { runLines } = await import('./shell/interactive.ts');
-  if (file !== undefined && file !== '-') {
-    if (!existsSync(file)) return shell.session.error(`${file}: no such file`);
-    return runLines(shell, createReadStream(file, 'utf8'), { isInteractive: false });
-  }
-  return runLines(shell, process.stdin, {
-    isInteractive: process.stdin.isTTY === true && file === undefined,
-  });
+  const { runPipe, runScript, runTerminal } = await import('./shell/interactive.ts');
+  if (file !== undefined && file !== '-') return runScript(shell, file);
+  return process.stdin.isTTY === true && file === undefined
+    ? runTerminal(shell, process.stdin)
+    : runPipe(shell, process.stdin);
 }
 
 // The reader of a pipe can exit early, as in `crm configure show | head`.

@@ -53,7 +53,7 @@ export function createBench(
             return opened.connection;
           },
           runCommand: async () => ({ status: 255, output: '', errors: 'no other host' }),
-          readStandardInput: async () => standardInput,
+          readStandardInput: async () => ({ ok: true, text: standardInput }),
           isTerminal: false,
           ...io,
         },

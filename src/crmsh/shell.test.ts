@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { tool as simulate } from '../tools/crm-simulate.ts';
 import { executeTool } from '../tools/tool.ts';
 import { completeLine } from './shell/completion.ts';
-import { runLines } from './shell/interactive.ts';
+import { runPipe } from './shell/interactive.ts';
 import { createBench } from './shell-bench.ts';
 
 const createInput = (text: string) => {
@@ -169,7 +169,7 @@ configure
   nonsense
   primitive b Dummy
 `;
-  assert.equal(await runLines(createShell(), createInput(text), { isInteractive: false }), false);
+  assert.equal(await runPipe(createShell(), createInput(text)), false);
   assert.equal(
     takeErrors(),
     'ERROR: line 5: unknown command "nonsense" in level configure; "help" lists the commands\n',

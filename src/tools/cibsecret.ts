@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { formatInputProblem } from '../core/base/encoding.ts';
 import { lookUp } from '../core/base/table.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, childrenNamed } from '../core/xml/element.ts';
+import { readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
 import { SECRET_MARK, type SecretStore } from '../system/secrets/secret-store.ts';
 import { defineCommand, type OptionValues } from './command-line.ts';
 import { tool as resourceTool } from './crm-resource.ts';
@@ -198,11 +199,11 @@ async function setSecret(secret: Secret, operand: string | undefined): Promise<v
   await setParameter(secret, SECRET_MARK);
 }
 
-const STANDARD_INPUT = 0;
-
 function readValue({ invocation }: Secret): string {
   invocation.writeError('Enter value: ');
-  const [line = ''] = readFileSync(STANDARD_INPUT, 'utf8').split('\n');
+  const input = readInputFile(STANDARD_INPUT);
+  if (!input.ok) throw new ToolError('bad-data', formatInputProblem('standard input', input));
+  const [line = ''] = input.text.split('\n');
   return line;
 }
 

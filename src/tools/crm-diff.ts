@@ -1,11 +1,10 @@
-import { readFileSync } from 'node:fs';
 import { refusalExitCode } from '../client/refusal.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { parseXml } from '../core/xml/parse.ts';
+import { parseInputText, readXmlFile, STANDARD_INPUT } from '../system/input-file.ts';
 import { type CommandLine, defineCommand, findLastOption } from './command-line.ts';
 import {
   COMMON_OPTIONS,
@@ -127,21 +126,12 @@ function readXml(
   const isText = source === sources[0];
   if (values.stdin && !isText) writeError(`Input ${description} XML fragment:`);
   else if (value === undefined) return undefined;
-  const text = isText ? value : readText(values.stdin ? '-' : value);
-  const parsed = parseXml(text ?? '');
-  if (parsed.ok) return parsed.root;
-  if (text !== undefined && text !== '') writeError(`line ${parsed.line}: ${parsed.message}\n`);
+  const path = values.stdin || value === '-' || value === undefined ? STANDARD_INPUT : value;
+  const input = isText ? parseInputText(value ?? '') : readXmlFile(path);
+  if (input.ok) return input.root;
+  if (input.code === undefined)
+    writeError(`${input.line > 0 ? `line ${input.line}` : value}: ${input.message}\n`);
   return undefined;
-}
-
-const STANDARD_INPUT = 0;
-
-function readText(path: string | undefined): string | undefined {
-  try {
-    return path === undefined ? undefined : readFileSync(path === '-' ? STANDARD_INPUT : path, 'utf8');
-  } catch {
-    return undefined;
-  }
 }
 
 type Values = CommandLine<Options>['values'];

@@ -17,7 +17,7 @@ import {
   type Tool,
   ToolError,
 } from './tool.ts';
-import { readInput } from './xml-input.ts';
+import { formatParseError, readInput } from './xml-input.ts';
 
 const definition = defineCommand({
   name: 'crm_rule',
@@ -88,6 +88,7 @@ async function readCib(xml: string | undefined, invocation: Invocation): Promise
   });
   if (input === undefined) return withCib('crm_rule', invocation, session => session.queryCib());
   if (input.parsed.ok) return input.parsed.root;
+  if (xml === '-') invocation.writeError(formatParseError(input));
   const source = xml === '-' ? 'from STDIN' : `string: ${xml}`;
   throw new ToolError('bad-data', `Couldn't parse input ${source}`);
 }

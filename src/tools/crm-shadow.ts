@@ -1,8 +1,9 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
 import { findShadowFile } from '../client/shadow-file.ts';
+import { formatInputProblem } from '../core/base/encoding.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import { ensureSection } from '../core/cib/sections.ts';
@@ -10,7 +11,7 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { formatPatchsetText } from '../core/report/patchset-text.ts';
 import { attribute, child, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { parseXml } from '../core/xml/parse.ts';
+import { readXmlFile } from '../system/input-file.ts';
 import { findLastOption, type OptionValues } from './command-line.ts';
 import { type Session, withCib } from './session.ts';
 import { definition } from './shadow/definition.ts';
@@ -89,9 +90,9 @@ function requireFile({ name, file }: Shadow): void {
 
 function readShadow(shadow: Shadow): XmlElement {
   requireFile(shadow);
-  const parsed = parseXml(readFileSync(shadow.file, 'utf8'));
+  const parsed = readXmlFile(shadow.file);
   if (parsed.ok) return parsed.root;
-  throw new ToolError('no-input', `${shadow.file}: line ${parsed.line}: ${parsed.message}`);
+  throw new ToolError('no-input', formatInputProblem(shadow.file, parsed));
 }
 
 function writeShadow({ name, file, invocation }: Shadow, cib: XmlElement): void {

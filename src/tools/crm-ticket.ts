@@ -1,3 +1,4 @@
+import { formatInputProblem } from '../core/base/encoding.ts';
 import { seconds } from '../core/base/time.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
@@ -54,7 +55,7 @@ function readCibFile({ 'xml-file': path }: OptionValues<Options>): XmlElement | 
   const input = readInput({ 'xml-file': path, 'xml-text': undefined, 'xml-pipe': false });
   if (input === undefined) return undefined;
   if (input.parsed.ok) return input.parsed.root;
-  throw new ToolError('bad-data', `${input.description}: line ${input.parsed.line}: ${input.parsed.message}`);
+  throw new ToolError('bad-data', formatInputProblem(input.description, input.parsed));
 }
 
 // Queries

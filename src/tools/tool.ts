@@ -5,6 +5,7 @@ import { type ExitCode, exitMessage, exitNumber } from '../core/model/exit-code.
 import { formatVersion } from '../core/model/version.ts';
 import { formatResult } from '../core/report/result.ts';
 import type { XmlElement } from '../core/xml/element.ts';
+import { checkArgumentBytes } from '../system/input-file.ts';
 import {
   type CommandDefinition,
   type CommandLine,
@@ -228,8 +229,15 @@ async function performAndReportErrors<Options extends OptionDefinitions>(
 export async function main<Options extends CommonOptions & OptionDefinitions>(
   tool: Tool<Options>,
 ): Promise<void> {
+  const args = process.argv.slice(2);
+  const problem = checkArgumentBytes(args);
+  if (problem !== undefined) {
+    writeFully(STANDARD_ERROR, `${tool.definition.name}: ${problem}\n`);
+    process.exitCode = exitNumber('usage');
+    return;
+  }
   const exit = await executeTool(tool, {
-    args: process.argv.slice(2),
+    args,
     environment: process.env,
     writeOutput: text => writeFully(STANDARD_OUTPUT, text),
     writeError: text => writeFully(STANDARD_ERROR, text),

@@ -1,6 +1,6 @@
 /** Reads the XML input of a tool (`--xml-file`, `--xml-text` or `--xml-pipe`). */
-import { readFileSync } from 'node:fs';
-import { parseXml, type XmlParse } from '../core/xml/parse.ts';
+import type { XmlParse } from '../core/xml/parse.ts';
+import { type InputXml, parseInputText, readXmlFile, STANDARD_INPUT } from '../system/input-file.ts';
 
 export interface InputOptions {
   readonly 'xml-file': string | undefined;
@@ -17,26 +17,21 @@ export interface XmlInput {
   readonly parsed: XmlParse;
 }
 
-const STANDARD_INPUT = 0;
-
 /** If several inputs are given, a file has priority over a text, and a text over standard input. */
 export function readInput(options: InputOptions): XmlInput | undefined {
   const { 'xml-file': file, 'xml-text': text, 'xml-pipe': isPiped } = options;
-  if (file !== undefined) return parseInput(file, file, () => readFileSync(file, 'utf8'));
-  if (text !== undefined) return parseInput('Entity', 'input string', () => text);
-  return isPiped ? parseInput('Entity', 'STDIN', () => readFileSync(STANDARD_INPUT, 'utf8')) : undefined;
+  if (file !== undefined) return describeInput(file, file, readXmlFile(file));
+  if (text !== undefined) return describeInput('Entity', 'input string', parseInputText(text));
+  return isPiped ? describeInput('Entity', 'STDIN', readXmlFile(STANDARD_INPUT)) : undefined;
 }
 
 /** A line with the place and the reason, to precede Pacemaker's message. Empty for valid XML. */
 export const formatParseError = ({ parsed, description }: XmlInput): string =>
   parsed.ok ? '' : `${description}${parsed.line > 0 ? `, line ${parsed.line}` : ''}: ${parsed.message}\n`;
 
-function parseInput(libxmlName: string, description: string, read: () => string): XmlInput {
-  try {
-    const text = read();
-    return { libxmlName, description, text, parsed: parseXml(text) };
-  } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
-    return { libxmlName, description, text: '', parsed: { ok: false, line: 0, message } };
-  }
-}
+const describeInput = (libxmlName: string, description: string, parsed: InputXml): XmlInput => ({
+  libxmlName,
+  description,
+  text: parsed.ok ? parsed.text : '',
+  parsed,
+});

@@ -10,15 +10,13 @@ import { CHANGE_ROUTES } from './api/changes.ts';
 import { FENCING_ROUTES } from './api/fencing.ts';
 import { HISTORY_ROUTES } from './api/history.ts';
 import { createDescriptionRoute } from './api/openapi.ts';
-import { addRoutes } from './api/route.ts';
+import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
 import { createStatusRoutes } from './api/status.ts';
 import { createUserRoutes } from './api/users.ts';
 import { ApiError } from './errors.ts';
 import { addHealthAddresses } from './health.ts';
 import { Metrics } from './metrics.ts';
 import type { Services } from './services.ts';
-
-const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 /** The addresses without a login. */
 export function createMonitoringApp(services: Services): Hono {

@@ -1,5 +1,6 @@
 import { lookUp } from '../base/table.ts';
 import { COMMENT, type XmlElement } from '../xml/element.ts';
+import { unescapeComment } from '../xml/printable.ts';
 
 const DEFAULT_ATTRIBUTES: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   rule: { 'boolean-op': 'and' },
@@ -16,7 +17,9 @@ const RANKS: Readonly<Record<string, number>> = { [COMMENT]: -2, rule: -1, 'crms
  */
 export function canonicalizeElement(element: XmlElement): string {
   if (element.name === COMMENT) {
-    const lines = (element.text ?? '').split('\n').map(line => line.trim().replace(/^#\s*/, ''));
+    const lines = unescapeComment(element.text ?? '')
+      .split('\n')
+      .map(line => line.trim().replace(/^#\s*/, ''));
     return `#${lines.join(' ').replace(/\s+/g, ' ').trim()}`;
   }
   const defaults = lookUp(DEFAULT_ATTRIBUTES, element.name) ?? {};

@@ -1,6 +1,8 @@
 import { lookUp } from '../base/table.ts';
 import { COMMENT, childrenNamed, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
+import { unescapeComment } from '../xml/printable.ts';
+import { splitLines } from './continued-lines.ts';
 import { formatAclSubject, formatRole } from './statements/acl.ts';
 import { formatAlert } from './statements/alert.ts';
 import { formatNamedSet, formatNode } from './statements/attributes.ts';
@@ -60,7 +62,7 @@ export function formatObject(
 
 const formatComments = (element: XmlElement): readonly string[] =>
   childrenNamed(element, COMMENT)
-    .flatMap(({ text = '' }) => text.split('\n'))
+    .flatMap(({ text = '' }) => splitLines(unescapeComment(text)))
     .map(line => line.trim())
     .filter(line => line !== '')
     .map(line => (line.startsWith('#') ? line : `# ${line}`));

@@ -1,6 +1,7 @@
 import { lookUp } from '../base/table.ts';
-import { COMMENT, element, type XmlElement } from '../xml/element.ts';
+import type { XmlElement } from '../xml/element.ts';
 import { parseXml } from '../xml/parse.ts';
+import { createComment } from '../xml/printable.ts';
 import { Cursor, StatementError } from './cursor.ts';
 import { type Statement, type SyntaxProblem, splitStatements } from './statement.ts';
 import { parseAclSubject, parseRole } from './statements/acl.ts';
@@ -99,7 +100,7 @@ function parseStatement(
 /** Adds the comments before the first child, for defaults within the attribute set. */
 function addComments(parsedElement: XmlElement, comments: readonly string[]): XmlElement {
   if (comments.length === 0) return parsedElement;
-  const commentElements = comments.map(text => ({ ...element(COMMENT), text }));
+  const commentElements = comments.map(createComment);
   const [set, ...others] = parsedElement.children;
   if (parsedElement.name.endsWith('_defaults') && set !== undefined) {
     const commentedSet = { ...set, children: [...commentElements, ...set.children] };

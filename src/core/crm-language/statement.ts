@@ -1,4 +1,6 @@
 /** Splits text in crm syntax into statements, and statements into words. */
+import { hasForbiddenCharacter } from '../base/text.ts';
+import { type JoinedLine, LineJoiner, splitLines } from './continued-lines.ts';
 
 export interface Word {
   readonly text: string;
@@ -23,45 +25,31 @@ export interface SyntaxProblem {
   readonly message: string;
 }
 
-interface Line {
-  readonly text: string;
-  readonly line: number;
-}
-
 export function splitStatements(text: string): {
   readonly statements: readonly Statement[];
   readonly problems: readonly SyntaxProblem[];
 } {
   const statements: Statement[] = [];
   const problems: SyntaxProblem[] = [];
-  let comments: string[] = [];
-  let lines: Line[] = [];
-  const finishStatement = () => {
-    const [firstLine] = lines;
-    if (firstLine === undefined) return;
+  const joiner = new LineJoiner();
+  const lines = splitLines(text);
+  for (const joined of [...lines.map(line => joiner.add(line)), joiner.finish()]) {
+    if (joined === undefined) continue;
     const words: Word[] = [];
-    const problem = splitLines(lines, words);
+    const problem = splitLine(joined, words);
     const isXml = words[0]?.text.toLowerCase() === 'xml';
     if (problem !== undefined && !isXml) problems.push(problem);
-    else {
-      const source = lines.map(line => line.text.trim()).join(' ');
-      statements.push({ words, comments, line: firstLine.line, source });
-    }
-    comments = [];
-    lines = [];
-  };
-  for (const [index, lineText] of text.split('\n').entries()) {
-    const trimmedText = lineText.trim();
-    if (trimmedText.startsWith('#')) {
-      comments.push(trimmedText);
-      continue;
-    }
-    const isContinued = trimmedText.endsWith('\\') && !trimmedText.endsWith('\\\\');
-    const content = isContinued ? trimmedText.slice(0, -1) : trimmedText;
-    if (content.trim() !== '') lines.push({ text: content, line: index + 1 });
-    if (!isContinued) finishStatement();
+    else
+      statements.push({
+        words,
+        comments: joined.comments,
+        line: joined.starts[0]?.line ?? 1,
+        source: joined.text,
+      });
   }
-  finishStatement();
+  const index = lines.findIndex(line => hasForbiddenCharacter(line.trim()));
+  if (index >= 0)
+    problems.push({ line: index + 1, message: 'a control character, which XML does not allow' });
   return { statements, problems };
 }
 
@@ -70,28 +58,24 @@ export function splitWords(
   text: string,
 ): { readonly words: readonly Word[] } | { readonly problem: SyntaxProblem } {
   const words: Word[] = [];
-  const problem = splitLine({ text, line: 1 }, words);
+  const problem = splitLine({ text, starts: [{ offset: 0, line: 1 }], comments: [] }, words);
   return problem === undefined ? { words } : { problem };
-}
-
-function splitLines(lines: readonly Line[], words: Word[]): SyntaxProblem | undefined {
-  for (const line of lines) {
-    const problem = splitLine(line, words);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
 }
 
 /**
  * Adds the words of a line. Quoting is similar to a POSIX shell: text in '…' is literal, in "…" a backslash escapes only
  * \" and \\, and outside of quotes it escapes any character.
  */
-function splitLine({ text, line }: Line, words: Word[]): SyntaxProblem | undefined {
+function splitLine({ text, starts }: JoinedLine, words: Word[]): SyntaxProblem | undefined {
+  const findLine = createLineFinder(starts);
+  let line = findLine(0);
   let word: string | undefined;
   let quote = '';
   for (let i = 0; i < text.length; i += 1) {
     const character = text[i] as string;
     const next = text[i + 1];
+    // A word has the line in which it begins.
+    line = word === undefined ? findLine(i) : line;
     if (quote !== '') {
       if (character === quote) quote = '';
       else if (character === '\\' && quote === '"' && (next === '"' || next === '\\')) {
@@ -104,14 +88,24 @@ function splitLine({ text, line }: Line, words: Word[]): SyntaxProblem | undefin
     } else if (character === '\\' && next !== undefined) {
       word = (word ?? '') + next;
       i += 1;
-    } else if (/\s/.test(character)) {
-      if (word !== undefined) words.push({ text: word, line });
+    } else if (!/\s/.test(character)) word = (word ?? '') + character;
+    else if (word !== undefined) {
+      words.push({ text: word, line });
       word = undefined;
-    } else word = (word ?? '') + character;
+    }
   }
   if (quote !== '') {
     return { line, word: `${quote}${word ?? ''}`.slice(0, 40), message: 'missing closing quote' };
   }
   if (word !== undefined) words.push({ text: word, line });
   return undefined;
+}
+
+/** The function returns the line of an offset. The offsets of its calls must not decrease. */
+function createLineFinder(starts: JoinedLine['starts']): (offset: number) => number {
+  let index = 0;
+  return offset => {
+    while (offset >= (starts[index + 1]?.offset ?? Number.POSITIVE_INFINITY)) index += 1;
+    return starts[index]?.line ?? 1;
+  };
 }

@@ -1,5 +1,6 @@
 import { lookUp } from '../base/table.ts';
 import { COMMENT, type XmlElement } from './element.ts';
+import { escapeComment, escapeName, REPLACEMENT } from './printable.ts';
 
 export interface FormatOptions {
   /** One element per line, indented by two spaces per level. Default: everything on one line. */
@@ -9,7 +10,10 @@ export interface FormatOptions {
   readonly declaration?: boolean;
 }
 
-/** Returns the XML text of an element; with `pretty` it ends with a line feed. */
+/**
+ * Returns the XML text of an element; with `pretty` it ends with a line feed. The text is well-formed and has the same
+ * structure, whatever the names and texts are: see `printable.ts`.
+ */
 export function formatXml(
   root: XmlElement,
   { pretty = false, depth = 0, declaration = false }: FormatOptions = {},
@@ -22,33 +26,28 @@ export function formatXml(
 
 function appendCompact(before: string, element: XmlElement): string {
   const { name, children, text } = element;
-  if (name === COMMENT) return `${before}<!--${text ?? ''}-->`;
+  if (name === COMMENT) return `${before}<!--${escapeComment(text ?? '')}-->`;
   let output = appendStart(before, element);
   if (children.length === 0 && text === undefined) return `${output}/>`;
   output += text === undefined ? '>' : `>${escapeXmlText(text)}`;
   for (const child of children) output = appendCompact(output, child);
-  return `${output}</${name}>`;
+  return `${output}</${escapeName(name)}>`;
 }
 
 function appendPretty(before: string, element: XmlElement, indent: string): string {
   const { name, children, text } = element;
-  if (name === COMMENT) return `${before}${indent}<!--${text ?? ''}-->\n`;
-  let output = appendStart(before + indent, element);
-  if (children.length === 0 && text === undefined) return `${output}/>\n`;
-  output += text === undefined ? '>' : `>${escapeXmlText(text)}`;
-  if (children.length > 0) {
-    output += '\n';
-    for (const child of children) output = appendPretty(output, child, `${indent}  `);
-    output += indent;
-  }
-  return `${output}</${name}>\n`;
+  // Indentation beside a text would become a part of it.
+  if (children.length === 0 || text !== undefined) return `${appendCompact(before + indent, element)}\n`;
+  let output = `${appendStart(before + indent, element)}>\n`;
+  for (const child of children) output = appendPretty(output, child, `${indent}  `);
+  return `${output}${indent}</${escapeName(name)}>\n`;
 }
 
 /** Appends `<`, the name and the attributes. */
 function appendStart(before: string, { name, attributes }: XmlElement): string {
-  let output = `${before}<${name}`;
+  let output = `${before}<${escapeName(name)}`;
   for (let i = 0; i < attributes.length; i += 2)
-    output += ` ${attributes[i]}="${escapeXml(attributes[i + 1] as string)}"`;
+    output += ` ${escapeName(attributes[i] as string)}="${escapeXml(attributes[i + 1] as string)}"`;
   return output;
 }
 
@@ -66,9 +65,6 @@ const ESCAPES: Readonly<Record<string, string>> = {
   '\r': '&#13;',
 };
 
-/** For a character that XML forbids, for example in the output of an agent: no parser would read the document. */
-const REPLACEMENT = '\ufffd';
-
 /** Escapes a text for use as an attribute value in double quotes. */
 export const escapeXml = (value: string): string =>
   SPECIAL.test(value)
@@ -78,6 +74,6 @@ export const escapeXml = (value: string): string =>
 const escapeXmlText = (value: string): string =>
   SPECIAL.test(value)
     ? value.replace(SPECIALS, character =>
-        /["\t\n\r]/.test(character) ? character : (lookUp(ESCAPES, character) ?? REPLACEMENT),
+        /["\t\n]/.test(character) ? character : (lookUp(ESCAPES, character) ?? REPLACEMENT),
       )
     : value;

@@ -128,6 +128,8 @@ const NAME = new RegExp(
   'u',
 );
 
+export const isXmlName = (name: string): boolean => NAME.test(name);
+
 /** Whether XML 1.0 allows the character. */
 export const isXmlCharacter = (code: number): boolean =>
   code >= 0x20

@@ -1,11 +1,12 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, unlinkSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { findShadowFile, findShadowFolder } from '../../client/shadow-file.ts';
+import { formatInputProblem } from '../../core/base/encoding.ts';
 import { emptyCib } from '../../core/cib/empty.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { child, element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import { readXmlFile } from '../../system/input-file.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -51,8 +52,7 @@ async function withLiveCluster<T>(session: Session, execute: () => Promise<T>): 
 }
 
 function readShadow(session: Session, name: string): XmlElement | undefined {
-  if (!existsSync(getShadowFile(session, name))) return undefined;
-  const parsed = parseXml(readFileSync(getShadowFile(session, name), 'utf8'));
+  const parsed = readXmlFile(getShadowFile(session, name));
   return parsed.ok ? parsed.root : undefined;
 }
 
@@ -111,23 +111,19 @@ async function printDifference(session: Session): Promise<boolean> {
   if (shadow === undefined) return session.error('no shadow CIB is in use; "cib use NAME" selects one');
   const liveCib = await withLiveCluster(session, () => session.queryCib());
   if (liveCib === undefined) return false;
-  const createCib = (cib: XmlElement) => withChildren(liveCib, [getConfiguration(cib)]);
-  const patchset = createPatchset(createCib(liveCib), createCib(shadow), { withoutVersions: true });
+  const before = withChildren(liveCib, [getConfiguration(liveCib)]);
+  const after = withChildren(liveCib, [getConfiguration(shadow)]);
+  const patchset = createPatchset(before, after, { withoutVersions: true });
   if (patchset !== undefined) session.write(formatXml(patchset, { pretty: true }));
   return true;
 }
 
 async function importShadow(session: Session, file: string | undefined, operand?: string): Promise<boolean> {
-  const name = operand ?? (file === undefined ? undefined : basename(file, '.xml'));
+  const name =
+    operand ?? (file === undefined ? undefined : basename(file).replace(/(\.xml)?(\.bz2|\.gz)?$/, ''));
   if (file === undefined || !isShadowName(name)) return session.error('usage: import FILE [NAME]');
-  let text: string;
-  try {
-    text = readFileSync(file, 'utf8');
-  } catch (error) {
-    return session.error(`${file}: ${(error as Error).message}`);
-  }
-  const parsed = parseXml(text);
-  if (!parsed.ok) return session.error(`${file}:${parsed.line}: ${parsed.message}`);
+  const parsed = readXmlFile(file);
+  if (!parsed.ok) return session.error(formatInputProblem(file, parsed));
   if (parsed.root.name !== 'cib') return session.error(`${file} is not a CIB: its root element is not <cib>`);
   return saveShadow(session, name, parsed.root);
 }

@@ -24,7 +24,7 @@ export function createTestSession(runCommand: CommandRunner): TestSession {
         errors += text;
       },
       connect: () => Promise.reject(new Error('the cluster does not run')),
-      readStandardInput: async () => '',
+      readStandardInput: async () => ({ ok: true, text: '' }),
       isTerminal: false,
     },
     { ...DEFAULT_OPTIONS, display: 'plain' },

@@ -3,6 +3,7 @@ import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
+import type { InputText } from '../../system/input-file.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
 
 /** Input, output and connections of the shell. Tests pass their own. */
@@ -15,7 +16,7 @@ export interface ShellIo {
   readonly connect: (environment: Readonly<Record<string, string | undefined>>) => Promise<Connection>;
   /** Prints a question and returns the answer. Absent without a terminal. */
   readonly promptUser?: (question: string) => Promise<string>;
-  readonly readStandardInput: () => Promise<string>;
+  readonly readStandardInput: () => Promise<InputText>;
   /** Whether the output is a terminal. */
   readonly isTerminal: boolean;
 }

@@ -10,19 +10,20 @@ import {
   mkdirSync,
   openSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unreachable } from '../../core/base/assert.ts';
+import { formatInputProblem } from '../../core/base/encoding.ts';
 import { type LoadedFolder, loadCibFolder } from '../../core/cib/files/load.ts';
 import { type FileStep, type FolderState, planStore } from '../../core/cib/files/store.ts';
 import type { Lineage } from '../../core/cib/version.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { readInputFile } from '../../system/input-file.ts';
 
 const FILE_MODE = 0o600;
 const FOLDER_MODE = 0o750;
@@ -65,7 +66,7 @@ export class CibFolder {
     for (const name of readdirSync(this.#path)) {
       try {
         const path = join(this.#path, name);
-        files.set(name, statSync(path).isDirectory() ? '' : readFileSync(path, 'utf8'));
+        files.set(name, statSync(path).isDirectory() ? '' : readText(path, problems));
       } catch (error) {
         problems.push(`cannot read ${name}: ${error instanceof Error ? error.message : error}`);
       }
@@ -102,6 +103,15 @@ export class CibFolder {
         return unreachable(step);
     }
   }
+}
+
+/** A file with invalid bytes counts as empty, so that it is moved aside like every damaged CIB. */
+function readText(path: string, problems: string[]): string {
+  const input = readInputFile(path);
+  if (input.ok) return input.text;
+  if (input.code !== undefined) throw new Error(`${input.code}: ${input.message}`);
+  problems.push(`cannot read ${formatInputProblem(basename(path), input)}`);
+  return '';
 }
 
 function writeDurably(path: string, text: string): Promise<void> {

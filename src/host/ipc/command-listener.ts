@@ -4,7 +4,9 @@
  * its side of the connection. The reply is `started`, then each output as `output LENGTH` or `error LENGTH` and the text,
  * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply.
  */
+import { isUtf8 } from 'node:buffer';
 import { createServer, type Server, type Socket } from 'node:net';
+import { hasForbiddenCharacter } from '../../core/base/text.ts';
 import type { ClientIdentity } from '../../core/messages/client.ts';
 import { authenticate } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
@@ -71,14 +73,16 @@ export class CommandListener {
       size += data.length;
       if (size > MAX_REQUEST_BYTES) socket.destroy();
     });
-    socket.on('end', () => this.#handleRequest(socket, Buffer.concat(pieces).toString('utf8'), identity));
+    socket.on('end', () => this.#handleRequest(socket, Buffer.concat(pieces), identity));
     socket.resume();
   }
 
-  #handleRequest(socket: Socket, request: string, identity: ClientIdentity): void {
+  #handleRequest(socket: Socket, request: Buffer, identity: ClientIdentity): void {
     let result: ReturnType<RunCommand>;
     try {
-      result = this.#run(parseCommand(request, identity));
+      const command = parseCommand(request.toString(), identity);
+      // A process of its own refuses the characters that the CIB cannot store.
+      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter)) result = this.#run(command);
     } catch {
       // The client runs the command itself, and shows the error.
     }

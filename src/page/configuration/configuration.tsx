@@ -21,6 +21,7 @@ import {
   Title,
 } from '../parts/controls.tsx';
 import { Editor, Graph } from '../parts/lazy.tsx';
+import { readChosenFile } from '../parts/read-file.ts';
 import { AgentList, Recipes } from './add.tsx';
 import { Relations } from './relations.tsx';
 
@@ -33,7 +34,7 @@ function importDroppedFile(event: DragEvent): void {
   if (file === undefined) return;
   event.preventDefault();
   event.stopPropagation();
-  showFailure(file.text().then(importText));
+  showFailure(readChosenFile(file).then(importText));
 }
 
 export function ConfigurationPage({ overview }: PageProps): ReactNode {

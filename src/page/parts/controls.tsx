@@ -4,6 +4,7 @@ import type { Trial } from '../../core/api/inventory.ts';
 import type { Overview } from '../../core/report/overview/overview.ts';
 import { showFailure } from '../data/live.ts';
 import { formatAddress, type Selection, select } from '../data/selection.ts';
+import { readChosenFile } from './read-file.ts';
 import { StateSymbol, type SymbolName } from './symbols.tsx';
 
 export interface PageProps {
@@ -192,7 +193,7 @@ export function FileButton({
 }: Parent & { readonly onOpen: (text: string) => void }): ReactNode {
   const input = useRef<HTMLInputElement>(null);
   const read = (field: HTMLInputElement): void => {
-    for (const file of field.files ?? []) showFailure(file.text().then(onOpen));
+    for (const file of field.files ?? []) showFailure(readChosenFile(file).then(onOpen));
     field.value = '';
   };
   return (

@@ -22,6 +22,15 @@ export function writeHostFile(
     mode = '644',
   }: HostFile & { readonly content: string | Uint8Array; readonly mode?: string },
 ): Promise<HostResult> {
+  // `readHostFile` returns U+FFFD for a byte that is not UTF-8, which must not replace that byte in the file.
+  const line =
+    typeof content === 'string' ? content.split('\n').findIndex(text => text.includes('\ufffd')) + 1 : 0;
+  if (line > 0)
+    return Promise.resolve({
+      status: 1,
+      output: '',
+      errors: `line ${line} is not valid UTF-8; save the file as UTF-8`,
+    });
   const script = `file=${quoteForShell(path)}
 umask 077
 mkdir -p -m 755 "\${file%/*}" && cat > "$file.new" && chmod ${mode} "$file.new" && mv "$file.new" "$file"`;

@@ -1,10 +1,11 @@
 /** Reads the data for one display of `crm_mon`: the CIB and the fencing history. */
-import { readFileSync } from 'node:fs';
+
 import { openConnection } from '../../client/open.ts';
+import { formatInputProblem } from '../../core/base/encoding.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/fencing-history.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import { readXmlFile } from '../../system/input-file.ts';
 import { type Invocation, type Report, ToolError } from '../tool.ts';
 
 export interface Snapshot {
@@ -75,13 +76,8 @@ export async function readSnapshot(
 }
 
 function readCibFile(path: string): Snapshot {
-  let text: string;
-  try {
-    text = readFileSync(path, 'utf8');
-  } catch {
-    throw new ToolError('no-input', `Could not read ${path}`);
-  }
-  const parsed = parseXml(text);
-  if (!parsed.ok) throw new ToolError('bad-data', `${path}:${parsed.line}: ${parsed.message}`);
+  const parsed = readXmlFile(path);
+  if (!parsed.ok && parsed.code !== undefined) throw new ToolError('no-input', `Could not read ${path}`);
+  if (!parsed.ok) throw new ToolError('bad-data', formatInputProblem(path, parsed));
   return { cib: parsed.root, fencing: [], isLive: false };
 }

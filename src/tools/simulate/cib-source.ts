@@ -1,5 +1,6 @@
 /** Reads the CIB for `crm_simulate` from the cluster, a file or standard input, and writes the output files. */
-import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { formatInputProblem } from '../../core/base/encoding.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { finalizeChange } from '../../core/cib/finalize-change.ts';
 import { isSchema } from '../../core/cib/schema/versions.ts';
@@ -8,7 +9,13 @@ import { versionOf } from '../../core/cib/version.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { attribute, child, withAttribute, withAttributes, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import {
+  describeFileError,
+  type InputXml,
+  readXmlFile,
+  STANDARD_INPUT,
+  writeCibFile,
+} from '../../system/input-file.ts';
 import { type CommandLine, findLastOption } from '../command-line.ts';
 import { withCib } from '../session.ts';
 import { type Invocation, ToolError } from '../tool.ts';
@@ -23,7 +30,6 @@ interface CibSource {
 }
 
 const SOURCE_OPTIONS = ['live-check', 'xml-file', 'xml-pipe'] as const;
-const STANDARD_INPUT = 0;
 const STANDARD_OUTPUT = 1;
 
 /** The source of the last source option. The default is standard input or, if that is a terminal, the cluster. */
@@ -57,15 +63,20 @@ const createLiveSource = (invocation: Invocation): CibSource => ({
 });
 
 const STANDARD_INPUT_SOURCE: CibSource = {
-  read: async () => parseCib(readFileSync(STANDARD_INPUT, 'utf8'), 'standard input'),
+  read: async () => requireCib(readXmlFile(STANDARD_INPUT), 'standard input'),
   replace: async () => {},
   isLive: false,
 };
 
 const createFileSource = (path: string): CibSource => ({
   read: async () => readCibFile(path),
-  replace: async (before, after) =>
-    writeOutputFile(path, formatXml(updateVersion(before, after), { pretty: true })),
+  replace: async (before, after) => {
+    try {
+      writeCibFile(path, formatXml(updateVersion(before, after), { pretty: true }));
+    } catch (error) {
+      throw fileError(`Could not write ${path}`, error);
+    }
+  },
   isLive: false,
 });
 
@@ -112,26 +123,12 @@ function omitNewNodeNames(section: XmlElement, original: XmlElement | undefined)
   return withAttribute(section, 'on_node', original && attribute(original, 'on_node'));
 }
 
-export const readCibFile = (path: string): XmlElement => parseCib(readText(path), path);
+export const readCibFile = (path: string): XmlElement => requireCib(readXmlFile(path), path);
 
-/** Reads a text file. Decompresses it if its name ends with `.bz2`. */
-function readText(path: string): string {
-  const message = `Could not read ${path}`;
-  try {
-    if (!path.endsWith('.bz2')) return readFileSync(path, 'utf8');
-  } catch (error) {
-    const { message: reason } = fileError('Invalid argument', error);
-    throw new ToolError('software', `${message}: ${reason}`);
-  }
-  const { spawnSync } = process.getBuiltinModule('node:child_process');
-  const { status, stdout } = spawnSync('bzip2', ['-dc', path], { encoding: 'utf8', maxBuffer: 2 ** 30 });
-  if (status !== 0) throw new ToolError('bad-data', message);
-  return stdout;
-}
-
-function parseCib(text: string, sourceName: string): XmlElement {
-  const parsed = parseXml(text);
-  if (!parsed.ok) throw new ToolError('bad-data', `${sourceName}:${parsed.line}: ${parsed.message}`);
+function requireCib(parsed: InputXml, sourceName: string): XmlElement {
+  if (!parsed.ok && parsed.code !== undefined)
+    throw new ToolError('software', `Could not read ${sourceName}: Invalid argument: ${parsed.message}`);
+  if (!parsed.ok) throw new ToolError('bad-data', formatInputProblem(sourceName, parsed));
   if (parsed.root.name !== 'cib') throw new ToolError('bad-data', `${sourceName}: not a CIB`);
   const schema = attribute(parsed.root, 'validate-with') ?? 'none';
   if (schema !== 'none' && !isSchema(schema)) {
@@ -174,20 +171,8 @@ const EXIT_CODES: Readonly<Record<string, ExitCode>> = {
   EIO: 'io-error',
 };
 
-const REASONS: Readonly<Record<string, string>> = {
-  ENOENT: 'no such file or directory',
-  EACCES: 'permission denied',
-  EISDIR: 'is a directory',
-  ENOTDIR: 'not a directory',
-  ENOSPC: 'no space left on device',
-  EROFS: 'read-only file system',
-};
-
 /** Adds the reason of a system error to a message. The exit code is `exit` or, if absent, that of the system error. */
 export function fileError(message: string, error: unknown, exit?: ExitCode): ToolError {
   const { code = '' } = error as NodeJS.ErrnoException;
-  return new ToolError(
-    exit ?? lookUp(EXIT_CODES, code) ?? 'error',
-    `${message}: ${lookUp(REASONS, code) ?? code}`,
-  );
+  return new ToolError(exit ?? lookUp(EXIT_CODES, code) ?? 'error', `${message}: ${describeFileError(code)}`);
 }

@@ -1,6 +1,8 @@
 /** A route declares its schemas once: they check each request, and they are its description in OpenAPI. */
 import type { Context, Hono } from 'hono';
 import type { z } from 'zod';
+import { decodeBytes, formatInputProblem } from '../../core/base/encoding.ts';
+import { unpackInput } from '../../system/input-file.ts';
 import { authenticate, type Caller } from '../access.ts';
 import { ApiError } from '../errors.ts';
 import type { Services } from '../services.ts';
@@ -70,8 +72,20 @@ async function admit(context: Context, services: Services, { access, method }: R
   throw new ApiError(401, 'idle', 'After 30 minutes without input, a change needs a new login');
 }
 
-const readBody = ({ req: request }: Context, schema: z.ZodType): Promise<unknown> =>
-  schema.type === 'string' ? request.text() : request.json().catch(() => undefined);
+/** Also the limit of a compressed configuration after its decompression. */
+export const MAX_BODY_BYTES = 16 * 1024 * 1024;
+
+async function readBody({ req: request }: Context, schema: z.ZodType): Promise<unknown> {
+  const bytes = new Uint8Array(await request.arrayBuffer());
+  const input = schema.type === 'string' ? unpackInput(bytes, MAX_BODY_BYTES) : decodeBytes(bytes);
+  if (!input.ok) throw new ApiError(400, 'malformed', formatInputProblem('body', input));
+  if (schema.type === 'string') return input.text;
+  try {
+    return JSON.parse(input.text);
+  } catch {
+    return undefined;
+  }
+}
 
 function check<Schema extends z.ZodType>(schema: Schema, value: unknown): z.infer<Schema> {
   const result = schema.safeParse(value);

@@ -6,6 +6,7 @@ import type { CibOutcome } from '../../cib/call.ts';
 import type { ClientReply } from '../../messages/client.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { estimateLength } from '../../xml/length.ts';
+import { findDepthProblem } from '../../xml/printable.ts';
 
 /** Each node needs some seconds to process a CIB of this length: to validate, send, save and schedule it. */
 const MAX_CIB_LENGTH = 32 * 1024 * 1024;
@@ -23,6 +24,8 @@ export function checkWrite(before: XmlElement, perform: () => CibOutcome): Check
     return { ok: false, refusal: 'failed', message: `The change was not made: ${describeError(error)}` };
   }
   if (!outcome.ok || outcome.cib === before) return { ok: true, outcome };
+  const problem = findDepthProblem(before, outcome.cib);
+  if (problem !== undefined) return { ok: false, refusal: 'invalid', message: problem };
   const length = estimateLength(outcome.cib);
   if (length <= MAX_CIB_LENGTH || length <= estimateLength(before)) return { ok: true, outcome };
   const message = `The CIB would have ${length} characters; the limit is ${MAX_CIB_LENGTH}`;

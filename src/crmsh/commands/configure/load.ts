@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { formatInputProblem } from '../../../core/base/encoding.ts';
 import { applyStatements, type LoadMethod } from '../../../core/crm-language/apply-statements.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import { listObjects } from '../../../core/crm-language/objects.ts';
@@ -11,6 +11,7 @@ import type { SyntaxProblem } from '../../../core/crm-language/statement.ts';
 import { PLAIN_STYLE } from '../../../core/crm-language/style.ts';
 import { COMMENT, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
+import { type InputText, readInputFile, readInputStream } from '../../../system/input-file.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import { checkChangedAgents } from '../../agents/check.ts';
 import { findDefaultProvider } from '../../agents/installed.ts';
@@ -65,22 +66,29 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
     return session.error(`unknown load method "${first}"; valid: ${LOAD_METHODS.join(', ')}`);
   }
   const draft = await openDraft(session);
-  const text = draft === undefined ? undefined : await readSource(session, source);
+  const name = source === '-' ? 'standard input' : source;
+  const text = draft && requireText(session, name, await readSource(session, source));
   if (draft === undefined || text === undefined) return false;
   const problems = await loadText(session, draft, { text, isXml, method: method ?? 'update' });
-  return reportProblems(session, problems, source === '-' ? 'standard input' : source);
+  return reportProblems(session, problems, name);
 }
 
-async function readSource(session: Session, source: string): Promise<string | undefined> {
+async function readSource(session: Session, source: string): Promise<InputText> {
+  if (source === '-') return session.io.readStandardInput();
+  if (!/^https?:/.test(source)) return readInputFile(source.replace(/^file:(\/\/)?/, ''));
   try {
-    if (source === '-') return await session.io.readStandardInput();
-    if (!/^https?:/.test(source)) return await readFile(source.replace(/^file:(\/\/)?/, ''), 'utf8');
-    const response = await fetch(source);
-    if (response.ok) return await response.text();
-    session.error(`${source}: HTTP status ${response.status} ${response.statusText}`);
+    const { ok, body, status, statusText } = await fetch(source);
+    if (ok && body !== null) return await readInputStream(body);
+    return { ok: false, line: 0, message: `HTTP status ${status} ${statusText}` };
   } catch (error) {
-    session.error(`${source}: ${(error as Error).message}`);
+    return { ok: false, line: 0, message: (error as Error).message };
   }
+}
+
+/** Prints the error if the text could not be read. */
+function requireText(session: Session, name: string, input: InputText): string | undefined {
+  if (input.ok) return input.text;
+  session.error(formatInputProblem(name, input));
   return undefined;
 }
 
@@ -167,10 +175,7 @@ function runFilter(session: Session, program: string, text: string): Promise<str
       env: session.environment,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
-    let output = '';
-    child.stdout.setEncoding('utf8').on('data', chunk => {
-      output += String(chunk);
-    });
+    const output = readInputStream(child.stdout);
     // The program may exit without reading its input.
     child.stdin.on('error', () => undefined);
     child.stdin.end(text);
@@ -180,7 +185,7 @@ function runFilter(session: Session, program: string, text: string): Promise<str
     });
     child.on('close', status => {
       if (status !== 0) session.error(`${program}: exit status ${status}; nothing was changed`);
-      resolve(status === 0 ? output : undefined);
+      resolve(status === 0 ? output.then(input => requireText(session, program, input)) : undefined);
     });
   });
 }
@@ -189,6 +194,6 @@ async function runEditor(session: Session, text: string): Promise<string | undef
   return withTemporaryFolder(async folder => {
     const file = join(folder, 'configuration.crm');
     writeFileSync(file, text);
-    return editFile(session, file) ? readFileSync(file, 'utf8') : undefined;
+    return editFile(session, file) ? requireText(session, 'edited text', readInputFile(file)) : undefined;
   });
 }

@@ -1,0 +1,92 @@
+/** Joins the lines that a backslash at their end continues, for `configure load`, scripts and the terminal. */
+
+/** A line, with all lines that continue it. */
+export interface JoinedLine {
+  readonly text: string;
+  /** Where each line of the input begins in `text`. There is at least one. */
+  readonly starts: readonly { readonly offset: number; readonly line: number }[];
+  /** The comment lines before and between the lines, each with its `#`. */
+  readonly comments: readonly string[];
+}
+
+/** Attributes of nodes that begin like a comment, and can be the first word of a line in a rule. */
+const BUILT_IN_ATTRIBUTE = /^#(?:uname|id|kind|is_dc|cluster-name|site-name|ra-version|role)(?:[\s\\]|$)/;
+
+const KEYWORD =
+  /^(?:params|meta|utilization|attributes|operations|op|op_params|op_meta|rule|and|or|select|to|network|storage|primitive)(?:[\s\\]|$)/;
+
+export class LineJoiner {
+  #lineNumber = 0;
+  #text = '';
+  #starts: { readonly offset: number; readonly line: number }[] = [];
+  #comments: string[] = [];
+  /** The quotation mark that is still open at the end of the text. */
+  #quote = '';
+  /** The word that ends directly before the backslash. */
+  #lastWord = '';
+
+  /** Whether the last line ended with a backslash. */
+  get isOpen(): boolean {
+    return this.#starts.length > 0;
+  }
+
+  /** Returns the joined line if this line is its last one. */
+  add(line: string): JoinedLine | undefined {
+    this.#lineNumber += 1;
+    const text = line.trim();
+    if (text.startsWith('#') && this.#quote === '' && !(this.isOpen && BUILT_IN_ATTRIBUTE.test(text))) {
+      this.#comments.push(text);
+      return undefined;
+    }
+    const isContinued = text.endsWith('\\') && !text.endsWith('\\\\');
+    const content = isContinued ? text.slice(0, -1) : text;
+    if (content !== '') this.#append(content, { isIndented: /^\s/.test(line) });
+    return isContinued ? undefined : this.finish();
+  }
+
+  /** Returns what is left at the end of the input. */
+  finish(): JoinedLine | undefined {
+    if (!this.isOpen) return undefined;
+    const joined = { text: this.#text, starts: this.#starts, comments: this.#comments };
+    [this.#text, this.#starts, this.#comments, this.#quote, this.#lastWord] = ['', [], [], '', ''];
+    return joined;
+  }
+
+  #append(content: string, { isIndented }: { readonly isIndented: boolean }): void {
+    const isNewWord =
+      this.#quote === '' && this.#lastWord !== '' && beginsWord(this.#lastWord, content, isIndented);
+    if (isNewWord) this.#text += ' ';
+    this.#starts.push({ offset: this.#text.length, line: this.#lineNumber });
+    this.#text += content;
+    this.#quote = findOpenQuote(content, this.#quote);
+    const words = content.split(/\s/);
+    this.#lastWord = (isNewWord || words.length > 1 ? '' : this.#lastWord) + words.at(-1);
+  }
+}
+
+/**
+ * Decides about a backslash without a blank before it. crmsh always joins the two words, also `Dummy\` and `params`.
+ * Here a keyword always begins a word, and an indented line does so unless it completes a value or the name of an agent.
+ */
+function beginsWord(lastWord: string, content: string, isIndented: boolean): boolean {
+  if (KEYWORD.test(content) && !/[/=:.,;-]$/.test(lastWord)) return true;
+  if (/["']$/.test(lastWord) && !/^["']/.test(content)) return true;
+  if (!isIndented) return false;
+  if (KEYWORD.test(content)) return true;
+  if (/=(?:.*[,;])?$|:.*:$/.test(lastWord)) return false;
+  return !lastWord.includes('=') || /^[\w$.-]+=/.test(content);
+}
+
+function findOpenQuote(text: string, initialQuote: string): string {
+  let quote = initialQuote;
+  for (let i = 0; i < text.length; i += 1) {
+    const character = text[i] as string;
+    if (character === '\\' && quote !== "'") i += 1;
+    else if (character === quote) quote = '';
+    else if (quote === '' && (character === '"' || character === "'")) quote = character;
+  }
+  return quote;
+}
+
+/** Splits at the line ends of Unix, Windows and old Macs. */
+export const splitLines = (text: string): readonly string[] => text.split(/\r*\n|\r/);
