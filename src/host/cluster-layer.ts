@@ -1,4 +1,5 @@
 /** Connection of `pacemakerd` to the cluster: implemented by the local bus and by Corosync. */
+import type { NamesById } from '../core/cluster/node-identity.ts';
 import type { HostProperties, Member, SupervisorEvent } from '../core/daemons/contract.ts';
 import type { NodeName } from '../core/model/names.ts';
 
@@ -7,6 +8,8 @@ export interface ClusterLayer {
   readonly multicast: (payload: string) => void;
   /** Sends a message to one peer, in the same order. */
   readonly send: (to: NodeName, payload: string) => void;
+  /** Reports to the peers that this node has left the cluster in order, so that they do not wait for its return. */
+  readonly leave?: () => void;
   readonly close: () => void;
 }
 
@@ -18,10 +21,17 @@ export interface ClusterHandlers {
   readonly message: (from: NodeName, payload: string) => void;
 }
 
+export interface NodeHandlers extends ClusterHandlers {
+  /** The names that the CIB has for the ids of nodes. */
+  readonly listKnownNames: () => NamesById;
+  /** The host has become another node. `pacemakerd` must start again. */
+  readonly replaced: (reason: string) => void;
+}
+
 /** A cluster that this node can join. */
 export interface Cluster {
   /** This node. */
   readonly node: Member;
   readonly infrastructure: HostProperties['clusterInfrastructure'];
-  readonly join: (handlers: ClusterHandlers) => ClusterLayer;
+  readonly join: (handlers: NodeHandlers) => ClusterLayer;
 }

@@ -45,6 +45,10 @@ export class Loop<
     this.#state = options.machine.initial;
   }
 
+  get state(): State {
+    return this.#state;
+  }
+
   /** Handles an event. If called while another event is handled (from a performer), the event is queued. */
   post(event: Event | Tick): void {
     this.#queue.push(event);

@@ -1,6 +1,8 @@
 /** The daemon `pacemakerd`: runs the supervisor machine and connects it to disk, clients, executor, bus and scheduler. */
+
 import { randomInt } from 'node:crypto';
 import { Random } from '../core/base/random.ts';
+import { listClusterNodes } from '../core/cib/cluster-nodes.ts';
 import type {
   ExitOutcome,
   SupervisorEffect,
@@ -131,6 +133,9 @@ export class Pacemakerd {
     this.#clusterLayer = cluster.join({
       membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
       message: (from, payload) => this.#handleMessage(from, payload),
+      listKnownNames: () =>
+        new Map(listClusterNodes(this.#loop.state.cib.cib).map(({ id, name }) => [id, name])),
+      replaced: reason => this.#exit('restart', reason),
     });
   }
 
@@ -237,6 +242,7 @@ export class Pacemakerd {
     this.#commands.close();
     this.#clients.close();
     this.#executor?.close();
+    if (outcome === 'stopped') this.#clusterLayer?.leave?.();
     this.#clusterLayer?.close();
     const sbdLink = this.#sbdLink;
     const end = async () => {

@@ -20,6 +20,8 @@ export class Host {
   readonly random: Random;
   state = createInitial<string>();
   key: ProcessKey | undefined;
+  /** The node list of this host, if it differs from that of the cluster. */
+  configuredNodes: readonly ConfiguredNode[] | undefined;
   boot = 1;
   side = 0;
   ring = 0;
@@ -44,6 +46,12 @@ export class Host {
     return this.memberships.at(-1);
   }
 
+  /** The node as the node list of this host names it. */
+  identify(node: Node): Node {
+    const entry = node === this.node ? undefined : this.configuredNodes?.find(({ id }) => id === node.id);
+    return { id: node.id, name: (entry ?? node).name };
+  }
+
   handle(event: Event<string>): void {
     const [state, effects] = processGroup.step(this.state, event, {
       now: this.cluster.now,
@@ -51,7 +59,7 @@ export class Host {
       node: this.node,
       boot: `boot ${this.boot}`,
       protocol: this.cluster.protocolOf(this.node),
-      configuredNodes: this.cluster.configuredNodes,
+      configuredNodes: this.configuredNodes ?? this.cluster.configuredNodes,
       reconnectTime: milliseconds(1000),
     });
     this.state = state;
@@ -93,7 +101,11 @@ export class FakeCorosync {
     const members = this.#ringOf(host);
     this.#announceProcesses(members, { joined: [host.key], ringChanged: false });
     // A new client receives the current ring and quorum.
-    host.inbox.push({ kind: 'ring', ring: host.ring, members: members.map(({ node }) => node) });
+    host.inbox.push({
+      kind: 'ring',
+      ring: host.ring,
+      members: members.map(({ node }) => host.identify(node)),
+    });
     host.quorumInbox.push(this.#quorumOf(host));
   }
 
@@ -189,7 +201,11 @@ export class FakeCorosync {
     }
     for (const host of members) {
       if (host.key === undefined) continue;
-      host.inbox.push({ kind: 'ring', ring: host.ring, members: members.map(({ node }) => node) });
+      host.inbox.push({
+        kind: 'ring',
+        ring: host.ring,
+        members: members.map(({ node }) => host.identify(node)),
+      });
       host.quorumInbox.push(this.#quorumOf(host));
     }
   }

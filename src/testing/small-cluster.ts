@@ -8,6 +8,7 @@ import type {
   ExecutorEffect,
   ExecutorEvent,
   HostProperties,
+  Member,
   SupervisorEnv,
   SupervisorEvent,
 } from '../core/daemons/contract.ts';
@@ -70,6 +71,8 @@ export class SmallCluster {
   readonly fullDisks = new Set<string>();
   /** Nodes whose executor does nothing. */
   readonly hangingExecutors = new Set<string>();
+  /** Further nodes of the node list, which never start. */
+  readonly unseenNodes: Member[] = [];
   /** Settings of all hosts. */
   host: Partial<HostProperties> = {};
   readonly #scheduler: Scheduler;
@@ -164,7 +167,7 @@ export class SmallCluster {
       members: up.map(({ name, id }) => ({ name, id })),
       peers: this.nodes.filter(node => node.supervisor !== undefined).map(({ name }) => name),
       quorate: up.length * 2 > this.nodes.length,
-      configuredNodes: this.nodes.map(({ name }) => ({ name, votes: 1 })),
+      configuredNodes: [...this.nodes, ...this.unseenNodes].map(({ id, name }) => ({ id, name, votes: 1 })),
     };
     for (const node of this.nodes) if (node.supervisor !== undefined) this.stepSupervisor(node, event);
   }

@@ -3,6 +3,7 @@
  * seconds. An absent node stays a member without `pacemakerd` until it returns or its time is over: its services continue
  * meanwhile. Corosync reports that the process has left, and a moment later that the node has left the ring. When a node
  * fails, it reports both at once. A process that has missed these reports gets the absent nodes from the greetings.
+ * A node whose `pacemakerd` has sent a farewell runs no services, and is never absent.
  */
 import { addDuration, type Duration, earliest, type Instant, milliseconds, seconds } from '../base/time.ts';
 import type { NodeId } from '../model/names.ts';

@@ -17,7 +17,7 @@ export type Protocol = TypeOf<typeof PROTOCOL>;
 
 /** All frames except those with a message of a daemon. */
 export const CONTROL_FRAME = variants('kind', {
-  /** Sent by every process after each change of the ring, when a process has joined, and when its quorum has changed. */
+  /** Sent by every process after each change of the ring, when a process has joined, and when its quorum or node list has changed. */
   greeting: record(
     {
       node: NODE,
@@ -45,6 +45,8 @@ export const CONTROL_FRAME = variants('kind', {
   ),
   /** Sent in regular intervals. */
   alive: record({}, OPEN),
+  /** The node has left the cluster in order: this process ends, and none replaces it. */
+  farewell: record({}, OPEN),
   /** The process has not sent anything for too long. */
   exclude: record({ process: TEXT, incarnation: TEXT }, OPEN),
 });

@@ -3,6 +3,7 @@ import type { Random } from '../base/random.ts';
 import type { Duration, Instant } from '../base/time.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import { type AbsentNodes, NO_ABSENT_NODES } from './absent-nodes.ts';
+import type { NamesById } from './node-identity.ts';
 import type { Greeting, Node, ProcessFrame, ProcessKey, Protocol } from './process-frames.ts';
 import type { ConfiguredNode } from './votes.ts';
 
@@ -10,6 +11,8 @@ export type Event<Payload> =
   /** Joined the process group. */
   | { readonly kind: 'connected'; readonly self: ProcessKey }
   | { readonly kind: 'disconnected' }
+  /** `Env.configuredNodes` has changed. */
+  | { readonly kind: 'reconfigured' }
   | StreamEvent<Payload>
   | ({ readonly kind: 'quorum' } & QuorumReport)
   /** A daemon sends a message to all peers, or to one. */
@@ -50,7 +53,7 @@ export type Effect<Payload> =
   | { readonly kind: 'log'; readonly level: 'err' | 'warning' | 'notice'; readonly text: string };
 
 export interface Membership {
-  /** Nodes of the ring and absent nodes, sorted by name. */
+  /** Nodes of the ring and absent nodes, sorted by name; without those whose name is not known. */
   readonly members: readonly Node[];
   /** Members with a running `pacemakerd`, sorted. */
   readonly peers: readonly NodeName[];
@@ -75,6 +78,7 @@ export interface Process {
   /** The last one for the current ring, and since the last process joined. */
   readonly greeting?: Greeting;
   readonly isExcluded: boolean;
+  readonly hasSentFarewell: boolean;
   /** Number of ticks since the last frame. */
   readonly silentTicks: number;
 }
@@ -119,7 +123,9 @@ export interface State<Payload> {
   readonly previous: string;
   /** The view is still that of an earlier ring. */
   readonly isViewOutdated: boolean;
-  /** Incarnations with an incompatible protocol that were logged. */
+  /** The names that the nodes had in their last greetings. */
+  readonly names: NamesById;
+  /** Refused incarnations that were logged. */
   readonly refused: ReadonlySet<string>;
   /** Boot ids of the nodes that were in a view and have not left the ring since. */
   readonly boots: ReadonlyMap<NodeId, string>;
@@ -135,6 +141,7 @@ export function createInitial<Payload>(): State<Payload> {
     phase: 'isolated',
     pending: [],
     boots: new Map(),
+    names: new Map(),
     refused: new Set(),
     lastTickAt: 0 as Instant,
     lastAliveAt: 0 as Instant,

@@ -8,19 +8,21 @@
  *    takes effect at the last of these greetings, hence at the same place in the order on all nodes. It is computed from
  *    the greetings alone, so it is the same on all nodes. Until then the previous membership continues.
  * 2. A membership has quorum if Corosync has reported quorum to all of its processes for the current ring. A process
- *    whose quorum changes without a new ring sends another greeting.
+ *    whose quorum or node list changes without a new ring sends another greeting.
  * 3. Processes with different memberships or messages before the change of the ring see each other leave, then join.
  *    The same holds for a process that was restarted. A node that was restarted is also reported as left.
  *    If Corosync was stopped in order, its node stays a member for a while; see `absent-nodes.ts`.
  * 4. A process that has not sent anything for some seconds is excluded by a multicast. When it reads that message, it
  *    reports itself as isolated and rejoins.
- * 5. Processes with incompatible protocol versions are never in one membership; see `selectCompatible`.
+ * 5. Processes with incompatible protocol versions are never in one membership; see `selectCompatible`. Nor are two
+ *    nodes with one name; see `node-identity.ts`.
  * 6. Each message of this node to all peers or to itself arrives here exactly once and in its order. If the connection
  *    to Corosync was lost, or this node was excluded, it may arrive here only.
  */
+
 import { unreachable } from '../base/assert.ts';
 import { addDuration, earliest, type Instant } from '../base/time.ts';
-import { type NodeId, type NodeName, nodeId } from '../model/names.ts';
+import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
   computeRestartTime,
@@ -31,6 +33,7 @@ import {
   updateAbsentNodes,
 } from './absent-nodes.ts';
 import { checkLiveness, joinSignOfLife, livenessDeadline, transmitExclusion } from './liveness.ts';
+import { fillNames, identifyNodes, isNamed, selectUniqueNames } from './node-identity.ts';
 import type { Greeting, Node, ProcessFrame, ProcessKey } from './process-frames.ts';
 import {
   type Effect,
@@ -50,7 +53,7 @@ import {
   update,
 } from './process-group-state.ts';
 import { selectCompatible } from './protocol-selection.ts';
-import type { ConfiguredNode } from './votes.ts';
+import { hasMajority } from './votes.ts';
 
 export function step<Payload>(
   state: State<Payload>,
@@ -74,6 +77,10 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
       break;
     case 'disconnected':
       disconnect(turn);
+      break;
+    case 'reconfigured':
+      update(turn, { announced: NO_REPORT });
+      greetIfDue(turn);
       break;
     case 'quorum':
       update(turn, { quorum: { ring: event.ring, quorate: event.quorate } });
@@ -144,7 +151,8 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
   const { ring, quorum, announced, incarnation, previous, view } = turn.state;
   if (ring === 0 || quorum.ring !== ring) return;
   if (announced.ring === ring && announced.quorate === quorum.quorate) return;
-  const { node, boot, protocol, configuredNodes } = turn.env;
+  const { node, boot, protocol } = turn.env;
+  const configuredNodes = fillNames(turn.env.configuredNodes, turn.state.names);
   const number = turn.state.greetingCount + 1;
   update(turn, { greetingCount: number, announced: quorum });
   transmit(turn, {
@@ -156,8 +164,10 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
 
 // The ordered stream
 
-function handleRing<Payload>(turn: Turn<Payload>, { ring, members }: RingChange): void {
-  const { view } = turn.state;
+function handleRing<Payload>(turn: Turn<Payload>, change: RingChange): void {
+  const { view, names } = turn.state;
+  const { ring } = change;
+  const members = fillNames(change.members, names);
   // A new client receives the current ring, and may receive it again.
   if (ring === turn.state.ring) return;
   const previous = view.id === '' ? '' : `${view.id}/${view.history}`;
@@ -177,10 +187,12 @@ function handleProcesses<Payload>(
 ): void {
   const { processes, absentNodes } = turn.state;
   if (!ringChanged) {
-    const departed = [...processes.keys()].filter(key => !present.includes(key));
+    const departed = [...processes]
+      .filter(([key, { hasSentFarewell }]) => !present.includes(key) && !hasSentFarewell)
+      .map(([key]) => key);
     update(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
   }
-  const created: Process = { isExcluded: false, silentTicks: 0 };
+  const created: Process = { isExcluded: false, hasSentFarewell: false, silentTicks: 0 };
   const known = new Map([...processes].filter(([key]) => !joined.includes(key)));
   update(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
   // Until the new ring is reported, no greeting counts.
@@ -198,8 +210,8 @@ const nodeIdOf = (key: ProcessKey): NodeId => nodeId(key.slice(0, key.indexOf(':
 /** From now on, a new greeting of every process is needed for a new membership. */
 function awaitGreetings<Payload>(turn: Turn<Payload>): void {
   const processes = new Map<ProcessKey, Process>();
-  for (const [key, { greeting, isExcluded, silentTicks }] of turn.state.processes) {
-    processes.set(key, { isExcluded: false, silentTicks });
+  for (const [key, { greeting, isExcluded, hasSentFarewell, silentTicks }] of turn.state.processes) {
+    processes.set(key, { isExcluded: false, hasSentFarewell, silentTicks });
     // Processes that have just joined do not know about the exclusion.
     if (isExcluded) transmitExclusion(turn, key, greeting);
   }
@@ -222,6 +234,9 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
       break;
     case 'exclude':
       exclude(turn, frame.process, frame.incarnation);
+      break;
+    case 'farewell':
+      updateProcess(turn, from, { hasSentFarewell: true });
       break;
     case 'alive':
       joinSignOfLife(turn);
@@ -276,7 +291,7 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
   }
   // After an exclusion this process waits for its new greeting.
   if (ring === 0 || greetings.get(self)?.incarnation !== incarnation) return;
-  const compatible = selectCompatible(greetings);
+  const compatible = selectUniqueNames(selectCompatible(greetings));
   logRefused(turn, greetings, compatible);
   if (!compatible.has(self)) {
     isolate(turn, turn.state.ringMembers);
@@ -313,12 +328,12 @@ function logRefused<Payload>(
   for (const [key, { incarnation, node, protocol }] of greetings) {
     if (compatible.has(key) || refused.has(incarnation)) continue;
     refused.add(incarnation);
-    const versions = `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}`;
-    log(
-      turn,
-      'err',
-      `${node.name} cannot join the cluster: ${versions}. Install the same release on all nodes`,
-    );
+    const namesake = [...compatible.values()].find(other => isSameNodeName(other.node.name, node.name))?.node;
+    const reason =
+      namesake !== undefined && namesake.id !== node.id
+        ? `the nodes with the ids ${node.id} and ${namesake.id} have this name. Give each node its own name in corosync.conf`
+        : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. Install the same release on all nodes`;
+    log(turn, 'err', `${node.name} cannot join the cluster: ${reason}`);
   }
   update(turn, { refused });
 }
@@ -333,34 +348,31 @@ function install<Payload>(
     .sort()
     .join();
   if (id === turn.state.view.id) return;
-  reportDepartures(turn, processes, quorate);
+  const greetings = [...processes.values()];
+  const { members, configuredNodes } = identifyNodes(turn.state.ringMembers, greetings, turn.state.names);
+  const names = new Map([...turn.state.names, ...greetings.map(({ node }) => [node.id, node.name] as const)]);
+  update(turn, { ringMembers: members, names });
+  const peers = [...new Set(greetings.map(({ node }) => node.name))].sort();
+  // A member that the daemons do not see may have a newer CIB.
+  const hasQuorum = quorate && (members.every(isNamed) || hasMajority(peers, configuredNodes));
+  reportDepartures(turn, processes, hasQuorum);
   update(turn, {
     phase: 'joined',
     isViewOutdated: false,
     view: { id, processes, quorate, history: 0 },
   });
-  reportMembership(turn, {
-    members: getMembers(turn.state),
-    peers: [...new Set([...processes.values()].map(({ node }) => node.name))].sort(),
-    quorate,
-    configuredNodes: selectConfiguration([...processes.values()]),
-  });
+  reportMembership(turn, { members: getMembers(turn.state), peers, quorate: hasQuorum, configuredNodes });
 }
 
+/** An absent node may have returned with another id. */
 const getMembers = <Payload>({ ringMembers, absentNodes }: State<Payload>): readonly Node[] => [
   ...ringMembers,
-  ...[...absentNodes.nodes.values()].map(({ node }) => node),
+  ...[...absentNodes.nodes.values()]
+    .map(({ node }) => node)
+    .filter(({ name }) => !ringMembers.some(member => isSameNodeName(member.name, name))),
 ];
 
-/** While an administrator adds a node, the nodes have different configurations: the longest one is the newest. */
-const selectConfiguration = (greetings: readonly Greeting[]): readonly ConfiguredNode[] =>
-  greetings
-    .map(({ configuredNodes }) => configuredNodes)
-    .reduce((longest, configuredNodes) =>
-      configuredNodes.length > longest.length ? configuredNodes : longest,
-    );
-
-/** Rule 3: reports processes and nodes as left that were restarted or have another history. */
+/** Rule 3: reports processes and nodes as left that were restarted, or have another history or id. */
 function reportDepartures<Payload>(
   turn: Turn<Payload>,
   next: ReadonlyMap<ProcessKey, Greeting>,
@@ -378,7 +390,9 @@ function reportDepartures<Payload>(
   const hasRejoined = [...next].some(
     ([key, { node }]) => key !== self && membership.peers.includes(node.name) && !continuing.has(node.name),
   );
-  const members = membership.members.filter(({ id }) => !restartedNodes.has(id));
+  const hasNewId = ({ id, name }: Node) =>
+    turn.state.ringMembers.some(node => node.name === name && node.id !== id);
+  const members = membership.members.filter(node => !restartedNodes.has(node.id) && !hasNewId(node));
   if (!hasRejoined && members.length === membership.members.length) return;
   const peers = membership.peers.filter(name => continuing.has(name));
   // Whether the remaining nodes had quorum is unknown. A majority of them certainly had it.
@@ -408,7 +422,11 @@ const sortByName = (nodes: readonly Node[]): readonly Node[] =>
 
 function reportMembership<Payload>(turn: Turn<Payload>, report: Omit<Membership, 'restartTime'>): void {
   const restartTime = computeRestartTime(turn.env.reconnectTime);
-  const membership = { ...report, members: sortByName(report.members), restartTime };
+  const self = turn.env.node;
+  const members = report.members.filter(
+    node => isNamed(node) && (node.id === self.id || !isSameNodeName(node.name, self.name)),
+  );
+  const membership = { ...report, members: sortByName(members), restartTime };
   if (areEqual(turn.state.membership, membership)) return;
   update(turn, { membership });
   turn.effects.push({ kind: 'membership', membership });

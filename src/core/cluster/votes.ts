@@ -1,8 +1,11 @@
-import { COUNT, name, record, type TypeOf } from '../base/shape.ts';
-import type { NodeName } from '../model/names.ts';
+import { COUNT, name, optional, record, type TypeOf } from '../base/shape.ts';
+import type { NodeId, NodeName } from '../model/names.ts';
 
-/** A node of the cluster's configuration. */
-export const CONFIGURED_NODE = record({ name: name<NodeName>(), votes: COUNT }, { isOpen: true });
+/** A node of the cluster's configuration. In a membership, only a node that all peers have in their node lists has an id. */
+export const CONFIGURED_NODE = record(
+  { id: optional(name<NodeId>()), name: name<NodeName>(), votes: COUNT },
+  { isOpen: true },
+);
 export type ConfiguredNode = TypeOf<typeof CONFIGURED_NODE>;
 
 /**

@@ -5,6 +5,7 @@ import {
   CS_ERR_TRY_AGAIN,
   CS_OK,
   cfg,
+  cmap,
   cpg,
   type NativeCallback,
   type ProcessAddress,
@@ -18,6 +19,8 @@ const DELIVER_INITIAL_RING = 1;
 const DISPATCH_ALL = 2;
 const AGREED_ORDER = 2;
 const TRACK_CURRENT_AND_CHANGES = 3;
+/** Additions, changes and deletions of all keys with a prefix. */
+const TRACK_PREFIX_CHANGES = 15;
 /** `corosync-cfgtool -H` without `--force`. */
 const SHUTDOWN_REQUEST = 0;
 const SHUTDOWN_REPLY = { no: 0, yes: 1 } as const;
@@ -34,6 +37,8 @@ export interface ConnectionHandlers {
   readonly processes: (change: ProcessGroupChange) => void;
   readonly ring: (ring: number, nodeIds: readonly number[]) => void;
   readonly quorum: (report: { readonly ring: number; readonly quorate: boolean }) => void;
+  /** The node list or a timeout has changed, as after a reload of corosync.conf. Called for each key. */
+  readonly reconfigured: () => void;
   /** An administrator stops Corosync. Unless the stop is forced, it is refused. */
   readonly shutdown: (stop: { readonly isForced: boolean }) => void;
   /** This `pacemakerd` is not asked before Corosync stops. */
@@ -61,6 +66,7 @@ export class CorosyncConnection {
   constructor(handlers: ConnectionHandlers) {
     this.#handlers = handlers;
     try {
+      this.#trackConfiguration();
       this.#openQuorum();
       this.#openGroup();
       this.#trackShutdown();
@@ -85,6 +91,17 @@ export class CorosyncConnection {
     setImmediate(() => {
       for (const cleanup of this.#cleanups.splice(0).reverse()) cleanup();
     });
+  }
+
+  #trackConfiguration(): void {
+    const library = cmap();
+    const handle = [0];
+    const changed = this.#register(library.callbacks.changed, () => this.#handlers.reconfigured());
+    check('cmap_initialize', library.initialize(handle));
+    this.#cleanups.push(() => library.finalize(handle[0]));
+    for (const prefix of ['nodelist.', 'runtime.config.totem.'])
+      check('cmap_track_add', library.track(handle[0], prefix, TRACK_PREFIX_CHANGES, changed, null, [0]));
+    this.#poll(handle[0], library);
   }
 
   #openQuorum(): void {

@@ -1,8 +1,11 @@
 /** Connects `pacemakerd` to a Corosync cluster: runs the machine `core/cluster/process-group.ts` on Corosync's events. */
+
 import { randomInt } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
 import { Random } from '../../core/base/random.ts';
 import { milliseconds } from '../../core/base/time.ts';
 import { computeRestartTime } from '../../core/cluster/absent-nodes.ts';
+import { createPlaceholder, fillNames, isNamed } from '../../core/cluster/node-identity.ts';
 import type { Node, ProcessFrame, ProcessKey } from '../../core/cluster/process-frames.ts';
 import * as processGroup from '../../core/cluster/process-group.ts';
 import {
@@ -12,9 +15,9 @@ import {
   type Event,
   type State,
 } from '../../core/cluster/process-group-state.ts';
-import { type NodeName, nodeId, nodeName } from '../../core/model/names.ts';
+import { type NodeName, nodeId } from '../../core/model/names.ts';
 import { now } from '../../system/clock.ts';
-import type { ClusterHandlers, ClusterLayer } from '../cluster-layer.ts';
+import type { ClusterLayer, NodeHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { Loop } from '../loop.ts';
 import { CorosyncConnection } from './connection.ts';
@@ -31,7 +34,7 @@ export interface CorosyncLayerOptions {
   readonly configuration: CorosyncConfiguration;
   /** Differs between any two runs of the node's operating system. */
   readonly boot: string;
-  readonly handlers: ClusterHandlers;
+  readonly handlers: NodeHandlers;
   readonly log: Log;
 }
 
@@ -49,6 +52,7 @@ export class CorosyncLayer implements ClusterLayer {
   #resendTimer: NodeJS.Timeout | undefined;
   #reconnectTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
+  #isReadingDue = false;
   #isLossLogged = false;
 
   constructor(options: CorosyncLayerOptions) {
@@ -67,10 +71,10 @@ export class CorosyncLayer implements ClusterLayer {
       env: () => ({
         now: now(),
         random,
-        node: this.#configuration.self,
+        node: options.configuration.self,
         boot,
         protocol: PROTOCOL,
-        configuredNodes: this.#configuration.nodes,
+        configuredNodes: this.#listNodes(),
         // Until then the other nodes have not noticed that this node is missing.
         reconnectTime: milliseconds(this.#configuration.detectionTime),
       }),
@@ -84,6 +88,11 @@ export class CorosyncLayer implements ClusterLayer {
 
   send(to: NodeName, payload: string): void {
     this.#loop.post({ kind: 'send', to, payload });
+  }
+
+  /** Bypasses the loop, which may be delivering the message that ends this process. */
+  leave(): void {
+    this.#transmit({ kind: 'farewell' });
   }
 
   close(): void {
@@ -100,7 +109,8 @@ export class CorosyncLayer implements ClusterLayer {
     this.#assembler = new FrameAssembler();
     this.#outgoing = [];
     try {
-      this.#configuration = readCorosyncConfiguration();
+      this.#readConfiguration();
+      if (this.#isClosed) return;
       const self = formatKey({ nodeid: Number(this.#configuration.self.id), pid: process.pid });
       this.#loop.post({ kind: 'connected', self });
       this.#connection = new CorosyncConnection({
@@ -117,6 +127,7 @@ export class CorosyncLayer implements ClusterLayer {
         ring: (ring, nodeIds) =>
           this.#loop.post({ kind: 'ring', ring, members: nodeIds.map(id => this.#findNode(id)) }),
         quorum: report => this.#loop.post({ kind: 'quorum', ...report }),
+        reconfigured: () => this.#handleReconfiguration(),
         shutdown: ({ isForced }) => this.#logShutdown(isForced),
         notTracked: reason =>
           this.#options.log.write(
@@ -127,6 +138,8 @@ export class CorosyncLayer implements ClusterLayer {
       });
       this.#options.log.write('notice', 'cluster layer: connected to Corosync');
       this.#isLossLogged = false;
+      // A reload may have happened since the reading above.
+      this.#handleReconfiguration();
       this.#flush();
     } catch (error) {
       this.#handleLoss(error instanceof Error ? error.message : String(error));
@@ -162,12 +175,57 @@ export class CorosyncLayer implements ClusterLayer {
     this.#reconnectTimer = setTimeout(() => this.#connect(), RECONNECT_INTERVAL_MS);
   }
 
-  /** A node that was added to `corosync.conf` after the last reading of the node list is read now. */
-  #findNode(id: number): Node {
-    const key = nodeId(String(id));
-    const find = () => this.#configuration.nodes.find(node => node.id === key);
-    if (find() === undefined) this.#configuration = readCorosyncConfiguration();
-    return find() ?? { id: key, name: nodeName(`node${id}`) };
+  /** The daemons keep the id and the name with which they have started. */
+  #readConfiguration(): void {
+    const { configuration: initial, handlers, log } = this.#options;
+    const previous = this.#configuration.self;
+    this.#configuration = readCorosyncConfiguration();
+    const { id, name } = this.#configuration.self;
+    if (id !== initial.self.id)
+      handlers.replaced(`the id of this node has changed from ${initial.self.id} to ${id}`);
+    else if (name !== previous.name && name !== initial.self.name) {
+      log.write(
+        'warning',
+        `cluster layer: this node keeps the name ${initial.self.name} until Pacemaker restarts; then it is ${name}`,
+      );
+    }
+  }
+
+  /** Reads the configuration once for all keys of a reload. */
+  #handleReconfiguration(): void {
+    if (this.#isReadingDue) return;
+    this.#isReadingDue = true;
+    setImmediate(() => {
+      this.#isReadingDue = false;
+      if (this.#connection === undefined) return;
+      const { log } = this.#options;
+      const previousNodes = this.#configuration.nodes;
+      try {
+        this.#readConfiguration();
+      } catch (error) {
+        const reason = error instanceof Error ? error.message : String(error);
+        log.write('warning', `cluster layer: keeping the previous node list: ${reason}`);
+      }
+      const { nodes } = this.#configuration;
+      if (isDeepStrictEqual(nodes, previousNodes)) return;
+      log.write(
+        'notice',
+        `cluster layer: the node list has changed: ${nodes.map(({ name }) => name).join(' ')}`,
+      );
+      this.#loop.post({ kind: 'reconfigured' });
+    });
+  }
+
+  #listNodes(): CorosyncConfiguration['nodes'] {
+    const { nodes } = this.#configuration;
+    return nodes.every(isNamed) ? nodes : fillNames(nodes, this.#options.handlers.listKnownNames());
+  }
+
+  #findNode(number: number): Node {
+    const id = nodeId(String(number));
+    const { self } = this.#options.configuration;
+    if (id === self.id) return self;
+    return { id, name: this.#listNodes().find(node => node.id === id)?.name ?? createPlaceholder(id) };
   }
 
   /** Sends all frames of one turn of the event loop together: Corosync has real-time priority, and would interrupt for each. */

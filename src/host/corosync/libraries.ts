@@ -99,8 +99,16 @@ function loadCmap() {
   const library = koffi.load('libcmap.so.4');
   // The caller has to free the text.
   const text = koffi.disposable('cmap_text', 'char *', koffi.free);
+  // Corosync passes further parameters: the key, and its old and new value.
+  const changed = koffi.proto('void cmap_notify(uint64_t handle, uint64_t track, int32_t event)');
   return {
     text,
+    callbacks: { changed },
+    getDescriptor: library.func('int cmap_fd_get(uint64_t handle, _Out_ int *descriptor)'),
+    dispatch: library.func('int cmap_dispatch(uint64_t handle, int mode)'),
+    track: library.func(
+      'int cmap_track_add(uint64_t handle, const char *key, int32_t type, cmap_notify *callback, void *context, _Out_ uint64_t *track)',
+    ),
     initialize: library.func('int cmap_initialize(_Out_ uint64_t *handle)'),
     finalize: library.func('int cmap_finalize(uint64_t handle)'),
     getText: library.func('int cmap_get_string(uint64_t handle, const char *key, _Out_ cmap_text *value)'),

@@ -1,6 +1,12 @@
 /** Reads the cluster's nodes and settings from Corosync's configuration in memory (cmap). */
-import { isIP } from 'node:net';
+
 import { hostname } from 'node:os';
+import {
+  createPlaceholder,
+  deriveNodeId,
+  findConfiguredName,
+  isNamed,
+} from '../../core/cluster/node-identity.ts';
 import type { Node } from '../../core/cluster/process-frames.ts';
 import type { ConfiguredNode } from '../../core/cluster/votes.ts';
 import { nodeId, nodeName } from '../../core/model/names.ts';
@@ -8,7 +14,7 @@ import { CS_OK, cmap } from './libraries.ts';
 
 export interface CorosyncConfiguration {
   readonly self: Node;
-  /** All configured nodes. */
+  /** All configured nodes. Those without a name in corosync.conf have a placeholder. */
   readonly nodes: readonly (Node & ConfiguredNode)[];
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
   readonly detectionTime: number;
@@ -27,33 +33,38 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
   if (status !== CS_OK) throw new Error(`cannot connect to Corosync (cmap_initialize: ${status})`);
   try {
     const getNumber = (key: string) => readNumber(handle[0], key);
-    const nodes = new Map<number, Node & ConfiguredNode>();
-    for (const position of listPositions(handle[0])) {
-      const id = getNumber(`nodelist.node.${position}.nodeid`);
-      if (id !== undefined) nodes.set(id, readNode(handle[0], position, id));
-    }
-    const ownPosition = getNumber('nodelist.local_node_pos');
-    const ownId = ownPosition === undefined ? undefined : getNumber(`nodelist.node.${ownPosition}.nodeid`);
-    const self = ownId === undefined ? undefined : nodes.get(ownId);
-    if (self === undefined) {
-      throw new Error('corosync.conf has no nodelist with an entry (with nodeid and name) for this host');
-    }
+    const entries = new Map(
+      listPositions(handle[0]).map(position => [position, readNode(handle[0], position)]),
+    );
+    // After a reload, the position can be that of another node.
+    const ownId = getNumber('runtime.votequorum.this_node_id');
+    const ownEntry =
+      [...entries.values()].find(node => node?.id === String(ownId)) ??
+      (ownId === undefined ? entries.get(getNumber('nodelist.local_node_pos') ?? -1) : undefined);
+    if (ownEntry === undefined) throw new Error('the nodelist of corosync.conf has no entry for this host');
+    const self = { id: ownEntry.id, name: isNamed(ownEntry) ? ownEntry.name : nodeName(hostname()) };
+    const nodes = [...entries.values()].filter(node => node !== undefined);
     const token = getNumber('runtime.config.totem.token') ?? DEFAULT_TOKEN_TIMEOUT_MS;
     const consensus = getNumber('runtime.config.totem.consensus') ?? token * CONSENSUS_FACTOR;
-    return { self, nodes: [...nodes.values()], detectionTime: token + consensus };
+    return { self, nodes, detectionTime: token + consensus };
   } finally {
     cmap().finalize(handle[0]);
   }
 }
 
-/** As in Pacemaker: the configured name, else the first address if it is a name, else the host name of the local node. */
-function readNode(handle: unknown, position: number, id: number): Node & ConfiguredNode {
-  const name = readText(handle, `nodelist.node.${position}.name`);
-  const address = readText(handle, `nodelist.node.${position}.ring0_addr`) ?? '';
-  const isLocal = readNumber(handle, 'nodelist.local_node_pos') === position;
-  const fallback = isIP(address) === 0 ? address : isLocal ? hostname() : `node${id}`;
-  const votes = readNumber(handle, `nodelist.node.${position}.quorum_votes`) ?? 1;
-  return { id: nodeId(String(id)), name: nodeName(name ?? fallback), votes };
+function readNode(handle: unknown, position: number): CorosyncConfiguration['nodes'][number] | undefined {
+  const prefix = `nodelist.node.${position}`;
+  const address = readText(handle, `${prefix}.ring0_addr`);
+  const clearsHighBit = readText(handle, 'totem.clear_node_high_bit') === 'yes';
+  const number = readNumber(handle, `${prefix}.nodeid`) ?? deriveNodeId(address ?? '', { clearsHighBit });
+  if (number === undefined) return undefined;
+  const id = nodeId(String(number));
+  const name = findConfiguredName({ name: readText(handle, `${prefix}.name`), address });
+  return {
+    id,
+    name: name ?? createPlaceholder(id),
+    votes: readNumber(handle, `${prefix}.quorum_votes`) ?? 1,
+  };
 }
 
 /** Numbers N of the keys `nodelist.node.N.…`, which may have gaps. */

@@ -109,6 +109,11 @@ export class ClusterLayer {
     this.#resend();
   }
 
+  /** The node has left the cluster in order. */
+  leave(): void {
+    this.#transmit({ kind: 'farewell' });
+  }
+
   end(): void {
     this.#process.end();
     this.#parts.network.disconnect(this.#parts.index);

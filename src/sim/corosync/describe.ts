@@ -18,6 +18,7 @@ export function describeLayerEvent(event: Event<unknown>): string | undefined {
     case 'connected':
       return `connected as ${event.self}`;
     case 'disconnected':
+    case 'reconfigured':
       return event.kind;
     case 'send':
     case 'tick':
@@ -45,6 +46,7 @@ function describeFrame(frame: ProcessFrame<unknown>, from: string): string | und
     case 'exclude':
       return `exclude ${frame.process}${from}`;
     case 'payload':
+    case 'farewell':
     case 'alive':
       return undefined;
   }

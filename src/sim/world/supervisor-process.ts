@@ -266,6 +266,7 @@ const PERFORMERS: Performers = {
   log: () => {},
   exit: (process, node, { outcome }) => {
     assert(node.supervisor === process, 'an ended process cannot exit');
+    if (outcome === 'stopped') process.layer.leave();
     node.endSupervisor(outcome === 'stopped');
   },
   panic: (_process, node) => node.reset(),

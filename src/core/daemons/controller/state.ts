@@ -207,6 +207,8 @@ export interface DcState {
   readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
   readonly notBefore: Instant;
+  /** This DC has added the nodes of the node list to the CIB. */
+  readonly hasAddedListedNodes: boolean;
   /** The scheduler does not run until the attributes of these nodes have changed, or until this time. */
   readonly awaitedFailCount: { readonly nodes: readonly NodeName[]; readonly until: Instant } | undefined;
   /** When to retry a write that was refused. */
@@ -320,6 +322,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   nodesToWipe: new Set(),
   transitionRequest: 'a new DC was elected',
   notBefore: now,
+  hasAddedListedNodes: false,
   lastTransition: 0,
   followUps: 0,
   hasUnplannedStop: false,

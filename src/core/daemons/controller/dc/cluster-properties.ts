@@ -1,4 +1,4 @@
-/** The DC writes properties of the whole cluster: its DC, its quorum, versions, and the list of nodes. */
+/** The DC writes properties of the whole cluster: its DC, its quorum and versions. */
 import { sectionOf } from '../../../cib/sections.ts';
 import { BUILD, PACEMAKER_VERSION } from '../../../model/version.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
@@ -8,7 +8,7 @@ import { type Turn, writeClusterState } from '../turn.ts';
 export function writeClusterProperties(turn: Turn): boolean {
   const { cib } = turn.state;
   if (cib === undefined) return false;
-  return [writeRootAttributes(turn, cib), writeProperties(turn, cib), writeNodes(turn, cib)].includes(true);
+  return [writeRootAttributes(turn, cib), writeProperties(turn, cib)].includes(true);
 }
 
 function writeRootAttributes(turn: Turn, cib: XmlElement): boolean {
@@ -39,21 +39,5 @@ function writeProperties(turn: Turn, cib: XmlElement): boolean {
   );
   const input = element('crm_config', {}, [element('cluster_property_set', { id: PROPERTY_SET_ID }, pairs)]);
   writeClusterState(turn, { operation: 'modify', section: 'crm_config', input, allowCreate: true });
-  return true;
-}
-
-/** Adds peers that are missing in the configuration, so that attributes can be set for them. */
-function writeNodes(turn: Turn, cib: XmlElement): boolean {
-  const section = sectionOf(cib, 'nodes');
-  const missing = [...turn.state.view.peers].flatMap(name => {
-    const id = turn.state.view.members.get(name);
-    const entry = section === undefined ? undefined : child(section, 'node', id);
-    return id === undefined || (entry !== undefined && attribute(entry, 'uname') === name)
-      ? []
-      : [element('node', { id, uname: name })];
-  });
-  if (missing.length === 0) return false;
-  const input = element('nodes', {}, missing);
-  writeClusterState(turn, { operation: 'modify', section: 'nodes', input, allowCreate: true });
   return true;
 }

@@ -27,6 +27,7 @@ import { dispatchAction } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins } from './joins.ts';
 import { limitsFor } from './limits.ts';
+import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts } from './results.ts';
@@ -63,7 +64,11 @@ function prepareCib(turn: Turn): boolean {
   if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
   if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
   if (deleteOutdatedNodeStates(turn, cib)) return false;
-  const haveWritten = [writeClusterProperties(turn), writeNodeStates(turn)].includes(true);
+  // Node states are found by the ids and names of the entries.
+  const haveWritten = [
+    writeClusterProperties(turn),
+    writeNodeEntries(turn, cib) || writeNodeStates(turn),
+  ].includes(true);
   return !haveWritten && !isAnyNodeJoining;
 }
 

@@ -1,0 +1,98 @@
+/**
+ * The DC makes the CIB's nodes follow the cluster layer (`core/cluster/node-identity.ts`). Invariants:
+ *
+ * 1. Each peer has an entry with its id and name. No other entry or `node_state` has the id or the name of a member.
+ * 2. A new DC adds the nodes of the node list that were never seen, so that they get start-up fencing. A node that is added
+ *    to the list later is not fenced while the administrator sets it up.
+ * 3. A node that is not a member does not replace one that may still run resources.
+ */
+import { listClusterNodes, listNodeStates, type NodeEntry } from '../../../cib/cluster-nodes.ts';
+import { isNamed } from '../../../cluster/node-identity.ts';
+import { findNodeByName, isSameNodeName } from '../../../model/names.ts';
+import { attribute, element, type XmlElement } from '../../../xml/element.ts';
+import { quoteXPath } from '../../../xml/xpath/quote.ts';
+import { nodeStateOf } from '../node/history.ts';
+import type { ControllerState } from '../state.ts';
+import { log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+
+const overlaps = (left: NodeEntry, right: NodeEntry): boolean =>
+  left.id === right.id || isSameNodeName(left.name, right.name);
+const isEqual = (left: NodeEntry, right: NodeEntry): boolean =>
+  left.id === right.id && left.name === right.name;
+
+/** Returns whether anything had to be written. */
+export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
+  const { view, dcState } = turn.state;
+  const [entries, states] = [listClusterNodes(cib), listNodeStates(cib)];
+  const members = [...view.members].map(([name, id]) => ({ id, name }));
+  const listedNodes = dcState?.hasAddedListedNodes ? [] : selectListedNodes(turn.state, cib, members);
+  const nodes = [...members, ...listedNodes];
+  const missing = nodes.filter(
+    node =>
+      !entries.some(entry => isEqual(entry, node)) &&
+      (view.peers.has(node.name) ||
+        listedNodes.includes(node) ||
+        entries.some(entry => overlaps(entry, node))),
+  );
+  const isOutdated = (entry: NodeEntry) =>
+    nodes.some(node => overlaps(entry, node)) && !nodes.some(node => isEqual(entry, node));
+  const outdated = { nodes: entries.filter(isOutdated), status: states.filter(isOutdated) };
+  if (missing.length + outdated.nodes.length + outdated.status.length === 0) {
+    if (dcState?.hasAddedListedNodes === false) updateDcState(turn, { hasAddedListedNodes: true });
+    return false;
+  }
+  for (const entry of outdated.nodes) logReplacement(turn, entry, nodes);
+  for (const section of ['nodes', 'status'] as const)
+    for (const entry of outdated[section]) correctEntry(turn, section, entry, nodes);
+  if (missing.length > 0) {
+    const input = element(
+      'nodes',
+      {},
+      missing.map(({ id, name }) => element('node', { id, uname: name })),
+    );
+    writeClusterState(turn, { operation: 'modify', section: 'nodes', input, allowCreate: true });
+  }
+  return true;
+}
+
+function selectListedNodes(
+  { configuredNodes }: ControllerState,
+  cib: XmlElement,
+  members: readonly NodeEntry[],
+): readonly NodeEntry[] {
+  const expectedNodes = listNodeStates(cib).filter(({ id }) => {
+    const state = nodeStateOf(cib, id);
+    return state !== undefined && attribute(state, 'expected') === 'member';
+  });
+  const otherNodes = [...members, ...expectedNodes];
+  const entries = listClusterNodes(cib);
+  return configuredNodes
+    .filter(isNamed)
+    .flatMap(({ id, name }) => (id === undefined ? [] : [{ id, name }]))
+    .filter(({ name }) => findNodeByName(entries, name) === undefined)
+    .filter(node => !otherNodes.some(other => overlaps(other, node) && !isEqual(other, node)));
+}
+
+/** As in Pacemaker, attributes belong to the id: a new name keeps them, a new id does not. */
+function correctEntry(
+  turn: Turn,
+  section: 'nodes' | 'status',
+  { id }: NodeEntry,
+  nodes: readonly NodeEntry[],
+): void {
+  const name = nodes.find(node => node.id === id)?.name;
+  const tag = section === 'nodes' ? 'node' : 'node_state';
+  if (name === undefined) {
+    const parent = section === 'nodes' ? '/cib/configuration/nodes' : '/cib/status';
+    writeClusterState(turn, { operation: 'delete', xpath: `${parent}/${tag}[@id=${quoteXPath(id)}]` });
+  } else if (section === 'status') {
+    writeClusterState(turn, { operation: 'modify', section, input: element(tag, { id, uname: name }) });
+  }
+}
+
+function logReplacement(turn: Turn, { id, name }: NodeEntry, nodes: readonly NodeEntry[]): void {
+  const newName = nodes.find(node => node.id === id)?.name;
+  if (newName === undefined)
+    log(turn, 'warning', `${name} has a new id: deleting the entry with the id ${id}, and its attributes`);
+  else log(turn, 'notice', `the node with the id ${id} is now named ${newName}, and no longer ${name}`);
+}
