@@ -4,11 +4,13 @@ import { type Instant, instant, milliseconds } from '../core/base/time.ts';
 import type { DevicePlacement } from '../core/daemons/contract.ts';
 import type { FencingEnded } from '../core/daemons/daemon-messages.ts';
 import * as fencer from '../core/daemons/fencer/fencer.ts';
-import type { FencingAction } from '../core/messages/client.ts';
+import type { ClientReply, FencerRequest, FencingAction } from '../core/messages/client.ts';
 import type { ExecutorAction } from '../core/messages/executor.ts';
 import type { FencerMessage } from '../core/messages/fencer.ts';
 import { decodeFencerMessage, encodeFencerMessage } from '../core/messages/fencer-codec.ts';
+import { RETRY_PAUSE } from '../core/model/fence-parameters.ts';
 import { type NodeName, nodeId, nodeName } from '../core/model/names.ts';
+import { EXECUTION, type ExecutionStatus } from '../core/model/operation-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
@@ -18,8 +20,47 @@ const METADATA =
   '<resource-agent name="fence_x"><parameters><parameter name="plug"/></parameters><actions><action name="on"/>' +
   '<action name="off"/><action name="reboot"/><action name="list"/></actions></resource-agent>';
 
-/** For devices that have to unfence a node before it can use the shared disk. */
-const UNFENCING_METADATA = METADATA.replace('name="on"', 'name="on" automatic="1" on_target="1"');
+/** Other agents have `METADATA`. */
+const METADATA_BY_AGENT: Readonly<Record<string, string>> = {
+  fence_disk: METADATA.replace('name="on"', 'name="on" automatic="1" on_target="1"'),
+  fence_automatic: METADATA.replace('name="on"', 'name="on" automatic="1"'),
+  fence_on_target: METADATA.replace('name="on"', 'name="on" on_target="1"'),
+  fence_off_on_target: METADATA.replace('name="off"', 'name="off" on_target="1"'),
+  fence_no_on: METADATA.replace('<action name="on"/>', ''),
+  fence_no_reboot: METADATA.replace('<action name="reboot"/>', ''),
+  fence_no_metadata: '',
+};
+
+/** Defines a device that can fence all nodes, unless the parameters say otherwise. */
+export const defineDevice = (
+  id: string,
+  parameters: Readonly<Record<string, string>> = {},
+  agent = 'fence_x',
+): DevicePlacement[number] => ({
+  id,
+  agent,
+  parameters: { pcmk_host_list: 'n1 n2 n3 spare', ...parameters },
+});
+
+/** A CIB with these levels for the target, each a list of devices such as `a,b`. */
+export function formatTopology(target: string, ...levels: readonly string[]): string {
+  const elements = levels.map(
+    (devices, i) => `<fencing-level id="l${i}" target="${target}" index="${i + 1}" devices="${devices}"/>`,
+  );
+  return `<cib><configuration><nodes/><fencing-topology>${elements.join('')}</fencing-topology></configuration><status/></cib>`;
+}
+
+type ClientRequest = FencerRequest extends infer R
+  ? R extends FencerRequest
+    ? Omit<R, 'kind'>
+    : never
+  : never;
+
+interface Settings {
+  readonly devices?: DevicePlacement;
+  readonly cib?: string;
+  readonly nodes?: readonly string[];
+}
 
 const parse = (text: string): XmlElement => {
   const parsed = parseXml(text);
@@ -36,6 +77,8 @@ export class FencerCluster {
   readonly fencedWhileRunning: NodeName[] = [];
   /** The last result announced by each node. */
   readonly lastResults = new Map<NodeName, FencingEnded>();
+  readonly replies: ClientReply[] = [];
+  readonly metadata = { ...METADATA_BY_AGENT };
   nodes: NodeName[] = [];
   now: Instant = instant(1000);
   host = TEST_HOST;
@@ -44,15 +87,22 @@ export class FencerCluster {
   ];
   cib = parse('<cib><configuration><nodes/></configuration><status/></cib>');
 
-  constructor(settings: { devices?: DevicePlacement; cib?: string } = {}) {
+  constructor(settings: Settings = {}) {
     if (settings.devices !== undefined) this.devices = settings.devices;
     if (settings.cib !== undefined) this.cib = parse(settings.cib);
-    this.join(['n1', 'n2', 'n3']);
+    this.join(settings.nodes ?? ['n1', 'n2', 'n3']);
     for (const node of this.nodes) {
       this.feed(node, { kind: 'executor-connected' });
       this.feed(node, { kind: 'cib-changed', after: this.cib });
     }
     this.settle();
+  }
+
+  /** Changes the configuration: all nodes get these devices. */
+  configure(devices: DevicePlacement): void {
+    this.devices = devices;
+    this.cib = parse(formatXml(this.cib));
+    for (const node of this.nodes) this.feed(node, { kind: 'cib-changed', after: this.cib });
   }
 
   join(names: readonly string[]): void {
@@ -103,6 +153,7 @@ export class FencerCluster {
         return;
       }
       case 'reply':
+        this.replies.push(effect.reply);
         this.log.push(`${node} reply ${effect.reply.ok ? 'ok' : effect.reply.refusal}`);
         return;
       case 'announce':
@@ -116,7 +167,7 @@ export class FencerCluster {
 
   execute(node: NodeName, request: Extract<fencer.Effect, { kind: 'send-to-executor' }>['request']): void {
     if (request.kind === 'metadata') {
-      const xml = request.agent.type === 'fence_disk' ? UNFENCING_METADATA : METADATA;
+      const xml = this.metadata[request.agent.type] ?? METADATA;
       const reply = { kind: 'metadata', asker: 'fencer', request: request.request, xml } as const;
       this.feed(node, { kind: 'executor-reply', reply });
     } else if (request.kind === 'execute') {
@@ -157,15 +208,45 @@ export class FencerCluster {
     this.settle();
   }
 
-  /** Ends the agent that started first. */
-  finishAgent(exitStatus: number, output = ''): void {
+  /** Sends a request of root. */
+  sendRequest(node: string, request: ClientRequest): void {
+    const body = { kind: 'fencer', ...request } as FencerRequest;
+    const identity = { user: 'root', groups: [] };
+    this.feed(nodeName(node), { kind: 'client-request', client: 1, request: 1, identity, body });
+    this.settle();
+  }
+
+  /** Ends the agent that started first. If it gets another attempt, the time advances to that. */
+  finishAgent(exitStatus: number, output = '', status: ExecutionStatus = EXECUTION.done): void {
     const run = this.runningAgents.shift();
     assert.ok(run !== undefined, 'an agent runs');
     const times = { queuedAt: this.now, startedAt: this.now, endedAt: this.now };
-    const result = { result: 1, action: run.action, status: 0, exitStatus, output, ...times } as const;
+    const result = { result: 1, action: run.action, status, exitStatus, output, ...times } as const;
     if (this.nodes.includes(run.node))
       this.feed(run.node, { kind: 'executor-reply', reply: { kind: 'result', result } });
     this.settle();
+    const calls = this.states.get(run.node)?.agentCalls ?? [];
+    if (calls.some(({ phase, tries }) => phase.kind === 'delayed' && tries > 0))
+      this.advanceTo(this.now + RETRY_PAUSE);
+  }
+
+  /**
+   * Ends all agents until none runs, and returns their calls. An agent fails if its parameter `fails` has the action, and
+   * prints its parameter `prints`.
+   */
+  finishAllAgents(): string[] {
+    const calls: string[] = [];
+    for (let [run] = this.runningAgents; run !== undefined; [run] = this.runningAgents) {
+      const { operation, parameters } = run.action;
+      calls.push(this.listRunningAgents()[0] ?? '');
+      this.finishAgent(Number(parameters.fails?.split(' ').includes(operation) ?? false), parameters.prints);
+    }
+    return calls;
+  }
+
+  /** Removes the log, and returns its answers to the controllers and clients, such as `ok` and `no-device`. */
+  takeAnswers(): string[] {
+    return this.takeLog().flatMap(line => /^\S+ (?:outcome \d+|reply) (.*)/.exec(line)?.[1] ?? []);
   }
 
   listRunningAgents(): string[] {

@@ -127,6 +127,7 @@ export type DevicePlacement = readonly {
   readonly id: string;
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
+  readonly providesUnfencing?: true;
 }[];
 
 export type SupervisorEffect =

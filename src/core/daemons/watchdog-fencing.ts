@@ -1,18 +1,21 @@
 /**
- * Fencing by watchdog: a node that is lost resets itself, because `sbd` no longer feeds its watchdog. After
- * `fencing-watchdog-timeout` the other nodes may assume that it has.
+ * The options of fencing that the controller and the fencer read. Fencing by watchdog: a node that is lost resets itself,
+ * because `sbd` no longer feeds its watchdog. After `fencing-watchdog-timeout` the other nodes may assume that it has.
  */
 
-import { type Duration, type Instant, milliseconds } from '../base/time.ts';
+import { type Duration, milliseconds, seconds } from '../base/time.ts';
 import { unpackNvpairs } from '../cib/nvpairs.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { readConfiguredTargets } from '../model/fence-parameters.ts';
 import { parseDuration, parseInterval } from '../model/interval.ts';
 import { readClusterOption } from '../model/options/registry.ts';
-import type { XmlElement } from '../xml/element.ts';
+import { attribute, walk, type XmlElement } from '../xml/element.ts';
 import type { HostProperties } from './contract.ts';
+import type { DaemonEnv } from './daemon-messages.ts';
 import { ruleTime } from './host-clock.ts';
 
 const DISABLED = milliseconds(0);
+const DEFAULT_FENCING_TIMEOUT = seconds(60);
 
 /** Returns 0 if the option disables fencing by watchdog. A negative value means twice the watchdog timeout of `sbd`. */
 function parseWatchdogFencingTimeout(
@@ -23,11 +26,38 @@ function parseWatchdogFencingTimeout(
   return isAutomatic ? milliseconds(2 * watchdogTimeout) : (parseInterval(option ?? '') ?? DISABLED);
 }
 
-export function readWatchdogFencingTimeout(cib: XmlElement, now: Instant, host: HostProperties): Duration {
-  const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
+type Env = Pick<DaemonEnv, 'now' | 'host'>;
+
+function readOption(
+  cib: XmlElement | undefined,
+  name: 'fencing-timeout' | 'fencing-watchdog-timeout',
+  env: Env,
+): string | undefined {
+  const { values } = unpackNvpairs(cib && sectionOf(cib, 'crm_config'), {
     setName: 'cluster_property_set',
-    context: ruleTime({ now, host }),
+    context: ruleTime(env),
     firstSetId: 'cib-bootstrap-options',
   });
-  return parseWatchdogFencingTimeout(readClusterOption('fencing-watchdog-timeout', values), host);
+  return readClusterOption(name, values);
+}
+
+export const readWatchdogFencingTimeout = (cib: XmlElement, env: Env): Duration =>
+  parseWatchdogFencingTimeout(readOption(cib, 'fencing-watchdog-timeout', env), env.host);
+
+export const readFencingTimeout = (cib: XmlElement | undefined, env: Env): Duration =>
+  parseInterval(readOption(cib, 'fencing-timeout', env) ?? '') || DEFAULT_FENCING_TIMEOUT;
+
+/** A device with this agent restricts fencing by watchdog to its targets. */
+export const WATCHDOG_AGENT = 'fence_watchdog';
+
+/**
+ * The nodes that have a watchdog; empty if all have one. A device that is stopped or banned counts, too: the nodes that it
+ * leaves out still have no watchdog.
+ */
+export function readWatchdogTargets(cib: XmlElement, env: Env): readonly string[] {
+  const resources = sectionOf(cib, 'resources');
+  return (resources === undefined ? [] : [...walk(resources)])
+    .filter(resource => resource.name === 'primitive' && attribute(resource, 'type') === WATCHDOG_AGENT)
+    .map(device => unpackNvpairs(device, { setName: 'instance_attributes', context: ruleTime(env) }).values)
+    .flatMap(values => readConfiguredTargets(Object.fromEntries(values)));
 }

@@ -100,10 +100,10 @@ const FENCER_REQUEST = variants('operation', {
   }),
   /** An administrator confirms that the node is down. */
   confirm: record({ target: NODE }),
-  devices: record({ target: optional(NODE) }),
-  'query-device': record({ device: TEXT }),
+  devices: record({ target: optional(NODE), timeout: optional(DURATION) }),
+  'query-device': record({ device: TEXT, timeout: optional(DURATION) }),
   /** The reply has `<targets><target name/>…`. */
-  'list-targets': record({ device: TEXT }),
+  'list-targets': record({ device: TEXT, timeout: optional(DURATION) }),
   'register-device': record({ device: ELEMENT }),
   'remove-device': record({ device: TEXT }),
   'register-level': record({ level: ELEMENT }),

@@ -1,12 +1,11 @@
 /** Encodes messages of the fencers as XML, with Pacemaker's names where they exist. */
-import { instant, milliseconds } from '../base/time.ts';
+import { type Duration, instant, milliseconds } from '../base/time.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../xml/element.ts';
 import type { FencingAction } from './client.ts';
-import type { FencerMessage, FencingEntry, FencingRefusal, OfferedDevice } from './fencer.ts';
+import type { FenceRun, FencerMessage, FencingEntry, FencingRefusal, OfferedDevice } from './fencer.ts';
 
 const ROOT = 'stonith_command';
-const ACTIONS: readonly FencingAction[] = ['on', 'off', 'reboot'];
 const REFUSALS: readonly FencingRefusal[] = ['no-device', 'timeout', 'failed'];
 
 export function encodeFencerMessage(message: FencerMessage): XmlElement {
@@ -18,6 +17,7 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         st_target: message.target,
         st_device_action: message.action,
         st_clientname: message.client,
+        st_timeout: message.timeout,
       });
     case 'merge':
       return element(ROOT, {
@@ -28,7 +28,7 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
     case 'offer':
       return element(
         ROOT,
-        { st_op: 'st_query_reply', st_remote_op: message.id },
+        { st_op: 'st_query_reply', st_remote_op: message.id, st_partial: message.isPartial },
         message.devices.map(encodeOffer),
       );
     case 'run':
@@ -41,6 +41,7 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         st_target: message.target,
         st_device_action: message.action,
         st_timeout: message.timeout,
+        st_max_wait: message.maxWait,
         st_delay: message.delay,
         st_requested_action: message.requestedAction,
         st_clientname: message.client,
@@ -52,6 +53,7 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         st_remote_op: message.id,
         st_call_id: message.run,
         st_ok: message.ok,
+        st_refusal: message.refusal,
         st_output: message.reason,
       });
     case 'result':
@@ -68,6 +70,7 @@ const encodeOffer = ({
   verified,
   priority,
   unfencesAutomatically,
+  staysOff,
   timeouts,
   delay,
 }: OfferedDevice): XmlElement =>
@@ -76,6 +79,7 @@ const encodeOffer = ({
     st_monitor_verified: verified,
     priority,
     st_required: unfencesAutomatically,
+    st_stays_off: staysOff,
     st_delay_max: delay,
     st_on_timeout: timeouts.on,
     st_off_timeout: timeouts.off,
@@ -101,29 +105,24 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
   const id = readText(from, 'st_remote_op');
   switch (attribute(from, 'st_op')) {
     case 'st_query':
-      return { kind: 'request', id, ...readTarget(from), client: readText(from, 'st_clientname') };
+      return {
+        kind: 'request',
+        id,
+        ...readTarget(from),
+        client: readText(from, 'st_clientname'),
+        ...readOptionalDuration(from, 'st_timeout', 'timeout'),
+      };
     case 'st_op_relay':
       return { kind: 'merge', id, into: readText(from, 'st_remote_op_relay') };
     case 'st_query_reply':
-      return { kind: 'offer', id, devices: childrenNamed(from, 'st_device_id').map(decodeOffer) };
-    case 'st_fence': {
-      const { target, action } = readTarget(from);
       return {
-        kind: 'run',
+        kind: 'offer',
         id,
-        run: readNumber(from, 'st_call_id'),
-        peer: readNodeName(from, 'st_delegate'),
-        device: readText(from, 'st_device_id'),
-        target,
-        action,
-        timeout: milliseconds(readNumber(from, 'st_timeout')),
-        delay: readNumber(from, 'st_delay'),
-        // Earlier releases do not send it.
-        requestedAction: (attribute(from, 'st_requested_action') ?? action) as FencingAction,
-        client: readText(from, 'st_clientname'),
-        last: readBoolean(from, 'last'),
+        devices: childrenNamed(from, 'st_device_id').map(decodeOffer),
+        ...(readBoolean(from, 'st_partial') ? { isPartial: true } : {}),
       };
-    }
+    case 'st_fence':
+      return decodeRun(from, id);
     case 'st_fence_reply': {
       const run = readNumber(from, 'st_call_id');
       return {
@@ -131,6 +130,7 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
         id,
         run,
         ok: readBoolean(from, 'st_ok'),
+        ...readRefusal(from),
         ...readOptionalText(from, 'st_output', 'reason'),
       };
     }
@@ -149,25 +149,44 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
   }
 }
 
+function decodeRun(from: XmlElement, id: string): FenceRun {
+  const { target, action } = readTarget(from);
+  return {
+    kind: 'run',
+    id,
+    run: readNumber(from, 'st_call_id'),
+    peer: readNodeName(from, 'st_delegate'),
+    device: readText(from, 'st_device_id'),
+    target,
+    action,
+    timeout: milliseconds(readNumber(from, 'st_timeout')),
+    ...readOptionalDuration(from, 'st_max_wait', 'maxWait'),
+    delay: readNumber(from, 'st_delay'),
+    // Earlier releases do not send it.
+    requestedAction: (attribute(from, 'st_requested_action') ?? action) as FencingAction,
+    client: readText(from, 'st_clientname'),
+    last: readBoolean(from, 'last'),
+  };
+}
+
 function decodeOffer(from: XmlElement): OfferedDevice {
-  const timeouts: Partial<Record<FencingAction, ReturnType<typeof milliseconds>>> = {};
-  for (const action of ACTIONS) {
-    const timeout = attribute(from, `st_${action}_timeout`);
-    if (timeout !== undefined) timeouts[action] = milliseconds(Number(timeout));
-  }
   return {
     device: readText(from, 'id'),
     verified: readBoolean(from, 'st_monitor_verified'),
     priority: readNumber(from, 'priority'),
     unfencesAutomatically: readBoolean(from, 'st_required'),
-    timeouts,
+    ...(readBoolean(from, 'st_stays_off') ? { staysOff: true } : {}),
+    timeouts: {
+      ...readOptionalDuration(from, 'st_on_timeout', 'on'),
+      ...readOptionalDuration(from, 'st_off_timeout', 'off'),
+      ...readOptionalDuration(from, 'st_reboot_timeout', 'reboot'),
+    },
     delay: milliseconds(readNumber(from, 'st_delay_max')),
   };
 }
 
 function decodeEntry(from: XmlElement): FencingEntry {
   const delegate = attribute(from, 'st_delegate');
-  const refusal = REFUSALS.find(fencingRefusal => fencingRefusal === attribute(from, 'st_refusal'));
   return {
     id: readText(from, 'st_remote_op'),
     ...readTarget(from),
@@ -175,7 +194,7 @@ function decodeEntry(from: XmlElement): FencingEntry {
     client: readText(from, 'st_clientname'),
     ok: readBoolean(from, 'st_ok'),
     ...(delegate === undefined ? {} : { delegate: nodeName(delegate) }),
-    ...(refusal === undefined ? {} : { refusal }),
+    ...readRefusal(from),
     ...readOptionalText(from, 'st_output', 'reason'),
     completedAt: instant(readNumber(from, 'st_date')),
   };
@@ -198,4 +217,18 @@ function readOptionalText<K extends string>(
 ): Partial<Record<K, string>> {
   const value = attribute(from, key);
   return (value === undefined ? {} : { [as]: value }) as Partial<Record<K, string>>;
+}
+
+function readOptionalDuration<K extends string>(
+  from: XmlElement,
+  key: string,
+  as: K,
+): Partial<Record<K, Duration>> {
+  const isPresent = attribute(from, key) !== undefined;
+  return (isPresent ? { [as]: milliseconds(readNumber(from, key)) } : {}) as Partial<Record<K, Duration>>;
+}
+
+function readRefusal(from: XmlElement): { readonly refusal?: FencingRefusal } {
+  const refusal = REFUSALS.find(name => name === attribute(from, 'st_refusal'));
+  return refusal === undefined ? {} : { refusal };
 }

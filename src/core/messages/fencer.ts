@@ -29,6 +29,8 @@ const OFFERED_DEVICE = record({
   priority: number(),
   /** An unfencing needs all such devices. */
   unfencesAutomatically: BOOLEAN,
+  /** In a reboot with several devices, this one is not switched on again. */
+  staysOff: optional(BOOLEAN),
   /** Configured timeouts (`pcmk_off_timeout` …). Default: the timeout of the request. */
   timeouts: record({ on: optional(DURATION), off: optional(DURATION), reboot: optional(DURATION) }),
   /** Maximum delay of the device. */
@@ -61,11 +63,18 @@ export const FENCER_MESSAGE = variants('kind', {
     action: FENCING_ACTION,
     /** The client or daemon of the sender that requested the fencing. */
     client: TEXT,
+    /** For the actions `list` and `status` of devices that have no timeout for them. */
+    timeout: optional(DURATION),
   }),
   /** To all, from the node that requested `id`: it gets the result of the identical fencing `into`, which is pending. */
   merge: record({ id: TEXT, into: TEXT }),
   /** To the coordinator: the devices with which the sender can fence the target. */
-  offer: record({ id: TEXT, devices: list(OFFERED_DEVICE) }),
+  offer: record({
+    id: TEXT,
+    devices: list(OFFERED_DEVICE),
+    /** Agents of further devices still run. Another offer follows, and replaces this one. */
+    isPartial: optional(BOOLEAN),
+  }),
   /** To all: orders one peer to use one device. */
   run: record({
     id: TEXT,
@@ -76,6 +85,8 @@ export const FENCER_MESSAGE = variants('kind', {
     target: NODE,
     action: FENCING_ACTION,
     timeout: DURATION,
+    /** The time for which the run may wait for a busy device without a loss of its `timeout`. */
+    maxWait: optional(DURATION),
     /** Delay in addition to that of the device; negative: no delay at all. */
     delay: number(),
     /** The action and the client of the request: a peer that has joined since does not have it. */
@@ -85,7 +96,13 @@ export const FENCER_MESSAGE = variants('kind', {
     last: BOOLEAN,
   }),
   /** To all, from the peer that used the device. */
-  'run-result': record({ id: TEXT, run: COUNT, ok: BOOLEAN, reason: optional(TEXT) }),
+  'run-result': record({
+    id: TEXT,
+    run: COUNT,
+    ok: BOOLEAN,
+    refusal: optional(FENCING_REFUSAL),
+    reason: optional(TEXT),
+  }),
   result: record({ entry: FENCING_ENTRY }),
   /** To all, when a peer joins. */
   history: record({ entries: list(FENCING_ENTRY) }),
@@ -95,5 +112,6 @@ export type FencerMessage = TypeOf<typeof FENCER_MESSAGE>;
 
 type MessageOf<Kind extends FencerMessage['kind']> = Extract<FencerMessage, { readonly kind: Kind }>;
 export type FenceRequest = MessageOf<'request'>;
+export type FenceOffer = MessageOf<'offer'>;
 export type FenceRun = MessageOf<'run'>;
 export type FenceRunResult = MessageOf<'run-result'>;

@@ -19,6 +19,8 @@ export interface PlacedDevice {
   readonly id: string;
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
+  /** The meta-attribute `provides` is `unfencing`. */
+  readonly providesUnfencing?: true;
 }
 
 /**
@@ -58,6 +60,7 @@ function addDevices(resource: Resource, node: Node, devices: Map<string, PlacedD
     id,
     agent: resource.status.agent?.type ?? '',
     parameters: Object.fromEntries(getParameters(resource, node)),
+    ...(resource.meta.get('provides')?.toLowerCase() === 'unfencing' ? { providesUnfencing: true } : {}),
   });
 }
 

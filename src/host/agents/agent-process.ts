@@ -4,7 +4,7 @@ import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { signalGroup } from './process-records.ts';
 
-/** Limit for stdout and for stderr. Further output is discarded. */
+/** Default limit for stdout, and limit for stderr. Further output is discarded. */
 const MAX_OUTPUT_BYTES = 64 * 1024;
 /** Time to read the remaining output after the process has exited. */
 const OUTPUT_GRACE_MS = 20;
@@ -15,6 +15,7 @@ export interface Program {
   readonly environment: Readonly<Record<string, string>>;
   /** Text for standard input. Default: none. */
   readonly input?: string;
+  readonly maxOutputBytes?: number;
   /** Default: the account of this process. */
   readonly account?: { readonly uid: number; readonly gid: number };
 }
@@ -50,7 +51,7 @@ export class AgentProcess {
     const startWithNode = () => startProcess(program, error => setImmediate(() => failed(error)));
     const child = spawner === undefined ? startWithNode() : spawner.start(program, startWithNode);
     this.#process = child;
-    this.#stdout = new OutputBuffer(child?.stdout);
+    this.#stdout = new OutputBuffer(child?.stdout, program.maxOutputBytes);
     this.#stderr = new OutputBuffer(child?.stderr);
     if (child === undefined) return;
     // A write error only means that the program did not read its input. Its exit status decides.
@@ -136,10 +137,10 @@ class OutputBuffer {
   readonly #chunks: Buffer[] = [];
   #size = 0;
 
-  constructor(stream: Readable | null | undefined) {
+  constructor(stream: Readable | null | undefined, maxBytes = MAX_OUTPUT_BYTES) {
     this.#stream = stream;
     stream?.on('data', (chunk: Buffer) => {
-      const space = MAX_OUTPUT_BYTES - this.#size;
+      const space = maxBytes - this.#size;
       if (space <= 0) return;
       const part = chunk.length > space ? chunk.subarray(0, space) : chunk;
       this.#chunks.push(part);

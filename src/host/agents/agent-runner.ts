@@ -37,6 +37,9 @@ interface RunningAction {
   kill(signal: 'TERM' | 'KILL'): void;
 }
 
+/** The `list` of a large hypervisor is long. The limit is Pacemaker's. */
+const MAX_FENCE_OUTPUT_BYTES = 10 * 1024 * 1024;
+
 export class AgentRunner {
   readonly #options: AgentRunnerOptions;
   readonly #environmentSettings: EnvironmentSettings;
@@ -131,7 +134,13 @@ export class AgentRunner {
         const input = formatFenceInput(action, { ...parameters, ...plugin });
         // The library of fence agents then leaves all timeouts to the cluster.
         const service = { PCMK_service: 'pacemaker-fenced' };
-        return { path: program, arguments: [], environment: { ...environment, ...service }, input };
+        return {
+          path: program,
+          arguments: [],
+          environment: { ...environment, ...service },
+          input,
+          maxOutputBytes: MAX_FENCE_OUTPUT_BYTES,
+        };
       }
     }
   }

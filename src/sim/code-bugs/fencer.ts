@@ -2,7 +2,7 @@ import { createBugs } from './code-bug.ts';
 
 export const FENCER_BUGS = [
   ...createBugs(
-    { file: 'daemons/fencer/topology.ts', test: 'daemons/fencer/fencer.test.ts' },
+    { file: 'daemons/fencer/topology.ts', test: 'daemons/fencer/topology.test.ts' },
     {
       'last-level-first': [
         'the levels of the fencing topology are tried in the wrong order',
@@ -42,7 +42,7 @@ export const FENCER_BUGS = [
     },
   ),
   ...createBugs(
-    { file: 'daemons/fencer/self-fencing.ts', test: 'daemons/fencer/fencer.test.ts' },
+    { file: 'daemons/fencer/self-fencing.ts', test: 'daemons/fencer/self-fencing.test.ts' },
     {
       'watchdog-not-awaited': [
         'a node counts as fenced before its watchdog has reset it',
@@ -62,6 +62,10 @@ export const FENCER_BUGS = [
     },
   ),
   ...createBugs(
+    { file: 'model/fence-parameters.ts', test: 'daemons/fencer/agent-calls.test.ts' },
+    { 'single-try': ['a fence device is tried once', "_retries`] ?? '2'", "_retries`] ?? '1'"] },
+  ),
+  ...createBugs(
     { file: 'daemons/fencer/device.ts', test: 'daemons/fencer/device.test.ts' },
     {
       'target-list-forever': [
@@ -71,24 +75,23 @@ export const FENCER_BUGS = [
       ],
       'node-name-as-port': [
         'the agent gets the name of the node instead of its port',
-        '[targetParameter]: readHostMap(device.parameters).get(target) ?? target }',
-        '[targetParameter]: target }',
+        '[name]: readPort(device.parameters, target) }',
+        '[name]: target }',
       ],
       'configured-port-replaced': [
         'a configured port is replaced by the name of the target',
-        'lookUp(parameters, targetParameter) !== undefined',
+        'lookUp(configured, key) !== undefined',
         'false',
       ],
       'reboot-by-missing-action': [
         'an agent without the action reboot gets it',
-        "action !== 'reboot' || (getMetadata",
-        'true || (getMetadata',
+        "action === 'reboot' && !getMetadata",
+        'false && !getMetadata',
       ],
-      'single-try': ['a fence device is tried once', '_retries`] ?? 2', '_retries`] ?? 1'],
       'delay-of-other-node': [
         'pcmk_delay_base of one node delays the fencing of another',
-        '([, node]) => node === target,',
-        '() => true,',
+        'isSameNodeName(node, target)',
+        'true',
       ],
     },
   ),
@@ -102,7 +105,7 @@ export const FENCER_BUGS = [
       ],
       'one-unfencing-device': [
         'a node is unfenced by one of several disks',
-        "action === 'on' ? addAutomaticDevices(attempts, offers) : attempts",
+        "action === 'on' ? addAutomaticDevices(attempts, offered) : attempts",
         'attempts',
       ],
       'power-on-too-early': [
@@ -117,12 +120,12 @@ export const FENCER_BUGS = [
       ],
       'target-fences-itself': [
         'the target is selected to fence itself',
-        'Number(left.peer === target) - Number(right.peer === target)',
-        'Number(right.peer === target) - Number(left.peer === target)',
+        'Number(isSameNodeName(left.peer, target)) - Number(isSameNodeName(right.peer, target))',
+        'Number(isSameNodeName(right.peer, target)) - Number(isSameNodeName(left.peer, target))',
       ],
       'failed-peer-again': [
         'a peer whose device has failed is selected again',
-        ' || plan.triedPeers.includes(peer)',
+        '.filter(({ peer }) => !hasFailed(peer))',
         '',
       ],
     },

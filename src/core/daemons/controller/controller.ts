@@ -251,7 +251,8 @@ function handleCibChange(
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
   const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
   updateState(turn, { cib: after, options });
-  if (haveOptionsChanged) checkWatchdog(turn, after);
+  if (haveOptionsChanged || sectionOf(before, 'resources') !== sectionOf(after, 'resources'))
+    checkWatchdog(turn, after);
   if (isFirst) announceNode(turn);
   if (turn.state.dcState !== undefined) handleCibChanges(turn, findCibChanges(before, after));
 }

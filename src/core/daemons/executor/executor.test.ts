@@ -217,6 +217,46 @@ test('a fence device is active where the cluster started it, and is stopped with
   ]);
 });
 
+const createDeviceAction = (operation: string, changes: Partial<ExecutorAction> = {}) =>
+  execute(
+    createAction(1, operation, {
+      resource: 'fence',
+      agent: { standard: 'stonith', type: 'fence_x' },
+      ...changes,
+    }),
+  );
+
+test('the monitor of a fence device is repeated after a second, within pcmk_monitor_retries and pcmk_monitor_timeout', () => {
+  const parameters = {
+    pcmk_monitor_action: 'status',
+    pcmk_monitor_retries: '3',
+    pcmk_monitor_timeout: '100',
+  };
+  const bench = new ExecutorBench();
+  bench.request(createDeviceAction('start', { parameters }));
+  bench.advanceTo(60_000);
+  bench.exit(1, 1);
+  bench.advanceTo(60_999);
+  assert.deepEqual(bench.takeLog(), ['spawn 1 fence status']);
+  bench.advanceTo(61_000);
+  bench.exit(2, 1);
+  bench.advanceTo(101_999);
+  bench.exit(3, 1);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 fence status', 'spawn 3 fence status', 'result 1 start 0/1']);
+});
+
+test('a call of the fencer is not repeated, and neither is a monitor of a fence device that is stopped meanwhile', () => {
+  const bench = new ExecutorBench();
+  bench.request(createDeviceAction('monitor', { asker: 'fencer' }));
+  bench.exit(1, 1);
+  bench.request(createDeviceAction('monitor', { interval: milliseconds(60_000) }));
+  bench.exit(2, 1);
+  bench.request(createDeviceAction('stop', { call: 2 }));
+  bench.advanceTo(5000);
+  const log = ['spawn 1 fence monitor', 'result 1 monitor 0/1', 'spawn 2 fence monitor', 'result 2 stop 0/0'];
+  assert.deepEqual(bench.takeLog(), log);
+});
+
 test('one run of the agent answers all requests for its metadata', () => {
   const bench = new ExecutorBench();
   const requestMetadata = (request: number) =>

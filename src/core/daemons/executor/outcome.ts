@@ -4,6 +4,7 @@
  */
 import type { Duration } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
+import { readAgentAction } from '../../model/fence-parameters.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../model/operation-status.ts';
 import type { SpawnFailure } from '../contract.ts';
 
@@ -33,7 +34,7 @@ export function translateOperation({ agent, operation, asker, parameters }: Exec
   if (isService(agent.standard) && operation === 'monitor') return 'status';
   if (agent.standard !== 'stonith' || asker === 'fencer') return operation;
   return operation === 'start' || operation === 'monitor'
-    ? (parameters.pcmk_monitor_action ?? 'monitor')
+    ? readAgentAction(parameters, 'monitor')
     : operation;
 }
 

@@ -1,6 +1,12 @@
 /** One run of an agent, from its start to its end, timeout or cancellation. */
-import { addDuration, seconds } from '../../base/time.ts';
-import { selectAgentParameters } from '../../model/fence-parameters.ts';
+import { addDuration, type Duration, durationBetween, seconds } from '../../base/time.ts';
+import type { ExecutorAction } from '../../messages/executor.ts';
+import {
+  RETRY_PAUSE,
+  readActionTimeout,
+  selectAgentParameters,
+  shouldRetry,
+} from '../../model/fence-parameters.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId } from '../contract.ts';
 import { recordActionEnd, recordActionStart } from './active-resources.ts';
@@ -28,21 +34,27 @@ const DEFAULT_TIMEOUT = seconds(20);
 /** Time between TERM and KILL, and between KILL and the end of waiting for the process. */
 const SIGNAL_TIMEOUT = seconds(2);
 
+/** The start and the monitor of a fence device both run the agent's `monitor`. The fencer repeats its own calls itself. */
+const isDeviceMonitor = ({ agent, asker }: ExecutorAction): boolean =>
+  agent.standard === 'stonith' && asker !== 'fencer';
+
+const getTimeout = (action: ExecutorAction): Duration =>
+  (isDeviceMonitor(action) && readActionTimeout(action.parameters, 'monitor')) ||
+  action.timeout ||
+  DEFAULT_TIMEOUT;
+
 export function startRun(turn: Turn, queue: string, { action, queuedAt }: QueuedAction): void {
+  recordActionStart(turn, action);
+  const deadline = addDuration(turn.now, getTimeout(action));
+  spawnAgent(turn, { kind: 'action', queue, action, queuedAt, startedAt: turn.now, deadline });
+}
+
+function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
+  const { queue, action } = run;
   const effect = turn.state.nextEffect;
   turn.state = { ...turn.state, nextEffect: effect + 1 };
-  const timeout = action.timeout > 0 ? action.timeout : DEFAULT_TIMEOUT;
-  setRun(turn, {
-    kind: 'action',
-    effect,
-    queue,
-    action,
-    queuedAt,
-    startedAt: turn.now,
-    deadline: addDuration(turn.now, timeout),
-  });
+  setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
-  recordActionStart(turn, action);
   turn.effects.push({
     kind: 'spawn',
     effect,
@@ -56,11 +68,50 @@ export function startRun(turn: Turn, queue: string, { action, queuedAt }: Queued
 
 /** `errorOutput`: what the agent printed to standard error. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
+  if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
   const outcome = getFinalOutcome(run, agentOutcome);
   if (outcome !== undefined) recordOutcome(turn, run, outcome, errorOutput);
 }
+
+/** Returns whether the failed monitor of a fence device gets another attempt. */
+function pauseForRetry(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): boolean {
+  const { action, ending, tries = 1 } = run;
+  if (!isDeviceMonitor(action) || ending !== undefined || outcome.exitStatus === OCF.ok) return false;
+  const timeout = getTimeout(action);
+  const timeLeft = durationBetween(turn.now, run.deadline);
+  if (
+    !shouldRetry(action.parameters, 'monitor', {
+      tries,
+      status: outcome.status,
+      elapsed: timeout - timeLeft,
+      timeout,
+    })
+  )
+    return false;
+  logActionRun(turn, run, outcome, errorOutput);
+  setRun(turn, {
+    ...run,
+    tries: tries + 1,
+    retryTimeout: timeLeft,
+    deadline: addDuration(turn.now, RETRY_PAUSE),
+  });
+  return true;
+}
+
+type PausedRun = ActionRun & { readonly retryTimeout: Duration };
+
+function endPause(turn: Turn, { retryTimeout, ...run }: PausedRun): void {
+  if (run.ending !== undefined) {
+    endRun(turn, run, CANCELLED);
+    return;
+  }
+  deleteRun(turn, run.effect);
+  spawnAgent(turn, { ...run, deadline: addDuration(turn.now, retryTimeout) });
+}
+
+const isPaused = (run: Run): run is PausedRun => run.kind === 'action' && run.retryTimeout !== undefined;
 
 function releaseQueue(turn: Turn, name: string, effect: EffectId): void {
   const { running, ...queue } = getQueue(turn.state, name);
@@ -73,7 +124,7 @@ function getFinalOutcome({ action, ending }: ActionRun, outcome: Outcome): Outco
     case undefined:
       return outcome;
     case 'timeout':
-      return createTimeout(action.timeout > 0 ? action.timeout : DEFAULT_TIMEOUT);
+      return createTimeout(getTimeout(action));
     case 'cancelled':
       return CANCELLED;
     case 'dropped':
@@ -118,7 +169,8 @@ export function endRunEarly(turn: Turn, run: Run, reason: Ending['reason']): voi
     setRun(turn, { ...run, ending: { ...run.ending, reason } });
     return;
   }
-  sendSignal(turn, run, { reason, signal: 'TERM' });
+  if (isPaused(run)) setRun(turn, { ...run, ending: { reason, signal: 'TERM' }, deadline: turn.now });
+  else sendSignal(turn, run, { reason, signal: 'TERM' });
 }
 
 function sendSignal(turn: Turn, run: Run, ending: Ending): void {
@@ -130,7 +182,8 @@ function sendSignal(turn: Turn, run: Run, ending: Ending): void {
 export function enforceTimeouts(turn: Turn): void {
   for (const run of turn.state.runs.values()) {
     if (run.deadline > turn.now) continue;
-    if (run.ending === undefined) sendSignal(turn, run, { reason: 'timeout', signal: 'TERM' });
+    if (isPaused(run)) endPause(turn, run);
+    else if (run.ending === undefined) sendSignal(turn, run, { reason: 'timeout', signal: 'TERM' });
     else if (run.ending.signal === 'TERM') sendSignal(turn, run, { ...run.ending, signal: 'KILL' });
     else abandonRun(turn, run);
   }
@@ -148,7 +201,7 @@ function abandonRun(turn: Turn, run: Run): void {
   });
   if (run.kind === 'metadata') finishMetadataRun(turn, run, undefined, 'timed out');
   else if (run.kind === 'alert') reportAlert(turn, run, { succeeded: false, outcome: 'timed out' });
-  else endRun(turn, run, createTimeout(run.action.timeout));
+  else endRun(turn, run, createTimeout(getTimeout(run.action)));
 }
 
 function describeRun(run: Run): string {

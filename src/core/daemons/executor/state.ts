@@ -1,5 +1,5 @@
 /** State of the executor; see `executor.ts` for its invariants. */
-import type { Instant } from '../../base/time.ts';
+import type { Duration, Instant } from '../../base/time.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import type { AgentReference, EffectId, ExecutorEffect } from '../contract.ts';
 
@@ -68,6 +68,10 @@ export type Run = {
       readonly queue: string;
       readonly action: ExecutorAction;
       readonly queuedAt: Instant;
+      /** For the monitor of a fence device: the number of this attempt. Default: 1. */
+      readonly tries?: number;
+      /** Present while no process runs between two attempts: the timeout of the next one, which starts at `deadline`. */
+      readonly retryTimeout?: Duration;
     }
   | { readonly kind: 'metadata'; readonly agent: AgentReference }
   | { readonly kind: 'alert'; readonly alert: AlertCall }

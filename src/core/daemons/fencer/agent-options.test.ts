@@ -124,7 +124,7 @@ const CASES: readonly (readonly [agent: string, FencingAction, Parameters, optio
     'fence_ipmilan',
     'reboot',
     { plug: '7', method: 'cycle', timeout: '5' },
-    'action=reboot method=cycle nodename=n1 plug=7 port=n1 timeout=5',
+    'action=reboot method=cycle nodename=n1 plug=7 timeout=5',
   ],
 ];
 

@@ -1,120 +1,158 @@
 /** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
 
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
-import type { FenceRunResult, FencingRefusal, OfferedDevice } from '../../messages/fencer.ts';
+import type { FenceOffer, FenceRunResult } from '../../messages/fencer.ts';
 import type { NodeName } from '../../model/names.ts';
 import { hostNow } from '../host-clock.ts';
+import { addTimeoutMargin } from './agent-calls.ts';
 import { WATCHDOG_DEVICE } from './device.ts';
+import { OFFER_INTERVAL } from './device-queries.ts';
 import * as planning from './plan.ts';
 import { startSelfFencing } from './self-fencing.ts';
-import type { CoordinatedFencing, FencingOperation, SelfFencing } from './state.ts';
+import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
 import { findLevels } from './topology.ts';
-import { multicast, type Turn, updateState, withoutKey } from './turn.ts';
+import { getDefaultTimeout, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
-/** Time for offers. The offer of the target is needed only if no other peer has a device. */
+/** Time for the first offer of a peer. */
 const OFFER_TIMEOUT = seconds(10);
-/** A peer may exceed the timeout of its device by this factor, as in Pacemaker. */
-const TIMEOUT_FACTOR = 1.2;
 
 export function startFencing(turn: Turn, { id }: FencingOperation): void {
-  const fencing = {
-    id,
-    offers: new Map(),
-    offersUntil: addDuration(turn.env.now, OFFER_TIMEOUT),
-    runCount: 0,
-  };
-  updateState(turn, { coordinated: new Map(turn.state.coordinated).set(id, fencing) });
+  const until = addDuration(turn.env.now, OFFER_TIMEOUT);
+  const awaitedOffers = new Map(turn.state.peers.map(peer => [peer, until]));
+  setFencing(turn, { id, offers: new Map(), awaitedOffers, runCount: 0 });
 }
 
-export function recordOffer(turn: Turn, id: string, from: NodeName, devices: readonly OfferedDevice[]): void {
+export function recordOffer(turn: Turn, from: NodeName, { id, devices, isPartial }: FenceOffer): void {
   const fencing = turn.state.coordinated.get(id);
   if (fencing === undefined) return;
-  setFencing(turn, { ...fencing, offers: new Map(fencing.offers).set(from, devices) });
+  const awaitedOffers = isPartial
+    ? new Map(fencing.awaitedOffers).set(
+        from,
+        addDuration(turn.env.now, milliseconds(OFFER_INTERVAL + OFFER_TIMEOUT)),
+      )
+    : withoutKey(fencing.awaitedOffers, from);
+  setFencing(turn, { ...fencing, offers: new Map(fencing.offers).set(from, devices), awaitedOffers });
 }
 
 /** Ignores results that arrive after the run has timed out. */
-export function recordRunResult(turn: Turn, { id, run, ok, reason }: FenceRunResult): void {
+export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: FenceRunResult): void {
   const fencing = turn.state.coordinated.get(id);
   if (fencing?.plan === undefined || fencing.currentRun === undefined || fencing.runCount !== run) return;
-  const { currentRun, ...rest } = fencing;
-  const plan = ok ? planning.completeStep(fencing.plan) : fencing.plan;
-  setFencing(turn, {
-    ...rest,
-    plan,
-    ...(ok ? { delegate: currentRun.peer } : {}),
-    ...(ok || reason === undefined ? {} : { lastReason: reason }),
-  });
+  const { currentRun, plan, ...rest } = fencing;
+  const delegate = currentRun.peer;
+  if (ok) {
+    setFencing(turn, { ...rest, delegate, plan: planning.completeStep(plan) });
+    return;
+  }
+  const failure = { refusal: refusal ?? 'failed', reason: reason ?? 'the agent failed' };
+  // After `no-device` the DC does not try again, so it must not hide a failure that may pass.
+  const lastFailure = refusal === 'no-device' ? (fencing.lastFailure ?? failure) : failure;
+  setFencing(turn, { ...rest, lastFailure, plan: planning.failStep(planning.excludePeer(plan, delegate)) });
 }
 
 export function advanceFencings(turn: Turn): void {
-  for (const fencing of turn.state.coordinated.values()) {
-    const operation = turn.state.operations.get(fencing.id);
-    if (operation === undefined)
-      updateState(turn, { coordinated: withoutKey(turn.state.coordinated, fencing.id) });
+  for (const { id } of turn.state.coordinated.values()) {
+    const operation = turn.state.operations.get(id);
+    const fencing = dropOverdueOffers(turn, id);
+    if (operation === undefined || fencing === undefined)
+      updateState(turn, { coordinated: withoutKey(turn.state.coordinated, id) });
     else if (fencing.plan === undefined) planFencing(turn, fencing, operation);
     else continueFencing(turn, { ...fencing, plan: fencing.plan }, operation);
   }
 }
 
+function dropOverdueOffers(turn: Turn, id: string): CoordinatedFencing | undefined {
+  const { coordinated, peers } = turn.state;
+  const fencing = coordinated.get(id);
+  if (fencing === undefined) return undefined;
+  const awaited = [...fencing.awaitedOffers].filter(
+    ([peer, until]) => until > turn.env.now && peers.includes(peer),
+  );
+  if (awaited.length < fencing.awaitedOffers.size)
+    setFencing(turn, { ...fencing, awaitedOffers: new Map(awaited) });
+  return turn.state.coordinated.get(id);
+}
+
+/** An unfencing needs all offers: any of them can have a device that unfences automatically. */
 function planFencing(turn: Turn, fencing: CoordinatedFencing, operation: FencingOperation): void {
-  if (!hasAllOffers(turn, fencing, operation)) return;
   const { target, action } = operation;
+  const awaited = [...fencing.awaitedOffers.keys()];
+  if (awaited.some(peer => action === 'on' || (peer !== target && !fencing.offers.has(peer)))) return;
   const levels = findLevels(target, turn.state.cib, turn.state.registeredLevels);
   const plan = planning.createPlan(action, fencing.offers, levels);
   continueFencing(turn, { ...fencing, plan }, operation);
 }
 
-function hasAllOffers(
-  { state, env }: Turn,
-  { offers, offersUntil }: CoordinatedFencing,
-  { target }: FencingOperation,
-): boolean {
-  if (offersUntil <= env.now) return true;
-  const missing = state.peers.filter(peer => !offers.has(peer));
-  if (missing.length === 0) return true;
-  const hasDevice = [...offers].some(([peer, devices]) => peer !== target && devices.length > 0);
-  return hasDevice && missing.every(peer => peer === target);
-}
-
 type PlannedFencing = CoordinatedFencing & { readonly plan: planning.Plan };
 
 function continueFencing(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
-  const { state, env } = turn;
-  const { selfFencing, currentRun } = fencing;
-  if (selfFencing !== undefined) {
-    continueSelfFencing(turn, { ...fencing, selfFencing }, operation);
-    return;
-  }
-  if (currentRun !== undefined) {
-    const { peer, until } = currentRun;
-    const isPeerLost = !state.peers.includes(peer);
-    if (!isPeerLost && until > env.now) return;
-    const { currentRun: _, ...rest } = fencing;
-    const reason = isPeerLost ? `${peer} left the cluster` : `no result from ${peer} in time`;
-    continueFencing(turn, { ...rest, lastReason: reason }, operation);
-    return;
-  }
-  if (planning.isDone(fencing.plan)) {
-    multicastResult(turn, fencing, operation, undefined);
-    return;
-  }
-  const step = planning.getCurrentStep(fencing.plan);
-  if (step === undefined || step.device === WATCHDOG_DEVICE) {
-    const selfFencing = startSelfFencing(turn, fencing, { ...operation, ...step });
-    if (selfFencing !== undefined)
-      setFencing(turn, { ...fencing, runCount: fencing.runCount + 1, selfFencing });
-    else if (step === undefined) reportFailure(turn, fencing, operation);
-    else continueFencing(turn, { ...fencing, plan: planning.failStep(fencing.plan) }, operation);
-    return;
-  }
-  const next = planning.selectPeer(fencing.plan, {
-    ...fencing,
-    peers: state.peers,
-    target: operation.target,
-  });
-  if (next === undefined)
-    continueFencing(turn, { ...fencing, plan: planning.failStep(fencing.plan) }, operation);
+  const { selfFencing, currentRun, plan } = fencing;
+  const step = planning.getCurrentStep(plan);
+  if (selfFencing !== undefined) continueSelfFencing(turn, { ...fencing, selfFencing }, operation);
+  else if (currentRun !== undefined) checkRun(turn, { ...fencing, currentRun }, operation);
+  else if (planning.isDone(plan)) multicastResult(turn, fencing, operation, undefined);
+  else if (step === undefined) endRound(turn, fencing, operation);
+  else if (step.device !== WATCHDOG_DEVICE) startStep(turn, fencing, operation, step);
+  else if (!tryWatchdog(turn, fencing, { ...operation, ...step }))
+    continueFencing(turn, { ...fencing, plan: planning.failStep(plan) }, operation);
+}
+
+/** Without a result the device may be intact, so another peer repeats the step. */
+function checkRun(
+  turn: Turn,
+  { currentRun: { peer, until }, ...fencing }: PlannedFencing & Required<Pick<PlannedFencing, 'currentRun'>>,
+  operation: FencingOperation,
+): void {
+  const isPeerLost = !turn.state.peers.includes(peer);
+  if (!isPeerLost && until > turn.env.now) return;
+  const lastFailure: Failure = isPeerLost
+    ? { refusal: 'failed', reason: `${peer} left the cluster` }
+    : { refusal: 'timeout', reason: `no result from ${peer} in time` };
+  continueFencing(
+    turn,
+    { ...fencing, lastFailure, plan: planning.excludePeer(fencing.plan, peer) },
+    operation,
+  );
+}
+
+function startStep(
+  turn: Turn,
+  fencing: PlannedFencing,
+  operation: FencingOperation,
+  step: planning.Step,
+): void {
+  const { plan, offers, awaitedOffers } = fencing;
+  const { target } = operation;
+  const next = planning.selectPeer(plan, { offers, peers: turn.state.peers, target });
+  // A level is not skipped, or left to the target, while a slow agent may still report the target.
+  const isOffered = [...offers].some(
+    ([peer, devices]) => peer !== target && devices.some(({ device }) => device === step.device),
+  );
+  const mayBeOffered = [...awaitedOffers.keys()].some(peer => peer !== next?.peer);
+  if (plan.levels !== undefined && !isOffered && mayBeOffered) setFencing(turn, fencing);
+  else if (next === undefined)
+    continueFencing(turn, { ...fencing, plan: planning.failStep(plan) }, operation);
   else orderRun(turn, fencing, operation, next);
+}
+
+/** Continues with other peers; when all offers are there, with the target itself; and finally with its watchdog. */
+function endRound(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
+  const participants = { offers: fencing.offers, peers: turn.state.peers, target: operation.target };
+  const hasAllOffers = fencing.awaitedOffers.size === 0;
+  const plan =
+    planning.startNextRound(fencing.plan, participants, { isLastResort: false }) ??
+    (hasAllOffers ? planning.startNextRound(fencing.plan, participants, { isLastResort: true }) : undefined);
+  if (plan !== undefined) continueFencing(turn, { ...fencing, plan }, operation);
+  else if (!hasAllOffers) setFencing(turn, fencing);
+  else if (!tryWatchdog(turn, fencing, operation)) reportFailure(turn, fencing, operation);
+}
+
+/** Returns whether the watchdog of the target can fence it. */
+function tryWatchdog(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): boolean {
+  const selfFencing = startSelfFencing(turn, fencing, operation);
+  if (selfFencing !== undefined)
+    setFencing(turn, { ...fencing, runCount: fencing.runCount + 1, selfFencing });
+  return selfFencing !== undefined;
 }
 
 function continueSelfFencing(
@@ -140,36 +178,32 @@ function continueSelfFencing(
 }
 
 function reportFailure(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
-  const { runCount, lastReason } = fencing;
-  if (runCount > 0)
-    multicastResult(turn, fencing, operation, {
-      refusal: 'failed',
-      reason: lastReason ?? 'all devices failed',
-    });
-  else
-    multicastResult(turn, fencing, operation, {
-      refusal: 'no-device',
-      reason: `no device can fence ${operation.target}`,
-    });
+  const { runCount, lastFailure } = fencing;
+  const { action, target } = operation;
+  const missingDevice: Failure =
+    runCount > 0
+      ? { refusal: 'failed', reason: `no level of ${target} has all its devices` }
+      : { refusal: 'no-device', reason: `no device can ${action === 'on' ? 'unfence' : 'fence'} ${target}` };
+  multicastResult(turn, fencing, operation, lastFailure ?? missingDevice);
 }
 
 function orderRun(
   turn: Turn,
   fencing: PlannedFencing,
   { id, target, action, client }: FencingOperation,
-  { peer, offered }: { readonly peer: NodeName; readonly offered: OfferedDevice },
+  { peer, offered }: planning.Candidate,
 ): void {
   const { plan, runCount } = fencing;
   const step = planning.getCurrentStep(plan);
   const request = turn.state.pendingRequests.get(id);
   if (step === undefined) return;
-  const timeout = milliseconds(offered.timeouts[step.action] ?? request?.timeout ?? seconds(60));
+  const timeout = offered.timeouts[step.action] || request?.timeout || getDefaultTimeout(turn);
+  const maxWait = timeout;
   const requestedDelay = request?.delay ?? 0;
   const delay = runCount === 0 || requestedDelay < 0 ? requestedDelay : 0;
-  const maxDuration = Math.max(delay, 0) + offered.delay + timeout * TIMEOUT_FACTOR + seconds(5);
+  const maxDuration = Math.max(delay, 0) + offered.delay + maxWait + addTimeoutMargin(timeout);
   setFencing(turn, {
     ...fencing,
-    plan: { ...plan, triedPeers: [...plan.triedPeers, peer] },
     runCount: runCount + 1,
     currentRun: { peer, until: addDuration(turn.env.now, milliseconds(maxDuration)) },
   });
@@ -182,16 +216,12 @@ function orderRun(
     target,
     action: step.action,
     timeout,
+    maxWait,
     delay,
     requestedAction: action,
     client,
     last: planning.isLastStep(plan),
   });
-}
-
-interface Failure {
-  readonly refusal: FencingRefusal;
-  readonly reason: string;
 }
 
 /** The result takes effect on all peers, this one included, when the message arrives. */

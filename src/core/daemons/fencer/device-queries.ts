@@ -1,164 +1,211 @@
-/** Queries for the devices of this node that can fence a target. Some need an answer of the device's agent first. */
-import { addDuration, milliseconds, seconds } from '../../base/time.ts';
+/**
+ * Queries for the devices of this node that can fence a target. Some need an answer of the device's agent first. Invariants:
+ *
+ * 1. A query waits for each agent as long as the device's timeout allows. Meanwhile the coordinator gets partial offers, so
+ *    that a slow device does not delay the others.
+ * 2. If `list` fails, the last successful list counts. Without `pcmk_host_check`, `status` is tried then, too.
+ */
+import { addDuration, type Duration, milliseconds, seconds } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
-import type { ExecutorResult } from '../../messages/executor.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
-import type { NodeName } from '../../model/names.ts';
-import { EXECUTION } from '../../model/operation-status.ts';
+import { readHostCheck } from '../../model/fence-parameters.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
+import { addAgentCall, type EndedCall } from './agent-calls.ts';
 import {
   canFence,
-  createAgentParameters,
   type Device,
   getDelayRange,
   getHostCheck,
-  getMetadata,
   getTimeout,
-  parseTargetList,
+  isInTargetList,
+  runsOnlyOnTarget,
+  staysOff,
   supportsAction,
+  unfencesAutomatically,
 } from './device.ts';
-import type { DeviceQuery } from './state.ts';
+import { isMetadataPending, requestMetadata } from './placement.ts';
+import type { DeviceCheck, DeviceQuery, TargetCheck } from './state.ts';
+import { parseTargetList } from './target-list.ts';
 import { isVerified } from './topology.ts';
-import { createNumber, getDevices, runAgent, type Turn, updateState } from './turn.ts';
+import { findDevice, getDefaultTimeout, getDevices, log, type Turn, updateState } from './turn.ts';
 
-/** After this time the query is answered without the devices whose agents have not answered. */
-const QUERY_TIMEOUT = seconds(8);
-const AGENT_TIMEOUT = seconds(20);
+/** Time between partial offers. Also the time to wait for the executor, the placement and the metadata. */
+export const OFFER_INTERVAL = seconds(8);
+const TARGET_LIST_LIFETIME = seconds(60);
 
-/** Exit status of an agent's `status` for a node that is off. The device can fence such a node, too. */
-const NODE_IS_OFF = 2;
+interface QueryRequest extends Pick<DeviceQuery, 'target' | 'action' | 'requester'> {
+  readonly timeout: Duration | undefined;
+}
 
-export function startDeviceQuery(
-  turn: Turn,
-  target: NodeName,
-  action: FencingAction,
-  requester: DeviceQuery['requester'],
-): void {
-  const until = addDuration(turn.env.now, QUERY_TIMEOUT);
-  const query: DeviceQuery = { target, action, requester, until, calls: new Map(), answers: new Map() };
+export function startDeviceQuery(turn: Turn, request: QueryRequest): void {
+  const query: DeviceQuery = {
+    ...request,
+    timeout: request.timeout || getDefaultTimeout(turn),
+    nextOfferAt: addDuration(turn.env.now, OFFER_INTERVAL),
+    checks: undefined,
+  };
   updateState(turn, { deviceQueries: [...turn.state.deviceQueries, query] });
+  requestMetadata(turn, 'missing');
+}
+
+/** A node was lost: the lists of targets are read while the DC decides about its fencing. */
+export function prepareTargetLists(turn: Turn, target: NodeName): void {
+  for (const device of turn.state.executorConnected ? getDevices(turn.state) : []) {
+    if (isMetadataPending(turn.state, device) || canFence(device, target, turn.env.now) !== 'unknown')
+      continue;
+    if (listChecks(device)[0] === 'list')
+      callAgent(turn, device, 'list', { target, timeout: getDefaultTimeout(turn) });
+  }
 }
 
 export function advanceDeviceQueries(turn: Turn): void {
-  const { deviceQueries } = turn.state;
+  const { deviceQueries, operations } = turn.state;
   if (deviceQueries.length === 0) return;
-  const pending: DeviceQuery[] = [];
-  for (const query of deviceQueries) {
-    const advanced = queryAgents(turn, query);
-    if (isPending(turn, advanced)) pending.push(advanced);
-    else answerQuery(turn, advanced);
-  }
+  const pending = deviceQueries
+    .filter(({ requester }) => requester.kind === 'client' || operations.has(requester.id))
+    .flatMap(query => advanceQuery(turn, query) ?? []);
   updateState(turn, { deviceQueries: pending });
 }
 
-function isPending({ state, env }: Turn, { until, calls, answers }: DeviceQuery): boolean {
-  if (until <= env.now) return false;
-  if (!state.placement.isComputed || !state.executorConnected) return true;
-  if (getDevices(state).some(({ agent }) => state.agents.get(agent) === 'requested')) return true;
-  return [...calls.keys()].some(device => !answers.has(device));
+/** Returns `undefined` when the query is answered. */
+function advanceQuery(turn: Turn, query: DeviceQuery): DeviceQuery | undefined {
+  const isOfferDue = query.nextOfferAt <= turn.env.now;
+  if (query.checks === undefined && !isOfferDue && !isPrepared(turn)) return query;
+  const checks = query.checks ?? startChecks(turn, query);
+  const isPartial = [...checks.values()].some(check => typeof check === 'object');
+  if (isPartial && !isOfferDue) return { ...query, checks };
+  const devices = getDevices(turn.state).filter(
+    ({ id }) => turn.state.executorConnected && checks.get(id) === true,
+  );
+  answerQuery(turn, query, { devices, isPartial });
+  return isPartial ? { ...query, checks, nextOfferAt: addDuration(turn.env.now, OFFER_INTERVAL) } : undefined;
 }
 
-function queryAgents(turn: Turn, query: DeviceQuery): DeviceQuery {
-  if (!turn.state.placement.isComputed || !turn.state.executorConnected) return query;
-  const calls = new Map(query.calls);
-  for (const device of getDevices(turn.state)) {
-    if (turn.state.agents.get(device.agent) === 'requested' || calls.has(device.id)) continue;
-    if (canFence(device, query.target, turn.env.now) !== 'unknown') continue;
-    const isList = getHostCheck(device) === 'dynamic-list';
-    if (!isList && query.requester.kind === 'preparation') continue;
-    const runningCall = isList ? findRunningCall(turn, device) : undefined;
-    calls.set(device.id, runningCall ?? queryAgent(turn, device, query.target));
-  }
-  return calls.size === query.calls.size ? query : { ...query, calls };
+const isPrepared = ({ state }: Turn): boolean =>
+  state.placement.isComputed &&
+  state.executorConnected &&
+  !getDevices(state).some(device => isMetadataPending(state, device));
+
+function startChecks(turn: Turn, query: DeviceQuery): ReadonlyMap<string, DeviceCheck> {
+  const devices = getDevices(turn.state).filter(device => mayRunHere(turn, device, query));
+  return new Map(
+    devices.map(device => {
+      const answer = canFence(device, query.target, turn.env.now);
+      return [device.id, answer === 'unknown' ? startCheck(turn, device, listChecks(device), query) : answer];
+    }),
+  );
 }
 
-/** Only the call of a preparation is shared, so that the next fencing does not wait for an agent that hangs. */
-const findRunningCall = ({ state }: Turn, { id }: Device): number | undefined =>
-  state.deviceQueries
-    .find(
-      ({ requester, calls, answers }) =>
-        requester.kind === 'preparation' && calls.has(id) && !answers.has(id),
-    )
-    ?.calls.get(id);
+function mayRunHere({ env }: Turn, device: Device, { target, action }: DeviceQuery): boolean {
+  // In a level of several devices, a reboot becomes `off`.
+  const actions: readonly FencingAction[] = action === 'reboot' ? ['reboot', 'off'] : [action];
+  const isTarget = isSameNodeName(target, env.node.name);
+  return (
+    supportsAction(device, action) && (isTarget || actions.some(name => !runsOnlyOnTarget(device, name)))
+  );
+}
 
-function queryAgent(turn: Turn, device: Device, target: NodeName): number {
-  const action = getHostCheck(device) === 'status' ? 'status' : 'list';
-  const call = createNumber(turn);
-  const parameters = action === 'status' ? createAgentParameters(device, target) : device.parameters;
-  runAgent(turn, device, {
-    call,
-    operation: device.parameters[`pcmk_${action}_action`] ?? action,
-    timeout: getTimeout(device, action) ?? AGENT_TIMEOUT,
-    parameters,
+/** The actions that can show whether the device has a target. The next one runs if one fails. */
+function listChecks(device: Device): readonly TargetCheck[] {
+  if (getHostCheck(device) === 'status') return ['status'];
+  if (readHostCheck(device.parameters) !== undefined) return ['list'];
+  const hasOnlyFailed = device.targetList !== undefined && device.targetList.targets === undefined;
+  return hasOnlyFailed ? ['status', 'list'] : ['list', 'status'];
+}
+
+type Question = Pick<DeviceQuery, 'target' | 'timeout'>;
+
+function startCheck(
+  turn: Turn,
+  device: Device,
+  [first, ...next]: readonly TargetCheck[],
+  question: Question,
+): DeviceCheck {
+  return first === undefined ? false : { call: callAgent(turn, device, first, question), next };
+}
+
+/** Queries share a call that is pending. */
+function callAgent(turn: Turn, device: Device, action: TargetCheck, question: Question): number {
+  const target = action === 'status' ? question.target : undefined;
+  const timeout = getTimeout(device, action) ?? question.timeout;
+  const pending = turn.state.agentCalls.find(
+    call =>
+      call.purpose.kind === 'query' &&
+      call.device === device.id &&
+      call.action === action &&
+      call.target === target &&
+      call.timeout >= timeout,
+  );
+  if (pending !== undefined) return pending.id;
+  const purpose = { kind: 'query', definition: device } as const;
+  return addAgentCall(turn, {
+    purpose,
+    device: device.id,
+    action,
+    timeout,
+    ...(target === undefined ? {} : { target }),
   });
-  return call;
 }
 
-/** Returns whether the result belongs to a device query. */
-export function recordAgentAnswer(turn: Turn, result: ExecutorResult): boolean {
-  const { call, resource } = result.action;
-  const hasCalled = ({ calls }: DeviceQuery) => calls.get(resource) === call;
-  if (!turn.state.deviceQueries.some(hasCalled)) return false;
-  const findDevice = () => getDevices(turn.state).find(({ id }) => id === resource);
-  const device = findDevice();
-  const isCompleted = result.status === EXECUTION.done;
-  const isList = device !== undefined && getHostCheck(device) === 'dynamic-list';
-  if (isList && isCompleted && result.exitStatus === 0) {
-    const targetList = parseTargetList(result.output ?? '', turn.env.now);
-    updateState(turn, { targetLists: new Map(turn.state.targetLists).set(resource, targetList) });
-  }
-  const updatedDevice = findDevice();
+export function finishCheck(turn: Turn, ended: EndedCall): void {
+  const { call, outcome } = ended;
+  if (!outcome.ok)
+    log(turn, 'warning', `${call.action} of the fence device ${call.device} failed: ${outcome.message}`);
+  if (call.action === 'list') recordTargetList(turn, ended);
+  const device = findDevice(turn.state, call.device);
+  const conclude = (query: DeviceQuery, next: readonly TargetCheck[]): DeviceCheck => {
+    if (device === undefined) return false;
+    if (call.action === 'list' ? isInTargetList(device, query.target) : outcome.ok) return true;
+    return outcome.ok ? false : startCheck(turn, device, next, query);
+  };
   const deviceQueries = turn.state.deviceQueries.map(query => {
-    if (!hasCalled(query)) return query;
-    const isListed =
-      updatedDevice !== undefined && canFence(updatedDevice, query.target, turn.env.now) === true;
-    const hasStatus = isCompleted && (result.exitStatus === 0 || result.exitStatus === NODE_IS_OFF);
-    return { ...query, answers: new Map(query.answers).set(resource, isList ? isListed : hasStatus) };
+    const check = query.checks?.get(call.device);
+    if (typeof check !== 'object' || check.call !== call.id) return query;
+    return { ...query, checks: new Map(query.checks).set(call.device, conclude(query, check.next)) };
   });
   updateState(turn, { deviceQueries });
-  return true;
 }
 
-function answerQuery(turn: Turn, query: DeviceQuery): void {
+function recordTargetList(turn: Turn, { call: { purpose, device }, outcome, output }: EndedCall): void {
+  if (purpose.kind !== 'query') return;
+  const { definition } = purpose;
+  const { now } = turn.env;
+  const targets = outcome.ok ? parseTargetList(output) : definition.targetList?.targets;
+  const isValid = outcome.ok && targets?.names.length !== 0;
+  const { id, agent, parameters } = definition;
+  const targetList = {
+    definition: { id, agent, parameters },
+    targets,
+    validUntil: isValid ? addDuration(now, TARGET_LIST_LIFETIME) : now,
+  };
+  updateState(turn, { targetLists: new Map(turn.state.targetLists).set(device, targetList) });
+}
+
+function answerQuery(
+  turn: Turn,
+  query: DeviceQuery,
+  { devices, isPartial }: { readonly devices: readonly Device[]; readonly isPartial: boolean },
+): void {
   const { requester } = query;
-  if (requester.kind === 'preparation') return;
-  const devices = turn.state.executorConnected ? findCapableDevices(turn, query) : [];
   if (requester.kind === 'operation') {
+    const offers = devices.map(device => createOffer(turn, device, query));
     const body = {
       kind: 'offer',
       id: requester.id,
-      devices: devices.map(device => createOffer(turn, device, query)),
+      devices: offers,
+      ...(isPartial ? { isPartial } : {}),
     } as const;
     turn.effects.push({ kind: 'send', to: requester.coordinator, message: { to: 'fencer', body } });
-    return;
+  } else if (!isPartial) {
+    const children = devices.map(({ id, agent }) => element('device', { id, agent }));
+    const reply = { ok: true, output: element('devices', {}, children) } as const;
+    turn.effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
   }
-  const output = element(
-    'devices',
-    {},
-    devices.map(({ id, agent }) => element('device', { id, agent })),
-  );
-  turn.effects.push({
-    kind: 'reply',
-    client: requester.client,
-    request: requester.request,
-    reply: { ok: true, output },
-  });
-}
-
-function findCapableDevices(
-  { state, env }: Turn,
-  { target, action, answers }: DeviceQuery,
-): readonly Device[] {
-  return getDevices(state).filter(device => {
-    if (!supportsAction(device, action)) return false;
-    if (action === 'on' && getMetadata(device).unfencesItself && target !== env.node.name) return false;
-    const isCapable = canFence(device, target, env.now);
-    return isCapable === 'unknown' ? answers.get(device.id) === true : isCapable;
-  });
 }
 
 function createOffer({ state, env }: Turn, device: Device, { target }: DeviceQuery): OfferedDevice {
-  const timeouts: Partial<Record<FencingAction, ReturnType<typeof milliseconds>>> = {};
+  const timeouts: Partial<Record<FencingAction, Duration>> = {};
   for (const action of ['on', 'off', 'reboot'] as const) {
     const timeout = getTimeout(device, action);
     if (timeout !== undefined) timeouts[action] = timeout;
@@ -167,7 +214,8 @@ function createOffer({ state, env }: Turn, device: Device, { target }: DeviceQue
     device: device.id,
     verified: isVerified(device.id, env.node.name, state.cib),
     priority: Number(device.parameters.priority ?? 0) || 0,
-    unfencesAutomatically: getMetadata(device).unfencesAutomatically,
+    unfencesAutomatically: unfencesAutomatically(device),
+    ...(staysOff(device) ? { staysOff: true } : {}),
     timeouts,
     delay: milliseconds(getDelayRange(device, target).max),
   };

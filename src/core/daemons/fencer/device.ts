@@ -1,77 +1,86 @@
-/** A fence device: the meaning of its `pcmk_*` parameters, and the parameters for its agent. */
+/** A fence device: the meaning of its `pcmk_*` parameters and of its agent's metadata, and the parameters for its agent. */
 import type { Random } from '../../base/random.ts';
 import { lookUp } from '../../base/table.ts';
-import { addDuration, type Duration, type Instant, milliseconds, seconds } from '../../base/time.ts';
+import { equalsIgnoringCase } from '../../base/text.ts';
+import { type Duration, type Instant, milliseconds } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import { isTrue } from '../../model/boolean.ts';
 import {
+  type DeviceAction,
   type HostCheck,
-  readConfiguredTargets,
+  isConfiguredTarget,
+  readActionTimeout,
+  readAgentAction,
   readHostCheck,
-  readHostMap,
+  readPort,
 } from '../../model/fence-parameters.ts';
 import { parseInterval } from '../../model/interval.ts';
-import type { NodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../xml/element.ts';
+import type { DevicePlacement } from '../contract.ts';
+import { isListed, type ListedTargets } from './target-list.ts';
 
 export type Parameters = Readonly<Record<string, string>>;
 
-export interface Device {
-  readonly id: string;
-  readonly agent: string;
-  readonly parameters: Parameters;
+/** A device as the CIB or a client defines it. */
+export type DeviceDefinition = DevicePlacement[number];
+
+export interface Device extends DeviceDefinition {
   /** Absent until the agent has returned it. */
   readonly metadata?: AgentMetadata;
-  /** Output of the agent's `list` action, for `dynamic-list`. */
+  /** Absent until the agent's action `list` has run. */
   readonly targetList?: TargetList;
 }
 
 export interface AgentMetadata {
   readonly actions: readonly string[];
   readonly parameters: readonly string[];
-  /** `on_target`: the action `on` must run on the target itself. */
-  readonly unfencesItself: boolean;
+  /** `on_target`: these actions must run on the target itself. */
+  readonly actionsOnTarget: readonly string[];
   /** `automatic`: the action `on` of every such device is needed to unfence a node. */
   readonly unfencesAutomatically: boolean;
 }
 
 export interface TargetList {
-  readonly names: readonly string[];
+  /** The list is obsolete when the device has another definition. */
+  readonly definition: DeviceDefinition;
+  /** From the last `list` that succeeded. */
+  readonly targets: ListedTargets | undefined;
+  /** After this time `list` runs again. */
   readonly validUntil: Instant;
 }
 
 /** Stands for the watchdogs of the nodes in fencing levels and in messages; see `self-fencing.ts`. */
 export const WATCHDOG_DEVICE = 'watchdog';
-/** A configured device with this agent restricts fencing by watchdog to its targets. */
-export const WATCHDOG_AGENT = 'fence_watchdog';
-
-const TARGET_LIST_LIFETIME = seconds(60);
 
 /** Used for agents without usable metadata. */
 const DEFAULT_METADATA: AgentMetadata = {
   actions: ['on', 'off', 'reboot', 'status', 'list', 'monitor'],
   parameters: ['port'],
-  unfencesItself: false,
+  actionsOnTarget: [],
   unfencesAutomatically: false,
 };
 
-export const getMetadata = ({ metadata }: Device): AgentMetadata => metadata ?? DEFAULT_METADATA;
+const getMetadata = ({ metadata }: Device): AgentMetadata => metadata ?? DEFAULT_METADATA;
 
 export function readMetadata(metadata: XmlElement): AgentMetadata {
-  const names = (section: string, of: string) =>
-    childrenNamed(child(metadata, section) ?? metadata, of).map(element => attribute(element, 'name') ?? '');
-  const unfencing = childrenNamed(child(metadata, 'actions') ?? metadata, 'action').filter(
-    action => attribute(action, 'name') === 'on',
-  );
-  const hasFlag = (name: string) => unfencing.some(action => isTrue(attribute(action, name)));
+  const actions = childrenNamed(child(metadata, 'actions') ?? metadata, 'action');
+  const getNames = (elements: readonly XmlElement[]) =>
+    elements.map(element => attribute(element, 'name') ?? '');
+  const findActions = (flag: string) => getNames(actions.filter(action => isTrue(attribute(action, flag))));
   return {
-    actions: names('actions', 'action'),
-    parameters: names('parameters', 'parameter'),
-    unfencesItself: hasFlag('on_target'),
+    actions: getNames(actions),
+    parameters: getNames(childrenNamed(child(metadata, 'parameters') ?? metadata, 'parameter')),
+    actionsOnTarget: findActions('on_target'),
     // `required` is the older name.
-    unfencesAutomatically: hasFlag('automatic') || hasFlag('required'),
+    unfencesAutomatically: [...findActions('automatic'), ...findActions('required')].includes('on'),
   };
 }
+
+export const isSameDefinition = (left: DeviceDefinition, right: DeviceDefinition): boolean =>
+  left.agent === right.agent &&
+  Object.keys(left.parameters).length === Object.keys(right.parameters).length &&
+  Object.entries(left.parameters).every(([name, value]) => lookUp(right.parameters, name) === value);
 
 export function getHostCheck(device: Device): HostCheck {
   const check = readHostCheck(device.parameters);
@@ -87,88 +96,105 @@ export function canFence(device: Device, target: NodeName, now: Instant): boolea
     case 'none':
       return true;
     case 'static-list':
-      return readConfiguredTargets(device.parameters).includes(target);
+      return isConfiguredTarget(device.parameters, target);
     case 'dynamic-list': {
       const { targetList } = device;
       if (targetList === undefined || targetList.validUntil <= now) return 'unknown';
-      return targetList.names.includes(readHostMap(device.parameters).get(target) ?? target);
+      return isInTargetList(device, target);
     }
     case 'status':
       return 'unknown';
   }
 }
 
-/** Names of the nodes that the device can fence, from its parameters or its target list. */
-export function getTargets(device: Device): readonly string[] {
-  const { targetList } = device;
-  if (getHostCheck(device) === 'static-list') return readConfiguredTargets(device.parameters);
-  const byPort = new Map([...readHostMap(device.parameters)].map(([node, port]) => [port, node]));
-  return (targetList?.names ?? []).map(name => byPort.get(name) ?? name);
-}
+/** Whether the last successful `list` has the node, however old it is. */
+export const isInTargetList = ({ targetList, parameters }: Device, target: NodeName): boolean =>
+  targetList?.targets !== undefined && isListed(targetList.targets, readPort(parameters, target));
 
-/** Parses the output of an agent's `list` action: a name in each line, with an optional alias after it. */
-export function parseTargetList(output: string, now: Instant): TargetList {
-  const names = output.split('\n').flatMap(line => line.split(/[,\s]+/).slice(0, 2));
-  return { names: names.filter(name => name !== ''), validUntil: addDuration(now, TARGET_LIST_LIFETIME) };
-}
+/** An agent that cannot reboot switches the target off. */
+export const remapAction = (device: Device, action: DeviceAction): DeviceAction =>
+  action === 'reboot' && !getMetadata(device).actions.includes('reboot') ? 'off' : action;
 
 /** The action to pass to the agent. */
-export function getAgentAction(device: Device, action: FencingAction): string {
+export function getAgentAction(device: Device, action: DeviceAction): string {
   const { parameters } = device;
-  const configured = parameters[`pcmk_${action}_action`];
-  if (configured !== undefined) return configured;
   // `action=off` is an old way to configure `pcmk_reboot_action=off`.
-  const canReboot =
-    action !== 'reboot' || (getMetadata(device).actions.includes('reboot') && parameters.action !== 'off');
-  return canReboot ? action : (parameters.pcmk_off_action ?? 'off');
+  const isOff = action === 'reboot' && parameters.action === 'off' && !('pcmk_reboot_action' in parameters);
+  return readAgentAction(parameters, isOff ? 'off' : remapAction(device, action));
 }
 
-export function supportsAction(device: Device, action: FencingAction): boolean {
-  return (
-    action !== 'on' || getMetadata(device).actions.includes('on') || 'pcmk_on_action' in device.parameters
-  );
-}
+export const getTimeout = (device: Device, action: DeviceAction): Duration | undefined =>
+  readActionTimeout(device.parameters, remapAction(device, action)) ??
+  readActionTimeout(device.parameters, action);
 
-/** The configured parameters, with the target in the parameter that the agent has for it (`port` or `plug`). */
+export const supportsAction = (device: Device, action: FencingAction): boolean =>
+  action !== 'on' || getMetadata(device).actions.includes('on') || 'pcmk_on_action' in device.parameters;
+
+export const runsOnlyOnTarget = (device: Device, action: FencingAction): boolean =>
+  getMetadata(device).actionsOnTarget.includes(remapAction(device, action));
+
+export const unfencesAutomatically = (device: Device): boolean =>
+  device.providesUnfencing === true || getMetadata(device).unfencesAutomatically;
+
+/**
+ * Whether a reboot with several devices leaves out the `on` of this one. The `on` of a storage device would give the disks
+ * back to a node that may still run. Without metadata, any device could be of that kind.
+ */
+export const staysOff = (device: Device): boolean =>
+  device.metadata === undefined ||
+  unfencesAutomatically(device) ||
+  runsOnlyOnTarget(device, 'on') ||
+  !supportsAction(device, 'on') ||
+  (device.parameters.pcmk_reboot_action ?? device.parameters.action) === 'off';
+
+/** The configured parameters, and the target in those that name it and are not configured. */
 export function createAgentParameters(device: Device, target: NodeName): Parameters {
-  const { parameters } = device;
+  const name = getTargetParameter(device);
+  const names = listSynonyms(device, name);
+  const isDynamic = ([key, value]: readonly [string, string]) =>
+    names.includes(key) && equalsIgnoringCase(value, 'dynamic');
+  const configured = Object.fromEntries(Object.entries(device.parameters).filter(pair => !isDynamic(pair)));
+  if (equalsIgnoringCase(name, 'none') || names.some(key => lookUp(configured, key) !== undefined))
+    return { nodename: target, ...configured };
+  return { nodename: target, ...configured, [name]: readPort(device.parameters, target) };
+}
+
+function getTargetParameter(device: Device): string {
+  const { pcmk_host_argument: configured } = device.parameters;
+  if (configured !== undefined) return configured;
+  // For plugins of cluster-glue, `port` is a TCP port.
+  if (device.agent === 'fence_legacy' || !device.agent.startsWith('fence_')) return 'nodename';
   const supported = getMetadata(device).parameters;
-  const targetParameter =
-    parameters.pcmk_host_argument ??
-    (supported.includes('plug') && !supported.includes('port') ? 'plug' : 'port');
-  const withNodeName = { ...parameters, nodename: target };
-  if (targetParameter === 'none' || lookUp(parameters, targetParameter) !== undefined) return withNodeName;
-  return { ...withNodeName, [targetParameter]: readHostMap(device.parameters).get(target) ?? target };
+  return supported.includes('plug') && !supported.includes('port') ? 'plug' : 'port';
 }
 
-export function getTimeout({ parameters }: Device, action: string): Duration | undefined {
-  const text = parameters[`pcmk_${action}_timeout`];
-  return text === undefined ? undefined : parseInterval(text);
+/** The library of the fence agents reads `port` and `plug` as one option. */
+function listSynonyms(device: Device, name: string): readonly string[] {
+  const isOneOption = name === 'port' || (name === 'plug' && getMetadata(device).parameters.includes('port'));
+  return isOneOption ? ['port', 'plug'] : [name];
 }
 
-/** Maximum number of attempts, including the first. */
-export function getMaxTries({ parameters }: Device, action: string): number {
-  const tries = Number(parameters[`pcmk_${action}_retries`] ?? 2);
-  return Number.isInteger(tries) && tries > 0 ? tries : 1;
-}
-
-/** Maximum number of parallel actions on the device; 0: unlimited. */
+/** Maximum number of parallel actions on the device. */
 export function getActionLimit({ parameters }: Device): number {
-  const limit = Number(parameters.pcmk_action_limit ?? 1);
-  return limit === -1 ? 0 : Number.isInteger(limit) && limit > 0 ? limit : 1;
+  const limit = Number.parseInt(parameters.pcmk_action_limit ?? '1', 10);
+  return limit < 0 ? Number.POSITIVE_INFINITY : limit || 1;
 }
 
-/** `pcmk_delay_base` (one value, or a map by node) and `pcmk_delay_max`; a random delay between them is used. */
+/**
+ * A random delay between `pcmk_delay_base` (one value, or a map by node) and `pcmk_delay_max` is used. The maximum also
+ * limits the base.
+ */
 export function getDelayRange(
   { parameters }: Device,
   target: NodeName,
 ): { readonly base: number; readonly max: number } {
   const text = parameters.pcmk_delay_base ?? '';
-  const targetDelay = [...text.matchAll(/([^\s;:=]+)[:=]([^\s;]+)/g)].find(
-    ([, node]) => node === target,
+  const targetDelay = [...text.matchAll(/([^\s;:=]+)[:=]([^\s;]+)/g)].find(([, node]) =>
+    isSameNodeName(node, target),
   )?.[2];
   const base = parseInterval(targetDelay ?? (/[:=]/.test(text) ? '0' : text)) ?? 0;
-  return { base, max: Math.max(base, parseInterval(parameters.pcmk_delay_max ?? '0') ?? 0) };
+  const max = parseInterval(parameters.pcmk_delay_max ?? '0') || base;
+  return { base: Math.min(base, max), max };
 }
 
 export function chooseDelay(device: Device, target: NodeName, random: Random): Duration {

@@ -1,10 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FencerCluster } from '../../../testing/fencer-cluster.ts';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
-import { seconds } from '../../base/time.ts';
+import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
 import { nodeName } from '../../model/names.ts';
-import type { DevicePlacement } from '../contract.ts';
 
 test('one peer fences the node, the controller gets the result, and each node announces it once', () => {
   const cluster = new FencerCluster();
@@ -150,12 +147,66 @@ test('a request that was merged into that of a lost coordinator is answered', ()
 test('the result of a run that has timed out does not count for the next one', () => {
   const cluster = new FencerCluster();
   cluster.requestFencing('n1', 'n3');
+  const [operation] = cluster.states.get(nodeName('n1'))?.operations.values() ?? [];
+  assert.ok(operation !== undefined);
   cluster.advanceTo(100_000);
   assert.equal(cluster.runningAgents.length, 2);
   cluster.finishAgent(0);
+  cluster.queue.push({
+    from: nodeName('n1'),
+    message: { kind: 'run-result', id: operation.id, run: 1, ok: true },
+  });
+  cluster.settle();
   assert.deepEqual(cluster.takeLog(), []);
   cluster.finishAgent(0);
   assert.ok(cluster.takeLog().includes('n1 outcome 1 ok'));
+});
+
+test('a peer that sends no result is replaced, but only after its agent must have ended', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n1');
+  cluster.states.delete(nodeName('n2'));
+  cluster.advanceTo(137_000);
+  assert.deepEqual(cluster.listRunningAgents(), ['n2 switch reboot n1']);
+  cluster.advanceTo(138_000);
+  assert.deepEqual(cluster.listRunningAgents(), ['n2 switch reboot n1', 'n3 switch reboot n1']);
+  assert.deepEqual(cluster.takeLog(), []);
+});
+
+test('a result that arrives twice is announced once', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3');
+  cluster.finishAgent(0);
+  cluster.takeLog();
+  const [entry] = cluster.states.get(nodeName('n1'))?.history ?? [];
+  assert.ok(entry !== undefined);
+  cluster.queue.push({ from: nodeName('n2'), message: { kind: 'result', entry } });
+  cluster.settle();
+  assert.deepEqual(cluster.takeLog(), []);
+});
+
+test('requests for other targets or actions are not merged', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  cluster.requestFencing('n1', 'n3');
+  cluster.requestFencing('n1', 'n2');
+  cluster.requestFencing('n1', 'n3', { action: 'off' });
+  assert.deepEqual(cluster.finishAllAgents(), [
+    'n1 switch reboot n3',
+    'n1 switch reboot n2',
+    'n1 switch off n3',
+  ]);
+});
+
+test('a fencing fails with its coordinator if a step is still missing, or the last one has failed', () => {
+  for (const levels of [['a,b'], ['a', 'b']]) {
+    const devices = [defineDevice('a', { pcmk_off_retries: '1' }), defineDevice('b')];
+    const cluster = new FencerCluster({ devices, cib: formatTopology('n3', ...levels) });
+    cluster.requestFencing('n3', 'n3', { action: 'off' });
+    cluster.requestFencing('n2', 'n3', { action: 'off' });
+    cluster.join(['n1', 'n2']);
+    cluster.finishAgent(levels.length === 1 ? 0 : 1);
+    assert.deepEqual([cluster.takeAnswers(), cluster.runningAgents], [['failed'], []]);
+  }
 });
 
 test('the result of the successor counts after the former coordinator has reported a failure', () => {
@@ -177,44 +228,6 @@ test('the result of the successor counts after the former coordinator has report
   for (const state of cluster.states.values()) {
     assert.deepEqual([state.operations.size, state.history.map(({ ok }) => ok)], [0, [true]]);
   }
-});
-
-const TOPOLOGY =
-  '<cib><configuration><nodes/><fencing-topology>' +
-  '<fencing-level id="l1" target="n3" index="1" devices="a,b"/><fencing-level id="l2" target-pattern="n." index="1" devices="c"/>' +
-  '<fencing-level id="l3" target="n3" index="2" devices="c"/></fencing-topology></configuration><status/></cib>';
-const THREE_DEVICES = ['a', 'b', 'c'].map(id => ({
-  id,
-  agent: 'fence_x',
-  parameters: { pcmk_host_check: 'none' },
-}));
-
-test('a reboot with several devices is off for all, then on for all, and a failed on does not matter', () => {
-  const cluster = new FencerCluster({ devices: THREE_DEVICES, cib: TOPOLOGY });
-  cluster.requestFencing('n1', 'n3');
-  const runs = [];
-  for (const status of [0, 0, 1, 1, 1, 1, 0]) {
-    runs.push(...cluster.listRunningAgents());
-    cluster.finishAgent(status);
-  }
-  assert.deepEqual(runs, [
-    'n1 a off n3',
-    'n1 b off n3',
-    'n1 a on n3',
-    'n1 a on n3',
-    'n2 a on n3',
-    'n2 a on n3',
-    'n3 a on n3',
-  ]);
-  while (cluster.runningAgents.length > 0) cluster.finishAgent(0);
-  assert.ok(cluster.takeLog().includes('n1 outcome 1 ok'));
-});
-
-test('the next level is used when one fails', () => {
-  const cluster = new FencerCluster({ devices: THREE_DEVICES, cib: TOPOLOGY });
-  cluster.requestFencing('n1', 'n3');
-  for (let count = 0; count < 6; count += 1) cluster.finishAgent(1);
-  assert.deepEqual(cluster.listRunningAgents(), ['n1 c reboot n3']);
 });
 
 test('with dynamic-list the agent lists its targets, by their names on the device', () => {
@@ -268,54 +281,6 @@ test('a node unfences itself with all automatic devices', () => {
   assert.deepEqual(cluster.takeLog(), []);
   cluster.finishAgent(0);
   assert.ok(cluster.takeLog().includes('n1 outcome 1 ok'));
-});
-
-function startWatchdogCluster(devices: DevicePlacement = []): FencerCluster {
-  const timeout = '<nvpair id="t" name="stonith-watchdog-timeout" value="-1"/>';
-  const cluster = new FencerCluster({
-    devices,
-    cib: `<cib><configuration><crm_config><cluster_property_set id="s">${timeout}</cluster_property_set></crm_config></configuration><status/></cib>`,
-  });
-  cluster.host = { ...TEST_HOST, watchdogTimeout: seconds(5) };
-  return cluster;
-}
-
-test('without a device, a lost node counts as fenced after fencing-watchdog-timeout', () => {
-  const cluster = startWatchdogCluster();
-  cluster.join(['n1', 'n2']);
-  cluster.requestFencing('n1', 'n3');
-  cluster.advanceTo(10_900);
-  assert.deepEqual(cluster.takeLog(), []);
-  cluster.advanceTo(11_000);
-  assert.ok(cluster.takeLog().includes('n1 outcome 1 ok'));
-});
-
-test('a running target of fencing by watchdog resets its host', () => {
-  const cluster = startWatchdogCluster();
-  cluster.requestFencing('n1', 'n3');
-  assert.deepEqual(cluster.takeLog(), ['n3 panic']);
-});
-
-test('fencing by watchdog fails if the target rejoins before its watchdog has reset it', () => {
-  const cluster = startWatchdogCluster();
-  cluster.join(['n1', 'n2']);
-  cluster.requestFencing('n1', 'n3');
-  cluster.join(['n1', 'n2', 'n3']);
-  cluster.settle();
-  assert.ok(cluster.takeLog().includes('n1 outcome 1 failed'));
-});
-
-test('watchdogs are used only after all devices, and only for the targets of a configured fence_watchdog', () => {
-  const restriction = { id: 'watchdog', agent: 'fence_watchdog', parameters: { pcmk_host_list: 'n3' } };
-  const device = { id: 'switch', agent: 'fence_x', parameters: { pcmk_host_check: 'none' } };
-  const cluster = startWatchdogCluster([device, restriction]);
-  cluster.join(['n1']);
-  cluster.requestFencing('n1', 'n3');
-  cluster.requestFencing('n1', 'n2', { request: 2 });
-  while (cluster.runningAgents.length > 0) cluster.finishAgent(1);
-  assert.deepEqual(cluster.takeLog(), ['n1 ended reboot n2 false', 'n1 outcome 2 failed']);
-  cluster.advanceTo(20_000);
-  assert.deepEqual(cluster.takeLog(), ['n1 ended reboot n3 true', 'n1 outcome 1 ok']);
 });
 
 test('when the executor is lost, its runs fail and another peer continues', () => {

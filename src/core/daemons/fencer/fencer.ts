@@ -7,17 +7,18 @@
  *    (`self-fencing.ts`), or an administrator confirms it. An unknown result is a failure.
  * 3. A request for a fencing that is already pending gets the same result, unless the target has joined the cluster
  *    since: then the request is for its next incarnation.
- * 4. The target fences itself only if no other peer can do it.
+ * 4. The target fences itself only if no other peer has the device of its level, or after all other peers have failed.
  * 5. When a coordinator leaves the cluster, its fencings fail, unless another peer runs the last step: that peer then
  *    sends the result.
  * 6. Each peer announces a result once.
+ * 7. A reboot never runs `on` with a device that unfences: only the node itself may get its storage back, after it has rejoined.
  */
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/time.ts';
 import type { FencerRequest } from '../../messages/client.ts';
-import type { ExecutorReply, ExecutorResult } from '../../messages/executor.ts';
+import type { ExecutorReply } from '../../messages/executor.ts';
 import type { FencerMessage } from '../../messages/fencer.ts';
-import type { NodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import type {
   Announcement,
   CibWriteResult,
@@ -30,10 +31,17 @@ import type {
   PeerEvent,
   Tick,
 } from '../daemon-messages.ts';
+import {
+  advanceAgentCalls,
+  type EndedCall,
+  findRunningCall,
+  getCallDeadline,
+  recordAgentResult,
+} from './agent-calls.ts';
 import { advanceFencings, recordOffer, recordRunResult } from './coordinator.ts';
-import { getTargets, parseTargetList } from './device.ts';
-import { advanceDeviceQueries, recordAgentAnswer, startDeviceQuery } from './device-queries.ts';
-import { failStartedRuns, finishAgentRun, startReadyRuns } from './local-runs.ts';
+import { advanceDeviceQueries, finishCheck, prepareTargetLists } from './device-queries.ts';
+import { finishDeviceRequest } from './device-requests.ts';
+import { finishRun } from './local-runs.ts';
 import {
   handleFenceRequest,
   handleLostPeers,
@@ -42,22 +50,19 @@ import {
   handleRunOrder,
   handleRunResult,
   mergeHistory,
-  type Outcome,
-  replyToRequester,
   setOperation,
 } from './operation.ts';
 import {
-  clearMetadataRequests,
   handleClockStep,
   recordMetadata,
   requestMetadata,
   setPlacement,
   updatePlacement,
 } from './placement.ts';
-import { createTargetsElement, handleFenceOrder, handleRequest } from './requests.ts';
+import { handleFenceOrder, handleRequest } from './requests.ts';
 import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
 import { type FencerState, INITIAL_STATE } from './state.ts';
-import { type FencerEffect, getDevices, multicast, type Turn, updateState, withoutKey } from './turn.ts';
+import { type FencerEffect, multicast, type Turn, updateState } from './turn.ts';
 
 export type State = FencerState;
 
@@ -87,24 +92,27 @@ export const initial: State = INITIAL_STATE;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
-  advanceDeviceQueries(turn);
-  advanceFencings(turn);
-  startReadyRuns(turn);
   runSelfTestIfDue(turn);
+  // The end of a call can answer a query, or add another call.
+  let ended: readonly EndedCall[] = [];
+  do {
+    for (const call of ended) finishCall(turn, call);
+    advanceDeviceQueries(turn);
+    ended = advanceAgentCalls(turn);
+  } while (ended.length > 0);
+  advanceFencings(turn);
   return [turn.state, turn.effects];
 }
 
 /** Time of the next `tick`. */
-export function deadline({ deviceQueries, coordinated, localRuns, selfTestAt }: State): Instant | undefined {
+export function deadline({ deviceQueries, coordinated, agentCalls, selfTestAt }: State): Instant | undefined {
   let first = selfTestAt;
-  for (const { until } of deviceQueries) first = earliest(first, until);
-  for (const { plan, offersUntil, currentRun, selfFencing } of coordinated.values()) {
-    first = earliest(first, plan === undefined ? offersUntil : (selfFencing?.until ?? currentRun?.until));
+  for (const { nextOfferAt } of deviceQueries) first = earliest(first, nextOfferAt);
+  for (const { awaitedOffers, currentRun, selfFencing } of coordinated.values()) {
+    for (const until of awaitedOffers.values()) first = earliest(first, until);
+    first = earliest(first, selfFencing?.until ?? currentRun?.until);
   }
-  for (const { call, isDelayOver, startAt, until } of localRuns) {
-    // A run whose delay is over starts when its device is free, or ends at its timeout.
-    if (call === undefined) first = earliest(first, isDelayOver ? until : startAt);
-  }
+  for (const call of agentCalls) first = earliest(first, getCallDeadline(call));
   return first;
 }
 
@@ -127,12 +135,10 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'executor-connected':
       updateState(turn, { executorConnected: true });
-      requestMetadata(turn);
+      requestMetadata(turn, 'all');
       return;
     case 'executor-disconnected':
-      updateState(turn, { executorConnected: false });
-      clearMetadataRequests(turn);
-      failStartedRuns(turn);
+      updateState(turn, { executorConnected: false, metadataRequests: new Map() });
       return;
     case 'executor-reply':
       handleExecutorReply(turn, event.reply);
@@ -165,7 +171,7 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
     previousPeers.filter(peer => !peers.includes(peer)),
   );
   const lostNode = previousPeers.find(peer => !names.includes(peer));
-  if (lostNode !== undefined && quorate) startDeviceQuery(turn, lostNode, 'reboot', { kind: 'preparation' });
+  if (lostNode !== undefined && quorate) prepareTargetLists(turn, lostNode);
   for (const operation of turn.state.operations.values()) {
     const { target } = operation;
     // A host can be back before its loss is noticed. Then only its new pacemakerd shows that it restarted.
@@ -189,7 +195,7 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
       handleMerge(turn, message.id, message.into);
       return;
     case 'offer':
-      recordOffer(turn, message.id, from, message.devices);
+      recordOffer(turn, from, message);
       return;
     case 'run':
       handleRunOrder(turn, from, message);
@@ -206,7 +212,8 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
       return;
     case 'clear-history': {
       const { target } = message;
-      const history = target === undefined ? [] : turn.state.history.filter(entry => entry.target !== target);
+      const history =
+        target === undefined ? [] : turn.state.history.filter(entry => !isSameNodeName(entry.target, target));
       updateState(turn, { history });
       return;
     }
@@ -223,18 +230,14 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'listed':
       // Results of requests from before a restart of pacemakerd are no longer needed.
       for (const { result, action } of reply.unacknowledged) {
-        if (action.asker === 'fencer' && !isPendingCall(turn, action.call)) acknowledge(turn, result);
+        if (action.asker === 'fencer' && findRunningCall(turn, action.call) === undefined)
+          acknowledge(turn, result);
       }
       return;
     case 'result': {
-      const { result } = reply;
-      acknowledge(turn, result.result);
-      if (finishAgentRun(turn, result) || recordAgentAnswer(turn, result)) return;
-      const ok = result.status === 0 && result.exitStatus === 0;
-      const message = result.exitReason ?? `the agent failed with exit status ${result.exitStatus}`;
-      const outcome = ok ? ({ ok } as const) : ({ ok, refusal: 'failed', message } as const);
-      recordDeviceResult(turn, result.action.resource, outcome);
-      replyToClient(turn, result, outcome);
+      acknowledge(turn, reply.result.result);
+      const ended = recordAgentResult(turn, reply.result);
+      if (ended !== undefined) finishCall(turn, ended);
       return;
     }
     case 'nothing-to-cancel':
@@ -246,25 +249,13 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
   }
 }
 
-/** Answers a client's request to a single device. Target lists are converted to node names of the cluster. */
-function replyToClient(turn: Turn, { action, output }: ExecutorResult, outcome: Outcome): void {
-  const key = `query ${action.call}`;
-  const requester = turn.state.pendingRequests.get(key)?.requester;
-  const device = getDevices(turn.state).find(({ id }) => id === action.resource);
-  const isList = device !== undefined && action.operation === (device.parameters.pcmk_list_action ?? 'list');
-  if (!outcome.ok || !isList || requester?.kind !== 'client') {
-    replyToRequester(turn, key, turn.env.node.name, outcome);
-    return;
-  }
-  updateState(turn, { pendingRequests: withoutKey(turn.state.pendingRequests, key) });
-  const names = getTargets({ ...device, targetList: parseTargetList(output ?? '', turn.env.now) });
-  const reply = { ok: true, output: createTargetsElement(names) } as const;
-  turn.effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
+function finishCall(turn: Turn, ended: EndedCall): void {
+  const { purpose, device } = ended.call;
+  if (purpose.kind === 'run') finishRun(turn, purpose.order, ended.outcome);
+  else if (purpose.kind === 'query') finishCheck(turn, ended);
+  else if (purpose.kind === 'self-test') recordDeviceResult(turn, device, ended.outcome);
+  else finishDeviceRequest(turn, ended);
 }
-
-const isPendingCall = ({ state }: Turn, call: number): boolean =>
-  state.localRuns.some(run => run.call === call) ||
-  state.deviceQueries.some(({ calls }) => [...calls.values()].includes(call));
 
 function acknowledge({ effects }: Turn, result: number): void {
   effects.push({ kind: 'send-to-executor', request: { kind: 'acknowledge', result } });

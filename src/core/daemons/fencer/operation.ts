@@ -2,13 +2,13 @@
 
 import type { FencingAction } from '../../messages/client.ts';
 import type { FenceRequest, FenceRun, FenceRunResult, FencingEntry } from '../../messages/fencer.ts';
-import { type NodeName, nodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
-import { acceptRun, multicastRunResult } from './local-runs.ts';
-import { CONTROLLER_CLIENT, type FencingOperation } from './state.ts';
+import { acceptRun, refuseRun } from './local-runs.ts';
+import { CONTROLLER_CLIENT, type FencingOperation, type Outcome } from './state.ts';
 import { log, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
 /** Maximum number of entries in the history. */
@@ -17,14 +17,15 @@ const MAX_HISTORY = 500;
 export function handleFenceRequest(
   turn: Turn,
   from: NodeName,
-  { id, target, action, client }: FenceRequest,
+  { id, target, action, client, timeout }: FenceRequest,
 ): void {
   const localNode = turn.env.node.name;
   // For the DC a node that is off is as good as a rebooted one. An administrator may want it to stay off.
   const isSufficient = (other: FencingAction) =>
     other === action || (client === CONTROLLER_CLIENT && action === 'reboot' && other === 'off');
   const duplicate = [...turn.state.operations.values()].find(
-    operation => operation.target === target && isSufficient(operation.action) && !operation.targetRejoined,
+    operation =>
+      isSameNodeName(operation.target, target) && isSufficient(operation.action) && !operation.targetRejoined,
   );
   const operation: FencingOperation = {
     id,
@@ -39,14 +40,15 @@ export function handleFenceRequest(
   };
   setOperation(turn, operation);
   log(turn, 'notice', `${action} of ${target} was requested by ${client} on ${from}`);
+  const query = { target, action, timeout, requester: { kind: 'operation', id, coordinator: from } } as const;
   if (from !== localNode) {
-    startDeviceQuery(turn, target, action, { kind: 'operation', id, coordinator: from });
+    startDeviceQuery(turn, query);
   } else if (duplicate !== undefined) {
     setOperation(turn, { ...duplicate, mergedRequests: [...duplicate.mergedRequests, id] });
     multicast(turn, { kind: 'merge', id, into: duplicate.id });
   } else {
     startFencing(turn, operation);
-    startDeviceQuery(turn, target, action, { kind: 'operation', id, coordinator: localNode });
+    startDeviceQuery(turn, query);
   }
 }
 
@@ -59,8 +61,7 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   const { id, target, requestedAction: action, client } = order;
   // An order can arrive after the result of its fencing. No second result would end the operation.
   if (!turn.state.operations.has(id) && turn.state.history.some(entry => entry.id === id)) {
-    if (order.peer === turn.env.node.name)
-      multicastRunResult(turn, order, { ok: false, reason: 'the fencing has already ended' });
+    if (order.peer === turn.env.node.name) refuseRun(turn, order, 'the fencing has already ended');
     return;
   }
   // This node may have joined after the request. It still has to send the result if the coordinator leaves.
@@ -184,10 +185,6 @@ function completeFencingsOf(turn: Turn, target: NodeName): void {
 
 /** `delegate` of a fencing that was confirmed manually, as in Pacemaker. */
 export const MANUAL_CONFIRMATION = nodeName('a human');
-
-export type Outcome =
-  | { readonly ok: true }
-  | { readonly ok: false; readonly refusal: 'no-device' | 'timeout' | 'failed'; readonly message: string };
 
 export function replyToRequester(turn: Turn, id: string, target: NodeName, outcome: Outcome): void {
   const request = turn.state.pendingRequests.get(id);

@@ -5,8 +5,9 @@ import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import type { DevicePlacement } from '../contract.ts';
 import { hostNow } from '../host-clock.ts';
-import { readMetadata } from './device.ts';
-import { createNumber, getDevices, type Turn, updateState } from './turn.ts';
+import { type Device, readMetadata } from './device.ts';
+import type { FencerState } from './state.ts';
+import { createNumber, getDevices, log, type Turn, updateState, withoutKey } from './turn.ts';
 
 /** Requests a new placement of devices if the configuration has changed. One computation runs at a time. */
 export function updatePlacement(turn: Turn, cib: XmlElement): void {
@@ -36,42 +37,40 @@ export function setPlacement(turn: Turn, effect: number, devices: DevicePlacemen
   const { pendingEffect, ...placement } = turn.state.placement;
   if (pendingEffect !== effect) return;
   updateState(turn, { placement: { ...placement, devices, isComputed: true } });
-  // The target lists are obsolete: a changed device may fence other nodes.
-  updateState(turn, { targetLists: new Map() });
-  requestMetadata(turn);
+  const targetLists = getDevices(turn.state).flatMap(({ id, targetList }) =>
+    targetList === undefined ? [] : [[id, targetList] as const],
+  );
+  updateState(turn, { targetLists: new Map(targetLists) });
+  requestMetadata(turn, 'all');
   if (turn.state.cib !== undefined) updatePlacement(turn, turn.state.cib);
 }
 
-/** Requests the metadata of all agents for which there is none. */
-export function requestMetadata(turn: Turn): void {
+/** `all`: also the metadata that this node has, because an upgrade of an agent can change them. */
+export function requestMetadata(turn: Turn, selection: 'missing' | 'all'): void {
   if (!turn.state.executorConnected) return;
-  for (const { agent: type } of getDevices(turn.state)) {
-    if (turn.state.agents.has(type)) continue;
-    updateState(turn, { agents: new Map(turn.state.agents).set(type, 'requested') });
+  for (const { agent: type, metadata } of getDevices(turn.state)) {
+    if (isRequested(turn.state, type) || (selection === 'missing' && metadata !== undefined)) continue;
+    const number = createNumber(turn);
+    updateState(turn, { metadataRequests: new Map(turn.state.metadataRequests).set(number, type) });
     const agent = { standard: 'stonith', type };
-    const request = {
-      kind: 'metadata',
-      asker: 'fencer',
-      request: getAgentNumber(turn, type),
-      agent,
-    } as const;
+    const request = { kind: 'metadata', asker: 'fencer', request: number, agent } as const;
     turn.effects.push({ kind: 'send-to-executor', request });
   }
 }
 
-/** Request number of an agent: its index in `agents`. */
-const getAgentNumber = ({ state }: Turn, type: string): number => [...state.agents.keys()].indexOf(type);
+const isRequested = ({ metadataRequests }: FencerState, agent: string): boolean =>
+  [...metadataRequests.values()].includes(agent);
 
+export const isMetadataPending = (state: FencerState, { agent, metadata }: Device): boolean =>
+  metadata === undefined && isRequested(state, agent);
+
+/** After a failure the earlier metadata stay in use. */
 export function recordMetadata(turn: Turn, request: number, xml: string | undefined): void {
-  const type = [...turn.state.agents.keys()][request];
+  const type = turn.state.metadataRequests.get(request);
   if (type === undefined) return;
-  const parsed = xml === undefined ? undefined : parseXml(xml);
-  const metadata = parsed?.ok === true ? readMetadata(parsed.root) : 'unavailable';
-  updateState(turn, { agents: new Map(turn.state.agents).set(type, metadata) });
-}
-
-/** Deletes requests that a lost executor will not answer. They are repeated at the next connection. */
-export function clearMetadataRequests(turn: Turn): void {
-  const agents = new Map([...turn.state.agents].filter(([, metadata]) => typeof metadata === 'object'));
-  updateState(turn, { agents });
+  updateState(turn, { metadataRequests: withoutKey(turn.state.metadataRequests, request) });
+  const parsed = parseXml(xml ?? '');
+  if (parsed.ok)
+    updateState(turn, { agents: new Map(turn.state.agents).set(type, readMetadata(parsed.root)) });
+  else log(turn, 'warning', `cannot read the metadata of the fence agent ${type}`);
 }

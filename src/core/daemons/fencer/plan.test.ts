@@ -7,6 +7,7 @@ import { type NodeName, nodeName } from '../../model/names.ts';
 import {
   completeStep,
   createPlan,
+  excludePeer,
   failStep,
   getCurrentStep,
   isDone,
@@ -82,13 +83,15 @@ test('a peer with a working monitor uses the device, then the one with more devi
   ]);
   const peers = [a, b, c];
   const order = (target: NodeName): NodeName[] => {
-    const triedPeers: NodeName[] = [];
+    const selected: NodeName[] = [];
+    let plan: Plan = { ...createPlan('off', offers, [['d']]), isLastResort: true };
     for (const _ of [...peers, 'no peer is left']) {
-      const plan = { ...createPlan('off', offers, [['d']]), triedPeers };
       const next = selectPeer(plan, { offers, peers, target });
-      if (next !== undefined) triedPeers.push(next.peer);
+      if (next === undefined) break;
+      selected.push(next.peer);
+      plan = excludePeer(plan, next.peer);
     }
-    return triedPeers;
+    return selected;
   };
   assert.deepEqual(order(nodeName('x')), [c, b, a]);
   assert.deepEqual(order(c), [b, a, c]);
@@ -96,4 +99,11 @@ test('a peer with a working monitor uses the device, then the one with more devi
     selectPeer(createPlan('off', offers, [['e']]), { offers, peers: [a, c], target: a }),
     undefined,
   );
+});
+
+test('a storage device in the offer of an earlier release is not switched on again', () => {
+  const offers = new Map([[a, [offer('disk', { unfencesAutomatically: true }), offer('power')]]]);
+  assert.deepEqual(describe(createPlan('reboot', offers, [['disk', 'power']])), [
+    'disk off, power off, power on',
+  ]);
 });

@@ -1,7 +1,11 @@
-/** The plan of one fencing: its devices in their order, and the peers that use them. */
+/**
+ * The plan of one fencing: its devices in their order, and the peers that use them. In a round, each attempt runs once and
+ * ends at its first failure. Further rounds repeat the attempts with the peers that have not failed.
+ */
 import type { FencingAction } from '../../messages/client.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
-import type { NodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
+import { WATCHDOG_DEVICE } from './device.ts';
 import type { Levels } from './topology.ts';
 
 /** Steps that run one after another and must all succeed. */
@@ -15,33 +19,61 @@ export interface Step {
 }
 
 export interface Plan {
-  /** The next attempt starts when one has failed. */
+  readonly action: FencingAction;
+  readonly levels: Levels | undefined;
+  /** Those of this round. The next attempt starts when one has failed. */
   readonly attempts: readonly Attempt[];
   readonly attemptIndex: number;
   readonly stepIndex: number;
-  /** Peers that have tried the current step. */
-  readonly triedPeers: readonly NodeName[];
+  /** A peer does not repeat a step in which it has failed. */
+  readonly failures: readonly (Step & { readonly peer: NodeName })[];
+  /** No attempt is left that the other peers can carry out without the target. */
+  readonly isLastResort: boolean;
 }
 
 type Offers = ReadonlyMap<NodeName, readonly OfferedDevice[]>;
 
+export interface Participants {
+  readonly offers: Offers;
+  readonly peers: readonly NodeName[];
+  readonly target: NodeName;
+}
+
 export function createPlan(action: FencingAction, offers: Offers, levels: Levels | undefined): Plan {
+  const offered = [...offers.values()].flat();
   const attempts =
-    levels === undefined
-      ? planSingleDevices(action, offers)
-      : levels.map(devices => planLevel(action, devices));
+    levels?.map(devices => planLevel(action, devices, offered)) ?? planSingleDevices(action, offered);
   return {
-    attempts: action === 'on' ? addAutomaticDevices(attempts, offers) : attempts,
+    action,
+    levels,
+    attempts: action === 'on' ? addAutomaticDevices(attempts, offered) : attempts,
     attemptIndex: 0,
     stepIndex: 0,
-    triedPeers: [],
+    failures: [],
+    isLastResort: false,
   };
 }
 
+/** Returns `undefined` if no attempt is left that the peers can carry out. */
+export function startNextRound(
+  { action, levels, failures }: Plan,
+  participants: Participants,
+  { isLastResort }: Pick<Plan, 'isLastResort'>,
+): Plan | undefined {
+  const plan = { ...createPlan(action, participants.offers, levels), failures, isLastResort };
+  const hasPeer = (step: Step) =>
+    step.mayFail || (step.device !== WATCHDOG_DEVICE && findCandidates(plan, step, participants).length > 0);
+  const attempts = plan.attempts.filter(steps => steps.every(hasPeer));
+  return attempts.length === 0 ? undefined : { ...plan, attempts };
+}
+
 /** Every device that unfences automatically has to succeed, for example on each shared disk. */
-function addAutomaticDevices(attempts: readonly Attempt[], offers: Offers): readonly Attempt[] {
-  const offered = [...offers.values()].flat().filter(({ unfencesAutomatically }) => unfencesAutomatically);
-  const devices = [...new Set(offered.map(({ device }) => device))].toSorted();
+function addAutomaticDevices(
+  attempts: readonly Attempt[],
+  offered: readonly OfferedDevice[],
+): readonly Attempt[] {
+  const automatic = offered.filter(({ unfencesAutomatically }) => unfencesAutomatically);
+  const devices = [...new Set(automatic.map(({ device }) => device))].toSorted();
   const createSteps = (attempt: Attempt): Attempt =>
     devices
       .filter(device => !attempt.some(step => step.device === device))
@@ -50,9 +82,9 @@ function addAutomaticDevices(attempts: readonly Attempt[], offers: Offers): read
 }
 
 /** Without a fencing topology, each device is one attempt: verified devices first, then by priority. */
-function planSingleDevices(action: FencingAction, offers: Offers): readonly Attempt[] {
+function planSingleDevices(action: FencingAction, offers: readonly OfferedDevice[]): readonly Attempt[] {
   const devices = new Map<string, OfferedDevice>();
-  for (const offered of [...offers.values()].flat()) {
+  for (const offered of offers) {
     const previous = devices.get(offered.device);
     if (previous === undefined || (offered.verified && !previous.verified))
       devices.set(offered.device, offered);
@@ -68,12 +100,21 @@ function planSingleDevices(action: FencingAction, offers: Offers): readonly Atte
 }
 
 /** For a reboot with several devices, all switch the power off before the first switches it on again. */
-function planLevel(action: FencingAction, devices: readonly string[]): Attempt {
+function planLevel(
+  action: FencingAction,
+  devices: readonly string[],
+  offered: readonly OfferedDevice[],
+): Attempt {
   if (action !== 'reboot' || devices.length < 2)
     return devices.map(device => ({ device, action, mayFail: false }));
+  // Offers of earlier releases have no `staysOff`.
+  const staysOff = (id: string) =>
+    offered.some(offer => offer.device === id && (offer.staysOff === true || offer.unfencesAutomatically));
   return [
     ...devices.map(device => ({ device, action: 'off', mayFail: false }) as const),
-    ...devices.map(device => ({ device, action: 'on', mayFail: true }) as const),
+    ...devices
+      .filter(device => !staysOff(device))
+      .map(device => ({ device, action: 'on', mayFail: true }) as const),
   ];
 }
 
@@ -88,43 +129,60 @@ export const isDone = ({ attempts, attemptIndex, stepIndex }: Plan): boolean => 
 export const isLastStep = ({ attempts, attemptIndex, stepIndex }: Plan): boolean =>
   stepIndex + 1 === attempts[attemptIndex]?.length;
 
-export const completeStep = (plan: Plan): Plan => ({
-  ...plan,
-  stepIndex: plan.stepIndex + 1,
-  triedPeers: [],
-});
+export const completeStep = (plan: Plan): Plan => ({ ...plan, stepIndex: plan.stepIndex + 1 });
 
-/** Continues after the last peer has failed: with the next attempt, unless the step may fail. */
+/** Continues with the next attempt, unless the step may fail. */
 export function failStep(plan: Plan): Plan {
   if (getCurrentStep(plan)?.mayFail === true) return completeStep(plan);
-  return { ...plan, attemptIndex: plan.attemptIndex + 1, stepIndex: 0, triedPeers: [] };
+  return { ...plan, attemptIndex: plan.attemptIndex + 1, stepIndex: 0 };
+}
+
+export function excludePeer(plan: Plan, peer: NodeName): Plan {
+  const step = getCurrentStep(plan);
+  return step === undefined ? plan : { ...plan, failures: [...plan.failures, { ...step, peer }] };
+}
+
+export interface Candidate {
+  readonly peer: NodeName;
+  readonly offered: OfferedDevice;
 }
 
 /**
  * Selects the next peer for the current step: first peers where the device's monitor succeeds, then those with the most
  * devices. The target itself is last.
  */
-export function selectPeer(
-  plan: Plan,
-  {
-    offers,
-    peers,
-    target,
-  }: { readonly offers: Offers; readonly peers: readonly NodeName[]; readonly target: NodeName },
-): { readonly peer: NodeName; readonly offered: OfferedDevice } | undefined {
+export function selectPeer(plan: Plan, participants: Participants): Candidate | undefined {
   const step = getCurrentStep(plan);
   if (step === undefined) return undefined;
-  const candidates = peers.flatMap(peer => {
-    const offered = offers.get(peer)?.find(({ device }) => device === step.device);
-    return offered === undefined || plan.triedPeers.includes(peer) ? [] : [{ peer, offered }];
-  });
+  const { offers, target } = participants;
   const count = (peer: NodeName) => offers.get(peer)?.length ?? 0;
-  const ranked = candidates.toSorted(
+  const ranked = findCandidates(plan, step, participants).toSorted(
     (left, right) =>
-      Number(left.peer === target) - Number(right.peer === target) ||
+      Number(isSameNodeName(left.peer, target)) - Number(isSameNodeName(right.peer, target)) ||
       Number(right.offered.verified) - Number(left.offered.verified) ||
       count(right.peer) - count(left.peer) ||
       (left.peer < right.peer ? -1 : 1),
   );
   return ranked[0];
+}
+
+function findCandidates(
+  plan: Plan,
+  step: Step,
+  { offers, peers, target }: Participants,
+): readonly Candidate[] {
+  const users = peers.flatMap(peer => {
+    const offered = offers.get(peer)?.find(({ device }) => device === step.device);
+    return offered === undefined ? [] : [{ peer, offered }];
+  });
+  const others = users.filter(({ peer }) => !isSameNodeName(peer, target));
+  // A level keeps its place in the order even if only the target has its device.
+  const needsTarget = plan.isLastResort || (plan.levels !== undefined && others.length === 0);
+  // The target is off when a reboot switches it on again.
+  const mayUseTarget = !step.mayFail && (step.action === 'on' || needsTarget);
+  const hasFailed = (peer: NodeName) =>
+    plan.failures.some(
+      failure => failure.peer === peer && failure.device === step.device && failure.action === step.action,
+    );
+  return (mayUseTarget ? users : others).filter(({ peer }) => !hasFailed(peer));
 }

@@ -1,38 +1,22 @@
 /** Requests of clients and of the controller. */
 
-import { durationBetween, seconds } from '../../base/time.ts';
+import { durationBetween } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
+import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
-import type { NodeName } from '../../model/names.ts';
-import {
-  attribute,
-  attributePairs,
-  childrenNamed,
-  element,
-  idOf,
-  type XmlElement,
-} from '../../xml/element.ts';
+import { isSameNodeName, type NodeName, nodeName, resolveNodeName } from '../../model/names.ts';
+import { attribute, element, type XmlElement } from '../../xml/element.ts';
 import { DENIED, userOf } from '../client-access.ts';
 import type { ClientEvent, FenceOrder } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
-import { getHostCheck, getTargets, type Parameters } from './device.ts';
 import { startDeviceQuery } from './device-queries.ts';
+import { handleDeviceRequest, registerDevice } from './device-requests.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
-import { requestMetadata } from './placement.ts';
 import { createDevicesElement } from './self-test.ts';
 import { CONTROLLER_CLIENT, type PendingRequest } from './state.ts';
-import {
-  createNumber,
-  getDevices,
-  multicast,
-  queryDevice,
-  type Turn,
-  updateState,
-  withoutKey,
-} from './turn.ts';
-
-const DEFAULT_TIMEOUT = seconds(60);
+import { isValidLevel, withoutLevel } from './topology.ts';
+import { createNumber, getDefaultTimeout, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {
   requestFencing(
@@ -54,7 +38,7 @@ function requestFencing(
 ): void {
   const id = `${turn.env.node.name}.${createNumber(turn)}`;
   updateState(turn, { pendingRequests: new Map(turn.state.pendingRequests).set(id, request) });
-  multicast(turn, { kind: 'request', id, ...fencing });
+  multicast(turn, { kind: 'request', id, ...fencing, timeout: request.timeout });
 }
 
 /** Other users configure fence devices in the CIB, where ACLs apply. */
@@ -79,7 +63,10 @@ function isPermitted({ state, env }: Turn, { body, identity }: ClientEvent<Fence
 }
 
 export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): void {
-  const { client, request, body } = event;
+  const { client, request } = event;
+  const target = 'target' in event.body ? event.body.target : undefined;
+  const body = { ...event.body, ...(target === undefined ? {} : { target: resolveTarget(turn, target) }) };
+  const requester = { kind: 'client', client, request } as const;
   const reply = (answer: ClientReply) => turn.effects.push({ kind: 'reply', client, request, reply: answer });
   if (!isPermitted(turn, event)) {
     reply(DENIED);
@@ -96,13 +83,11 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
       return;
     case 'devices':
       if (body.target === undefined) reply({ ok: true, output: createDevicesElement(turn) });
-      else startDeviceQuery(turn, body.target, 'off', { kind: 'client', client, request });
+      else startDeviceQuery(turn, { target: body.target, action: 'off', timeout: body.timeout, requester });
       return;
     case 'query-device':
-      runDeviceAgent(turn, event, { id: body.device, action: 'monitor' });
-      return;
     case 'list-targets':
-      listTargets(turn, event, body.device);
+      handleDeviceRequest(turn, requester, body);
       return;
     case 'register-device':
       reply(registerDevice(turn, body.device));
@@ -112,11 +97,10 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
       reply({ ok: true });
       return;
     case 'register-level':
-      updateState(turn, { registeredLevels: [...removeLevel(turn, body.level), body.level] });
-      reply({ ok: true });
+      reply(registerLevel(turn, body.level));
       return;
     case 'remove-level':
-      updateState(turn, { registeredLevels: removeLevel(turn, body.level) });
+      updateState(turn, { registeredLevels: withoutLevel(turn.state.registeredLevels, body.level) });
       reply({ ok: true });
       return;
     case 'history':
@@ -130,6 +114,18 @@ export function handleRequest(turn: Turn, event: ClientEvent<FencerRequest>): vo
       reply({ ok: true });
       return;
   }
+}
+
+/** Further devices for the same target and index are added to the level. */
+function registerLevel(turn: Turn, level: XmlElement): ClientReply {
+  if (!isValidLevel(level))
+    return {
+      ok: false,
+      refusal: 'invalid',
+      message: 'a fencing level needs a target, devices, and an index from 1 to 9',
+    };
+  updateState(turn, { registeredLevels: [...turn.state.registeredLevels, level] });
+  return { ok: true };
 }
 
 type ClientFenceRequest = Extract<FencerRequest, { readonly operation: 'fence' }>;
@@ -146,7 +142,7 @@ function requestFencingForClient(
     {
       requester: { kind: 'client', client, request },
       target,
-      timeout: timeout ?? DEFAULT_TIMEOUT,
+      timeout: timeout || getDefaultTimeout(turn),
       delay: delay ?? 0,
     },
   );
@@ -163,7 +159,7 @@ function hasRecentSuccess({ state, env }: Turn, { target, action, tolerance }: C
   return state.history.some(
     entry =>
       entry.ok &&
-      entry.target === target &&
+      isSameNodeName(entry.target, target) &&
       entry.action === action &&
       Math.abs(durationBetween(entry.completedAt, hostNow(env))) <= tolerance,
   );
@@ -188,7 +184,7 @@ function confirmFencing(turn: Turn, { identity }: ClientEvent<FencerRequest>, ta
 
 function createHistoryElement({ state }: Turn, target: NodeName | undefined): XmlElement {
   const hasTarget = (fencing: { readonly target: NodeName }) =>
-    target === undefined || fencing.target === target;
+    target === undefined || isSameNodeName(fencing.target, target);
   const pending = [...state.operations.values()].filter(hasTarget).map(createPendingElement);
   return element('fence_history', {}, [
     ...pending,
@@ -196,72 +192,11 @@ function createHistoryElement({ state }: Turn, target: NodeName | undefined): Xm
   ]);
 }
 
-export const createTargetsElement = (names: readonly string[]): XmlElement =>
-  element(
-    'targets',
-    {},
-    names.map(name => element('target', { name })),
+/** Returns the spelling that the cluster has for the name. The other daemons compare names exactly. */
+function resolveTarget({ state: { members, cib } }: Turn, name: NodeName): NodeName {
+  const entries = (['nodes', 'status'] as const).flatMap(
+    section => (cib && sectionOf(cib, section)?.children) ?? [],
   );
-
-function listTargets(turn: Turn, event: ClientEvent<FencerRequest>, id: string): void {
-  const { client, request } = event;
-  const device = getDevices(turn.state).find(device => device.id === id);
-  if (device === undefined || getHostCheck(device) === 'dynamic-list') {
-    runDeviceAgent(turn, event, { id, action: 'list' });
-    return;
-  }
-  const reply: ClientReply = { ok: true, output: createTargetsElement(getTargets(device)) };
-  turn.effects.push({ kind: 'reply', client, request, reply });
-}
-
-/** Runs the device's agent once. The client gets the executor's result as the reply. */
-function runDeviceAgent(
-  turn: Turn,
-  { client, request }: ClientEvent<FencerRequest>,
-  { id, action }: { readonly id: string; readonly action: 'monitor' | 'list' },
-): void {
-  const device = getDevices(turn.state).find(device => device.id === id);
-  if (device === undefined) {
-    const reply = {
-      ok: false,
-      refusal: 'no-such-object',
-      message: `device ${id} is not available on ${turn.env.node.name}`,
-    } as const;
-    turn.effects.push({ kind: 'reply', client, request, reply });
-    return;
-  }
-  const { call, timeout } = queryDevice(turn, device, action);
-  const requester = { kind: 'client', client, request } as const;
-  const pendingRequest: PendingRequest = { requester, target: turn.env.node.name, timeout, delay: 0 };
-  const pendingRequests = new Map(turn.state.pendingRequests).set(`query ${call}`, pendingRequest);
-  updateState(turn, { pendingRequests });
-}
-
-/** The parameters are attributes of a child element `attributes`, or `nvpair` elements. */
-function registerDevice(turn: Turn, device: XmlElement): ClientReply {
-  const id = idOf(device);
-  const agent = attribute(device, 'agent');
-  if (id === undefined || agent === undefined) {
-    return { ok: false, refusal: 'invalid', message: 'a fence device needs an id and an agent' };
-  }
-  const parameters: Record<string, string> = {};
-  for (const child of device.children) {
-    if (child.name === 'attributes')
-      for (const [name, value] of attributePairs(child)) parameters[name] = value;
-    for (const pair of childrenNamed(child, 'nvpair')) {
-      parameters[attribute(pair, 'name') ?? ''] = attribute(pair, 'value') ?? '';
-    }
-  }
-  const registered: { id: string; agent: string; parameters: Parameters } = { id, agent, parameters };
-  updateState(turn, { registeredDevices: new Map(turn.state.registeredDevices).set(id, registered) });
-  requestMetadata(turn);
-  return { ok: true };
-}
-
-function removeLevel({ state }: Turn, level: XmlElement): readonly XmlElement[] {
-  const formatKey = (element: XmlElement) =>
-    ['target', 'target-pattern', 'target-attribute', 'target-value', 'index']
-      .map(name => attribute(element, name))
-      .join('\n');
-  return state.registeredLevels.filter(registered => formatKey(registered) !== formatKey(level));
+  const names = entries.flatMap(entry => attribute(entry, 'uname') ?? []).map(nodeName);
+  return resolveNodeName([...members, ...names], name);
 }

@@ -7,9 +7,10 @@
  */
 import { addDuration } from '../../base/time.ts';
 import type { FenceRun } from '../../messages/fencer.ts';
-import type { NodeName } from '../../model/names.ts';
-import { readWatchdogFencingTimeout } from '../watchdog-fencing.ts';
-import { getTargets, WATCHDOG_AGENT, WATCHDOG_DEVICE } from './device.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import { readWatchdogFencingTimeout, readWatchdogTargets } from '../watchdog-fencing.ts';
+import { WATCHDOG_DEVICE } from './device.ts';
 import type { CoordinatedFencing, FencingOperation, SelfFencing } from './state.ts';
 import { log, multicast, type Turn } from './turn.ts';
 
@@ -19,11 +20,11 @@ export function startSelfFencing(
   { runCount }: CoordinatedFencing,
   { id, target, action, client }: FencingOperation,
 ): SelfFencing | undefined {
-  const { cib, placement } = turn.state;
-  const { host, now } = turn.env;
-  if (action === 'on' || cib === undefined || host.watchdogTimeout === undefined) return undefined;
-  const timeout = readWatchdogFencingTimeout(cib, now, host);
-  if (timeout === 0 || !hasWatchdog(placement.devices, target)) return undefined;
+  const { cib } = turn.state;
+  if (action === 'on' || cib === undefined) return undefined;
+  const { now } = turn.env;
+  const timeout = readWatchdogFencingTimeout(cib, turn.env);
+  if (timeout === 0 || !hasWatchdog(turn, cib, target)) return undefined;
   log(turn, 'notice', `waiting ${timeout / 1000} s for ${target} to be reset by its watchdog`);
   const run = runCount + 1;
   const device = WATCHDOG_DEVICE;
@@ -44,9 +45,12 @@ export function startSelfFencing(
   return { until: addDuration(now, timeout), isTargetPeer: turn.state.peers.includes(target) };
 }
 
-function hasWatchdog(devices: Turn['state']['placement']['devices'], target: NodeName): boolean {
-  const restrictions = devices.filter(({ agent }) => agent === WATCHDOG_AGENT).map(getTargets);
-  return restrictions.every(targets => targets.length === 0 || targets.includes(target));
+/** Without a list of the nodes that have a watchdog, all run `sbd` if this one does. */
+function hasWatchdog({ env }: Turn, cib: XmlElement, target: NodeName): boolean {
+  const targets = readWatchdogTargets(cib, env);
+  return targets.length === 0
+    ? env.host.watchdogTimeout !== undefined
+    : targets.some(name => isSameNodeName(name, target));
 }
 
 /** On the target: resets the host without waiting for the watchdog. */

@@ -8,17 +8,19 @@ const HOUR = 3_600_000;
 test('each node tests its devices, and keeps the time of the last success after a failure', () => {
   const cluster = new FencerCluster();
   const readResults = () => cluster.states.get(nodeName('n1'))?.deviceResults.get('switch');
-  cluster.advanceTo(2 * HOUR);
+  const due = cluster.states.get(nodeName('n1'))?.selfTestAt ?? assert.fail();
+  assert.ok(due < HOUR + 1000);
+  cluster.advanceTo(due);
   assert.deepEqual(cluster.listRunningAgents(), [
     'n1 switch monitor',
     'n2 switch monitor',
     'n3 switch monitor',
   ]);
   for (const _ of cluster.nodes) cluster.finishAgent(0);
-  assert.deepEqual(readResults(), { workedAt: 2 * HOUR });
-  cluster.advanceTo(8 * HOUR);
-  cluster.finishAgent(1);
-  assert.deepEqual(readResults(), { workedAt: 2 * HOUR, problem: 'the agent failed with exit status 1' });
+  assert.deepEqual(readResults(), { workedAt: due });
+  cluster.advanceTo(due + 6 * HOUR);
+  while (cluster.runningAgents.length > 0) cluster.finishAgent(1);
+  assert.deepEqual(readResults(), { workedAt: due, problem: 'the agent failed with exit status 1' });
 });
 
 test('no device is tested while a fencing is pending', () => {

@@ -4,8 +4,11 @@
  */
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
-import type { Outcome } from './operation.ts';
-import { getDevices, log, queryDevice, type Turn, updateState } from './turn.ts';
+import { addAgentCall } from './agent-calls.ts';
+import { getTimeout } from './device.ts';
+import { requestMetadata } from './placement.ts';
+import type { Outcome } from './state.ts';
+import { getDefaultTimeout, getDevices, log, type Turn, updateState } from './turn.ts';
 
 const INTERVAL = seconds(6 * 3600);
 /** The first test is at a random time in this range, because some devices allow only one login at a time. */
@@ -19,7 +22,12 @@ export function runSelfTestIfDue(turn: Turn): void {
   const canTest = selfTestAt !== undefined && executorConnected && operations.size === 0;
   const delay = canTest ? INTERVAL : milliseconds(random.within(FIRST_TEST.earliest, FIRST_TEST.latest));
   updateState(turn, { selfTestAt: addDuration(now, delay) });
-  if (canTest) for (const device of getDevices(turn.state)) queryDevice(turn, device, 'monitor');
+  if (!canTest) return;
+  requestMetadata(turn, 'all');
+  for (const device of getDevices(turn.state)) {
+    const timeout = getTimeout(device, 'monitor') ?? getDefaultTimeout(turn);
+    addAgentCall(turn, { purpose: { kind: 'self-test' }, device: device.id, action: 'monitor', timeout });
+  }
 }
 
 export function recordDeviceResult(turn: Turn, device: string, outcome: Outcome): void {

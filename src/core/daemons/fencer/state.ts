@@ -1,11 +1,12 @@
 /** State of the fencer; see `fencer.ts` for its invariants. */
-import type { Instant } from '../../base/time.ts';
+import type { Duration, Instant } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
-import type { FenceRun, FencingEntry, OfferedDevice } from '../../messages/fencer.ts';
+import type { FenceRun, FencingEntry, FencingRefusal, OfferedDevice } from '../../messages/fencer.ts';
+import type { DeviceAction } from '../../model/fence-parameters.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ClientId, EffectId } from '../contract.ts';
-import type { AgentMetadata, Parameters, TargetList } from './device.ts';
+import type { AgentMetadata, Device, DeviceDefinition, TargetList } from './device.ts';
 import type { Plan } from './plan.ts';
 
 export interface FencerState {
@@ -15,13 +16,12 @@ export interface FencerState {
   readonly executorConnected: boolean;
   readonly placement: Placement;
   /** Devices registered by clients, in addition to the configured ones. */
-  readonly registeredDevices: ReadonlyMap<
-    string,
-    { readonly id: string; readonly agent: string; readonly parameters: Parameters }
-  >;
+  readonly registeredDevices: ReadonlyMap<string, DeviceDefinition>;
   readonly registeredLevels: readonly XmlElement[];
   /** Metadata by agent name. */
-  readonly agents: ReadonlyMap<string, AgentMetadata | 'requested' | 'unavailable'>;
+  readonly agents: ReadonlyMap<string, AgentMetadata>;
+  /** The agent of each pending request for metadata, by its number. */
+  readonly metadataRequests: ReadonlyMap<number, string>;
   readonly targetLists: ReadonlyMap<string, TargetList>;
   /** All pending fencings in the cluster, by id. */
   readonly operations: ReadonlyMap<string, FencingOperation>;
@@ -29,8 +29,8 @@ export interface FencerState {
   readonly coordinated: ReadonlyMap<string, CoordinatedFencing>;
 
   readonly deviceQueries: readonly DeviceQuery[];
-  /** Runs of devices on this node, in the order of the orders. */
-  readonly localRuns: readonly LocalRun[];
+  /** The oldest is first. */
+  readonly agentCalls: readonly AgentCall[];
   /** Requests of this node's controller and clients that wait for a result, by fencing id. */
   readonly pendingRequests: ReadonlyMap<string, PendingRequest>;
   readonly history: readonly FencingEntry[];
@@ -49,11 +49,7 @@ interface DeviceResults {
 }
 
 interface Placement {
-  readonly devices: readonly {
-    readonly id: string;
-    readonly agent: string;
-    readonly parameters: Parameters;
-  }[];
+  readonly devices: readonly DeviceDefinition[];
   readonly isComputed: boolean;
   readonly pendingEffect?: EffectId;
   /** The configuration of the last computation, finished or pending. */
@@ -87,14 +83,14 @@ export interface FencingOperation {
 export interface CoordinatedFencing {
   readonly id: string;
   readonly offers: ReadonlyMap<NodeName, readonly OfferedDevice[]>;
-  /** End of the time for offers. */
-  readonly offersUntil: Instant;
+  /** The peers whose offer is missing or partial, each with the end of its time. */
+  readonly awaitedOffers: ReadonlyMap<NodeName, Instant>;
   readonly plan?: Plan;
   readonly runCount: number;
   /** The run without a result. It is set when the order is sent; `run` of the operation, when the order arrives. */
   readonly currentRun?: { readonly peer: NodeName; readonly until: Instant };
   readonly selfFencing?: SelfFencing;
-  readonly lastReason?: string;
+  readonly lastFailure?: Failure;
   readonly delegate?: NodeName;
 }
 
@@ -106,39 +102,80 @@ export interface SelfFencing {
   readonly isTargetPeer: boolean;
 }
 
+export interface Failure {
+  readonly refusal: FencingRefusal;
+  readonly reason: string;
+}
+
+export type Outcome =
+  | { readonly ok: true }
+  | { readonly ok: false; readonly refusal: FencingRefusal; readonly message: string };
+
+export interface ClientRequester {
+  readonly kind: 'client';
+  readonly client: ClientId;
+  readonly request: number;
+}
+
 /** A query for the devices of this node that can fence a target. It waits for the devices' agents. */
 export interface DeviceQuery {
   readonly target: NodeName;
   readonly action: FencingAction;
   readonly requester:
     | { readonly kind: 'operation'; readonly id: string; readonly coordinator: NodeName }
-    | { readonly kind: 'client'; readonly client: ClientId; readonly request: number }
-    /** The target was lost: the lists of targets are read while the DC decides about its fencing. */
-    | { readonly kind: 'preparation' };
-  readonly until: Instant;
-  /** By device: number of the call to its agent, and whether that can fence the target. */
-  readonly calls: ReadonlyMap<string, number>;
-  readonly answers: ReadonlyMap<string, boolean>;
+    | ClientRequester;
+  /** For agents whose device has no timeout for the action. */
+  readonly timeout: Duration;
+  readonly nextOfferAt: Instant;
+  /** By device. Undefined while the query waits for the executor, the placement or metadata. */
+  readonly checks: ReadonlyMap<string, DeviceCheck> | undefined;
 }
 
-/** An order to this node to use one of its devices. */
-export interface LocalRun {
-  readonly order: FenceRun;
-  readonly startAt: Instant;
-  /** If set, the run waits only for the device's limit of parallel actions. */
-  readonly isDelayOver: boolean;
-  readonly until: Instant;
-  readonly triesLeft: number;
-  /** Number of the call to the agent, while it runs. */
-  readonly call?: number;
+export type TargetCheck = 'list' | 'status';
+
+/** Whether the device can fence the target; or the id of the pending call, and the actions to try if that fails. */
+export type DeviceCheck = boolean | { readonly call: number; readonly next: readonly TargetCheck[] };
+
+/** One action of a device, with all its attempts. */
+export interface AgentCall {
+  readonly id: number;
+  readonly purpose:
+    | { readonly kind: 'run'; readonly order: FenceRun }
+    | { readonly kind: 'query'; readonly definition: Device }
+    | { readonly kind: 'self-test' }
+    | { readonly kind: 'list-targets'; readonly requester: ClientRequester }
+    | {
+        readonly kind: 'query-device';
+        readonly requester: ClientRequester;
+        readonly timeout: Duration;
+        /** Of `monitor`, while `list` is tried. */
+        readonly failure?: Outcome;
+      };
+  readonly device: string;
+  readonly action: DeviceAction;
+  readonly target?: NodeName;
+  /** For all attempts together. */
+  readonly timeout: Duration;
+  /** The call fails if its device is busy until then. */
+  readonly startBy?: Instant;
+  /** No attempt runs beyond this time. */
+  readonly endBy?: Instant;
+  /** Attempts that have started. */
+  readonly tries: number;
+  /** Milliseconds that the failed attempts have taken. */
+  readonly elapsed: number;
+  readonly phase:
+    | { readonly kind: 'delayed'; readonly until: Instant }
+    /** The device has reached its limit of parallel actions. */
+    | { readonly kind: 'waiting' }
+    /** `number` identifies the executor's result, which counts as lost at `until`. */
+    | { readonly kind: 'running'; readonly number: number; readonly since: Instant; readonly until: Instant };
 }
 
 export interface PendingRequest {
-  readonly requester:
-    | { readonly kind: 'controller'; readonly request: number }
-    | { readonly kind: 'client'; readonly client: ClientId; readonly request: number };
+  readonly requester: { readonly kind: 'controller'; readonly request: number } | ClientRequester;
   readonly target: NodeName;
-  readonly timeout: number;
+  readonly timeout: Duration;
   readonly delay: number;
 }
 
@@ -150,11 +187,12 @@ export const INITIAL_STATE: FencerState = {
   registeredDevices: new Map(),
   registeredLevels: [],
   agents: new Map(),
+  metadataRequests: new Map(),
   targetLists: new Map(),
   operations: new Map(),
   coordinated: new Map(),
   deviceQueries: [],
-  localRuns: [],
+  agentCalls: [],
   pendingRequests: new Map(),
   history: [],
   deviceResults: new Map(),

@@ -3,70 +3,81 @@ import { parsePattern } from '../../base/pattern.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
 import { readOperationRecords } from '../../history/operation-record.ts';
-import type { NodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName, nodeNameKey } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../xml/element.ts';
 
 /** The devices of each level, which must all succeed. Levels are tried in this order. */
 export type Levels = readonly (readonly string[])[];
 
-/** `undefined` if the node has no level: then any device can fence it. */
+/**
+ * `undefined` if the node has no level: then any device can fence it. The levels for its name count; without any, those of
+ * the first pattern or node attribute that matches.
+ */
 export function findLevels(
   target: NodeName,
   cib: XmlElement | undefined,
   registered: readonly XmlElement[],
 ): Levels | undefined {
   const section = cib === undefined ? undefined : sectionOf(cib, 'fencing-topology');
-  const allLevels = [...registered, ...childrenNamed(section ?? NOTHING, 'fencing-level')];
-  const levelsByName = allLevels.filter(level => attribute(level, 'target') === target);
-  const targetLevels =
-    levelsByName.length > 0
-      ? levelsByName
-      : findLevelsLike(
-          allLevels,
-          allLevels.find(level => matchesTarget(level, target, cib)),
-        );
-  if (targetLevels.length === 0) return undefined;
-  const levels = new Map<number, string[]>();
-  for (const level of targetLevels) {
-    const index = Number(attribute(level, 'index'));
-    const devices = (attribute(level, 'devices') ?? '').split(',').map(device => device.trim());
-    if (!Number.isInteger(index) || index < 1 || index > 9) continue;
-    levels.set(index, [...(levels.get(index) ?? []), ...devices.filter(device => device !== '')]);
+  const allLevels = [...registered, ...childrenNamed(section ?? NOTHING, 'fencing-level')].filter(
+    isValidLevel,
+  );
+  const match =
+    allLevels.find(level => isSameNodeName(attribute(level, 'target'), target)) ??
+    allLevels.find(level => matchesTarget(level, target, cib));
+  if (match === undefined) return undefined;
+  const levels = new Map<number, readonly string[]>();
+  for (const level of allLevels.filter(level => formatTarget(level) === formatTarget(match))) {
+    const index = readIndex(level);
+    levels.set(index, [...new Set([...(levels.get(index) ?? []), ...readDevices(level)])]);
   }
   return [...levels].toSorted(([left], [right]) => left - right).map(([, devices]) => devices);
 }
 
 const NOTHING: XmlElement = { name: 'nothing', attributes: [], children: [] };
 
-/** All levels whose target is given by the same pattern or node attribute. */
-function findLevelsLike(
-  levels: readonly XmlElement[],
-  element: XmlElement | undefined,
-): readonly XmlElement[] {
-  if (element === undefined) return [];
-  const formatTarget = (level: XmlElement) =>
-    ['target-pattern', 'target-attribute', 'target-value']
-      .map(name => attribute(level, name) ?? '')
-      .join('\n');
-  return levels.filter(level => formatTarget(level) === formatTarget(element));
+const readIndex = (level: XmlElement): number => Number(attribute(level, 'index'));
+
+const readDevices = (level: XmlElement): readonly string[] =>
+  (attribute(level, 'devices') ?? '').split(/[\s,]+/).filter(device => device !== '');
+
+export function isValidLevel(level: XmlElement): boolean {
+  const index = readIndex(level);
+  const isValidIndex = Number.isInteger(index) && index >= 1 && index <= 9;
+  return isValidIndex && readDevices(level).length > 0 && formatTarget(level) !== undefined;
 }
+
+/** Equal for all levels that name their targets in the same way. */
+function formatTarget(level: XmlElement): string | undefined {
+  const [node, pattern, name, value] = ['target', 'target-pattern', 'target-attribute', 'target-value'].map(
+    key => attribute(level, key),
+  );
+  if (node !== undefined) return `node ${nodeNameKey(node)}`;
+  if (pattern !== undefined) return `pattern ${pattern}`;
+  return name === undefined || value === undefined ? undefined : `attribute ${name}=${value}`;
+}
+
+/** The index 0 stands for all levels of the target. */
+export const withoutLevel = (levels: readonly XmlElement[], removed: XmlElement): readonly XmlElement[] =>
+  levels.filter(
+    level =>
+      formatTarget(level) !== formatTarget(removed) || ![0, readIndex(level)].includes(readIndex(removed)),
+  );
 
 function matchesTarget(level: XmlElement, target: NodeName, cib: XmlElement | undefined): boolean {
+  if (attribute(level, 'target') !== undefined) return false;
   const pattern = attribute(level, 'target-pattern');
   if (pattern !== undefined) return parsePattern(pattern)?.test(target) === true;
-  const name = attribute(level, 'target-attribute');
-  return name !== undefined && readNodeAttribute(cib, target, name) === attribute(level, 'target-value');
-}
-
-function readNodeAttribute(cib: XmlElement | undefined, node: NodeName, name: string): string | undefined {
   const nodes = cib === undefined ? undefined : sectionOf(cib, 'nodes');
-  const entry = nodes?.children.find(child => attribute(child, 'uname') === node);
-  for (const set of childrenNamed(entry ?? NOTHING, 'instance_attributes')) {
-    const pair = childrenNamed(set, 'nvpair').find(element => attribute(element, 'name') === name);
-    if (pair !== undefined) return attribute(pair, 'value');
-  }
-  return undefined;
+  const entry = nodes?.children.find(child => isSameNodeName(attribute(child, 'uname'), target));
+  return childrenNamed(entry ?? NOTHING, 'instance_attributes')
+    .flatMap(set => childrenNamed(set, 'nvpair'))
+    .some(
+      pair =>
+        attribute(pair, 'name') === attribute(level, 'target-attribute') &&
+        attribute(pair, 'value') === attribute(level, 'target-value'),
+    );
 }
 
 /** Whether the last recorded operation of the device on the node shows that it is active and works. */

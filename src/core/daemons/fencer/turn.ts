@@ -1,8 +1,9 @@
 /** The step in progress, and functions that all parts of the fencer use. */
-import { type Duration, milliseconds, seconds } from '../../base/time.ts';
+import type { Duration } from '../../base/time.ts';
 import type { FencerMessage } from '../../messages/fencer.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
-import { type Device, getTimeout, WATCHDOG_AGENT } from './device.ts';
+import { readFencingTimeout, WATCHDOG_AGENT } from '../watchdog-fencing.ts';
+import { type Device, isSameDefinition } from './device.ts';
 import type { FencerState } from './state.ts';
 
 export type FencerEffect = CommonEffect | EffectOf<'send-to-executor' | 'compute-device-placement' | 'panic'>;
@@ -40,57 +41,33 @@ export function getDevices({
   agents,
   targetLists,
 }: FencerState): readonly Device[] {
-  const devices = new Map(
-    placement.devices.filter(({ agent }) => agent !== WATCHDOG_AGENT).map(device => [device.id, device]),
-  );
-  for (const [id, device] of registeredDevices) devices.set(id, device);
-  return [...devices.values()].map(device => {
-    const metadata = agents.get(device.agent);
-    const targetList = targetLists.get(device.id);
-    return {
-      ...device,
-      ...(typeof metadata === 'object' ? { metadata } : {}),
-      ...(targetList === undefined ? {} : { targetList }),
-    };
-  });
+  const devices = new Map([
+    ...placement.devices.map(device => [device.id, device] as const),
+    ...registeredDevices,
+  ]);
+  return [...devices.values()]
+    .filter(({ agent }) => agent !== WATCHDOG_AGENT)
+    .map(device => {
+      const metadata = agents.get(device.agent);
+      const targetList = targetLists.get(device.id);
+      return {
+        ...device,
+        ...(metadata === undefined ? {} : { metadata }),
+        ...(targetList !== undefined && isSameDefinition(targetList.definition, device)
+          ? { targetList }
+          : {}),
+      };
+    });
 }
+
+export const findDevice = (state: FencerState, id: string): Device | undefined =>
+  getDevices(state).find(device => device.id === id);
+
+/** `fencing-timeout`: for actions that have no timeout of their device or their request. */
+export const getDefaultTimeout = ({ state, env }: Turn): Duration => readFencingTimeout(state.cib, env);
 
 export const withoutKey = <K, V>(map: ReadonlyMap<K, V>, key: K): ReadonlyMap<K, V> => {
   const copy = new Map(map);
   copy.delete(key);
   return copy;
 };
-
-interface AgentRun {
-  /** Identifies the executor's result. */
-  readonly call: number;
-  readonly operation: string;
-  readonly timeout: Duration;
-  readonly parameters: Readonly<Record<string, string>>;
-}
-
-/** Requests one run of a device's agent from the executor. */
-export function runAgent({ effects }: Turn, device: Device, run: AgentRun): void {
-  const agent = { standard: 'stonith', type: device.agent };
-  effects.push({
-    kind: 'send-to-executor',
-    request: {
-      kind: 'execute',
-      action: { ...run, asker: 'fencer', resource: device.id, agent, interval: milliseconds(0) },
-    },
-  });
-}
-
-const MONITOR_TIMEOUT = seconds(60);
-
-/** Requests a run of the agent that concerns no target. */
-export function queryDevice(turn: Turn, device: Device, action: 'monitor' | 'list'): AgentRun {
-  const run = {
-    call: createNumber(turn),
-    operation: device.parameters[`pcmk_${action}_action`] ?? action,
-    timeout: getTimeout(device, action) ?? MONITOR_TIMEOUT,
-    parameters: device.parameters,
-  };
-  runAgent(turn, device, run);
-  return run;
-}

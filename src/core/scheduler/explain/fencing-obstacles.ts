@@ -1,5 +1,5 @@
 /** Explains why the cluster cannot fence a node, although its resources start elsewhere only after that. */
-import { readConfiguredTargets, readHostCheck } from '../../model/fence-parameters.ts';
+import { isConfiguredTarget, readHostCheck } from '../../model/fence-parameters.ts';
 import { parseDuration } from '../../model/interval.ts';
 import { type PlacedDevice, placeDevicesByNode } from '../device-placement.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -55,7 +55,7 @@ function findUsers(
 
 /** The targets of a device without a static list are not in the CIB: its agent lists them. */
 const mayFence = ({ parameters }: PlacedDevice, target: string): boolean =>
-  readHostCheck(parameters) !== 'static-list' || readConfiguredTargets(parameters).includes(target);
+  readHostCheck(parameters) !== 'static-list' || isConfiguredTarget(parameters, target);
 
 /** The failures of a device that is active on no node. */
 function findFailures(cluster: Cluster, id: string): readonly Reason[] {

@@ -9,6 +9,7 @@
 
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
   abortActions,
@@ -38,7 +39,7 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
   const fencingAction = getFencingAction(action);
   const { settings } = activeTransition.graph;
   const timeout =
-    parseMilliseconds(settings['fencing-timeout'] ?? settings['stonith-timeout']) ?? DEFAULT_TIMEOUT;
+    parseInterval(settings['fencing-timeout'] ?? settings['stonith-timeout'] ?? '') || DEFAULT_TIMEOUT;
   const delay = seconds(Number(getActionAttribute(action, 'CRM_meta_priority_fencing_delay') ?? 0) || 0);
   updateState(turn, { nextRequest: request + 1 });
   updateDcState(turn, {
@@ -71,12 +72,6 @@ const getUnfencingAttributes = (action: GraphAction): Readonly<Record<string, st
   '#digests-all': getActionAttribute(action, 'CRM_meta_digests_all') ?? '',
   '#digests-secure': getActionAttribute(action, 'CRM_meta_digests_secure') ?? '',
 });
-
-/** Parses `60s`, `60000ms`, or seconds without a unit. */
-function parseMilliseconds(text: string | undefined): number | undefined {
-  const match = /^(\d+)(ms|s)?$/.exec(text ?? '');
-  return match === null ? undefined : Number(match[1]) * (match[2] === 'ms' ? 1 : 1000);
-}
 
 /** Handles the fencer's answer to a request of this DC. */
 export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {

@@ -5,10 +5,10 @@ import { mayBeActive } from '../../../history/operation-record.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
 import { isTrue } from '../../../model/boolean.ts';
 import { formatDuration } from '../../../model/interval.ts';
-import type { NodeName } from '../../../model/names.ts';
+import { isSameNodeName, type NodeName } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
-import { readWatchdogFencingTimeout } from '../../watchdog-fencing.ts';
+import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
 import { log, sendToExecutor, type Turn, updateState } from '../turn.ts';
 import { startShutdown } from './shutdown.ts';
 
@@ -65,18 +65,21 @@ export function handleQuorumLoss(turn: Turn): void {
 
 /**
  * The other nodes rely on the watchdog of each node if `fencing-watchdog-timeout` is set. A node whose watchdog cannot
- * reset it within that time must not run services.
+ * reset it within that time must not run services, unless a device with the agent `fence_watchdog` leaves it out.
  */
 export function checkWatchdog(turn: Turn, cib: XmlElement): void {
-  const { host, now } = turn.env;
-  const timeout = readWatchdogFencingTimeout(cib, now, host);
+  const { host, node } = turn.env;
+  const timeout = readWatchdogFencingTimeout(cib, turn.env);
   if (timeout === 0 || (host.watchdogTimeout ?? Number.POSITIVE_INFINITY) <= timeout) return;
+  const targets = readWatchdogTargets(cib, turn.env);
+  const isListed = targets.some(name => isSameNodeName(name, node.name));
+  if (targets.length > 0 && !isListed) return;
   const reason =
     host.watchdogTimeout === undefined
       ? 'sbd does not run on this node'
       : `it is shorter than the watchdog timeout of this node (${formatDuration(host.watchdogTimeout)})`;
   const problem = `fencing-watchdog-timeout is ${formatDuration(timeout)}, but ${reason}`;
-  if (reliesOnWatchdogs(cib)) {
+  if (isListed || reliesOnWatchdogs(cib)) {
     log(turn, 'crit', `${problem}: leaving the cluster`);
     startShutdown(turn);
   } else {

@@ -1,0 +1,165 @@
+/**
+ * All calls of fence agents by this fencer: to fence, to find targets, and to test a device. Invariants:
+ *
+ * 1. A device runs at most `pcmk_action_limit` calls at a time. Of its waiting calls, those that switch a node are first.
+ * 2. The timeout of a call begins when its agent starts. A failed agent is started again within that timeout, up to
+ *    `pcmk_ACTION_retries` attempts in all.
+ * 3. Each call ends once, also if its device is removed, or the executor is lost or does not answer.
+ */
+import {
+  addDuration,
+  type Duration,
+  durationBetween,
+  type Instant,
+  milliseconds,
+  seconds,
+} from '../../base/time.ts';
+import type { ExecutorResult } from '../../messages/executor.ts';
+import { RETRY_PAUSE, shouldRetry } from '../../model/fence-parameters.ts';
+import { EXECUTION } from '../../model/operation-status.ts';
+import { createAgentParameters, type Device, getActionLimit, getAgentAction, remapAction } from './device.ts';
+import type { AgentCall, Outcome } from './state.ts';
+import { createNumber, findDevice, log, type Turn, updateState } from './turn.ts';
+
+export interface EndedCall {
+  readonly call: AgentCall;
+  readonly outcome: Outcome;
+  /** What the agent printed. */
+  readonly output: string;
+}
+
+/** Exit status of an agent's `status` for a node that is off. */
+const NODE_IS_OFF = 2;
+
+/** The time after which the result of an agent with this timeout counts as lost. The factor is Pacemaker's. */
+export const addTimeoutMargin = (timeout: Duration): Duration => milliseconds(timeout * 1.2 + seconds(5));
+
+type NewCall = Omit<AgentCall, 'id' | 'phase' | 'tries' | 'elapsed'>;
+
+/** Returns the id of the call. `advanceAgentCalls` starts it. */
+export function addAgentCall(turn: Turn, call: NewCall, startAt: Instant = turn.env.now): number {
+  const id = createNumber(turn);
+  const phase = { kind: 'delayed', until: startAt } as const;
+  updateState(turn, { agentCalls: [...turn.state.agentCalls, { ...call, id, phase, tries: 0, elapsed: 0 }] });
+  return id;
+}
+
+/** Starts the calls that can start, and returns those that have ended without a result of their agent. */
+export function advanceAgentCalls(turn: Turn): readonly EndedCall[] {
+  const { agentCalls } = turn.state;
+  if (agentCalls.length === 0) return [];
+  const ended = agentCalls.flatMap(call => {
+    const failure = findFailure(turn, call);
+    return failure === undefined ? [] : [endCall(turn, call, failure)];
+  });
+  const isRun = ({ purpose }: AgentCall) => Number(purpose.kind === 'run');
+  for (const call of turn.state.agentCalls.toSorted((left, right) => isRun(right) - isRun(left)))
+    startIfReady(turn, call);
+  return ended;
+}
+
+function findFailure(
+  { state, env }: Turn,
+  { device, phase, purpose, startBy }: AgentCall,
+): Outcome | undefined {
+  const fail = (message: string) => ({ ok: false, refusal: 'failed', message }) as const;
+  if (phase.kind === 'running') {
+    if (!state.executorConnected) return fail('the connection to the executor was lost');
+    return phase.until <= env.now
+      ? { ...fail('no result from the executor in time'), refusal: 'timeout' }
+      : undefined;
+  }
+  if (phase.kind !== 'waiting' && phase.until > env.now) return undefined;
+  if (findDevice(state, device) === undefined) return fail('the device was removed');
+  if (!state.executorConnected) return fail('no connection to the executor');
+  if (purpose.kind === 'run' && purpose.order.action !== 'on' && !state.operations.has(purpose.order.id))
+    return fail('the fencing has already ended');
+  const isLate = phase.kind === 'waiting' && startBy !== undefined && startBy <= env.now;
+  return isLate ? fail('the device was busy with other actions until the timeout') : undefined;
+}
+
+function startIfReady(turn: Turn, call: AgentCall): void {
+  const { phase } = call;
+  if (phase.kind === 'running' || (phase.kind !== 'waiting' && phase.until > turn.env.now)) return;
+  const device = findDevice(turn.state, call.device);
+  if (device === undefined) return;
+  const started = turn.state.agentCalls.filter(other => other.device === call.device && other.tries > 0);
+  if (call.tries > 0 || started.length < getActionLimit(device)) startAgent(turn, call, device);
+  else if (phase.kind === 'delayed') replaceCall(turn, { ...call, phase: { kind: 'waiting' } });
+}
+
+function startAgent(turn: Turn, call: AgentCall, device: Device): void {
+  const { action, target, purpose, endBy } = call;
+  const { now } = turn.env;
+  const timeLeft = Math.min(call.timeout - call.elapsed, (endBy ?? Number.POSITIVE_INFINITY) - now);
+  // For the executor, 0 would mean its default.
+  const timeout = milliseconds(Math.max(timeLeft, 1));
+  const number = createNumber(turn);
+  const until = addDuration(now, addTimeoutMargin(timeout));
+  replaceCall(turn, {
+    ...call,
+    tries: call.tries + 1,
+    phase: { kind: 'running', number, since: now, until },
+  });
+  if (purpose.kind === 'run') log(turn, 'notice', `starting ${action} of ${target} with device ${device.id}`);
+  turn.effects.push({
+    kind: 'send-to-executor',
+    request: {
+      kind: 'execute',
+      action: {
+        asker: 'fencer',
+        call: number,
+        resource: device.id,
+        agent: { standard: 'stonith', type: device.agent },
+        operation: getAgentAction(device, action),
+        interval: milliseconds(0),
+        timeout,
+        parameters: target === undefined ? device.parameters : createAgentParameters(device, target),
+      },
+    },
+  });
+}
+
+export const findRunningCall = ({ state }: Turn, number: number): AgentCall | undefined =>
+  state.agentCalls.find(({ phase }) => phase.kind === 'running' && phase.number === number);
+
+/** Returns the call if the result has ended it. */
+export function recordAgentResult(turn: Turn, result: ExecutorResult): EndedCall | undefined {
+  const call = findRunningCall(turn, result.action.call);
+  if (call?.phase.kind !== 'running') return undefined;
+  const { now } = turn.env;
+  const outcome = interpretResult(call, result);
+  const device = findDevice(turn.state, call.device);
+  const elapsed = call.elapsed + durationBetween(call.phase.since, now);
+  const attempts = { ...call, status: result.status, elapsed };
+  if (
+    outcome.ok ||
+    device === undefined ||
+    !shouldRetry(device.parameters, remapAction(device, call.action), attempts)
+  )
+    return endCall(turn, call, outcome, result.output);
+  replaceCall(turn, { ...call, elapsed, phase: { kind: 'delayed', until: addDuration(now, RETRY_PAUSE) } });
+  return undefined;
+}
+
+function interpretResult({ action }: AgentCall, { status, exitStatus, exitReason }: ExecutorResult): Outcome {
+  const isSuccess = exitStatus === 0 || (action === 'status' && exitStatus === NODE_IS_OFF);
+  if (status === EXECUTION.done && isSuccess) return { ok: true };
+  const message = exitReason ?? `the agent failed with exit status ${exitStatus}`;
+  if (status === EXECUTION.notInstalled) return { ok: false, refusal: 'no-device', message };
+  return { ok: false, refusal: status === EXECUTION.timeout ? 'timeout' : 'failed', message };
+}
+
+function endCall(turn: Turn, call: AgentCall, outcome: Outcome, output = ''): EndedCall {
+  updateState(turn, { agentCalls: turn.state.agentCalls.filter(({ id }) => id !== call.id) });
+  return { call, outcome, output };
+}
+
+function replaceCall(turn: Turn, call: AgentCall): void {
+  updateState(turn, {
+    agentCalls: turn.state.agentCalls.map(other => (other.id === call.id ? call : other)),
+  });
+}
+
+export const getCallDeadline = ({ phase, startBy }: AgentCall): Instant | undefined =>
+  phase.kind === 'waiting' ? startBy : phase.until;

@@ -1,0 +1,110 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { seconds } from '../../base/time.ts';
+import { nodeName } from '../../model/names.ts';
+import { attribute, element } from '../../xml/element.ts';
+
+function register(cluster: FencerCluster, id: string, parameters: Record<string, string>): void {
+  const device = element('st_device_id', { id, agent: 'fence_x' }, [element('attributes', parameters)]);
+  cluster.sendRequest('n1', { operation: 'register-device', device });
+}
+
+function readLastReply({ replies }: FencerCluster, name: string) {
+  const reply = replies.at(-1);
+  return reply?.ok ? reply.output?.children.map(child => attribute(child, name)) : reply?.refusal;
+}
+
+test('a request gets the spelling that the cluster has for its target', () => {
+  const cib = '<cib><configuration><nodes><node id="3" uname="n3"/></nodes></configuration></cib>';
+  const cluster = new FencerCluster({ cib, nodes: ['n1', 'n2'] });
+  for (const target of ['N2', 'N3'])
+    cluster.sendRequest('n1', { operation: 'fence', target: nodeName(target), action: 'off' });
+  assert.deepEqual(cluster.finishAllAgents(), ['n1 switch off n2', 'n1 switch off n3']);
+  cluster.sendRequest('n2', { operation: 'history', target: nodeName('N3') });
+  assert.deepEqual(readLastReply(cluster, 'target'), ['n3']);
+  cluster.sendRequest('n2', { operation: 'clear-history', target: nodeName('N3') });
+  cluster.sendRequest('n1', { operation: 'history' });
+  assert.deepEqual(readLastReply(cluster, 'target'), ['n2']);
+});
+
+test('only a success of the same action for the same target within the tolerance replaces a fencing', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  const fence = (target: string, action: 'off' | 'reboot', exitStatus = 0) => {
+    cluster.sendRequest('n1', {
+      operation: 'fence',
+      target: nodeName(target),
+      action,
+      tolerance: seconds(30),
+    });
+    const isFenced = cluster.runningAgents.length > 0;
+    while (cluster.runningAgents.length > 0) cluster.finishAgent(exitStatus);
+    return isFenced;
+  };
+  assert.deepEqual([fence('n3', 'off', 1), fence('n3', 'off'), fence('N3', 'off')], [true, true, false]);
+  assert.deepEqual([fence('n3', 'reboot'), fence('n2', 'off')], [true, true]);
+  cluster.advanceTo(cluster.now + 30_001);
+  assert.ok(fence('n3', 'off'));
+});
+
+test('the devices for a target are those whose host list, list or status has it', () => {
+  const cluster = new FencerCluster({ devices: [] });
+  register(cluster, 'static', { pcmk_host_list: 'a,b' });
+  register(cluster, 'other', { pcmk_host_list: 'b' });
+  register(cluster, 'list', { prints: 'a' });
+  register(cluster, 'status', { pcmk_host_check: 'status' });
+  cluster.sendRequest('n1', { operation: 'devices', target: nodeName('a') });
+  cluster.advanceTo(30_000);
+  assert.deepEqual(cluster.finishAllAgents(), ['n1 list list', 'n1 status status a']);
+  assert.deepEqual(readLastReply(cluster, 'id'), ['static', 'list', 'status']);
+});
+
+test('a device is tested with monitor, then with list, until it is removed', () => {
+  const cluster = new FencerCluster({ devices: [] });
+  const query = (fails: string) => {
+    register(cluster, 'd', { fails });
+    cluster.sendRequest('n1', { operation: 'query-device', device: 'd', timeout: seconds(5) });
+    assert.equal(cluster.runningAgents[0]?.action.timeout, 5000);
+    return [...cluster.finishAllAgents().map(call => call.split(' ')[2]), cluster.takeAnswers().at(-1)].join(
+      ' ',
+    );
+  };
+  assert.equal(query(''), 'monitor ok');
+  assert.equal(query('monitor'), 'monitor monitor list ok');
+  assert.equal(query('monitor list'), 'monitor monitor list list failed');
+  cluster.sendRequest('n1', { operation: 'remove-device', device: 'd' });
+  cluster.sendRequest('n1', { operation: 'query-device', device: 'd' });
+  assert.deepEqual(cluster.takeAnswers(), ['ok', 'no-such-object']);
+});
+
+test('the targets of a device are its configured hosts, or else those that its agent lists', () => {
+  const cluster = new FencerCluster();
+  cluster.sendRequest('n1', { operation: 'list-targets', device: 'switch' });
+  assert.deepEqual(readLastReply(cluster, 'name'), ['n1', 'n2', 'n3']);
+  register(cluster, 'd', { pcmk_host_check: 'status', pcmk_host_map: 'n2:vm-2', prints: 'VM-2,\nvm-9,' });
+  cluster.sendRequest('n1', { operation: 'list-targets', device: 'd' });
+  cluster.finishAllAgents();
+  assert.deepEqual(readLastReply(cluster, 'name'), ['n2', 'vm-9']);
+});
+
+test('a user without privileges can query, but cannot change devices or levels', () => {
+  const cluster = new FencerCluster();
+  const level = element('fencing-level', { target: 'n3', index: 1, devices: 'x' });
+  for (const body of [
+    { operation: 'register-device', device: element('st_device_id', { id: 'x', agent: 'fence_x' }) },
+    { operation: 'remove-device', device: 'switch' },
+    { operation: 'register-level', level },
+    { operation: 'remove-level', level },
+    { operation: 'history' },
+  ] as const) {
+    const identity = { user: 'guest', groups: ['haclient'] };
+    cluster.feed(nodeName('n1'), {
+      kind: 'client-request',
+      client: 1,
+      request: 1,
+      identity,
+      body: { kind: 'fencer', ...body },
+    });
+  }
+  assert.deepEqual(cluster.takeAnswers(), ['denied', 'denied', 'denied', 'denied', 'ok']);
+});

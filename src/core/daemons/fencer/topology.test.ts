@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { nodeName } from '../../model/names.ts';
+import { element } from '../../xml/element.ts';
+import { findLevels } from './topology.ts';
+
+const level = (target: Record<string, string>, index: number, devices?: string) =>
+  element('fencing-level', { ...target, index, devices });
+
+test('the levels for the name of a node count, else those of the first pattern or attribute that matches', () => {
+  const rack = (value: string) =>
+    element('instance_attributes', {}, [element('nvpair', { name: 'rack', value })]);
+  const nodes = element('nodes', {}, [
+    element('node', { uname: 'Web' }, [rack('1'), rack('2')]),
+    element('node', { uname: 'mail' }, [rack('1')]),
+  ]);
+  const topology = element('fencing-topology', {}, [
+    level({ 'target-pattern': '^db' }, 1, 'pattern'),
+    level({ 'target-pattern': '^d' }, 2, 'other'),
+    level({ target: 'DB1' }, 3, 'c'),
+    level({ target: 'db1' }, 1, 'a, b'),
+    level({ 'target-attribute': 'rack', 'target-value': '2' }, 1, 'attribute'),
+    level({ target: 'mail' }, 10, 'invalid'),
+  ]);
+  const cib = element('cib', {}, [element('configuration', {}, [nodes, topology])]);
+  assert.deepEqual(
+    ['db1', 'db2', 'web', 'mail'].map(name => findLevels(nodeName(name), cib, [])),
+    [[['a', 'b'], ['c']], [['pattern']], [['attribute']], undefined],
+  );
+});
+
+function fenceAfter(...changes: readonly (readonly [index: number, devices?: string])[]) {
+  const cluster = new FencerCluster({ devices: ['a', 'b', 'c'].map(id => defineDevice(id)), nodes: ['n1'] });
+  for (const [index, devices] of changes) {
+    const operation = devices === undefined ? 'remove-level' : 'register-level';
+    cluster.sendRequest('n1', {
+      operation,
+      level: level({ target: devices ? 'spare' : 'SPARE' }, index, devices),
+    });
+  }
+  cluster.requestFencing('n1', 'spare', { action: 'off' });
+  return cluster.finishAllAgents().map(call => call.split(' ')[1]);
+}
+
+test('a level that is registered again keeps its devices, each once', () => {
+  assert.deepEqual(fenceAfter([1, 'c'], [1, 'b'], [1, 'c']), ['c', 'b']);
+});
+
+test('a removed level is not used; index 0 removes all levels, and then any device fences', () => {
+  assert.deepEqual(fenceAfter([1, 'b'], [1, 'a'], [2, 'c'], [1]), ['c']);
+  assert.deepEqual(fenceAfter([1, 'b'], [2, 'c'], [0]), ['a']);
+});
+
+test('a level without a target or devices, or with an index outside of 1 to 9, is refused', () => {
+  const cluster = new FencerCluster();
+  const target = { target: 'n3' };
+  const levels = [
+    level({}, 1, 'a'),
+    level(target, 1),
+    level(target, 0, 'a'),
+    level(target, 10, 'a'),
+    level(target, 9, 'a'),
+  ];
+  for (const level of levels) cluster.sendRequest('n1', { operation: 'register-level', level });
+  assert.deepEqual(cluster.takeAnswers(), ['invalid', 'invalid', 'invalid', 'invalid', 'ok']);
+});
