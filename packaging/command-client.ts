@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { FORMAT_VERSIONS } from '../src/core/model/formats.ts';
 
 export const COMMAND_CLIENT = 'run-in-pacemakerd';
 
@@ -26,7 +27,14 @@ export function compileCommandClient(socketPath: string): Uint8Array {
       join(import.meta.dirname, `${COMMAND_CLIENT}.c`),
       join(folder, COMMAND_CLIENT),
     ];
-    const words = [...OPTIONS, `-DSOCKET_PATH=${JSON.stringify(socketPath)}`, '-o', program, source];
+    const words = [
+      ...OPTIONS,
+      `-DSOCKET_PATH=${JSON.stringify(socketPath)}`,
+      `-DPROTOCOL_VERSION=${FORMAT_VERSIONS['command socket']}`,
+      '-o',
+      program,
+      source,
+    ];
     const { status } = spawnSync(process.env.CC ?? 'cc', words, { stdio: 'inherit' });
     if (status !== 0)
       throw new Error(

@@ -2,7 +2,7 @@
  * Runs a command in pacemakerd, because most commands take less time than the start of any interpreter. In a package, the
  * commands that agents call often are links to this program. If pacemakerd does not run the command, `launch` in the same
  * folder starts Node.js for it. src/host/ipc/command-listener.ts describes the protocol. command-client.ts compiles
- * this file, and defines SOCKET_PATH.
+ * this file, and defines SOCKET_PATH and PROTOCOL_VERSION.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -69,6 +69,7 @@ static bool send_request(int connection, int count, char **arguments) {
   if (!text) return false;
   fprintf(text, "%s%c%d", command, 0, count);
   for (int i = 0; i < count; i++) fprintf(text, "%c%s", 0, arguments[i]);
+  fprintf(text, "%cversion=%d", 0, PROTOCOL_VERSION);
   for (const char *const *name = AGENT_VARIABLES; *name; name++) {
     if (getenv(*name)) fprintf(text, "%c%s=%s", 0, *name, getenv(*name));
   }

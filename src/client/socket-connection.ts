@@ -7,6 +7,7 @@ import {
   type User,
 } from '../core/messages/client.ts';
 import { decodeMessage, encodeMessage } from '../core/messages/json.ts';
+import { encodeVersioned } from '../core/messages/versioned.ts';
 import { findUnprintable } from '../core/xml/printable.ts';
 import type { Connection } from './connection.ts';
 import { UnixStream } from './unix-stream.ts';
@@ -52,7 +53,7 @@ class SocketConnection implements Connection {
     this.#stream = stream;
     this.#timeout = timeout;
     stream.open({ line: line => this.#handleLine(line), closed: () => this.#handleClose() });
-    stream.send(encodeMessage({ hello: name, for: user }));
+    stream.send(encodeVersioned('client socket', { hello: name, for: user }));
   }
 
   request: Connection['request'] = request => {

@@ -5,19 +5,15 @@ import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readStartTime } from './agents/process-records.ts';
 import type { Cluster } from './cluster-layer.ts';
-import { BusClient } from './local-bus/bus-client.ts';
+import { waitForLocalBus } from './local-bus/bus-cluster.ts';
 import type { Log } from './log.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 
 const RETRY_MS = 200;
 
-/** Resolves when the node's name is known. With Corosync this waits until Corosync runs. */
+/** Resolves when Corosync or the hub of the local bus can be used. */
 export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<Cluster> {
-  if (localBus !== undefined) {
-    const { node, socket } = localBus;
-    const join: Cluster['join'] = handlers => new BusClient({ path: socket, node, role: 'peer', handlers });
-    return { node, infrastructure: 'local-bus', join };
-  }
+  if (localBus !== undefined) return waitForLocalBus(localBus, (level, text) => log.write(level, text));
   // Loaded only here: the local bus needs no native library.
   const { readCorosyncConfiguration } = await import('./corosync/node-list.ts');
   const { CorosyncLayer } = await import('./corosync/corosync-layer.ts');

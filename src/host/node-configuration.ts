@@ -1,6 +1,7 @@
 /** Reads the local configuration of a node: `node.json` for a node on the local bus, else the defaults. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { COUNT, either, oneOf, optional, record, TEXT } from '../core/base/shape.ts';
 import type { LogLevel, Member } from '../core/daemons/contract.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
 import {
@@ -9,6 +10,7 @@ import {
   type NodePaths,
   pathsOf,
 } from '../core/model/node-paths.ts';
+import { readConfigurationFile } from './configuration-file.ts';
 
 export interface NodeConfiguration {
   readonly paths: NodePaths;
@@ -19,13 +21,16 @@ export interface NodeConfiguration {
   readonly logLevel: LogLevel;
 }
 
-interface NodeFile {
-  readonly name: string;
-  readonly id: string;
-  /** Path relative to `node.json`. */
-  readonly bus: string;
-  readonly logLevel?: LogLevel;
-}
+const NODE_FILE = record(
+  {
+    name: TEXT,
+    id: either(TEXT, COUNT),
+    /** Path relative to `node.json`. */
+    bus: TEXT,
+    logLevel: optional(oneOf<LogLevel>('crit', 'err', 'warning', 'notice', 'info', 'debug')),
+  },
+  { isOpen: true },
+);
 
 /**
  * Configuration of the node that this process belongs to. The node's folder, if it has one, is the argument or an
@@ -41,12 +46,12 @@ export function readNodeConfiguration(folder = process.env[NODE_FOLDER_VARIABLE]
   if (folder === undefined && !existsSync(paths.configurationFile)) {
     return { paths, folder, localBus: undefined, logLevel: 'info' };
   }
-  const file = JSON.parse(readFileSync(paths.configurationFile, 'utf8')) as NodeFile;
+  const file = readConfigurationFile(paths.configurationFile, 'node configuration', NODE_FILE);
   return {
     paths,
     folder,
     localBus: {
-      node: { id: nodeId(file.id), name: nodeName(file.name) },
+      node: { id: nodeId(String(file.id)), name: nodeName(file.name) },
       socket: resolve(dirname(paths.configurationFile), file.bus),
     },
     logLevel: file.logLevel ?? 'info',

@@ -94,6 +94,7 @@ export class PacemakerExecd {
       path: localBus.socket,
       node: localBus.node,
       role: 'presence',
+      log: (level, text) => this.#log.write(level, text),
       handlers: { membership: () => undefined, message: () => undefined },
     });
   }

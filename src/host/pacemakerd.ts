@@ -128,6 +128,7 @@ export class Pacemakerd {
       connected: () => this.#loop.post({ kind: 'executor-connected' }),
       disconnected: () => this.#loop.post({ kind: 'executor-disconnected' }),
       reply: reply => this.#loop.post({ kind: 'executor-reply', reply }),
+      log: (level, text) => this.#options.log.write(level, text),
     });
     if (cluster.infrastructure === 'corosync') await this.#connectToSbd();
     this.#clusterLayer = cluster.join({
@@ -161,6 +162,7 @@ export class Pacemakerd {
 
   /** Stops the node's services and leaves the cluster, then ends the process. */
   shutDown(): void {
+    this.#executor?.keepExecutor();
     this.#loop.post({ kind: 'shut-down' });
   }
 

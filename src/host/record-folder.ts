@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Shape } from '../core/base/shape.ts';
-import { decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
+import { checkShape, decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
 import type { Format } from '../core/model/formats.ts';
 
 const RETRY_MS = 5000;
@@ -58,12 +58,12 @@ export class RecordFolder<T extends object> {
   read(name: string): T | undefined {
     const { path, format, shape, convert = value => value, reportUnreadable } = this.#options;
     const file = join(path, name);
-    let problem: string | undefined;
+    let problem: string;
     try {
       const decoded = decodeVersioned(format, readFileSync(file, 'utf8'));
-      const value = decoded.ok ? convert(decoded.value) : undefined;
-      problem = decoded.ok ? shape.check(value)?.replace(/^\./, '').replace(/^ /, 'it ') : decoded.problem;
-      if (problem === undefined) return value as T;
+      const checked = decoded.ok ? checkShape(convert(decoded.value), shape) : decoded;
+      if (checked.ok) return checked.value;
+      problem = checked.problem;
     } catch (error) {
       if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
       problem = describe(error);

@@ -1,8 +1,8 @@
 /** The daemon `pacemaker-bus FOLDER`: the hub of the local bus, for the nodes that `FOLDER/bus.json` lists. */
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { exitNumber } from '../core/model/exit-code.ts';
-import { Hub, type QuorumConfiguration } from '../host/local-bus/hub.ts';
+import { readConfigurationFile } from '../host/configuration-file.ts';
+import { Hub, QUORUM_CONFIGURATION } from '../host/local-bus/hub.ts';
 import { exitOnUncaughtError, openNodeLog } from '../host/log.ts';
 import { defineCommand } from '../tools/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
@@ -29,7 +29,7 @@ export const tool: Tool<typeof definition.options> = {
 
 /** Does not resolve: the process ends when it gets a signal. */
 async function runHub(folder: string): Promise<never> {
-  const quorum = JSON.parse(readFileSync(join(folder, 'bus.json'), 'utf8')) as QuorumConfiguration;
+  const quorum = readConfigurationFile(join(folder, 'bus.json'), 'bus configuration', QUORUM_CONFIGURATION);
   const log = openNodeLog({ folder, node: 'bus', daemon: 'pacemaker-bus' });
   exitOnUncaughtError(log);
   const hub = new Hub({

@@ -4,7 +4,7 @@
  */
 import { text } from 'node:stream/consumers';
 import { record, TEXT } from '../core/base/shape.ts';
-import { decodeShape } from '../core/messages/json.ts';
+import { decodeVersionedShape } from '../core/messages/versioned.ts';
 import { readGroups } from '../host/ipc/peer-credentials.ts';
 import { libc } from '../host/service/libc.ts';
 import { type Credentials, findLoginProblem } from '../host/service/pam.ts';
@@ -31,7 +31,7 @@ export const tool: Tool<typeof definition.options> = {
   definition,
   formats: ['text', 'xml'],
   perform: async (_, report) => {
-    const request = decodeShape(await text(process.stdin), CREDENTIALS);
+    const request = decodeVersionedShape('login socket', await text(process.stdin), CREDENTIALS);
     const reply = request.ok ? await checkLogin(request.value) : { ok: false, message: request.problem };
     report.line(JSON.stringify(reply));
     return 'ok' as const;

@@ -34,7 +34,7 @@ export class Installation {
   }
 
   /** The program file of a daemon that is started now. */
-  programOf(daemon: 'pacemakerd'): string {
+  programOf(daemon: 'pacemakerd' | 'pacemaker-execd'): string {
     return join(this.folder, this.#usesBundles ? `dist/${daemon}.cjs` : `src/programs/${daemon}.ts`);
   }
 

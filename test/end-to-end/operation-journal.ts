@@ -57,9 +57,9 @@ export class OperationJournal {
 
   /**
    * Runs `disrupt`, then waits for the next monitor on each node. Asserts that no monitor was missed, and that no resource
-   * was started, stopped, promoted or demoted.
+   * was started, stopped, promoted or demoted. `restartMs`: how long the executor may be away.
    */
-  async expectNoInterruption(disrupt: () => Promise<void>): Promise<MonitorStatistics> {
+  async expectNoInterruption(disrupt: () => Promise<void>, restartMs = 0): Promise<MonitorStatistics> {
     const initialHistory = await this.#readHistory();
     const startedAt = Date.now();
     await disrupt();
@@ -76,7 +76,10 @@ export class OperationJournal {
       pausesBetween(entries.filter(entry => entry.node === node)),
     );
     const maxPause = Math.max(...pauses);
-    assert.ok(maxPause < MONITOR_INTERVAL_MS + getTolerance(), `${maxPause} ms between two monitors`);
+    assert.ok(
+      maxPause < MONITOR_INTERVAL_MS + restartMs + getTolerance(),
+      `${maxPause} ms between two monitors`,
+    );
     return { maxPause, monitors: entries.length };
   }
 

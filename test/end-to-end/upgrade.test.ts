@@ -7,6 +7,7 @@ import { OperationJournal } from './operation-journal.ts';
 import { RunningDemo } from './running-demo.ts';
 
 const GRACE_PERIOD_MS = 10_000;
+const EXECUTOR_RESTART_MS = 5000;
 
 test('replacing pacemakerd on all nodes does not interrupt services', { timeout: 240_000 }, async context => {
   const installation = new Installation();
@@ -48,7 +49,7 @@ async function replacePacemakerds({
     return demo.programOf(demo.findDaemon(node, 'pacemakerd') ?? 0);
   };
 
-  await context.test('an upgrade, the DC last', async () => {
+  await context.test('an upgrade replaces both daemons, the DC last', async () => {
     const dc = await demo.findDc();
     const webServer = demo.findWebServer();
     assert.ok(webServer !== undefined);
@@ -56,8 +57,12 @@ async function replacePacemakerds({
     const statistics = await journal.expectNoInterruption(async () => {
       for (const node of [...demo.nodes.filter(name => name !== dc), dc]) {
         assert.equal(await restartPacemakerd(node, 'SIGHUP'), installation.programOf('pacemakerd'));
+        await demo.waitUntil('the installed executor runs', () => {
+          const executor = demo.findDaemon(node, 'pacemaker-execd') ?? 0;
+          return demo.programOf(executor) === installation.programOf('pacemaker-execd');
+        });
       }
-    });
+    }, EXECUTOR_RESTART_MS);
     assert.deepEqual(demo.findWebServer(), webServer);
     context.diagnostic(
       `${statistics.monitors} monitors, ${statistics.maxPause.toFixed(0)} ms between two at most`,

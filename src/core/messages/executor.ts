@@ -55,6 +55,8 @@ export type ExecutorRequest =
   | { readonly kind: 'acknowledge'; readonly result: number }
   /** Requests the reply `listed`; sent after each connection. */
   | { readonly kind: 'list' }
+  /** The first request to an executor that replaces an outdated one, with the last reply of that one. There is no reply. */
+  | { readonly kind: 'take-over'; readonly listing: ExecutorListing }
   /** Requests the reply `pong`. Only for an executor whose reply `listed` has `answersPings`. */
   | { readonly kind: 'ping' }
   | {
@@ -135,3 +137,5 @@ export type ExecutorReply =
       readonly xml?: string;
       readonly error?: string;
     };
+
+export type ExecutorListing = Extract<ExecutorReply, { readonly kind: 'listed' }>;

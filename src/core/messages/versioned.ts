@@ -1,9 +1,10 @@
 /** JSON objects with the version of their format in the field `version`. */
+import type { Shape } from '../base/shape.ts';
 import { FORMAT_VERSIONS, type Format, findVersionProblem } from '../model/formats.ts';
 import { decodeMessage, encodeMessage } from './json.ts';
 
-export type Versioned =
-  | { readonly ok: true; readonly value: unknown }
+type Versioned<T = unknown> =
+  | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly problem: string; readonly reason: 'damaged' | 'version' };
 
 /** Returns one line without the line break. */
@@ -18,4 +19,15 @@ export function decodeVersioned(format: Format, text: string): Versioned {
   const { version, ...value } = decoded.value;
   const problem = findVersionProblem(format, version);
   return problem === undefined ? { ok: true, value } : { ok: false, problem, reason: 'version' };
+}
+
+/** Decodes a value and checks it whole. */
+export function decodeVersionedShape<T>(format: Format, text: string, shape: Shape<T>): Versioned<T> {
+  const decoded = decodeVersioned(format, text);
+  return decoded.ok ? checkShape(decoded.value, shape) : decoded;
+}
+
+export function checkShape<T>(value: unknown, shape: Shape<T>): Versioned<T> {
+  const problem = shape.check(value)?.replace(/^\./, '').replace(/^ /, 'it ');
+  return problem === undefined ? { ok: true, value: value as T } : { ok: false, problem, reason: 'damaged' };
 }

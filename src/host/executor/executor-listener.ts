@@ -1,18 +1,25 @@
-/** Socket of `pacemaker-execd`. Accepts one connection, from a `pacemakerd` that runs as hacluster, as root, or as the same account. */
+/**
+ * Socket of `pacemaker-execd`. Accepts one connection, from a `pacemakerd` that runs as hacluster, as root, or as the same
+ * account. The request `list` and its reply have the `version` of the protocol, the reply also identifies the `program`. A
+ * request of a newer version gets the reply `refused`.
+ */
 import { chownSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import type { ExecutorReply, ExecutorRequest } from '../../core/messages/executor.ts';
-import { decodeMessage, encodeMessage } from '../../core/messages/json.ts';
+import { encodeMessage } from '../../core/messages/json.ts';
+import { decodeVersioned, encodeVersioned } from '../../core/messages/versioned.ts';
 import { LineChannel } from '../ipc/line-channel.ts';
 import { authenticate, killProcess } from '../ipc/peer-credentials.ts';
 import { listenAt } from '../ipc/socket-path.ts';
+import { identifyInstalledExecutor } from './installation.ts';
 
 type ConnectionEvent = Extract<ExecutorEvent, { readonly kind: 'connected' | 'disconnected' | 'request' }>;
 
 export class ExecutorListener {
   readonly #post: (event: ConnectionEvent) => void;
   readonly #server: Server;
+  readonly #program = identifyInstalledExecutor();
   #channel: LineChannel | undefined;
   #clientPid: number | undefined;
 
@@ -28,7 +35,12 @@ export class ExecutorListener {
   }
 
   reply(reply: ExecutorReply): void {
-    this.#channel?.send(encodeMessage(reply));
+    const program = this.#program;
+    this.#channel?.send(
+      reply.kind === 'listed'
+        ? encodeVersioned('executor socket', { ...reply, program })
+        : encodeMessage(reply),
+    );
   }
 
   /** Kills the connected `pacemakerd`. */
@@ -51,9 +63,10 @@ export class ExecutorListener {
     const channel: LineChannel = new LineChannel(socket, {
       line: line => {
         if (channel !== this.#channel) return;
-        const decoded = decodeMessage(line);
+        const decoded = decodeVersioned('executor socket', line);
         if (decoded.ok) this.#post({ kind: 'request', request: decoded.value as ExecutorRequest });
-        else channel.abort(decoded.problem);
+        else if (decoded.reason === 'damaged') channel.abort(decoded.problem);
+        else channel.send(encodeMessage({ kind: 'refused', problem: decoded.problem }));
       },
       closed: () => {
         if (channel !== this.#channel) return;

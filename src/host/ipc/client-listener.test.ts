@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ClientListener, identifyClient } from './client-listener.ts';
+import { parseCommand } from './command-listener.ts';
 
 const ELEMENT = { name: 'a b', attributes: [], children: [] };
 
@@ -56,4 +57,26 @@ test('only root and hacluster can act for another user', () => {
   assert.equal(identifyClient(greeting, { user: 'bob', groups: [] }, 'bob')?.user, 'alice');
   assert.equal(identify('{"hello":"web","for":"alice"}', 'hacluster'), undefined);
   assert.equal(identify('{"hello":"web"}', 'bob')?.user, 'bob');
+});
+
+test('the requests of a client with a newer version are refused with the reason', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'listener-'));
+  const events: string[] = [];
+  const listener = new ClientListener(({ kind }) => events.push(kind));
+  await listener.listen(join(folder, 'socket'));
+  const socket = connect(join(folder, 'socket')).setEncoding('utf8');
+  socket.write('{"hello":"tool","version":99}\n{"request":1,"body":{"kind":"subscribe","topics":[]}}\n');
+  const [answer] = await once(socket, 'data');
+  socket.destroy();
+  listener.close();
+  rmSync(folder, { recursive: true });
+  assert.match(JSON.parse(answer).reply.message, /version 99 of the format "client socket" is from a newer/);
+  assert.ok(!events.includes('client-request'));
+});
+
+test('a command of a client with a newer version is not run', () => {
+  const parse = (variable: string) =>
+    parseCommand(['crm_node', '0', variable].join('\0'), { user: 'root', groups: [] });
+  assert.deepEqual(parse('version=1').environment, {});
+  assert.throws(() => parse('version=99'), /newer release/);
 });

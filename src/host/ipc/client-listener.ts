@@ -1,7 +1,7 @@
 /**
  * Socket on which `pacemakerd` serves clients, such as the command-line tools. Each line is a JSON object. A client
- * sends `{"hello": NAME}` first, then requests `{"request": N, "body": …}`. It receives `{"request": N, "reply": …}`
- * and, after subscribing, `{"notification": …}`.
+ * sends `{"hello": NAME, "version": N}` first, then requests `{"request": N, "body": …}`. It receives `{"request": N, "reply": …}`
+ * and, after subscribing, `{"notification": …}`. Each request of a client with a newer version is refused.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { TEXT } from '../../core/base/shape.ts';
@@ -19,6 +19,7 @@ import {
 } from '../../core/messages/client.ts';
 
 import { decodeMessage, encodeMessage } from '../../core/messages/json.ts';
+import { decodeVersioned } from '../../core/messages/versioned.ts';
 import { LineChannel } from './line-channel.ts';
 import { authenticate, readOwnUser } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
@@ -118,10 +119,11 @@ export class ClientListener {
     }
     const client = this.#createId();
     let hasName = false;
+    let versionProblem: string | undefined;
     const channel = new LineChannel(socket, {
       line: line => {
         if (hasName) {
-          this.#handleRequest(client, channel, line);
+          this.#handleRequest(client, channel, line, versionProblem);
           return;
         }
         const clientIdentity = identifyClient(line, identity, this.#ownUser);
@@ -130,6 +132,7 @@ export class ClientListener {
           return;
         }
         hasName = true;
+        versionProblem = findGreetingProblem(line);
         this.#post({ kind: 'client-connected', client, identity: clientIdentity });
       },
       closed: () => {
@@ -146,13 +149,13 @@ export class ClientListener {
   }
 
   /** Answers an invalid request with the reason. Without the number of the request, it disconnects the client. */
-  #handleRequest(client: ClientId, channel: LineChannel, line: string): void {
+  #handleRequest(client: ClientId, channel: LineChannel, line: string, problem: string | undefined): void {
     const request = Number(REQUEST_START.exec(line)?.[1]);
     if (!Number.isSafeInteger(request)) {
       channel.abort('request without a number');
       return;
     }
-    const parsed = parseRequest(line);
+    const parsed = problem === undefined ? parseRequest(line) : { ok: false as const, problem };
     if (parsed.ok) this.#post({ kind: 'client-request', client, request, body: parsed.request });
     else this.reply(client, request, { ok: false, refusal: 'invalid', message: parsed.problem });
   }
@@ -167,6 +170,13 @@ export function parseRequest(line: string): ReturnType<typeof parseClientRequest
   if (problem !== undefined) return { ok: false, problem };
   const decoded = decodeMessage(line);
   return decoded.ok ? parseClientRequest((decoded.value as { readonly body?: unknown }).body) : decoded;
+}
+
+function findGreetingProblem(line: string): string | undefined {
+  const greeting = decodeVersioned('client socket', line);
+  return greeting.ok || greeting.reason !== 'version'
+    ? undefined
+    : `pacemakerd cannot serve this program: ${greeting.problem}; run "systemctl reload pacemaker"`;
 }
 
 const MAX_NAME_LENGTH = 64;

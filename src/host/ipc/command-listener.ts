@@ -2,12 +2,14 @@
  * Socket on which `pacemakerd` runs command-line tools for `packaging/run-in-pacemakerd.c`. The client sends the name of
  * the command, the number of its arguments, the arguments and some variables (`NAME=value`), separated by zero bytes, and ends
  * its side of the connection. The reply is `started`, then each output as `output LENGTH` or `error LENGTH` and the text,
- * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply.
+ * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply. It does so for a
+ * client whose variable `version` is newer; the command then uses the client socket.
  */
 import { isUtf8 } from 'node:buffer';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hasForbiddenCharacter } from '../../core/base/text.ts';
 import type { ClientIdentity } from '../../core/messages/client.ts';
+import { findVersionProblem } from '../../core/model/formats.ts';
 import { authenticate } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
 
@@ -98,12 +100,14 @@ export class CommandListener {
   }
 }
 
-/** Reads a request, see the protocol above. */
+/** Reads a request, see the protocol above. Throws if its version is newer. */
 export function parseCommand(request: string, identity: ClientIdentity): Command {
   const [name = '', count, ...fields] = request.split('\0');
   const args = fields.splice(0, Number(count));
-  const environment = Object.fromEntries(
+  const { version = 1, ...environment } = Object.fromEntries(
     fields.map(field => [field.slice(0, field.indexOf('=')), field.slice(field.indexOf('=') + 1)]),
   );
+  const problem = findVersionProblem('command socket', Number(version));
+  if (problem !== undefined) throw new Error(problem);
   return { name, args, environment, identity: { ...identity, name } };
 }

@@ -10,18 +10,26 @@
  *    restarted hub would otherwise report the nodes that reconnect last as lost.
  */
 import { createServer, type Server } from 'node:net';
+import { BOOLEAN, COUNT, list, optional, record, type TypeOf, text } from '../../core/base/shape.ts';
 import type { Member } from '../../core/daemons/contract.ts';
 import { decodeShape } from '../../core/messages/json.ts';
+import { decodeVersionedShape } from '../../core/messages/versioned.ts';
+import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { LineChannel } from '../ipc/line-channel.ts';
 import { listenAt } from '../ipc/socket-path.ts';
 import { JOIN_REQUEST, type JoinRequest, type Membership, PARTITION, splitLine } from './protocol.ts';
 
-export interface QuorumConfiguration {
-  readonly nodes: readonly { readonly name: NodeName; readonly votes?: number }[];
-  /** In a cluster of two nodes, a single node is quorate after both have been members at the same time. */
-  readonly twoNode?: boolean;
-}
+const OPEN = { isOpen: true };
+export const QUORUM_CONFIGURATION = record(
+  {
+    nodes: list(record({ name: text<NodeName>(), votes: optional(COUNT) }, OPEN)),
+    /** In a cluster of two nodes, a single node is quorate after both have been members at the same time. */
+    twoNode: optional(BOOLEAN),
+  },
+  OPEN,
+);
+export type QuorumConfiguration = TypeOf<typeof QUORUM_CONFIGURATION>;
 
 interface Connection {
   readonly channel: LineChannel;
@@ -107,7 +115,7 @@ export class Hub {
     connection.receivedAt = performance.now();
     const [verb, content] = splitLine(line);
     if (connection.join === undefined) {
-      const request = verb === 'join' ? decodeShape(content, JOIN_REQUEST) : undefined;
+      const request = verb === 'join' ? decodeVersionedShape('local bus', content, JOIN_REQUEST) : undefined;
       if (request?.ok === true) this.#join(connection, request.value);
       else this.#reject(connection, request?.problem ?? 'the first line is not a join');
       return;
@@ -129,6 +137,7 @@ export class Hub {
 
   #reject({ channel }: Connection, problem: string): void {
     this.#log(`closing a connection that sent an invalid line: ${problem}`);
+    channel.send(`refused ${problem}`);
     channel.abort(problem);
   }
 
@@ -136,6 +145,7 @@ export class Hub {
     this.#closeStaleConnections(join);
     connection.join = join;
     if (join.role === 'control') return;
+    connection.channel.send(`version ${FORMAT_VERSIONS['local bus']}`);
     this.#log(`${join.node.name}: ${PROCESS_NAMES[join.role]} connected`);
     this.#sendMembership();
   }

@@ -23,6 +23,7 @@ import { createSpawnFailure, interpretExit } from './outcome.ts';
 import { cancelRecurring, clearResource, enqueueDueActions, startNextAction, submitAction } from './queue.ts';
 import { endRun, enforceTimeouts } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
+import { takeOver } from './takeover.ts';
 
 export type State = ExecutorState;
 export type Event = ExecutorEvent;
@@ -129,6 +130,9 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       return;
     case 'list':
       sendList(turn);
+      return;
+    case 'take-over':
+      takeOver(turn, request.listing);
       return;
     case 'ping':
       handlePing(turn);
