@@ -144,25 +144,23 @@ export const tool: Tool<typeof definition.options> = {
     if ((command === 'update-both' || command === 'update-delay') && values.delay === undefined) {
       throw new ToolError('usage', `--${command} requires --delay`);
     }
-    // Set in the environment of an agent: the node on which the resource runs.
-    const agentNode = invocation.environment.OCF_RESKEY_CRM_meta_on_node;
-    const request = createRequest(command, values, agentNode);
-    return withCluster('attrd_updater', invocation, 'attrd', session =>
-      command === 'query' ? printValues(session, report, request) : changeAttribute(session, request),
-    );
+    const selection = createRequest(command, values);
+    return withCluster('attrd_updater', invocation, 'attrd', async session => {
+      const isForAll = values.all && command === 'query';
+      const node = isForAll ? 'all' : nodeName(await session.findAttributeNode(values.node, invocation));
+      const request: AttributeRequest = { ...selection, node };
+      return command === 'query'
+        ? printValues(session, report, request)
+        : changeAttribute(session, report, request);
+    });
   },
 };
 
-function createRequest(
-  operation: Command,
-  values: Values,
-  defaultNode: string | undefined,
-): AttributeRequest {
+function createRequest(operation: Command, values: Values): AttributeRequest {
   const { name, pattern, delay, set } = values;
   const value = values['update-both'] ?? values.update;
   const dampening = delay === undefined ? undefined : parseInterval(delay);
   if (delay !== undefined && dampening === undefined) throw new ToolError('usage', `Invalid delay: ${delay}`);
-  const node = values.node ?? defaultNode;
   return {
     kind: 'attribute',
     operation,
@@ -171,31 +169,35 @@ function createRequest(
     ...(value === undefined ? {} : { value }),
     ...(dampening === undefined ? {} : { dampening }),
     ...(set === undefined ? {} : { set }),
-    ...(values.all ? { node: 'all' } : node === undefined ? {} : { node: nodeName(node) }),
     ...(values.private ? { private: true } : {}),
     ...(values.utilization ? { utilization: true } : {}),
   };
 }
 
-async function changeAttribute(session: Session, request: AttributeRequest): Promise<ExitCode> {
-  await session.requestOutput(request);
+async function changeAttribute(
+  session: Session,
+  report: Report,
+  request: AttributeRequest,
+): Promise<ExitCode> {
+  const reply = await session.request(request);
+  // As in Pacemaker, a new delay for an attribute that does not exist is no error.
+  if (!reply.ok && reply.refusal === 'no-such-object') report.note(`Warning: ${reply.message}`);
+  else if (!reply.ok)
+    throw operationError(refusalExitCode(reply.refusal), refusalMessage(reply.refusal, reply.message));
   return 'ok';
 }
 
 async function printValues(session: Session, report: Report, request: AttributeRequest): Promise<ExitCode> {
   const reply = await session.request(request);
   if (!reply.ok && reply.refusal === 'no-such-object') {
-    throw new ToolError(
-      'no-such-object',
-      `Could not query value of ${request.name}: attribute does not exist`,
-    );
+    throw new ToolError('config', `Could not query value of ${request.name}: attribute does not exist`);
   }
   if (!reply.ok)
     throw operationError(refusalExitCode(reply.refusal), refusalMessage(reply.refusal, reply.message));
   for (const attributeElement of reply.output?.children ?? []) {
     const name = attribute(attributeElement, 'name');
     const host = attribute(attributeElement, 'host');
-    const value = attribute(attributeElement, 'value');
+    const value = attribute(attributeElement, 'value') ?? '';
     report.line(`name="${name}" host="${host}" value="${value}"`);
     report.xml(element('attribute', { name, value, host }));
   }

@@ -56,6 +56,16 @@ export class Session {
     return this.requestOutput({ kind: 'cib', ...request });
   }
 
+  /** The node whose attributes `--node` selects. Like no name, `localhost` and `auto` stand for the local node. */
+  async findAttributeNode(name: string | undefined, invocation: Invocation): Promise<string> {
+    if (name !== undefined && !/^(?:localhost|auto)$/i.test(name)) return name;
+    const {
+      OCF_RESKEY_CRM_meta_container_attribute_target: target,
+      OCF_RESKEY_CRM_meta_physical_host: host,
+    } = invocation.environment;
+    return target?.toLowerCase() === 'host' && host !== undefined ? host : this.findLocalNode(invocation);
+  }
+
   /** The node for which an agent has called the tool, otherwise the local node. */
   async findLocalNode({ environment }: Invocation): Promise<string> {
     const agentNode = environment.OCF_RESKEY_CRM_meta_on_node;

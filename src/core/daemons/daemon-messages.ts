@@ -3,6 +3,7 @@
  * supervisor delivers these messages in order, within the step in which they are sent.
  */
 import type { Duration, Instant } from '../base/time.ts';
+import type { CibCall } from '../cib/call.ts';
 import type { AttributeFailure } from '../messages/attributes.ts';
 import type { AttributeRequest, CibRequest, ClientIdentity, ClientReply, Topic } from '../messages/client.ts';
 import type { FencingRefusal } from '../messages/fencer.ts';
@@ -52,7 +53,10 @@ export interface ClockStepped {
 /** A message to another daemon of this node, or to all others. The receiver gets `body` as an event. */
 type DaemonMessage =
   | { readonly kind: 'send-to-cib'; readonly body: CibWrite }
-  | { readonly kind: 'send-to-attributes'; readonly body: AttributeWrite | AttributeFailure | ClearNode }
+  | {
+      readonly kind: 'send-to-attributes';
+      readonly body: AttributeWrite | AttributeFailure | ClearNode | ClientStatusWrite;
+    }
   | { readonly kind: 'send-to-fencer'; readonly body: FenceOrder | ClearNode }
   | { readonly kind: 'send-to-controller'; readonly body: FenceOutcome }
   | {
@@ -95,6 +99,16 @@ export interface CibWriteResult {
 export interface AttributeWrite {
   readonly kind: 'attribute-write';
   readonly body: AttributeRequest;
+}
+
+/** A client's write has changed the status section. Sent on every node, before the `cib-changed` that includes it. */
+export interface ClientStatusWrite {
+  readonly kind: 'client-status-write';
+  /** The node of the client. */
+  readonly origin: NodeName;
+  readonly request: CibCall;
+  readonly before: XmlElement;
+  readonly after: XmlElement;
 }
 
 /** Deletes the data of a node that left the cluster (`departed`) or was removed from the configuration. */

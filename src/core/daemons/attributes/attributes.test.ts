@@ -233,7 +233,7 @@ test('a failure that one partition has counted does not count again after the me
   for (const node of ['n1', 'n2', 'n3']) assert.deepEqual(failureValues(bus, node), ['1', '100']);
 });
 
-test('a pattern deletes the matching attributes on all nodes; without a match the client gets an error', () => {
+test('a pattern deletes the matching attributes on all nodes; a pattern without a match is no error', () => {
   const bus = new Bus();
   bus.join(['n1']);
   bus.request('n1', { operation: 'update', name: 'fail-count-web#monitor_10000', value: '2' });
@@ -242,7 +242,7 @@ test('a pattern deletes the matching attributes on all nodes; without a match th
   bus.request('n1', { operation: 'delete', pattern: '^nothing$', node: 'all' });
   bus.settle();
   assert.deepEqual(bus.values('n1'), { 'fail-count-db#start_0@n1': '1' });
-  assert.equal(bus.log.at(-1), 'n1 answers 1 no-such-object');
+  assert.equal(bus.log.at(-1), 'n1 answers 1 ok');
 });
 
 test('the deletion of an absent attribute succeeds', () => {

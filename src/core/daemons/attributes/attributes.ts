@@ -11,7 +11,9 @@
  * 5. A failure counts once, although it is reported several times: a new DC reports all failures in the history, and a
  *    node that rejoins reports its history again.
  * 6. A client gets its reply after the update was applied on this node, so that its next query returns the new value.
+ * 7. Attributes that a client writes into the CIB become updates of the table (`client-writes.ts`).
  */
+
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds, seconds } from '../../base/time.ts';
 import type {
@@ -30,6 +32,7 @@ import type {
   CibWriteResult,
   ClearNode,
   ClientEvent,
+  ClientStatusWrite,
   DaemonEnv,
   EventOf,
   PeerEvent,
@@ -37,6 +40,7 @@ import type {
 } from '../daemon-messages.ts';
 import { sendChangeAlerts } from './change-alerts.ts';
 import { createCibWrites } from './cib-writes.ts';
+import { adoptClientWrite } from './client-writes.ts';
 import * as merging from './merge.ts';
 import { createMessage, handleRequest, refuseExpiredRequests, replyToRequest } from './requests.ts';
 import { type AttributesEffect, type AttributesState, INITIAL_STATE, multicast, type Turn } from './state.ts';
@@ -61,6 +65,7 @@ export type Event =
   | AttributeWrite
   | AttributeFailure
   | ClearNode
+  | ClientStatusWrite
   | CibWriteResult
   | Announcement
   | Tick;
@@ -75,6 +80,7 @@ const RETRY_DELAY = seconds(2);
 const WRITE_TIMEOUT = seconds(60);
 /** Collects the changes for other nodes of this time. */
 const SAVE_DELAY = milliseconds(100);
+const MAX_LOGGED_LENGTH = 200;
 
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env };
@@ -112,6 +118,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'attribute-write':
       multicast(turn, createMessage(event.body, turn));
+      return;
+    case 'client-status-write':
+      adoptClientWrite(turn, event);
       return;
     case 'failure':
       multicast(turn, event);
@@ -207,7 +216,7 @@ function handleMessage(turn: Turn, from: NodeName, message: AttributeMessage): v
       applyToTable(turn, message);
       return;
     case 'refresh':
-      turn.state = { ...turn.state, table: clearDampening(turn.state.table) };
+      turn.state = { ...turn.state, table: clearDampening(turn.state.table), retryAt: undefined };
       if (from === turn.env.node.name) replyToRequest(turn, message.token, undefined);
       return;
     case 'sync-request':
@@ -242,7 +251,25 @@ function applyToTable(
   if (applied.changes.some(({ node }) => node === turn.env.node.name))
     turn.state = { ...turn.state, saveAt: turn.env.now };
   publishChanges(turn, applied.changes);
+  if (message.kind !== 'purge') logChanges(turn, table, applied);
   return applied;
+}
+
+/** In the form of Pacemaker's log. Private attributes are not logged. */
+function logChanges({ effects }: Turn, before: Table, { table, changes }: UpdateResult): void {
+  for (const { name, node, value = '(unset)' } of changes) {
+    const attribute = table.get(name);
+    if (attribute === undefined || attribute.private) continue;
+    const setName = attribute.utilization ? 'utilization' : 'instance_attributes';
+    const previous = before.get(name)?.values.get(node) ?? '(unset)';
+    const delay = attribute.dampening > 0 ? ` with ${attribute.dampening / 1000}s write delay` : '';
+    const change = [previous, value].map(text => text.slice(0, MAX_LOGGED_LENGTH)).join(' -> ');
+    effects.push({
+      kind: 'log',
+      level: 'notice',
+      text: `Setting ${name}[${node}] in ${setName}: ${change}${delay}`,
+    });
+  }
 }
 
 function publishChanges({ effects }: Turn, changes: readonly Change[]): void {

@@ -190,26 +190,24 @@ function createNvpairId(set: string, name: string, usedIds: Set<string>): string
 }
 
 /** Ids of members, configured nodes, remote nodes and nodes in `status`, by name. */
-function findNodeIds(cib: XmlElement, members: readonly Member[]): ReadonlyMap<NodeName, NodeId> {
-  const ids = new Map<NodeName, NodeId>();
-  const nodes = sectionOf(cib, 'nodes');
-  for (const node of nodes?.children ?? []) {
-    const name = attribute(node, 'uname');
-    const id = idOf(node);
-    if (name !== undefined && id !== undefined) ids.set(nodeName(name), nodeId(id));
-  }
-  for (const { name, id } of members) ids.set(name, id);
+export function findNodeIds(
+  cib: XmlElement | undefined,
+  members: readonly Member[],
+): ReadonlyMap<NodeName, NodeId> {
+  const ids = new Map(members.map(({ name, id }) => [name, id]));
+  if (cib === undefined) return ids;
+  // Until the DC has corrected it, the CIB can have a member's id with another name.
+  const add = (node: XmlElement) => {
+    const [name, id] = [attribute(node, 'uname'), idOf(node)];
+    if (name === undefined || id === undefined || members.some(member => member.id === id)) return;
+    if (!ids.has(nodeName(name))) ids.set(nodeName(name), nodeId(id));
+  };
+  for (const node of sectionOf(cib, 'nodes')?.children ?? []) add(node);
   const resources = sectionOf(cib, 'resources');
   for (const name of resources === undefined ? [] : findRemoteNodes(resources)) {
     if (!ids.has(name)) ids.set(name, nodeId(name));
   }
-  const status = sectionOf(cib, 'status');
-  for (const state of status?.children ?? []) {
-    const name = attribute(state, 'uname');
-    const id = idOf(state);
-    if (name !== undefined && id !== undefined && !ids.has(nodeName(name)))
-      ids.set(nodeName(name), nodeId(id));
-  }
+  for (const state of sectionOf(cib, 'status')?.children ?? []) add(state);
   return ids;
 }
 

@@ -5,22 +5,23 @@ import { addDuration, seconds } from '../../base/time.ts';
 import type { CibCall } from '../../cib/call.ts';
 import type { AttributeUpdate } from '../../messages/attributes.ts';
 import type { AttributeRequest, ClientReply } from '../../messages/client.ts';
-import type { NodeName } from '../../model/names.ts';
+import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
-import { describeAttributeChanges } from './cib-writes.ts';
+import { describeAttributeChanges, findNodeIds } from './cib-writes.ts';
 import { multicast, type Turn } from './state.ts';
-import { findLengthProblem, type Table } from './table.ts';
+import { evaluateSignedAmount, findLengthProblem, listNodes, type Table } from './table.ts';
 
 /** Time for an update to come back through the cluster. */
 const CLIENT_TIMEOUT = seconds(30);
 
 export function handleRequest(
   turn: Turn,
-  { client, request, body, identity }: ClientEvent<AttributeRequest>,
+  { client, request, body: givenBody, identity }: ClientEvent<AttributeRequest>,
 ): void {
+  const body = resolveNode(turn, givenBody);
   const refusal =
     body.operation === 'refresh'
       ? undefined
@@ -42,6 +43,14 @@ export function handleRequest(
   const pendingRequests = new Map(turn.state.pendingRequests).set(token, { client, request, until });
   turn.state = { ...turn.state, nextId: token + 1, pendingRequests };
   multicast(turn, { ...createMessage(body, turn), token });
+}
+
+/** A node has one spelling in the table: that of the cluster, else that of its first value. */
+function resolveNode({ state, env }: Turn, body: AttributeRequest): AttributeRequest {
+  const { node } = body;
+  if (node === undefined || node === 'all' || node === env.node.name) return body;
+  const names = [...findNodeIds(state.cib, state.members).keys(), ...listNodes(state.table)];
+  return { ...body, node: names.find(name => isSameNodeName(name, node)) ?? node };
 }
 
 /** The changes of the CIB that the request causes, for the check of the client's permissions. */
@@ -88,15 +97,18 @@ function validateRequest(
 /** The message to all attribute managers that carries out the request. */
 export function createMessage(
   body: AttributeRequest,
-  { env }: Turn,
+  { env, state }: Turn,
 ): AttributeUpdate | { readonly kind: 'refresh' } {
   if (body.operation === 'refresh' || body.operation === 'query') return { kind: 'refresh' };
-  const { operation, name, pattern, value, dampening, set } = body;
+  const { operation, name, pattern, dampening, set, node = env.node.name } = body;
+  const presentValue =
+    name === undefined || node === 'all' ? undefined : state.table.get(name)?.values.get(node);
+  const value = evaluateSignedAmount(body.value, presentValue) ?? body.value;
   return {
     kind: 'update',
     operation,
     names: name === undefined ? { pattern: pattern ?? '' } : { name },
-    ...(body.node === 'all' ? {} : { node: body.node ?? env.node.name }),
+    ...(node === 'all' ? {} : { node }),
     ...(value === undefined ? {} : { value }),
     ...(dampening === undefined ? {} : { dampening }),
     ...(set === undefined ? {} : { set }),
@@ -133,7 +145,8 @@ function deletePendingRequest(turn: Turn, token: number): void {
 
 /**
  * Values of the attributes that match `name` or `pattern`, on one node (default: the local node) or on `all` nodes:
- * `<attributes><attribute name value host/>…</attributes>`, sorted by name and node.
+ * `<attributes><attribute name value host/>…</attributes>`, sorted by name and node. If only other nodes have a value
+ * for `name`, or had one, the element has no `value`.
  */
 function queryValues(
   table: Table,
@@ -151,6 +164,8 @@ function queryValues(
         .filter(isSelected)
         .map(host => element('attribute', { name: attribute, value: values.get(host), host })),
     );
+  if (elements.length === 0 && name !== undefined && node !== 'all' && table.has(name))
+    elements.push(element('attribute', { name, host: node ?? localNode }));
   if (elements.length > 0) return { ok: true, output: element('attributes', {}, elements) };
   const message = `attribute '${name ?? pattern ?? ''}' has no value`;
   return { ok: false, refusal: 'no-such-object', message };

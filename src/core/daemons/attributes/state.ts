@@ -24,6 +24,7 @@ export interface AttributesState {
   /** Request numbers of the CIB writes without a result. */
   readonly pendingWrites: readonly number[];
   readonly writesStartedAt: Instant | undefined;
+  /** No write starts before this time, or the next `refresh`. */
   readonly retryAt: Instant | undefined;
   /** The last state in which the CIB was in line with the table. */
   readonly writtenState: Pick<AttributesState, 'table' | 'members' | 'cib'> | undefined;

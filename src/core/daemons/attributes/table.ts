@@ -62,7 +62,6 @@ function updateTable(table: Table, update: AttributeUpdate, now: Instant): Updat
   const pattern = parsePattern(names.pattern);
   if (pattern === undefined) return unchanged(table, `'${names.pattern}' is not a valid regular expression`);
   const matching = [...table.keys()].filter(name => pattern.test(name));
-  if (matching.length === 0) return unchanged(table, `no attribute matches '${names.pattern}'`);
   let applied: UpdateResult = { table, changes: [] };
   for (const name of matching) {
     const next = updateAttribute(applied.table, name, update, now);
@@ -144,6 +143,20 @@ function evaluateValue(value: string, before: string | undefined): string {
   if (increment === undefined && amount === undefined) return value;
   const present = parseScore(before ?? '0') ?? 0;
   return String(Math.min(score(present + Number(amount ?? 1)), INFINITY));
+}
+
+/**
+ * The result of `value+=-2` or `value+=INFINITY`; undefined for other texts. The node of the client computes it, because
+ * peers of earlier releases would take such a text for the new value.
+ */
+export function evaluateSignedAmount(
+  value: string | undefined,
+  before: string | undefined,
+): string | undefined {
+  const [, amount] = /^value\+=([+-]\d+|[+-]?INFINITY)$/.exec(value ?? '') ?? [];
+  if (amount === undefined) return undefined;
+  const sum = (parseScore(before ?? '0') ?? 0) + (parseScore(amount) ?? 0);
+  return String(Math.max(-INFINITY, Math.min(sum, INFINITY)));
 }
 
 /** Older failures are not reported again: a node's history has only the last failure of an operation. */

@@ -5,6 +5,7 @@ import { addDuration, type Instant, seconds } from '../../base/time.ts';
 import { type CibOutcome, refuse } from '../../cib/call.ts';
 import type { WriteContext } from '../../cib/finalize-change.ts';
 import { performCall } from '../../cib/perform-call.ts';
+import { sectionOf } from '../../cib/sections.ts';
 import { type Lineage, UNKNOWN_LINEAGE } from '../../cib/version.ts';
 import type { CibWriteMessage, Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -147,6 +148,16 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
       turn.set({ lineage: continueLineage(turn.state.lineage, { isConfiguring, sentAt: write.sentAt }) });
     }
     turn.set({ cib: after });
+    if (!isDaemon(write.identity) && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
+      const body = {
+        kind: 'client-status-write',
+        origin: from,
+        request: write.request,
+        before,
+        after,
+      } as const;
+      turn.effects.push({ kind: 'send-to-attributes', body });
+    }
     saveSnapshot(turn, agreed.round, applied);
     if (turn.state.checkAt === undefined) turn.set({ checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   }
