@@ -1,5 +1,7 @@
 /** The changes of the configuration that steps cause. */
+
 import { type Instant, instant } from '../core/base/time.ts';
+import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
 import { getAttributeValue, setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import {
@@ -34,8 +36,16 @@ const ATTRIBUTES: Readonly<Partial<Record<Verb, Pair>>> = {
   ready: ['maintenance', 'false'],
 };
 
+/** Gives the names of nodes the spelling of the CIB. */
+export const resolveStep = (cib: XmlElement, step: Step): Step => ({
+  ...step,
+  ...(isNodeVerb(step.verb) && { subject: resolveNodeNameInCib(cib, step.subject) }),
+  ...(step.node !== undefined && { node: resolveNodeNameInCib(cib, step.node) }),
+});
+
 /** For a request, only checks the names. */
-export function applyStep(cib: XmlElement, step: Step, now: Instant): ChangeResult {
+export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): ChangeResult {
+  const step = resolveStep(cib, givenStep);
   const { verb, subject, node } = step;
   const objects = listObjects(cib);
   const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));

@@ -22,7 +22,7 @@ import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/s
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { isEqualTree } from '../core/xml/edit.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { listMembers } from './apply-step.ts';
+import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, hideSecrets, withConfiguration } from './change.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, type Step } from './steps.ts';
@@ -134,7 +134,8 @@ function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): r
 }
 
 /** The CIB after a request. Assumes that the probes after a cleanup find each resource in its recorded state. */
-function assumeRequest(input: ScheduleInput, { verb, subject, node }: Step): XmlElement {
+function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
+  const { verb, subject, node } = resolveStep(input.cib, step);
   if (verb === 'fence' || verb === 'confirm')
     return applyAssumptions(readClusterStatus(input), { lostNodes: [subject] });
   if (verb === 'restart') return assumeRestart(input.cib, { resource: subject, node });

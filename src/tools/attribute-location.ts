@@ -1,4 +1,5 @@
 /** Where the CIB stores the options and attributes that `crm_attribute` and related tools read and change. */
+import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
 
@@ -131,7 +132,8 @@ export function createNvpairUpdate(location: AttributeLocation, change: NvpairCh
 }
 
 /** Finds a cluster, remote or guest node by name. */
-export function findNode(cib: XmlElement, name: string): NodeReference | undefined {
+export function findNode(cib: XmlElement, givenName: string): NodeReference | undefined {
+  const name = resolveNodeNameInCib(cib, givenName);
   const configured = (sectionOf(cib, 'nodes')?.children ?? []).find(
     node => node.name === 'node' && attribute(node, 'uname') === name,
   );

@@ -1,5 +1,7 @@
 /** Changes that `crm_simulate` injects into the CIB before the scheduler runs, such as lost nodes and failed operations. */
+
 import type { Duration, Instant } from '../base/time.ts';
+import { resolveNodeNameInCib } from '../cib/cluster-nodes.ts';
 import { parseOperationKey } from '../model/operation-key.ts';
 import { OCF } from '../model/operation-status.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -86,7 +88,13 @@ export function injectAll(input: InjectionInput): InjectionResult {
     steps.push({ kind: 'watchdog', isPresent: watchdog });
     draft.setClusterOption('have-watchdog', String(watchdog));
   }
-  injectNodes(draft, injections, steps);
+  const resolveAll = (names: readonly string[]) => names.map(name => resolveNodeNameInCib(cib, name));
+  const nodes = {
+    nodesUp: resolveAll(injections.nodesUp),
+    nodesDown: resolveAll(injections.nodesDown),
+    nodesFailed: resolveAll(injections.nodesFailed),
+  };
+  injectNodes(draft, { ...injections, ...nodes }, steps);
   injectTickets(draft, injections, steps);
   for (const specification of injections.operations) {
     steps.push({ kind: 'operation', specification });
@@ -158,16 +166,17 @@ export function parseInjectedResult(specification: string): InjectedResult | { r
 function injectOperation(
   draft: CibDraft,
   specification: string,
-  { now, agentOf, startFailureIsFatal }: InjectionInput,
+  { cib, now, agentOf, startFailureIsFatal }: InjectionInput,
 ): readonly InjectionStep[] {
   const result = parseInjectedResult(specification);
   if ('problem' in result) return [{ kind: 'rejected', message: result.problem }];
-  const { resource, operation, interval, node, exitStatus } = result;
+  const { resource, operation, interval, exitStatus } = result;
+  const node = resolveNodeNameInCib(cib, result.node);
   const agent = agentOf(resource);
   if (agent === undefined) return [{ kind: 'rejected', message: `Invalid resource name: ${resource}` }];
   draft.addNode(node);
   const isFatal = operation === 'stop' || (operation === 'start' && startFailureIsFatal);
-  const steps = increaseFailCount(draft, { ...result, now, isFatal });
+  const steps = increaseFailCount(draft, { ...result, node, now, isFatal });
   const historyId = draft.ensureHistory(node, [resource], agent);
   const history = historyId === undefined ? undefined : draft.getHistory(node, historyId);
   if (historyId === undefined || history === undefined) return steps;

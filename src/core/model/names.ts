@@ -33,6 +33,29 @@ export function resolveNodeName(names: readonly NodeName[], name: string): NodeN
   return names.find(candidate => isSameNodeName(candidate, name)) ?? nodeName(name);
 }
 
+/** A map whose `get` and `has` ignore the case of node names. The exact spelling is preferred. */
+export class NodeNameMap<Value> extends Map<string, Value> {
+  readonly #byKey = new Map<string, Value>();
+
+  constructor(entries: readonly (readonly [string, Value])[] = []) {
+    super();
+    for (const [name, value] of entries) this.set(name, value);
+  }
+
+  override set(name: string, value: Value): this {
+    this.#byKey.set(nodeNameKey(name), value);
+    return super.set(name, value);
+  }
+
+  override get(name: string): Value | undefined {
+    return super.get(name) ?? this.#byKey.get(nodeNameKey(name));
+  }
+
+  override has(name: string): boolean {
+    return this.get(name) !== undefined;
+  }
+}
+
 /** Removes the instance number from a resource id: `web:1` → `web`. */
 export function stripInstanceNumber(id: string): string {
   let end = id.length;

@@ -37,14 +37,15 @@ export function simulateAssumptions(input: ScheduleInput, assumptions: Partial<A
 
 /** The CIB after the assumed events, before the recovery. */
 export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Assumptions>): XmlElement {
-  const { lostNodes, standbyNodes, revokedTickets, failedResources } = { ...NO_ASSUMPTIONS, ...assumptions };
-  const isNode = (name: string): boolean => status.nodeByName.has(name);
+  const { revokedTickets, failedResources, ...nodes } = { ...NO_ASSUMPTIONS, ...assumptions };
+  const findName = (name: string) => status.nodeByName.get(name)?.name ?? [];
+  const [lostNodes, standbyNodes] = [nodes.lostNodes.flatMap(findName), nodes.standbyNodes.flatMap(findName)];
   const draft = new CibDraft(status.cib);
-  for (const node of standbyNodes.filter(isNode)) draft.setTransientAttribute(node, 'standby', 'on');
+  for (const node of standbyNodes) draft.setTransientAttribute(node, 'standby', 'on');
   const injections = {
     ...NO_INJECTIONS,
     ...(lostNodes.length > 0 && !keepsQuorum(status, lostNodes) && { quorum: false }),
-    [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes.filter(isNode),
+    [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes,
     ticketsRevoked: revokedTickets,
     operations: failedResources.flatMap(id => listFailedMonitors(status, id)),
   };

@@ -1,8 +1,10 @@
 /** The scores that location constraints give to resources on nodes. */
+
 import { parsePattern } from '../base/pattern.ts';
 import { idIndexOf } from '../cib/id-index.ts';
 import { evaluateRule } from '../cib/rules/rule.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { isSameNodeName } from '../model/names.ts';
 import { parseRole } from '../model/role.ts';
 import { parseScore, type Score } from '../model/score.ts';
 import { createRuleContext } from '../status/attribute-sets.ts';
@@ -56,8 +58,7 @@ function evaluateLocation(
 ): readonly LocationScore[] {
   const rules = childrenNamed(location, 'rule');
   if (rules.length === 0) {
-    const name = attribute(location, 'node')?.toLowerCase();
-    const nodes = status.nodes.filter(node => node.name.toLowerCase() === name);
+    const nodes = status.nodes.filter(node => isSameNodeName(node.name, attribute(location, 'node')));
     return nodes.flatMap(node => toScore(location, location, resource, node));
   }
   return rules.flatMap(rule =>

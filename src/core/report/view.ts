@@ -1,3 +1,4 @@
+import { isSameNodeName } from '../model/names.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { getActiveNodes, getDisplayId, getParts } from './resource-properties.ts';
 
@@ -45,7 +46,7 @@ export function getShownNodes(status: ClusterStatus, { onlyNode }: View): readon
   if (onlyNode === undefined) return status.nodes;
   const tagged = status.tags.get(onlyNode) ?? [];
   return status.nodes.filter(
-    ({ name, id }) => name === onlyNode || tagged.includes(id) || tagged.includes(name),
+    ({ name, id }) => isSameNodeName(name, onlyNode) || tagged.includes(id) || tagged.includes(name),
   );
 }
 

@@ -2,6 +2,7 @@
  * The status while it is read. Only this room changes it; all others get it as a readonly `ClusterStatus`. These are
  * classes because there are many of them, and the engine creates object literals with so many properties slowly.
  */
+
 import { type Duration, type Instant, instant } from '../base/time.ts';
 import { idIndexOf } from '../cib/id-index.ts';
 import { sectionOf } from '../cib/sections.ts';
@@ -9,6 +10,7 @@ import type { NodeHistory } from '../history/node-history.ts';
 import type { OperationRecord } from '../history/operation-record.ts';
 import { isTrue } from '../model/boolean.ts';
 import { type TimeZone, UTC } from '../model/calendar.ts';
+import { NodeNameMap } from '../model/names.ts';
 import type { Role } from '../model/role.ts';
 import type { Score } from '../model/score.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
@@ -204,7 +206,7 @@ export class Draft implements ClusterStatus {
   dc: NodeDraft | undefined = undefined;
   recheckAt: Instant | undefined = undefined;
   readonly nodes: NodeDraft[] = [];
-  readonly nodeByName = new Map<string, NodeDraft>();
+  readonly nodeByName = new NodeNameMap<NodeDraft>();
   readonly nodeById = new Map<string, NodeDraft>();
   readonly resources: ResourceDraft[] = [];
   readonly resourceById = new Map<string, ResourceDraft>();

@@ -2,6 +2,7 @@ import { equalsIgnoringCase } from '../base/text.ts';
 import { compareCalls } from '../history/call-order.ts';
 import { findResourceHistory } from '../history/node-history.ts';
 import type { OperationRecord } from '../history/operation-record.ts';
+import { isSameNodeName } from '../model/names.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { addActiveNode } from './active-nodes.ts';
 import type { Draft } from './draft.ts';
@@ -41,7 +42,7 @@ function findOnlyRecord(
 const findMigrateTo = (draft: Draft, resource: string, { source, target }: Migration) =>
   findOnlyRecord(
     recordsOn(draft, resource, source),
-    ({ operation, migrationTarget }) => operation === 'migrate_to' && migrationTarget === target,
+    ({ operation, migrationTarget }) => operation === 'migrate_to' && isSameNodeName(migrationTarget, target),
   );
 
 const findMigrateFrom = (draft: Draft, resource: string, { source, target }: Migration) =>

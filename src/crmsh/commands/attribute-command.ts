@@ -1,3 +1,4 @@
+import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -18,8 +19,10 @@ interface AttributeCommandOptions {
 export function createAttributeCommand({ target, set, term }: AttributeCommandOptions): Command {
   const usage = `${target === 'node' ? 'NODE' : 'RSC'} {set NAME VALUE | delete NAME | show NAME}`;
   const findTarget = (cib: XmlElement, id: string) =>
-    listObjects(cib).find(
-      object => object.id === id && (target === 'node' ? object.kind === 'node' : isResource(object.kind)),
+    listObjects(cib).find(object =>
+      target === 'node'
+        ? object.kind === 'node' && object.id === resolveNodeNameInCib(cib, id)
+        : isResource(object.kind) && object.id === id,
     );
 
   async function printValue(session: Session, id: string, name: string): Promise<boolean> {
@@ -47,7 +50,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
       return changeConfiguration(session, cib => {
         const object = findTarget(cib, id);
         if (object === undefined) return { problem: `${target} ${id} does not exist` };
-        const location = { kind: object.kind, object: id, set, name };
+        const location = { kind: object.kind, object: object.id, set, name };
         return { cib: setAttributeValue(cib, location, isSet ? value : undefined) };
       });
     },

@@ -1,7 +1,8 @@
+import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
-import { nodeName } from '../../core/model/names.ts';
+import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
@@ -27,7 +28,9 @@ async function selectNodes(
   const nodes = listObjects(cib)
     .filter(({ kind }) => kind === 'node')
     .map(({ id }) => id);
-  const selectedNodes = operands.includes('--all') ? nodes : operands.filter(word => !word.startsWith('-'));
+  const selectedNodes = operands.includes('--all')
+    ? nodes
+    : operands.filter(word => !word.startsWith('-')).map(word => resolveNodeNameInCib(cib, word));
   const unknownNode = selectedNodes.find(node => !nodes.includes(node));
   if (unknownNode !== undefined) {
     session.error(`node ${unknownNode} does not exist`);
@@ -238,7 +241,7 @@ async function setTransientAttribute(
 async function printNodes(session: Session, selectedNode: string | undefined): Promise<boolean> {
   const cib = await session.queryCib();
   const nodes = cib === undefined ? [] : listObjects(cib).filter(({ kind }) => kind === 'node');
-  const shownNodes = nodes.filter(({ id }) => selectedNode === undefined || id === selectedNode);
+  const shownNodes = nodes.filter(({ id }) => selectedNode === undefined || isSameNodeName(id, selectedNode));
   if (selectedNode !== undefined && shownNodes.length === 0) {
     return session.error(`node ${selectedNode} does not exist`);
   }

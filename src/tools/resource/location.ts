@@ -1,4 +1,5 @@
 /** `--move`, `--ban` and `--clear`: create and delete location constraints whose ids begin with `cli-`. */
+
 import { createMoveConstraint, type MoveConstraint } from '../../core/cib/move-constraint.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
@@ -8,6 +9,7 @@ import {
   parseCalendarDuration,
   parseDate,
 } from '../../core/model/iso8601.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
 import { getActiveNodes } from '../../core/report/resource-properties.ts';
 import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import {
@@ -200,8 +202,8 @@ export async function clearConstraints(context: CommandContext): Promise<ExitCod
 
 /** Whether the constraint names the node, in its attribute `node` or in an expression of its rule. */
 const mentionsNode = (constraint: XmlElement, node: string): boolean =>
-  attribute(constraint, 'node') === node ||
-  [...walk(constraint)].some(part => attribute(part, 'value') === node);
+  isSameNodeName(attribute(constraint, 'node'), node) ||
+  [...walk(constraint)].some(part => isSameNodeName(attribute(part, 'value'), node));
 
 function hasExpired(constraint: XmlElement, { status }: CommandContext): boolean {
   return [...walk(constraint)].some(part => {

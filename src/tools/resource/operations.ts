@@ -4,6 +4,7 @@ import { instant } from '../../core/base/time.ts';
 import { recordsSinceStart, uniqueHistories } from '../../core/history/node-history.ts';
 import type { OperationRecord } from '../../core/history/operation-record.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
 import { formatExecutionStatus } from '../../core/model/operation-status-text.ts';
 import { formatTime } from '../../core/report/operation-text.ts';
 import { resourceLine } from '../../core/report/resource-line.ts';
@@ -16,7 +17,7 @@ export function printOperations(context: CommandContext, { all }: { readonly all
   const { status, values, report } = context;
   const elements: XmlElement[] = [];
   for (const [node, nodeHistory] of status.nodeHistories) {
-    if (values.node !== undefined && values.node !== node) continue;
+    if (values.node !== undefined && !isSameNodeName(values.node, node)) continue;
     for (const history of uniqueHistories(nodeHistory)) {
       const { id } = history;
       if (values.resource !== undefined && values.resource !== id) continue;

@@ -2,6 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
+import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
 import { isFailure, mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
@@ -21,9 +22,13 @@ import { multicast, send, type Turn, writeCib } from './turn.ts';
 
 export function handleClientRequest(
   turn: Turn,
-  { client, request, body, identity }: ClientEvent<ControllerRequest>,
+  { client, request, body: givenBody, identity }: ClientEvent<ControllerRequest>,
 ): void {
   const { cib } = turn.state;
+  const body =
+    'node' in givenBody && givenBody.node !== undefined
+      ? { ...givenBody, node: resolveNodeNameInCib(cib, givenBody.node) }
+      : givenBody;
   if (!isPermitted(cib, identity, hostNow(turn.env), () => describeChanges(turn, body))) {
     turn.effects.push({ kind: 'reply', client, request, reply: DENIED });
     return;

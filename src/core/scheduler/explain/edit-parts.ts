@@ -1,3 +1,4 @@
+import { isSameNodeName } from '../../model/names.ts';
 import { attribute, child, element, withChildren, type XmlElement } from '../../xml/element.ts';
 
 /**
@@ -69,7 +70,8 @@ export function editNodeElements(cib: XmlElement, name: string, change: NodeChan
   const id = node === undefined ? undefined : attribute(node, 'id');
   const isStateOfNode = (element: XmlElement): boolean =>
     element.name === 'node_state' &&
-    (attribute(element, 'uname') === name || (id !== undefined && attribute(element, 'id') === id));
+    (isSameNodeName(attribute(element, 'uname'), name) ||
+      (id !== undefined && attribute(element, 'id') === id));
   return rewrite(cib, section => {
     if (section.name === 'configuration') {
       return node === undefined ? 'skip' : replaceNode(section, node, deleteAttributes(node, change));
@@ -86,7 +88,9 @@ export function editNodeElements(cib: XmlElement, name: string, change: NodeChan
 function findNode(cib: XmlElement, name: string): XmlElement | undefined {
   const configuration = child(cib, 'configuration');
   const nodes = configuration === undefined ? undefined : child(configuration, 'nodes');
-  return nodes?.children.find(child => child.name === 'node' && attribute(child, 'uname') === name);
+  return nodes?.children.find(
+    child => child.name === 'node' && isSameNodeName(attribute(child, 'uname'), name),
+  );
 }
 
 const replaceNode = (root: XmlElement, node: XmlElement, replacement: XmlElement): XmlElement =>

@@ -1,5 +1,6 @@
 import { parseInteger } from '../../base/integer.ts';
 import { hasPlainNvpairs } from '../../cib/nvpairs.ts';
+import { NodeNameMap } from '../../model/names.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../status/cluster-status.ts';
 import { Flags } from '../../status/resource-flags.ts';
 import { CandidateTable } from './candidates.ts';
@@ -22,7 +23,7 @@ export function buildCluster(
   const cluster: Cluster = {
     status,
     nodes,
-    nodeByName: new Map(nodes.map(node => [node.name, node])),
+    nodeByName: new NodeNameMap(nodes.map(node => [node.name, node] as const)),
     nodeById: new Map(nodes.map(node => [node.id, node])),
     dc: status.dc === undefined ? undefined : nodeByStatus.get(status.dc),
     hasDistinctNodeNames:
