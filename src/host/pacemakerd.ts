@@ -41,12 +41,18 @@ export interface PacemakerdOptions {
   readonly exit: (outcome: ExitOutcome) => void;
 }
 
+import { NewerFormatError } from './disk/cib-folder.ts';
+
 type StoreCib = Extract<SupervisorEffect, { readonly kind: 'store-cib' }>;
 
 interface CibDisk {
   readonly load: () => Omit<Extract<SupervisorEvent, { readonly kind: 'started' }>, 'kind'>;
   /** Resolves when the CIB is durable. */
-  readonly store: (cib: StoreCib['cib'], lineage: StoreCib['lineage']) => Promise<void>;
+  readonly store: (
+    cib: StoreCib['cib'],
+    lineage: StoreCib['lineage'],
+    backup: StoreCib['backup'],
+  ) => Promise<void>;
 }
 
 const SEED_COUNT = 2 ** 32;
@@ -221,7 +227,7 @@ export class Pacemakerd {
       const stored = this.#pendingStores.splice(0);
       let reason: string | undefined;
       try {
-        await this.#options.disk.store(newest.cib, newest.lineage);
+        await this.#options.disk.store(newest.cib, newest.lineage, newest.backup);
       } catch (error) {
         reason = error instanceof Error ? error.message : String(error);
       }
@@ -261,6 +267,7 @@ function loadCib(disk: CibDisk): ReturnType<CibDisk['load']> {
   try {
     return disk.load();
   } catch (error) {
+    if (error instanceof NewerFormatError) throw error;
     return { problems: [`cannot read the CIB: ${error instanceof Error ? error.message : error}`] };
   }
 }

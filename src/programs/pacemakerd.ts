@@ -1,6 +1,6 @@
 import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
-import { CibFolder } from '../host/disk/cib-folder.ts';
+import { CibFolder, NewerFormatError } from '../host/disk/cib-folder.ts';
 import { findCluster } from '../host/find-cluster.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
@@ -89,7 +89,13 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());
   process.on('SIGHUP', () => daemon.handOver());
-  await daemon.start();
+  try {
+    await daemon.start();
+  } catch (error) {
+    if (!(error instanceof NewerFormatError)) throw error;
+    log.write('crit', error.message);
+    process.exit(exitNumber('config'));
+  }
   system?.ready();
   log.write('notice', 'ready');
   return new Promise<never>(() => {});

@@ -132,8 +132,8 @@ export const BUGS: readonly Bug[] = [
     description: 'the old CIB of a restarted node replaces the current one',
     supervisorEvent: event => {
       if (event.kind !== 'started' || event.lineage === undefined) return [event];
-      const { term, writes } = event.lineage;
-      return [{ ...event, lineage: { term: term + TERM_OFFSET, writes } }];
+      const { term, writes, cluster } = event.lineage;
+      return [{ ...event, lineage: { term: term + TERM_OFFSET, writes, ...(cluster && { cluster }) } }];
     },
   },
   {

@@ -4,9 +4,9 @@ import { Random } from '../core/base/random.ts';
 import { instant } from '../core/base/time.ts';
 import { fingerprintOf } from '../core/cib/digest.ts';
 import { emptyCib } from '../core/cib/empty.ts';
-import type { Lineage } from '../core/cib/version.ts';
+import type { Lineage } from '../core/cib/lineage.ts';
 import * as manager from '../core/daemons/cib-manager/cib-manager.ts';
-import type { SupervisorEnv } from '../core/daemons/contract.ts';
+import type { CibBackup, SupervisorEnv } from '../core/daemons/contract.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { PeerMessage } from '../core/messages/peer.ts';
 import { type NodeName, nodeId, nodeName } from '../core/model/names.ts';
@@ -32,8 +32,10 @@ export interface Node {
   /** The disk refuses all writes. */
   hasFullDisk: boolean;
   disk: Disk;
+  /** Replaced CIBs that the node has kept. */
+  backups: CibBackup[];
   /** Writes to disk that are not finished. */
-  stores: { readonly effect: number; readonly disk: Disk }[];
+  stores: { readonly effect: number; readonly disk: Disk; readonly backup: CibBackup | undefined }[];
   /** Messages to deliver, in the order of the node's partition. */
   inbox: Envelope[];
 }
@@ -53,6 +55,10 @@ export class CibCluster {
   validate: SupervisorEnv['validate'] = () => [];
   /** All hosts are up, so that there is quorum, whether `pacemakerd` runs on them or not. */
   hostsHaveQuorum = false;
+  /** Each partition has quorum, as with Corosync's `two_node`. */
+  allHaveQuorum = false;
+  /** The node lists of hosts whose `corosync.conf` does not have all nodes. */
+  readonly nodeLists = new Map<NodeName, readonly NodeName[]>();
 
   constructor(seed: number, count = MAX_NODES) {
     this.random = new Random(seed);
@@ -62,6 +68,7 @@ export class CibCluster {
       isUp: false,
       hasFullDisk: false,
       disk: {},
+      backups: [],
       stores: [],
       inbox: [],
     }));
@@ -104,7 +111,11 @@ export class CibCluster {
       if (receiver !== undefined)
         this.findNode(receiver).inbox.push({ from: node.name, to: receiver, message: effect.message });
     } else if (effect.kind === 'store-cib') {
-      node.stores.push({ effect: effect.effect, disk: { cib: effect.cib, lineage: effect.lineage } });
+      node.stores.push({
+        effect: effect.effect,
+        disk: { cib: effect.cib, lineage: effect.lineage },
+        backup: effect.backup,
+      });
     } else if (effect.kind === 'reply') {
       assert.ok(!this.replies.has(effect.request), 'a request is answered once');
       this.replies.set(effect.request, effect.reply);
@@ -126,6 +137,7 @@ export class CibCluster {
       return;
     }
     node.disk = store.disk;
+    if (store.backup !== undefined) node.backups.push(store.backup);
     this.step(node, { kind: 'cib-stored', effect: store.effect });
   }
 
@@ -160,9 +172,10 @@ export class CibCluster {
 
   sendView(node: Node): void {
     const peers = this.partitionOf(node.name);
-    const members = peers.map(name => ({ id: nodeId(name), name }));
-    const quorate = this.hostsHaveQuorum || peers.length * 2 > this.nodes.length;
-    const configuredNodes = this.nodes.map(({ name }) => ({ name, votes: 1 }));
+    const names = this.nodeLists.get(node.name) ?? this.nodes.map(({ name }) => name);
+    const members = (this.hostsHaveQuorum ? names : peers).map(name => ({ id: nodeId(name), name }));
+    const quorate = this.allHaveQuorum || members.length * 2 > names.length;
+    const configuredNodes = names.map(name => ({ name, votes: 1 }));
     this.step(node, { kind: 'membership', members, peers, quorate, configuredNodes });
   }
 
@@ -192,11 +205,12 @@ export class CibCluster {
       for (const node of this.nodes) this.deliver(node);
   }
 
-  /** Advances the time until a node has sent the writes that wait for further ones. Returns whether there were any. */
-  sendWaitingWrites(): boolean {
-    const node = this.nodes.find(({ isUp, state }) => isUp && state.sendAt !== undefined);
+  /** Advances the time until a node has sent a message that it delays. Returns whether there was one. */
+  sendDelayedMessage(): boolean {
+    const sendTime = ({ state }: Node) => state.sendAt ?? state.confirmation?.sendAt;
+    const node = this.nodes.find(node => node.isUp && sendTime(node) !== undefined);
     if (node === undefined) return false;
-    this.now = Math.max(this.now, node.state.sendAt ?? 0);
+    this.now = Math.max(this.now, sendTime(node) ?? 0);
     this.step(node, { kind: 'tick' });
     return true;
   }
@@ -208,7 +222,7 @@ export class CibCluster {
         ({ isUp, inbox, stores }) => isUp && (inbox.length > 0 || stores.length > 0),
       );
       if (busy.length === 0) {
-        if (this.sendWaitingWrites()) continue;
+        if (this.sendDelayedMessage()) continue;
         return;
       }
       const node = this.random.pick(busy);

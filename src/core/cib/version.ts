@@ -1,4 +1,4 @@
-import { COUNT, optional, record, type TypeOf } from '../base/shape.ts';
+import { COUNT, record, type TypeOf } from '../base/shape.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 
 /** Version of a CIB: three counters, compared in this order. */
@@ -31,19 +31,3 @@ export const versionOf = (cib: XmlElement): CibVersion => ({
 
 export const compareVersions = (left: CibVersion, right: CibVersion): number =>
   left.adminEpoch - right.adminEpoch || left.epoch - right.epoch || left.numUpdates - right.numUpdates;
-
-/**
- * Origin of a CIB, recorded beside its version: two partitions can write different documents with the same version.
- * The lineage shows which of them a majority of the CIB managers accepted.
- */
-export const LINEAGE = record({
-  /** Number of the last agreement among a majority of all CIB managers; each agreement raises it. 0: none. */
-  term: COUNT,
-  /** Number of writes applied since that agreement. */
-  writes: COUNT,
-  /** The lineage before that agreement, until a majority has stored the term. */
-  previous: optional(record({ term: COUNT, writes: COUNT })),
-});
-export type Lineage = TypeOf<typeof LINEAGE>;
-
-export const UNKNOWN_LINEAGE: Lineage = { term: 0, writes: 0 };

@@ -9,7 +9,7 @@
 import type { Random } from '../base/random.ts';
 import type { Duration, Instant } from '../base/time.ts';
 import type { Problem } from '../cib/call.ts';
-import type { Lineage } from '../cib/version.ts';
+import type { Lineage } from '../cib/lineage.ts';
 import type { HostLoad } from '../cluster/load.ts';
 import type { ConfiguredNode } from '../cluster/votes.ts';
 import type { AttributeState } from '../messages/attributes.ts';
@@ -117,6 +117,13 @@ export type SupervisorEvent =
   /** Requests an orderly shutdown of the node's cluster services, for example by the init system. */
   | { readonly kind: 'shut-down' };
 
+/** A CIB that was replaced by that of another cluster or partition, and the name of its file in the CIB folder. */
+export interface CibBackup {
+  readonly file: string;
+  readonly cib: XmlElement;
+  readonly lineage: Lineage;
+}
+
 export interface ComputedTransition {
   readonly graph: TransitionGraph;
   readonly problems: readonly string[];
@@ -153,6 +160,8 @@ export type SupervisorEffect =
       readonly effect: EffectId;
       readonly cib: XmlElement;
       readonly lineage: Lineage;
+      /** Must be on disk before the CIB. */
+      readonly backup?: CibBackup;
     }
   | {
       readonly kind: 'compute-transition';

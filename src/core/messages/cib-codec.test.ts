@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../base/time.ts';
+import { nodeName } from '../model/names.ts';
 import { element } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -49,6 +50,23 @@ const messages: readonly CibMessage[] = [
     fingerprint: 'ff',
     isConfigured: false,
     wasQuorate: true,
+    readsBatches: true,
+    sentAt: instant(5),
+  },
+  { kind: 'progress', round: 'a.1.2', applied: 3, durable: 3, confirmed: { term: 7, writes: 2 } },
+  {
+    kind: 'position',
+    round: 'a.1.2',
+    version,
+    lineage: {
+      ...{ term: 8, writes: 1, cluster: 'ab12', voters: ['n1', 'n2'].map(nodeName) },
+      ...{ changed: { term: 8, writes: 1 }, confirmed: { term: 7, writes: 2 } },
+    },
+    fingerprint: 'ff',
+    isConfigured: true,
+    nodes: [nodeName('n1')],
+    isChosen: true,
+    termRequest: 'change',
     readsBatches: true,
     sentAt: instant(5),
   },

@@ -2,6 +2,7 @@
 import { unreachable } from '../base/assert.ts';
 import { instant } from '../base/time.ts';
 import type { CibOperation } from '../cib/call.ts';
+import { formatMark, formatOrigin, parseMark, parseNodeNames, parseOrigin } from '../cib/lineage.ts';
 import { type AttributeValues, attribute, child, element, type XmlElement } from '../xml/element.ts';
 import type { CibMessage, CibWriteMessage, Position } from './cib.ts';
 import type { CibRequest } from './client.ts';
@@ -31,7 +32,15 @@ export function encodeCibMessage(message: CibMessage): XmlElement {
       return encodeWrite(message);
     case 'progress': {
       const { round, applied, durable, hasTerm, problem } = message;
-      return createCommand('cib_stored', { round, applied, durable, 'has-term': hasTerm, problem });
+      const confirmed = formatMark(message.confirmed);
+      return createCommand('cib_stored', {
+        round,
+        applied,
+        durable,
+        'has-term': hasTerm,
+        problem,
+        confirmed,
+      });
     }
     case 'progress-request':
       return createCommand('cib_progress', { round: message.round });
@@ -88,8 +97,12 @@ function encodePosition(message: Extract<CibMessage, { readonly kind: 'position'
     writes: lineage.writes,
     'previous-term': lineage.previous?.term,
     'previous-writes': lineage.previous?.writes,
+    ...formatOrigin(lineage),
     digest: fingerprint,
     configured: isConfigured,
+    nodes: message.nodes?.join(' '),
+    chosen: message.isChosen,
+    'term-request': message.termRequest,
     'have-quorum': wasQuorate,
     batches: readsBatches,
     at: sentAt,
@@ -105,10 +118,12 @@ export function decodeCibMessage(xml: XmlElement): CibMessage | undefined {
   switch (command) {
     case 'cib_stored': {
       const problem = attribute(xml, 'problem');
+      const confirmed = parseMark(attribute(xml, 'confirmed'));
       const progress = {
         applied: number('applied'),
         durable: number('durable'),
         ...(attribute(xml, 'has-term') === 'true' ? { hasTerm: true } : {}),
+        ...(confirmed === undefined ? {} : { confirmed }),
       };
       return { kind: 'progress', round, ...progress, ...(problem === undefined ? {} : { problem }) };
     }
@@ -143,6 +158,9 @@ const readData = (xml: XmlElement): XmlElement | undefined => child(xml, 'cib_ca
 function decodePosition(xml: XmlElement): Position {
   const number = (name: string) => Number(attribute(xml, name) ?? 0);
   const previous = { term: number('previous-term'), writes: number('previous-writes') };
+  const [nodes, termRequest, quorum] = ['nodes', 'term-request', 'have-quorum'].map(name =>
+    attribute(xml, name),
+  );
   return {
     version: {
       adminEpoch: number('admin_epoch'),
@@ -153,11 +171,15 @@ function decodePosition(xml: XmlElement): Position {
       term: number('term'),
       writes: number('writes'),
       ...(attribute(xml, 'previous-term') === undefined ? {} : { previous }),
+      ...parseOrigin(name => attribute(xml, name)),
     },
     fingerprint: attribute(xml, 'digest') ?? '',
     // Earlier releases do not send it.
     isConfigured: attribute(xml, 'configured') !== 'false',
-    wasQuorate: attribute(xml, 'have-quorum') === 'true',
+    ...(nodes === undefined ? {} : { nodes: parseNodeNames(nodes) }),
+    ...(attribute(xml, 'chosen') === 'true' ? { isChosen: true } : {}),
+    ...(termRequest === 'change' || termRequest === 'fencing' ? { termRequest } : {}),
+    ...(quorum === undefined ? {} : { wasQuorate: quorum === 'true' }),
     readsBatches: attribute(xml, 'batches') === 'true',
     sentAt: instant(number('at')),
   };

@@ -3,6 +3,7 @@ import {
   BOOLEAN,
   COUNT,
   list,
+  name,
   number,
   oneOf,
   optional,
@@ -12,7 +13,9 @@ import {
   variants,
 } from '../base/shape.ts';
 import type { Instant } from '../base/time.ts';
-import { CIB_VERSION, LINEAGE } from '../cib/version.ts';
+import { LINEAGE, MARK } from '../cib/lineage.ts';
+import { CIB_VERSION } from '../cib/version.ts';
+import type { NodeName } from '../model/names.ts';
 import { ELEMENT } from '../xml/element.ts';
 import { CIB_REQUEST, CLIENT_IDENTITY } from './client.ts';
 
@@ -25,8 +28,14 @@ const POSITION = record({
   fingerprint: TEXT,
   /** False for a CIB that no administrator has ever changed: that of a new node or cluster. */
   isConfigured: BOOLEAN,
-  /** Whether the sender's last partition had quorum. */
-  wasQuorate: BOOLEAN,
+  /** The names in the section `nodes`, see `identity.ts`. */
+  nodes: optional(list(name<NodeName>())),
+  /** An administrator has chosen the sender's cluster, see `identity.ts`. */
+  isChosen: optional(BOOLEAN),
+  /** Why the peers should start a term although they are no majority, see `survivors.ts`. */
+  termRequest: optional(oneOf('change', 'fencing')),
+  /** Only from earlier releases, which rank by it: whether the sender's last partition had quorum. */
+  wasQuorate: optional(BOOLEAN),
   /** Whether the sender can read the message `writes`. */
   readsBatches: BOOLEAN,
   sentAt: TIME,
@@ -41,6 +50,8 @@ const PROGRESS = record({
   hasTerm: optional(BOOLEAN),
   /** Why the disk of the sender cannot store the CIB. */
   problem: optional(TEXT),
+  /** This change is on enough disks. */
+  confirmed: optional(MARK),
 });
 export type Progress = TypeOf<typeof PROGRESS>;
 

@@ -3,6 +3,7 @@
  * A version is raised when a reader of the previous one would misread the data. A field that it can ignore needs none.
  */
 export const FORMAT_VERSIONS = {
+  'CIB lineage': 2,
   'saved attributes': 2,
   'active resource': 1,
   'running agent': 2,

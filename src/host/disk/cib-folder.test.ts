@@ -53,7 +53,8 @@ test('a store fails if the folder cannot be written', () =>
     const folder = new CibFolder(path);
     folder.load();
     rmSync(path, { recursive: true });
-    await assert.rejects(folder.store(emptyCib(), { term: 0, writes: 0 }), { code: 'ENOENT' });
+    writeFileSync(path, '');
+    await assert.rejects(folder.store(emptyCib(), { term: 0, writes: 0 }), { code: 'EEXIST' });
   }));
 
 test('no acknowledged write is lost if the process is killed', () =>

@@ -26,8 +26,8 @@ export const CIB_MANAGER_BUGS = [
     {
       'term-not-raised': [
         'a new majority does not start a term',
-        'Math.max(lineage.term + 1, sentAt)',
-        'lineage.term',
+        'Math.max(highestTerm + 1, ...all.map(({ sentAt }) => sentAt))',
+        'highestTerm',
       ],
       'term-final-at-once': [
         'a term counts before a majority has stored it',
@@ -104,11 +104,7 @@ export const CIB_MANAGER_BUGS = [
   ...createBugs(
     { file: 'daemons/cib-manager/cib-manager.ts', test: 'daemons/cib-manager/cib-manager.test.ts' },
     {
-      'batch-without-timer': [
-        'a write waits for further ones without a limit',
-        'earliest(state.sendAt, ',
-        'earliest(',
-      ],
+      'batch-without-timer': ['a write waits for further ones without a limit', '    state.sendAt,\n', ''],
     },
   ),
   ...createBugs(

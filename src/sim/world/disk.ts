@@ -1,5 +1,5 @@
 import type { Random } from '../../core/base/random.ts';
-import type { Lineage } from '../../core/cib/version.ts';
+import type { Lineage } from '../../core/cib/lineage.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 
 interface StoredCib {

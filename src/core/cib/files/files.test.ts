@@ -24,8 +24,9 @@ function perform(files: Map<string, string>, step: FileStep): void {
       files.set(step.to, files.get(step.from) ?? assert.fail(`${step.from} does not exist`));
       files.delete(step.from);
       break;
-    case 'make-folder':
+    case 'move-aside':
       files.set(step.folder, '');
+      perform(files, { kind: 'rename', from: step.file, to: `${step.folder}/${step.file}` });
       break;
     default:
       break;

@@ -1,7 +1,9 @@
+import { findVersionProblem } from '../../model/formats.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { digestOnDisk, matchesDigestOnDisk } from '../digest.ts';
-import { type Lineage, UNKNOWN_LINEAGE, versionOf } from '../version.ts';
+import type { Lineage } from '../lineage.ts';
+import { versionOf } from '../version.ts';
 import {
   type FileStep,
   type FolderState,
@@ -11,6 +13,7 @@ import {
   NEXT_BACKUP_FILE,
   signatureFile,
 } from './store.ts';
+import { parseTrailer } from './trailer.ts';
 
 export interface LoadedFolder {
   readonly cib?: XmlElement;
@@ -75,6 +78,24 @@ export function loadCibFolder(files: ReadonlyMap<string, string>): LoadedFolder 
   };
 }
 
+/**
+ * The reason why this release must not use the folder, if any: it would drop parts of the lineage. Backups count only if
+ * one of them would be loaded.
+ */
+export function findNewerFormat(files: ReadonlyMap<string, string>): string | undefined {
+  const describe = (file: string): string | undefined => {
+    const problem = findVersionProblem('CIB lineage', parseTrailer(files.get(file) ?? '').format);
+    return problem && `${file}: ${problem}`;
+  };
+  const backupProblem = [...files.keys()].filter(isBackupFile).map(describe).find(Boolean);
+  const needsBackup = backupProblem !== undefined && typeof readDocument(LIVE_FILE, files) === 'string';
+  const problem = describe(LIVE_FILE) ?? (needsBackup ? backupProblem : undefined);
+  return (
+    problem &&
+    `${problem}. Install that release again, or, if other nodes have the configuration, move all files out of this folder`
+  );
+}
+
 function readNextBackup(text: string | undefined): number {
   const number = Number(text?.trim() || 0);
   return Number.isInteger(number) && number >= 0 && number < MAX_BACKUPS ? number : 0;
@@ -92,30 +113,13 @@ function readDocument(file: string, files: ReadonlyMap<string, string>): LoadedF
   const parsed = parseXml(text);
   if (!parsed.ok) return `${file} is not valid XML (line ${parsed.line}: ${parsed.message})`;
   if (parsed.root.name !== 'cib') return `${file} contains <${parsed.root.name}> instead of a CIB`;
-  const trailer = readTrailer(text);
+  const trailer = parseTrailer(text);
   const cibFile = { file, cib: parsed.root, lineage: trailer.lineage };
   if (digest === undefined) return { ...cibFile, signature: 'missing' };
   if (matchesDigestOnDisk(parsed.root, digest)) return { ...cibFile, signature: 'valid' };
   if (trailer.digest !== undefined && matchesDigestOnDisk(parsed.root, trailer.digest))
     return { ...cibFile, signature: 'outdated' };
   return `${file} is corrupt or was edited manually: it does not match its digest ${digest}`;
-}
-
-/** See `formatCibFile`. */
-function readTrailer(text: string): { readonly lineage: Lineage; readonly digest?: string } {
-  const match =
-    /<\?pacemaker-ts term="(\d+)" writes="(\d+)"(?: previous="(\d+)\.(\d+)")?(?: digest="(\w+)")?\?>\s*$/.exec(
-      text,
-    );
-  if (match === null) return { lineage: UNKNOWN_LINEAGE };
-  const [, term, writes, previousTerm, previousWrites, digest] = match;
-  const previous = { term: Number(previousTerm), writes: Number(previousWrites) };
-  const lineage = {
-    term: Number(term),
-    writes: Number(writes),
-    ...(previousTerm === undefined ? {} : { previous }),
-  };
-  return digest === undefined ? { lineage } : { lineage, digest };
 }
 
 function selectNewer(current: LoadedFile | undefined, candidate: LoadedFile): LoadedFile {
@@ -127,15 +131,21 @@ function selectNewer(current: LoadedFile | undefined, candidate: LoadedFile): Lo
 
 function ageKey({ cib, lineage }: LoadedFile): readonly number[] {
   const { adminEpoch, epoch, numUpdates } = versionOf(cib);
-  return [adminEpoch, lineage.term, lineage.writes, epoch, numUpdates];
+  return [
+    adminEpoch,
+    lineage.term,
+    Number(lineage.previous === undefined),
+    lineage.writes,
+    epoch,
+    numUpdates,
+  ];
 }
 
 function quarantineLiveFile(files: ReadonlyMap<string, string>): readonly FileStep[] {
   const folder = findUnusedFolder(files);
   const movedFiles = [LIVE_FILE, signatureFile(LIVE_FILE)].filter(file => files.has(file));
   return [
-    { kind: 'make-folder', folder },
-    ...movedFiles.map(file => ({ kind: 'rename', from: file, to: `${folder}/${file}` }) as const),
+    ...movedFiles.map(file => ({ kind: 'move-aside', file, folder }) as const),
     { kind: 'sync-folder' },
   ];
 }

@@ -1,7 +1,8 @@
 import type { XmlElement } from '../../xml/element.ts';
 import { formatXml } from '../../xml/format.ts';
 import { digestOnDisk } from '../digest.ts';
-import type { Lineage } from '../version.ts';
+import type { Lineage } from '../lineage.ts';
+import { formatTrailer } from './trailer.ts';
 
 /**
  * The CIB folder has the same layout as in Pacemaker: the live CIB `cib.xml` and its digest `cib.xml.sig`, backups of
@@ -22,10 +23,11 @@ export type FileStep =
   | { readonly kind: 'write'; readonly file: string; readonly text: string }
   /** Replaces the content of a file. After a power failure, any part of the content can be missing. */
   | { readonly kind: 'write-unsynced'; readonly file: string; readonly text: string }
-  /** Creates a hard link; an existing file `to` is replaced. */
+  /** Creates a hard link; an existing file `to` is replaced. Skipped if `from` was deleted or cannot be read. */
   | { readonly kind: 'link'; readonly from: string; readonly to: string }
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
-  | { readonly kind: 'make-folder'; readonly folder: string }
+  /** Moves a file into a subfolder, which is created if necessary. Skipped if the file was deleted. */
+  | { readonly kind: 'move-aside'; readonly file: string; readonly folder: string }
   /** Makes all earlier changes of file names durable. */
   | { readonly kind: 'sync-folder' };
 
@@ -75,8 +77,11 @@ export function planStore(
   return { steps, folderAfter: { hasLive: true, nextBackup: hasLive ? backupAfterNext : nextBackup } };
 }
 
-/** Lineage and digest are a processing instruction after the root element: other programs ignore it. */
-function formatCibFile(cib: XmlElement, { term, writes, previous }: Lineage, digest: string): string {
-  const tentative = previous === undefined ? '' : ` previous="${previous.term}.${previous.writes}"`;
-  return `${formatXml(cib, { pretty: true })}<?pacemaker-ts term="${term}" writes="${writes}"${tentative} digest="${digest}"?>\n`;
-}
+/** Plans the steps that keep a replaced CIB. Its file can be used as `cib.xml` again. */
+export const planBackup = (file: string, cib: XmlElement, lineage: Lineage): readonly FileStep[] => [
+  { kind: 'write', file, text: formatCibFile(cib, lineage, digestOnDisk(cib)) },
+  { kind: 'sync-folder' },
+];
+
+const formatCibFile = (cib: XmlElement, lineage: Lineage, digest: string): string =>
+  formatXml(cib, { pretty: true }) + formatTrailer(lineage, digest);

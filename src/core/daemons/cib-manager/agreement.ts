@@ -8,26 +8,32 @@
 import { expectDefined } from '../../base/assert.ts';
 import { isConfigured } from '../../cib/configured.ts';
 import { fingerprintOf } from '../../cib/digest.ts';
+import { type Lineage, rankOf } from '../../cib/lineage.ts';
 import { applyPatchset } from '../../cib/patchset/apply.ts';
 import { createPatchset } from '../../cib/patchset/create.ts';
-import { type Lineage, versionOf } from '../../cib/version.ts';
+import { versionOf } from '../../cib/version.ts';
 import type { Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import { reuseEqualBranches } from '../../xml/edit.ts';
 import type { XmlElement } from '../../xml/element.ts';
+import { isPermitted } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
-import { clearStatus, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
-import type { Agreed, PendingWrite, View } from './state.ts';
-import { selectLineage } from './term.ts';
+import { describeConflict, listNodes, selectCandidates } from './identity.ts';
+import { clearStatus, keepBackup, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
+import type { Agreed, AwaitingCib, PendingWrite, Request, RoundResult, View } from './state.ts';
+import { findTermRequest } from './survivors.ts';
+import { concludeLineage } from './term.ts';
 import type { Turn } from './turn.ts';
-import { rankOf, selectWinner } from './winner.ts';
+import { type Positions, rankPeers } from './winner.ts';
 import { applyWrites } from './write.ts';
 
 export function handleView(turn: Turn, view: View): void {
   const { view: previousView, agreement } = turn.state;
   turn.set({ view });
   const isSame =
-    view.quorate === previousView.quorate && view.peers.join(' ') === previousView.peers.join(' ');
+    view.quorate === previousView.quorate &&
+    view.hasMajority === previousView.hasMajority &&
+    view.peers.join(' ') === previousView.peers.join(' ');
   if (isSame && agreement.kind !== 'none') return;
   // Peers that joined may have applied the deferred writes, or may never have received them.
   if (agreement.kind !== 'collecting' || view.peers.some(peer => !previousView.peers.includes(peer)))
@@ -41,7 +47,10 @@ function endAgreement(turn: Turn): void {
   if (turn.agreed !== undefined) {
     turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: false } });
   }
-  turn.set({ agreement: { kind: 'collecting', positions: new Map(), firstNewCall: 0 } });
+  turn.set({
+    agreement: { kind: 'collecting', positions: new Map(), firstNewCall: 0 },
+    confirmation: undefined,
+  });
 }
 
 function startRound(turn: Turn): void {
@@ -62,20 +71,25 @@ export function handleRound(turn: Turn, from: NodeName, round: string): void {
 
 /** Does nothing until the CIB has been read from disk; a round that started earlier waits for this node. */
 export function sendPosition(turn: Turn): void {
-  const { cib, agreement, lineage, wasQuorate, needsFullCib } = turn.state;
+  const { cib, agreement, lineage, isChosen, needsFullCib } = turn.state;
   if (cib === undefined || agreement.kind !== 'collecting' || agreement.round === undefined) return;
+  const termRequest = findTermRequest(turn);
   turn.multicast({
     kind: 'position',
     round: agreement.round,
     version: versionOf(cib),
     lineage,
     fingerprint: needsFullCib ? '' : fingerprintOf(cib),
-    isConfigured: lineage.term > 0 || isConfigured(cib),
-    wasQuorate,
+    isConfigured: hasConfiguration(cib, lineage),
+    nodes: listNodes(cib),
+    ...(isChosen ? { isChosen } : {}),
+    ...(termRequest === undefined ? {} : { termRequest }),
     readsBatches: true,
     sentAt: hostNow(turn.env),
   });
 }
+
+const hasConfiguration = (cib: XmlElement, { term }: Lineage): boolean => term > 0 || isConfigured(cib);
 
 export function handlePosition(turn: Turn, from: NodeName, round: string, position: Position): void {
   const { agreement, view } = turn.state;
@@ -126,33 +140,68 @@ function refusePendingWrites(
   turn.set({ pending });
 }
 
-function concludeRound(turn: Turn, round: string, positions: ReadonlyMap<NodeName, Position>): void {
-  const winner = expectDefined(selectWinner(positions), 'a winner among the peers');
+function concludeRound(turn: Turn, round: string, positions: Positions): void {
+  const { view } = turn.state;
+  const candidates = selectCandidates(positions, view);
+  if (candidates === undefined) {
+    refuseAgreement(turn, describeConflict(positions));
+    return;
+  }
+  const winner = expectDefined(rankPeers(candidates)[0], 'a winner among the peers');
   const position = expectDefined(positions.get(winner), "the winner's position");
   const { fingerprint } = position;
-  const lineage = selectLineage(position, [...positions.values()], turn.state.view);
-  const holders = turn.state.view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
+  const result = concludeLineage(position, { round, view, positions, candidates });
+  const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
   turn.set({ peersReadBatches: [...positions.values()].every(({ readsBatches }) => readsBatches) });
   if (positions.get(turn.self)?.fingerprint === fingerprint) {
     if (holders[0] === turn.self) sendCibToOthers(turn, round, positions, fingerprint);
-    startAgreement(turn, round, lineage);
+    startAgreement(turn, result);
     return;
   }
   turn.log('notice', `replacing the local CIB with that of ${winner}`, { round });
-  refusePendingWrites(
-    turn,
-    (_, { target }) => target !== undefined,
-    'The write was lost: the CIB of another partition replaced the local one',
-  );
-  turn.set({ agreement: { kind: 'awaiting-cib', round, lineage, fingerprint } });
+  refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
+  const isForeign = !candidates.has(turn.self);
+  turn.set({ agreement: { kind: 'awaiting-cib', result, fingerprint, isForeign } });
 }
 
-function sendCibToOthers(
-  turn: Turn,
-  round: string,
-  positions: ReadonlyMap<NodeName, Position>,
-  fingerprint: string,
-): void {
+const refuseAppliedWrites = (turn: Turn, message: string): void =>
+  refusePendingWrites(turn, (_, { target }) => target !== undefined, message);
+
+function refuseAgreement(turn: Turn, reason: string): void {
+  turn.log('crit', reason);
+  dropDeferredWrites(turn);
+  refuseAppliedWrites(turn, reason);
+  turn.set({ agreement: { kind: 'refused', reason } });
+}
+
+/** Ends each step: survivors start their term by a new round, and an administrator's choice ends a refusal. */
+export function startRoundIfNeeded(turn: Turn): void {
+  const { agreement } = turn.state;
+  if (agreement.kind === 'refused') answerDuringRefusal(turn, agreement.reason);
+  const isNeeded =
+    agreement.kind === 'refused'
+      ? turn.state.isChosen
+      : agreement.kind === 'agreed' && !agreement.hasRequestedRound && findTermRequest(turn) !== undefined;
+  if (!isNeeded) return;
+  // The other peers apply writes until the round arrives, and so must this node.
+  if (agreement.kind === 'agreed') turn.setAgreed(agreement, { hasRequestedRound: true });
+  else endAgreement(turn);
+  startRound(turn);
+}
+
+/** `cibadmin --bump` is the choice because it does no harm if the refusal has just ended. It waits for the agreement. */
+function answerDuringRefusal(turn: Turn, message: string): void {
+  const { unsent, lineage } = turn.state;
+  const isChoice = ({ body, identity }: Request): boolean =>
+    body.operation === 'bump' &&
+    hasConfiguration(turn.cib, lineage) &&
+    isPermitted(turn.cib, identity, hostNow(turn.env), () => [body]);
+  const refused = unsent.filter(request => request.requester.kind === 'client' && !isChoice(request));
+  for (const { requester } of refused) turn.reply(requester, { ok: false, refusal: 'failed', message });
+  turn.set({ unsent: unsent.filter(request => !refused.includes(request)), isChosen: unsent.some(isChoice) });
+}
+
+function sendCibToOthers(turn: Turn, round: string, positions: Positions, fingerprint: string): void {
   for (const [name, position] of positions) {
     if (position.fingerprint === fingerprint) continue;
     const base = findPatchsetBase(turn, position);
@@ -184,15 +233,14 @@ function findPatchsetBase(turn: Turn, { version, fingerprint }: Position): XmlEl
 
 export function handleDocument(turn: Turn, round: string, cib: XmlElement): void {
   const { agreement } = turn.state;
-  if (agreement.kind !== 'awaiting-cib' || agreement.round !== round) return;
+  if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
   turn.set({ needsFullCib: false });
-  adoptPeerCib(turn, cib, agreement.fingerprint);
-  startAgreement(turn, round, agreement.lineage);
+  adoptPeerCib(turn, cib, agreement);
 }
 
 export function handlePatchset(turn: Turn, round: string, patchset: XmlElement): void {
   const { agreement } = turn.state;
-  if (agreement.kind !== 'awaiting-cib' || agreement.round !== round) return;
+  if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
   const result = applyPatchset(turn.cib, patchset);
   if ('refusal' in result || fingerprintOf(result) !== agreement.fingerprint) {
     turn.log('err', 'a patchset did not produce the CIB of the other peers: requesting the full CIB');
@@ -200,32 +248,48 @@ export function handlePatchset(turn: Turn, round: string, patchset: XmlElement):
     startRound(turn);
     return;
   }
-  adoptPeerCib(turn, patchsetResults.get(patchset) ?? result, agreement.fingerprint);
-  startAgreement(turn, round, agreement.lineage);
+  adoptPeerCib(turn, patchsetResults.get(patchset) ?? result, agreement);
 }
 
 /**
  * Keeps the local objects of equal branches, because daemons find changes by reference. If attributes are in another
  * order, the fingerprint would differ from that of the peers; then the peer's CIB is used as it is.
  */
-function adoptPeerCib(turn: Turn, peerCib: XmlElement, fingerprint: string): void {
+function adoptPeerCib(
+  turn: Turn,
+  peerCib: XmlElement,
+  { result, fingerprint, isForeign }: AwaitingCib,
+): void {
+  if (losesConfiguration(turn, peerCib, isForeign)) keepBackup(turn);
   const shared = reuseEqualBranches(turn.cib, peerCib);
   replaceCib(turn, fingerprintOf(shared) === fingerprint ? shared : peerCib);
+  startAgreement(turn, result);
 }
 
-function startAgreement(turn: Turn, round: string, lineage: Lineage): void {
-  const { view, stored, deferredWrites } = turn.state;
+/** A CIB that is merely outdated has a term, and a lower version than the one that replaces it. */
+function losesConfiguration(turn: Turn, peerCib: XmlElement, isForeign: boolean): boolean {
+  const { cib } = turn;
+  const { lineage } = turn.state;
+  if (!hasConfiguration(cib, lineage) || !mustPersist(cib, peerCib)) return false;
+  return isForeign || lineage.term === 0 || versionOf(cib).epoch >= versionOf(peerCib).epoch;
+}
+
+function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
+  const { stored, deferredWrites } = turn.state;
   const isStored =
     stored !== undefined &&
+    stored.lineage.cluster === lineage.cluster &&
     stored.lineage.term === lineage.term &&
     rankOf(stored.lineage).term === rankOf(lineage).term &&
     !mustPersist(stored.cib, turn.cib);
   const agreement: Agreed = {
     kind: 'agreed',
-    round,
-    isTermTentative: view.hasMajority && lineage.previous !== undefined,
+    ...result,
+    hasRequestedRound: false,
+    isTermTentative: result.hasOwnTerm && lineage.previous !== undefined,
     applied: 0,
     lastPersistentWrite: 0,
+    hasChange: false,
     storedUpTo: isStored ? 0 : -1,
     progress: new Map(),
     awaitedReports: [],
@@ -233,8 +297,8 @@ function startAgreement(turn: Turn, round: string, lineage: Lineage): void {
     hasReported: false,
     reportedProblem: undefined,
   };
-  turn.set({ agreement, lineage, wasQuorate: view.quorate, deferredWrites: [] });
-  saveSnapshot(turn, round, 0);
+  turn.set({ agreement, lineage, isChosen: false, deferredWrites: [] });
+  saveSnapshot(turn, result.round, 0);
   resetWriteTargets(turn);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true } });
   applyWrites(turn, deferredWrites);

@@ -22,8 +22,10 @@ function recordMessages(cluster: CibCluster): readonly string[] {
   const sent: string[] = [];
   const perform = cluster.perform.bind(cluster);
   cluster.perform = (node, effect) => {
-    if ((effect.kind === 'send' || effect.kind === 'multicast') && effect.message.to === 'cib')
-      sent.push(`${node.name} ${effect.message.body.kind}`);
+    if ((effect.kind === 'send' || effect.kind === 'multicast') && effect.message.to === 'cib') {
+      const { body } = effect.message;
+      sent.push(`${node.name} ${'confirmed' in body ? 'confirmation' : body.kind}`);
+    }
     perform(node, effect);
   };
   return sent;
@@ -64,12 +66,12 @@ test('a no-op write of a daemon waits for the disks, unless it is limited to the
   assert.equal(countUnanswered('/cib/status/tickets'), 0);
 });
 
-test('a write of three nodes takes two messages', () => {
+test('a write of three nodes takes two messages, and one more records its confirmation', () => {
   const cluster = startCibCluster(1);
   const sent = recordMessages(cluster);
   cluster.request(firstNode(cluster), 7, addNode('x'));
   cluster.settle();
-  assert.deepEqual(sent, ['n1 writes', 'n2 progress']);
+  assert.deepEqual(sent, ['n1 writes', 'n2 progress', 'n1 confirmation']);
   assert.ok(cluster.replies.has(7));
 });
 
@@ -80,7 +82,11 @@ test('writes of many clients share messages and disk writes', () => {
   for (const request of requests) cluster.request(firstNode(cluster), request, addNode(`x${request}`));
   cluster.settle();
   const round = ['n1 writes', 'n2 progress'];
-  assert.deepEqual(sent, [...round, ...round, ...round], 'the first write, 100 more, the rest');
+  assert.deepEqual(
+    sent,
+    [...round, ...round, ...round, 'n1 confirmation'],
+    'the first write, 100 more, the rest',
+  );
   assert.ok(requests.every(request => cluster.replies.get(request)?.ok));
   assertSameCib(cluster);
 });
@@ -154,7 +160,7 @@ test('peers of an earlier release receive each write in a message of its own', (
   for (const request of [1, 2, 3]) cluster.request(firstNode(cluster), request, addNode(`x${request}`));
   cluster.settle();
   assert.deepEqual(
-    sent.filter(message => message !== 'n2 progress'),
+    sent.filter(message => message.includes('write')),
     ['n1 write', 'n1 write', 'n1 write'],
   );
   cluster.stop(cluster.nodes[2] as Node);

@@ -6,15 +6,17 @@
  * 2. Without an agreement no write is applied; arriving writes are deferred, in their order.
  * 3. A write is answered when a majority of all votes has it, on disk if it must be persisted; in a partition without
  *    such a majority, when every peer has it (see `progress.ts`).
- * 4. When partitions merge, the CIB of a minority never replaces that of a majority (see `winner.ts` and `term.ts`).
+ * 4. When partitions merge, the CIB of a minority never replaces that of a majority (see `winner.ts` and `term.ts`),
+ *    or that of survivors with quorum (see `survivors.ts`).
  * 5. One store runs at a time; the next one stores the newest CIB.
  * 6. A node that cannot store the CIB continues with the CIB in memory (see `storage.ts`).
+ * 7. The CIB of another cluster never replaces this cluster's (see `identity.ts`).
  */
 
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/time.ts';
 import { emptyCib } from '../../cib/empty.ts';
-import { UNKNOWN_LINEAGE } from '../../cib/version.ts';
+import { UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import type { CibMessage } from '../../messages/cib.ts';
 import type { CibRequest } from '../../messages/client.ts';
@@ -22,11 +24,13 @@ import type { NodeName } from '../../model/names.ts';
 import type { SupervisorEnv } from '../contract.ts';
 import type { Announcement, CibWrite, ClientEvent, EventOf, PeerEvent, Tick } from '../daemon-messages.ts';
 import * as agreement from './agreement.ts';
+import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from './confirmation.ts';
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
 import { addMissingStatus, finishStore } from './local-cib.ts';
 import { handleProgressRequest, recordProgress, reportAndReply, requestProgressIfDue } from './progress.ts';
 import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
 import { checkStorage, clearStorageProblem, failStore, storageDeadline } from './storage.ts';
+import { refuseOverdueChanges } from './survivors.ts';
 import { finalizeTerm } from './term.ts';
 import { type Effect as ManagerEffect, Turn } from './turn.ts';
 import { handleRequest, receiveWrites, sendUnsentWrites } from './write.ts';
@@ -51,12 +55,22 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   handleEvent(turn, event);
   reportAndReply(turn);
   finalizeTerm(turn);
+  refuseOverdueChanges(turn);
+  scheduleConfirmation(turn);
+  agreement.startRoundIfNeeded(turn);
   sendUnsentWrites(turn);
   return [turn.state, turn.effects];
 }
 
 export const deadline = (state: State): Instant | undefined =>
-  earliest(state.sendAt, state.checkAt, state.progressRequestAt, storageDeadline(state));
+  earliest(
+    state.sendAt,
+    state.checkAt,
+    state.progressRequestAt,
+    state.fencingAwaitedUntil,
+    state.confirmation?.sendAt,
+    storageDeadline(state),
+  );
 
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
@@ -92,6 +106,7 @@ function handleEvent(turn: Turn, event: Event): void {
       agreement.sendCheckIfDue(turn);
       requestProgressIfDue(turn);
       checkStorage(turn);
+      sendConfirmationIfDue(turn);
       break;
     case 'cib-changed':
     case 'cib-agreed':
@@ -113,15 +128,13 @@ function initializeCib(turn: Turn, { cib, lineage, problems }: EventOf<'started'
   agreement.sendPosition(turn);
 }
 
-/**
- * Quorum counts nodes, but only CIB managers have the CIB. Without a majority of them, the partition counts as not
- * quorate while the CIB manager of a member is missing: that one may have newer writes.
- */
-function createView({ members, peers, quorate: isQuorate, configuredNodes }: EventOf<'membership'>): View {
-  const isMajority = hasMajority(peers, configuredNodes);
-  const quorate = isQuorate && (isMajority || peers.length === members.length);
-  return { peers: [...peers].sort(), quorate, configuredNodes, hasMajority: quorate && isMajority };
-}
+const createView = ({ members, peers, quorate, configuredNodes }: EventOf<'membership'>): View => ({
+  peers: [...peers].sort(),
+  members: members.map(({ name }) => name),
+  quorate,
+  configuredNodes,
+  hasMajority: quorate && hasMajority(peers, configuredNodes),
+});
 
 function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
   switch (message.kind) {
@@ -133,6 +146,7 @@ function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
       break;
     case 'progress':
       recordProgress(turn, from, message.round, message);
+      recordConfirmation(turn, message);
       break;
     case 'progress-request':
       handleProgressRequest(turn, from, message.round);

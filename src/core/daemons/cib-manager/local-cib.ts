@@ -1,5 +1,6 @@
 /** This node's copy of the CIB, in memory and on disk. */
 import { memoize } from '../../base/memoize.ts';
+import { compareMarks } from '../../cib/lineage.ts';
 import { compareVersions, versionOf } from '../../cib/version.ts';
 import type { Progress } from '../../messages/cib.ts';
 import { isEqualTree } from '../../xml/edit.ts';
@@ -12,6 +13,7 @@ import {
   type XmlElement,
 } from '../../xml/element.ts';
 import type { EffectId } from '../contract.ts';
+import { hostNow } from '../host-clock.ts';
 import type { Agreed } from './state.ts';
 import type { Turn } from './turn.ts';
 
@@ -22,6 +24,18 @@ export function replaceCib(turn: Turn, after: XmlElement): void {
   const before = turn.cib;
   turn.set({ cib: after });
   announceChange(turn, before);
+}
+
+/** Keeps the local CIB in a file of its own, which the rotation of the backups never overwrites. */
+export function keepBackup(turn: Turn): void {
+  // An earlier backup is still to be stored, so the present CIB has never been on this disk.
+  if (turn.state.backup !== undefined) return;
+  const file = `cib.replaced.${Math.floor(hostNow(turn.env) / 1000)}.xml`;
+  turn.set({ backup: { file, cib: clearStatus(turn.cib), lineage: turn.state.lineage } });
+  turn.log(
+    'warning',
+    `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`,
+  );
 }
 
 /** Reports the changes since `before` to daemons and subscribed clients. */
@@ -73,22 +87,29 @@ const isEqual = (element: XmlElement | undefined, other: XmlElement | undefined)
 /** Stores the newest CIB, unless a store is running or will be retried. */
 export function storeCibIfNeeded(turn: Turn): void {
   const { agreed } = turn;
-  if (
-    agreed === undefined ||
-    turn.state.storing !== undefined ||
-    turn.state.storageProblem !== undefined ||
-    agreed.lastPersistentWrite <= agreed.storedUpTo
-  )
-    return;
-  startStore(turn, agreed);
+  const { storing, storageProblem, stored, lineage } = turn.state;
+  if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
+  const isOutdated =
+    agreed.lastPersistentWrite > agreed.storedUpTo ||
+    compareMarks(lineage.confirmed, stored?.lineage.confirmed) > 0;
+  if (isOutdated) startStore(turn, agreed);
 }
 
 export function startStore(turn: Turn, agreed: Agreed): void {
-  const { nextEffect: effect, lineage } = turn.state;
+  const { nextEffect: effect, lineage, backup } = turn.state;
   const { round, applied: count } = agreed;
   const startedAt = turn.env.now;
-  turn.set({ storing: { effect, startedAt, round, count, cib: turn.cib, lineage }, nextEffect: effect + 1 });
-  turn.effects.push({ kind: 'store-cib', effect, cib: clearStatus(turn.cib), lineage });
+  turn.set({
+    storing: { effect, startedAt, round, count, cib: turn.cib, lineage, backup },
+    nextEffect: effect + 1,
+  });
+  turn.effects.push({
+    kind: 'store-cib',
+    effect,
+    cib: clearStatus(turn.cib),
+    lineage,
+    ...(backup && { backup }),
+  });
 }
 
 export function finishStore(turn: Turn, effect: EffectId): void {
@@ -96,6 +117,7 @@ export function finishStore(turn: Turn, effect: EffectId): void {
   if (storing?.effect !== effect) return;
   const { cib, lineage, round, count } = storing;
   turn.set({ storing: undefined, stored: { cib, lineage } });
+  if (storing.backup === turn.state.backup) turn.set({ backup: undefined });
   const { agreed } = turn;
   // The term can have become final during the store.
   const isCurrent = lineage.previous === turn.state.lineage.previous;

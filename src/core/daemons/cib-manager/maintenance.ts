@@ -37,16 +37,19 @@ export function explainUnsafeMaintenanceEnd({ before, after, now }: CibChange): 
   return undefined;
 }
 
-function isInMaintenance(cib: XmlElement, now: Instant): boolean {
+const isInMaintenance = (cib: XmlElement, now: Instant): boolean =>
+  isTrue(readOptions(cib, now).get('maintenance-mode'));
+
+export function readOptions(cib: XmlElement, now: Instant): ReadonlyMap<string, string> {
   const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
     setName: 'cluster_property_set',
     context: { now },
     firstSetId: 'cib-bootstrap-options',
   });
-  return isTrue(values.get('maintenance-mode'));
+  return values;
 }
 
-const hasLeftInOrder = (state: XmlElement): boolean =>
+export const hasLeftInOrder = (state: XmlElement): boolean =>
   attribute(state, 'crmd') !== 'online' && attribute(state, 'expected') === 'down';
 
 /** The DC may have ordered the exit of such a node already, without a stop of its services. */

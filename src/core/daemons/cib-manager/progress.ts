@@ -10,6 +10,7 @@ import { areEnough } from './holders.ts';
 import { readProgress } from './local-cib.ts';
 import type { Agreed, View } from './state.ts';
 import { findFailingPeers, settleUnsavedWrite } from './storage.ts';
+import { findTermNeed, isAppliedChange } from './survivors.ts';
 import type { Turn } from './turn.ts';
 
 /** Longest wait for a reply to a write before all peers are asked for their progress. */
@@ -62,9 +63,7 @@ export function requestProgressIfDue(turn: Turn): void {
 export function reportAndReply(turn: Turn): void {
   const { agreed } = turn;
   if (agreed !== undefined) {
-    const reason = turn.state.storageProblem?.reason;
-    const progress =
-      reason === undefined ? readProgress(agreed) : { ...readProgress(agreed), problem: reason };
+    const progress = readOwnProgress(turn, agreed);
     const recorded = agreed.progress.get(turn.self);
     const isSame =
       recorded?.applied === progress.applied &&
@@ -76,6 +75,11 @@ export function reportAndReply(turn: Turn): void {
   }
   const hasReplied = replyToSafeWrites(turn);
   scheduleProgressRequest(turn, hasReplied);
+}
+
+export function readOwnProgress(turn: Turn, agreed: Agreed): Progress {
+  const problem = turn.state.storageProblem?.reason;
+  return problem === undefined ? readProgress(agreed) : { ...readProgress(agreed), problem };
 }
 
 function reportProgress(turn: Turn, progress: Progress): void {
@@ -109,14 +113,12 @@ function replyToSafeWrites(turn: Turn): boolean {
   const { pending: writes, view } = turn.state;
   if (agreed === undefined || writes.size === 0) return false;
   const pending = new Map(writes);
+  const lacksTerm = findTermNeed(turn).kind !== 'none';
   let answeredClients = 0;
   for (const [call, write] of writes) {
     const { requester, target, output } = write;
-    if (target === undefined) continue;
-    const holders = findPeersWith(agreed, view, target);
-    const outcome = areEnough(holders, view, findExcluded(agreed, target))
-      ? 'confirmed'
-      : settleUnsavedWrite(turn, agreed, write);
+    if (target === undefined || (lacksTerm && isAppliedChange(write))) continue;
+    const outcome = isSafe(target, agreed, view) ? 'confirmed' : settleUnsavedWrite(turn, agreed, write);
     if (outcome === 'wait') continue;
     pending.delete(call);
     if (requester.kind === 'client') answeredClients += 1;
@@ -129,6 +131,10 @@ function replyToSafeWrites(turn: Turn): boolean {
   return true;
 }
 
+/** Whether enough peers have reported this progress. */
+export const isSafe = (target: Progress, agreed: Agreed, view: View): boolean =>
+  areEnough(findPeersWith(agreed, view, target), view, findExcluded(agreed, target));
+
 const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Progress): readonly NodeName[] =>
   peers.filter(peer => {
     const reached = progress.get(peer);
@@ -136,9 +142,11 @@ const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Progress):
   });
 
 function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
-  const { progressRequestAt, pending } = turn.state;
+  const { progressRequestAt, pending, view } = turn.state;
+  const { agreed } = turn;
   const isWaiting =
-    turn.agreed !== undefined && [...pending.values()].some(({ target }) => target !== undefined);
+    agreed !== undefined &&
+    [...pending.values()].some(({ target }) => target !== undefined && !isSafe(target, agreed, view));
   if (!isWaiting) {
     if (progressRequestAt !== undefined) turn.set({ progressRequestAt: undefined });
   } else if (progressRequestAt === undefined || hasReplied) {

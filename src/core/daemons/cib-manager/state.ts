@@ -1,12 +1,12 @@
 import type { Instant } from '../../base/time.ts';
 import type { CibOutcome } from '../../cib/call.ts';
-import { type Lineage, UNKNOWN_LINEAGE } from '../../cib/version.ts';
+import { type Lineage, type Mark, UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
 import type { ConfiguredNode } from '../../cluster/votes.ts';
 import type { CibWriteMessage, Position, Progress } from '../../messages/cib.ts';
 import type { CibRequest, ClientIdentity } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
-import type { ClientId, EffectId } from '../contract.ts';
+import type { CibBackup, ClientId, EffectId } from '../contract.ts';
 import type { DaemonName } from '../daemon-messages.ts';
 
 export interface State {
@@ -15,8 +15,10 @@ export interface State {
   readonly lineage: Lineage;
   readonly view: View;
   readonly agreement: Agreement;
-  /** Whether the partition of the last agreement had quorum. */
-  readonly wasQuorate: boolean;
+  /** An administrator has chosen this node's cluster for the next agreement, see `identity.ts`. */
+  readonly isChosen: boolean;
+  /** A replaced CIB that is not stored as a backup yet. */
+  readonly backup: CibBackup | undefined;
   /** The last patchset did not produce the expected CIB: request the full one. */
   readonly needsFullCib: boolean;
   /** Whether all peers can read several writes in one message: those of earlier releases cannot. */
@@ -42,12 +44,17 @@ export interface State {
   readonly checkAt: Instant | undefined;
   /** All peers are asked for their progress if no write of this node has been answered until then. */
   readonly progressRequestAt: Instant | undefined;
+  /** Present while changes of clients wait for the fencing of an absent node, see `survivors.ts`. */
+  readonly fencingAwaitedUntil: Instant | undefined;
+  /** A change that is on enough disks, and when the peers get this fact; see `confirmation.ts`. */
+  readonly confirmation: { readonly change: Mark; readonly sendAt: Instant } | undefined;
 }
 
 export interface View {
   /** Sorted by name; empty while this node is not connected. */
   readonly peers: readonly NodeName[];
-  /** See `createView`. */
+  /** The hosts that are up, with or without `pacemakerd`. */
+  readonly members: readonly NodeName[];
   readonly quorate: boolean;
   readonly configuredNodes: readonly ConfiguredNode[];
   /** The partition has quorum, and its peers have a majority of the votes: any two such partitions share a peer. */
@@ -64,24 +71,40 @@ type Agreement =
       /** This node's writes with a lower call number are lost if they do not arrive before its position. */
       readonly firstNewCall: number;
     }
-  /** Another peer's CIB won: waits until it arrives. */
-  | {
-      readonly kind: 'awaiting-cib';
-      readonly round: string;
-      readonly lineage: Lineage;
-      readonly fingerprint: string;
-    }
+  | AwaitingCib
+  /** The peers have the CIBs of different clusters, see `identity.ts`. */
+  | { readonly kind: 'refused'; readonly reason: string }
   | Agreed;
 
-/** Writes are counted from the start of the agreement; every peer counts the same ones. */
-export interface Agreed {
-  readonly kind: 'agreed';
+/** Another peer's CIB won: waits until it arrives. */
+export interface AwaitingCib {
+  readonly kind: 'awaiting-cib';
+  readonly result: RoundResult;
+  readonly fingerprint: string;
+  /** The local CIB is not one of the winner's cluster. */
+  readonly isForeign: boolean;
+}
+
+export interface RoundResult {
   readonly round: string;
+  readonly lineage: Lineage;
+  /** The term is that of these peers, so their writes count in it. */
+  readonly hasOwnTerm: boolean;
+  readonly hasEarlierRelease: boolean;
+}
+
+/** Writes are counted from the start of the agreement; every peer counts the same ones. */
+export interface Agreed extends Omit<RoundResult, 'lineage'> {
+  readonly kind: 'agreed';
+  /** This node has sent the round that starts the term of survivors. */
+  readonly hasRequestedRound: boolean;
   /** See `term.ts`. */
   readonly isTermTentative: boolean;
   readonly applied: number;
   /** Number of the last write that must be on disk. */
   readonly lastPersistentWrite: number;
+  /** Whether a client has changed the configuration. */
+  readonly hasChange: boolean;
   /** Number of the last write that the stored CIB includes; -1: the agreed CIB itself is not stored yet. */
   readonly storedUpTo: number;
   readonly progress: ReadonlyMap<NodeName, Progress>;
@@ -119,6 +142,8 @@ export interface PendingWrite {
   readonly requester: Requester;
   /** Progress that enough peers must report before the reply. Absent: not applied on this node yet. */
   readonly target?: Progress;
+  /** The write has changed the configuration, or it may repeat a client's change of this agreement. */
+  readonly isChange?: boolean;
   readonly output?: XmlElement;
   /** The result of the check before the write was sent, if the CIB is the same when the write arrives. */
   readonly expected?: { readonly before: XmlElement; readonly outcome: CibOutcome };
@@ -131,13 +156,14 @@ interface PendingStore {
   readonly count: number;
   readonly cib: XmlElement;
   readonly lineage: Lineage;
+  readonly backup: CibBackup | undefined;
 }
 
 export const INITIAL_STATE: State = {
   lineage: UNKNOWN_LINEAGE,
-  view: { peers: [], quorate: false, configuredNodes: [], hasMajority: false },
+  view: { peers: [], members: [], quorate: false, configuredNodes: [], hasMajority: false },
   agreement: { kind: 'none' },
-  wasQuorate: false,
+  isChosen: false,
   needsFullCib: false,
   peersReadBatches: false,
   pending: new Map(),
@@ -154,4 +180,7 @@ export const INITIAL_STATE: State = {
   expectedWriters: undefined,
   checkAt: undefined,
   progressRequestAt: undefined,
+  fencingAwaitedUntil: undefined,
+  confirmation: undefined,
+  backup: undefined,
 };

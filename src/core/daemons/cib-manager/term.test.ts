@@ -7,6 +7,7 @@ import {
   type Node,
   startCibCluster,
 } from '../../../testing/cib-cluster.ts';
+import { rankOf, UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
 
 test('a term on a single disk does not outrank the writes of a later majority whose clocks are behind', () => {
   const cluster = startCibCluster(1);
@@ -43,15 +44,15 @@ test('each majority stores a higher term, first as tentative and then as final',
   const [first, , third] = cluster.nodes as readonly [Node, Node, Node];
   cluster.request(first, 1, addNode('old'));
   cluster.settle();
-  const before = first.disk.lineage;
+  const before = rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE);
   cluster.stop(third);
   cluster.settleMessages();
   cluster.finishStore(first);
   const { term = 0, previous } = first.disk.lineage ?? {};
   assert.deepEqual(previous, before);
-  assert.ok(term > (before?.term ?? 0));
+  assert.ok(term > before.term);
   cluster.settle();
-  assert.deepEqual(first.disk.lineage, { term, writes: 0 });
+  assert.deepEqual(rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE), { term, writes: 0 });
 });
 
 test('a term stays tentative until the disks of a majority work', () => {
@@ -59,7 +60,7 @@ test('a term stays tentative until the disks of a majority work', () => {
   const [first, second, third] = cluster.nodes as readonly [Node, Node, Node];
   cluster.request(first, 1, addNode('old'));
   cluster.settle();
-  const before = first.disk.lineage;
+  const before = rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE);
   second.hasFullDisk = true;
   cluster.stop(third);
   cluster.settle();

@@ -6,28 +6,100 @@
  *    final, and only this store counts for the reply to a write.
  *
  * Without the first step, a term that a single disk has could outrank the writes of a later majority. So the term stays
- * tentative as long as too many disks fail.
+ * tentative as long as too many disks fail. Peers with quorum but without a majority: see `survivors.ts`.
  */
-import type { Lineage } from '../../cib/version.ts';
+import type { Instant } from '../../base/time.ts';
+import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
 import type { Position } from '../../messages/cib.ts';
 import { areEnough } from './holders.ts';
+import { createIdentity, selectIdentity } from './identity.ts';
 import { storeCibIfNeeded } from './local-cib.ts';
-import type { View } from './state.ts';
+import type { RoundResult, View } from './state.ts';
 import { findFailingPeers } from './storage.ts';
 import type { Turn } from './turn.ts';
-import { rankOf } from './winner.ts';
+import { hasEarlierRelease, type Positions } from './winner.ts';
 
-const makeFinal = ({ term, writes }: Lineage): Lineage => ({ term, writes });
+interface Round {
+  readonly round: string;
+  readonly view: View;
+  readonly positions: Positions;
+  /** The positions of the winner's cluster. */
+  readonly candidates: Positions;
+}
 
-/** The lineage of the CIB that the peers have agreed on. */
-export function selectLineage(winner: Position, positions: readonly Position[], view: View): Lineage {
-  if (!view.hasMajority || !winner.isConfigured) {
-    // The survivor of two nodes has quorum, and its writes must not rank below the CIB of the lost node.
-    return view.quorate ? makeFinal(winner.lineage) : winner.lineage;
+/** The lineage of the CIB that the peers have agreed on, and whether they have started its term. */
+export function concludeLineage(
+  winner: Position,
+  { round, view, positions, candidates }: Round,
+): RoundResult {
+  const all = [...positions.values()];
+  const isMixed = hasEarlierRelease(positions);
+  const requests = all.flatMap(({ fingerprint, termRequest }) =>
+    fingerprint === winner.fingerprint && termRequest !== undefined && !isMixed ? [termRequest] : [],
+  );
+  const hasOwnTerm = view.hasMajority || requests.length > 0;
+  const result = { round, hasOwnTerm, hasEarlierRelease: isMixed };
+  const inherited = mergeLineages(winner, [...candidates.values()]);
+  const highestTerm = Math.max(...all.map(({ lineage }) => lineage.term));
+  const continued = {
+    ...inherited,
+    writes: 0,
+    changed: lastChangeOf(inherited),
+    previous: rankOf(inherited),
+  };
+  if (view.hasMajority ? !winner.isConfigured : !hasOwnTerm) {
+    // A majority may rely on a tentative term of one of these peers.
+    const lineage = highestTerm > inherited.term ? { ...continued, term: highestTerm } : inherited;
+    return { ...result, lineage };
   }
-  // The clocks order the terms of two majorities whose only common node has lost its disk.
-  const term = Math.max(...positions.map(({ lineage, sentAt }) => Math.max(lineage.term + 1, sentAt)));
-  return { term, writes: 0, previous: rankOf(winner.lineage) };
+  // The clocks order two terms whose peers have no disk in common.
+  const term = Math.max(highestTerm + 1, ...all.map(({ sentAt }) => sentAt));
+  const cluster = selectIdentity(inherited, { round, view });
+  const lineage = {
+    ...continued,
+    term,
+    voters: listVoters(view),
+    ...(cluster === undefined ? {} : { cluster }),
+    ...(requests.includes('change') ? { changed: { term, writes: 0 } } : {}),
+  };
+  return { ...result, lineage };
+}
+
+const listVoters = ({ configuredNodes }: View): Lineage['voters'] & {} =>
+  configuredNodes.map(({ name }) => name).sort();
+
+/** The winner's lineage, with the facts that only other nodes of its cluster have stored. */
+function mergeLineages({ lineage }: Position, candidates: readonly Position[]): Lineage {
+  const lineages = [lineage, ...candidates.map(candidate => candidate.lineage)];
+  const cluster = lineages.find(candidate => candidate.cluster !== undefined)?.cluster;
+  const marks = lineages.map(({ confirmed }) => confirmed);
+  const confirmed = latestMark(marks.filter(mark => compareMarks(mark, lastChangeOf(lineage)) <= 0));
+  return {
+    ...lineage,
+    ...(cluster === undefined ? {} : { cluster }),
+    ...(confirmed === undefined ? {} : { confirmed }),
+  };
+}
+
+/** Counts a write in the peers' own term. A new cluster has no lineage until the first change of a client. */
+export function countWrite(
+  turn: Turn,
+  {
+    round,
+    isChange,
+    sentAt,
+  }: { readonly round: string; readonly isChange: boolean; readonly sentAt: Instant },
+): void {
+  const { lineage, view } = turn.state;
+  if (lineage.term > 0) {
+    const mark = { term: lineage.term, writes: lineage.writes + 1 };
+    turn.set({ lineage: { ...lineage, ...mark, changed: isChange ? mark : lastChangeOf(lineage) } });
+  } else if (isChange) {
+    const mark = { term: sentAt, writes: 1 };
+    turn.set({
+      lineage: { ...mark, changed: mark, cluster: createIdentity(round), voters: listVoters(view) },
+    });
+  }
 }
 
 /** Takes the second step as soon as the reports of the peers allow it. */
@@ -41,7 +113,8 @@ export function finalizeTerm(turn: Turn): void {
     // A peer that had to wait for the CIB has missed the first reports.
     [...agreed.progress.values()].some(({ durable }) => durable >= 0);
   if (!isFinal) return;
-  turn.set({ lineage: makeFinal(lineage) });
+  const { previous: _, ...final } = lineage;
+  turn.set({ lineage: final });
   turn.setAgreed(agreed, { isTermTentative: false, storedUpTo: -1 });
   storeCibIfNeeded(turn);
 }

@@ -3,14 +3,13 @@ import { test } from 'node:test';
 import { instant } from '../../base/time.ts';
 import type { Position } from '../../messages/cib.ts';
 import { nodeName } from '../../model/names.ts';
-import { selectWinner } from './winner.ts';
+import { rankPeers } from './winner.ts';
 
 const position = (fingerprint: string, changes: Partial<Position> = {}): Position => ({
   version: { adminEpoch: 0, epoch: 5, numUpdates: 2 },
   lineage: { term: 1, writes: 3 },
   fingerprint,
   isConfigured: true,
-  wasQuorate: true,
   readsBatches: true,
   sentAt: instant(0),
   ...changes,
@@ -25,10 +24,10 @@ const ranking: readonly (readonly [reason: string, changes: Partial<Position>])[
   ],
   ['more writes with quorum', { lineage: { term: 1, writes: 4 } }],
   ['the higher version', { version: { adminEpoch: 0, epoch: 9, numUpdates: 0 } }],
-  ['the last partition had quorum', {}],
+  ['the same term and writes', {}],
   [
     'a minority with a higher version',
-    { wasQuorate: false, version: { adminEpoch: 0, epoch: 99, numUpdates: 0 } },
+    { lineage: { term: 1, writes: 2 }, version: { adminEpoch: 0, epoch: 99, numUpdates: 0 } },
   ],
   ['the cluster has never been configured', { isConfigured: false, lineage: { term: 9, writes: 9 } }],
 ];
@@ -41,7 +40,7 @@ test('the winner is selected by the criteria in their order', () => {
         [nodeName('b'), position('00', changes)],
         [nodeName('c'), position('ff', lowerChanges)],
       ]);
-      assert.equal(selectWinner(positions), 'b', `${reason}, not ${lowerReason}`);
+      assert.equal(rankPeers(positions)[0], 'b', `${reason}, not ${lowerReason}`);
     }
   }
 });
@@ -52,5 +51,32 @@ test('of two CIBs with the same version, the more frequent one wins', () => {
     [nodeName('b'), position('00')],
     [nodeName('c'), position('00')],
   ]);
-  assert.equal(selectWinner(positions), 'b');
+  assert.equal(rankPeers(positions)[0], 'b');
+});
+
+const selectOf = (first: Partial<Position>, second: Partial<Position>) =>
+  rankPeers(
+    new Map([
+      [nodeName('a'), position('ff', first)],
+      [nodeName('b'), position('00', second)],
+    ]),
+  )[0];
+
+const mark = { term: 1, writes: 3 };
+const confirmed = { lineage: { ...mark, changed: mark, confirmed: mark } };
+const withoutChange = { lineage: { term: 2, writes: 9, changed: { term: 1, writes: 2 } } };
+
+test('a higher term loses if it lacks a confirmed change, but not if that change is unconfirmed', () => {
+  assert.equal(selectOf(withoutChange, confirmed), 'b');
+  assert.equal(selectOf(withoutChange, { lineage: { ...mark, changed: mark } }), 'a');
+});
+
+test('a term that an earlier release has stored counts as changed', () => {
+  assert.equal(selectOf({ lineage: { term: 2, writes: 0 } }, confirmed), 'a');
+});
+
+test('with a peer of an earlier release, the order is that of this peer', () => {
+  assert.equal(selectOf({ lineage: { term: 1, writes: 4 } }, { wasQuorate: true }), 'b');
+  assert.equal(selectOf({ lineage: { term: 1, writes: 4 } }, { wasQuorate: false }), 'a');
+  assert.equal(selectOf({ ...withoutChange, wasQuorate: false }, confirmed), 'a');
 });

@@ -1,52 +1,59 @@
-import type { Lineage } from '../../cib/version.ts';
+import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
 import type { Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 
-/** A tentative term counts as a part of the previous one, see `term.ts`. */
-export const rankOf = ({ term, writes, previous }: Lineage): Lineage =>
-  previous === undefined ? { term, writes } : { term: previous.term, writes: previous.writes + writes };
+export type Positions = ReadonlyMap<NodeName, Position>;
+
+/** Whether a peer runs a release whose ranking has neither identities nor confirmed changes. */
+export const hasEarlierRelease = (positions: Positions): boolean =>
+  [...positions.values()].some(({ wasQuorate }) => wasQuorate !== undefined);
 
 /**
- * Compares the CIBs of two peers; positive: `left` wins. The criteria, in this order:
+ * Sorts the peers by their CIBs, the best first; peers with the same CIB by name. The criteria, in this order:
  * 1. a CIB that has been configured, because nodes with empty disks can be the majority;
  * 2. the higher `admin_epoch`, because an administrator sets it;
- * 3. the CIB last written by a partition with quorum, because a minority can have any `epoch`;
- * 4. the higher version, as in Pacemaker;
- * 5. the CIB that more peers have, because a corrupted one is alone;
- * 6. the fingerprint, so that every node selects the same CIB.
+ * 3. a CIB with the last confirmed change, because a restored or empty disk can give an outdated CIB a majority;
+ * 4. the higher term, then more writes in it, because a minority can have any `epoch`;
+ * 5. the higher version, as in Pacemaker;
+ * 6. the CIB that more peers have, because a corrupted one is alone;
+ * 7. the fingerprint, so that every node selects the same CIB.
+ *
+ * With a peer of an earlier release, the order is the one which that peer computes.
  */
-function comparePositions(
-  left: Position,
-  right: Position,
-  countHolders: (position: Position) => number,
-): number {
-  const [leftRank, rightRank] = [rankOf(left.lineage), rankOf(right.lineage)];
-  return (
-    Number(left.isConfigured) - Number(right.isConfigured) ||
-    left.version.adminEpoch - right.version.adminEpoch ||
-    leftRank.term - rightRank.term ||
-    Number(left.wasQuorate) - Number(right.wasQuorate) ||
-    leftRank.writes - rightRank.writes ||
-    left.version.epoch - right.version.epoch ||
-    left.version.numUpdates - right.version.numUpdates ||
-    countHolders(left) - countHolders(right) ||
-    (left.fingerprint < right.fingerprint ? -1 : left.fingerprint > right.fingerprint ? 1 : 0)
-  );
-}
-
-/** The peer whose CIB the cluster continues with; of several peers with the same CIB, the first by name. */
-export function selectWinner(positions: ReadonlyMap<NodeName, Position>): NodeName | undefined {
+export function rankPeers(positions: Positions): readonly NodeName[] {
   const all = [...positions.values()];
   const countHolders = ({ fingerprint }: Position): number =>
     all.filter(position => position.fingerprint === fingerprint).length;
-  let winner: NodeName | undefined;
-  for (const name of [...positions.keys()].sort()) {
-    const [position, other] = [positions.get(name), winner && positions.get(winner)];
-    if (
-      position !== undefined &&
-      (other === undefined || comparePositions(position, other, countHolders) > 0)
-    )
-      winner = name;
-  }
-  return winner;
+  const witnesses = hasEarlierRelease(positions) ? [] : all;
+  const isComplete = ({ lineage, version }: Position): boolean =>
+    hasConfirmedChanges(
+      lineage,
+      witnesses.filter(witness => witness.version.adminEpoch === version.adminEpoch),
+    );
+  const compare = (left: Position, right: Position): number => {
+    const [leftRank, rightRank] = [rankOf(left.lineage), rankOf(right.lineage)];
+    return (
+      Number(left.isConfigured) - Number(right.isConfigured) ||
+      left.version.adminEpoch - right.version.adminEpoch ||
+      Number(isComplete(left)) - Number(isComplete(right)) ||
+      leftRank.term - rightRank.term ||
+      Number(left.wasQuorate === true) - Number(right.wasQuorate === true) ||
+      leftRank.writes - rightRank.writes ||
+      left.version.epoch - right.version.epoch ||
+      left.version.numUpdates - right.version.numUpdates ||
+      countHolders(left) - countHolders(right) ||
+      compareTexts(left.fingerprint, right.fingerprint)
+    );
+  };
+  return [...positions]
+    .sort(([leftName, left], [rightName, right]) => compare(right, left) || compareTexts(leftName, rightName))
+    .map(([name]) => name);
+}
+
+const compareTexts = (left: string, right: string): number => Number(left > right) - Number(left < right);
+
+/** False if the last change of this CIB is older than a change that another node has recorded as confirmed. */
+function hasConfirmedChanges(lineage: Lineage, witnesses: readonly Position[]): boolean {
+  const confirmed = latestMark(witnesses.map(witness => witness.lineage.confirmed));
+  return compareMarks(lastChangeOf(lineage), confirmed) >= 0;
 }

@@ -1,12 +1,11 @@
 /** Writes are multicast to all peers and applied by each in the same order. `progress.ts` answers them. */
 
 import { expectDefined } from '../../base/assert.ts';
-import { addDuration, type Instant, seconds } from '../../base/time.ts';
+import { addDuration, seconds } from '../../base/time.ts';
 import { type CibOutcome, refuse } from '../../cib/call.ts';
 import type { WriteContext } from '../../cib/finalize-change.ts';
 import { performCall } from '../../cib/perform-call.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import { type Lineage, UNKNOWN_LINEAGE } from '../../cib/version.ts';
 import type { CibWriteMessage, Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -18,8 +17,9 @@ import { isDaemon } from './daemon-identities.ts';
 import { announceChange, mustPersist, saveSnapshot, storeCibIfNeeded } from './local-cib.ts';
 import { refuseMaintenanceEnd } from './maintenance.ts';
 import { isReporter } from './progress.ts';
-import type { Request, State } from './state.ts';
+import type { PendingWrite, Request, State } from './state.ts';
 import { refuseUnsavableChange } from './storage.ts';
+import { countWrite } from './term.ts';
 import type { Turn } from './turn.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
@@ -134,19 +134,19 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const needsDisk = isPersistent || (after === before && !isStatusWriteOfDaemon(write));
   const durable = needsDisk ? lastPersistentWrite : -1;
   const target: Progress = { applied, durable };
+  const isChange = isPersistent && !isDaemon(write.identity);
+  const hasChange = agreed.hasChange || isChange;
   turn.setAgreed(agreed, {
     applied,
     lastPersistentWrite,
+    hasChange,
     awaitedReports:
       outcome.ok && isReporter({ peer: turn.self, origin: from, target }, agreed, turn.state.view)
         ? [...agreed.awaitedReports, { origin: from, target }]
         : agreed.awaitedReports,
   });
   if (after !== before) {
-    if (turn.state.view.hasMajority) {
-      const isConfiguring = isPersistent && !isDaemon(write.identity);
-      turn.set({ lineage: continueLineage(turn.state.lineage, { isConfiguring, sentAt: write.sentAt }) });
-    }
+    if (agreed.hasOwnTerm) countWrite(turn, { round: agreed.round, isChange, sentAt: write.sentAt });
     turn.set({ cib: after });
     if (!isDaemon(write.identity) && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
       const body = {
@@ -161,21 +161,13 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
     saveSnapshot(turn, agreed.round, applied);
     if (turn.state.checkAt === undefined) turn.set({ checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   }
-  if (from === turn.self) recordOutcome(turn, write.call, outcome, target);
+  if (from === turn.self)
+    recordOutcome(turn, write.call, outcome, { target, isChange: needsDisk && hasChange });
 }
 
 /** The XPath of a client can leave the section in which it starts. */
 const isStatusWriteOfDaemon = ({ identity, request: { section, xpath } }: CibWriteMessage): boolean =>
   isDaemon(identity) && (xpath?.startsWith('/cib/status/') ?? section === 'status');
-
-/** A new cluster has no lineage until the first write of a client, see `winner.ts`. */
-function continueLineage(
-  lineage: Lineage,
-  { isConfiguring, sentAt }: { readonly isConfiguring: boolean; readonly sentAt: Instant },
-): Lineage {
-  if (lineage.term > 0) return { ...lineage, writes: lineage.writes + 1 };
-  return isConfiguring ? { term: sentAt, writes: 1 } : UNKNOWN_LINEAGE;
-}
 
 /** The CIB is usually still that of the check before the write was sent. */
 function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutcome {
@@ -237,12 +229,17 @@ const createWriteContext = (
   },
 });
 
-function recordOutcome(turn: Turn, call: number, outcome: CibOutcome, target: Progress): void {
+function recordOutcome(
+  turn: Turn,
+  call: number,
+  outcome: CibOutcome,
+  applied: Pick<PendingWrite, 'target' | 'isChange'>,
+): void {
   const write = turn.state.pending.get(call);
   if (write === undefined) return;
   const pending = new Map(turn.state.pending);
   if (outcome.ok) {
-    pending.set(call, { requester: write.requester, target, ...outputOf(outcome) });
+    pending.set(call, { requester: write.requester, ...applied, ...outputOf(outcome) });
     turn.set({ pending });
   } else {
     pending.delete(call);

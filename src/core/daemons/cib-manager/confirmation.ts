@@ -1,0 +1,50 @@
+/**
+ * A disk that is restored from a snapshot, or replaced, votes without the changes that it has confirmed. With an outdated
+ * node it can form a majority, whose term is the highest. So the peers record in the lineage that a change was confirmed,
+ * and a CIB without that change loses against them (see `winner.ts`). Invariants:
+ *
+ * 1. Only a change that enough peers have stored in a final term of their own is recorded as confirmed.
+ * 2. Shortly after the confirmation, all peers have this record on disk.
+ */
+import { addDuration, milliseconds } from '../../base/time.ts';
+import { compareMarks } from '../../cib/lineage.ts';
+import type { Progress } from '../../messages/cib.ts';
+import { storeCibIfNeeded } from './local-cib.ts';
+import { isSafe, readOwnProgress } from './progress.ts';
+import type { Turn } from './turn.ts';
+
+/** The record costs a message and a store, which a series of changes shares. */
+const CONFIRMATION_DELAY = milliseconds(250);
+
+/** Ends each step. Usually only the node that sent the change has the necessary reports. */
+export function scheduleConfirmation(turn: Turn): void {
+  const { agreed } = turn;
+  const { lineage, confirmation, view } = turn.state;
+  if (agreed === undefined || !agreed.hasOwnTerm || lineage.changed === undefined) return;
+  if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
+  if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite }, agreed, view)) return;
+  const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);
+  turn.set({ confirmation: { change: lineage.changed, sendAt } });
+}
+
+export function sendConfirmationIfDue(turn: Turn): void {
+  const { agreed } = turn;
+  const { confirmation } = turn.state;
+  if (agreed === undefined || confirmation === undefined || turn.env.now < confirmation.sendAt) return;
+  turn.set({ confirmation: undefined });
+  const report = { round: agreed.round, ...readOwnProgress(turn, agreed), confirmed: confirmation.change };
+  if (recordConfirmation(turn, report)) turn.multicast({ kind: 'progress', ...report });
+}
+
+/** Returns whether the record is new. */
+export function recordConfirmation(
+  turn: Turn,
+  { round, confirmed }: Progress & { readonly round: string },
+): boolean {
+  const { lineage } = turn.state;
+  if (confirmed === undefined || turn.agreed?.round !== round) return false;
+  if (compareMarks(confirmed, lineage.confirmed) <= 0) return false;
+  turn.set({ lineage: { ...lineage, confirmed } });
+  storeCibIfNeeded(turn);
+  return true;
+}

@@ -1,0 +1,85 @@
+/**
+ * Terms of different clusters cannot be compared, so each CIB has the identity of its cluster. Invariants:
+ *
+ * 1. A CIB replaces that of another cluster only if the nodes of its own cluster have a majority of all votes, or if an
+ *    administrator has chosen it. Otherwise there is no agreement.
+ * 2. A cluster has one identity. It is created with the first change of an empty CIB. A CIB from Pacemaker or from an
+ *    earlier release gets it when all nodes are present.
+ * 3. Nodes that are split from their cluster by a new node list become another cluster.
+ */
+import { md5Of } from '../../cib/digest.ts';
+import { sectionOf } from '../../cib/sections.ts';
+import { hasMajority } from '../../cluster/votes.ts';
+import type { Position } from '../../messages/cib.ts';
+import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
+import { attribute, type XmlElement } from '../../xml/element.ts';
+import type { View } from './state.ts';
+import { hasEarlierRelease, type Positions, rankPeers } from './winner.ts';
+
+type Peer = readonly [NodeName, Position];
+
+/** The id of a round is unique in all clusters. */
+export const createIdentity = (round: string): string => md5Of(round).slice(0, 16);
+
+/** The names in the section `nodes`. */
+export const listNodes = (cib: XmlElement): readonly NodeName[] =>
+  (sectionOf(cib, 'nodes')?.children ?? []).flatMap(node => {
+    const name = attribute(node, 'uname');
+    return name ? [nodeName(name)] : [];
+  });
+
+/** Whether the CIB of the first peer is from another cluster than the second peer. */
+function isForeign([name, position]: Peer, [otherName, other]: Peer): boolean {
+  if (!position.isConfigured || !other.isConfigured) return false;
+  const [cluster, otherCluster] = [position.lineage.cluster, other.lineage.cluster];
+  if (cluster !== undefined && otherCluster !== undefined) return cluster !== otherCluster;
+  // New nodes that were configured before they met.
+  if (position.lineage.term === 0 && other.lineage.term === 0) return false;
+  // Without an identity, only the section `nodes` shows to which cluster a CIB belongs.
+  return hasNode(position, name) && hasNode(other, otherName) && !hasNode(position, otherName);
+}
+
+const hasNode = ({ nodes = [] }: Position, name: NodeName): boolean =>
+  nodes.some(node => isSameNodeName(node, name));
+
+/** The peers with a configured CIB of the same cluster as `peer`, and that peer. */
+function findSide(peer: Peer, positions: Positions): Positions {
+  const isOnSide = (other: Peer) =>
+    other[1].isConfigured && !isForeign(peer, other) && !isForeign(other, peer);
+  return new Map([peer, ...[...positions].filter(isOnSide)]);
+}
+
+/** The peers among whose CIBs the winner is selected. `undefined`: it is unclear which of them are the cluster. */
+export function selectCandidates(positions: Positions, view: View): Positions | undefined {
+  const peers = rankPeers(positions).flatMap(name => [...positions].filter(peer => peer[0] === name));
+  const [best] = peers;
+  if (best === undefined || hasEarlierRelease(positions)) return positions;
+  if (!peers.some(peer => isForeign(best, peer))) return findSide(best, positions);
+  const configured = peers.filter(([, { isConfigured }]) => isConfigured);
+  const chosen = configured.find(([, { isChosen }]) => isChosen === true);
+  if (chosen !== undefined) return findSide(chosen, positions);
+  return configured
+    .map(peer => findSide(peer, positions))
+    .find(side => hasMajority(side.keys(), view.configuredNodes));
+}
+
+/** The identity in a new term. */
+export function selectIdentity(
+  { cluster, term, voters = [] }: Position['lineage'],
+  { round, view }: { readonly round: string; readonly view: View },
+): string | undefined {
+  const names = view.configuredNodes.map(({ name }) => name);
+  const remaining = voters.filter(voter => names.some(name => isSameNodeName(name, voter)));
+  const isSplit = voters.length > 0 && 2 * remaining.length <= voters.length;
+  // Survivors start a first term only for a change, and an absent node can have any CIB.
+  if (isSplit || (term === 0 && !view.hasMajority)) return createIdentity(round);
+  return cluster ?? (names.every(name => view.peers.includes(name)) ? createIdentity(round) : undefined);
+}
+
+/** The message for the log and for clients while there is no agreement. */
+export function describeConflict(positions: Positions): string {
+  const sides = [...positions]
+    .filter(([, { isConfigured }]) => isConfigured)
+    .map(peer => [...findSide(peer, positions).keys()].sort().join(', '));
+  return `The nodes have the CIBs of different clusters (${[...new Set(sides)].sort().join(' / ')}), and none of them has a majority, so no resource is started or stopped. Run "cibadmin --bump" on a node whose configuration is the right one ("crm configure show" prints it); the other nodes keep theirs as a backup`;
+}
