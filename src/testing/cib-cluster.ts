@@ -34,6 +34,7 @@ export interface Node {
   disk: Disk;
   /** Replaced CIBs that the node has kept. */
   backups: CibBackup[];
+  log: string[];
   /** Writes to disk that are not finished. */
   stores: { readonly effect: number; readonly disk: Disk; readonly backup: CibBackup | undefined }[];
   /** Messages to deliver, in the order of the node's partition. */
@@ -69,6 +70,7 @@ export class CibCluster {
       hasFullDisk: false,
       disk: {},
       backups: [],
+      log: [],
       stores: [],
       inbox: [],
     }));
@@ -116,6 +118,8 @@ export class CibCluster {
         disk: { cib: effect.cib, lineage: effect.lineage },
         backup: effect.backup,
       });
+    } else if (effect.kind === 'log') {
+      node.log.push(effect.text);
     } else if (effect.kind === 'reply') {
       assert.ok(!this.replies.has(effect.request), 'a request is answered once');
       this.replies.set(effect.request, effect.reply);

@@ -1,0 +1,197 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  addNode,
+  type CibCluster,
+  hasMatch,
+  type Node,
+  startCibCluster,
+} from '../../../testing/cib-cluster.ts';
+import { rankOf, UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
+import type { CibRequest } from '../../messages/client.ts';
+import { element, type XmlElement } from '../../xml/element.ts';
+import { deadline } from './cib-manager.ts';
+
+const modify = (section: string, ...children: XmlElement[]): CibRequest => ({
+  ...{ kind: 'cib', operation: 'modify', section, allowCreate: true },
+  input: element(section, {}, children),
+});
+
+const DEVICE = modify('resources', element('primitive', { id: 'power', class: 'stonith' }));
+
+const setOption = (name: string, value: string): CibRequest =>
+  modify(
+    'crm_config',
+    element('cluster_property_set', { id: 'set' }, [element('nvpair', { id: name, name, value })]),
+  );
+
+/** Writes the `node_state` of `target` as the DC on `node` does. */
+function record(cluster: CibCluster, node: Node, target: Node, expected: 'member' | 'down'): void {
+  const crmd = expected === 'member' ? 'online' : 'offline';
+  const body = modify(
+    'status',
+    element('node_state', { id: target.name, uname: target.name, crmd, expected }),
+  );
+  cluster.step(node, { kind: 'cib-write', from: 'controller', request: 1, body });
+  cluster.settle();
+}
+
+function start(count: number, fencing: CibRequest | undefined) {
+  const cluster = startCibCluster(1, count);
+  const [first, last] = [cluster.nodes[0], cluster.nodes.at(-1)] as [Node, Node];
+  cluster.request(first, 100, fencing ?? addNode('unfenced'));
+  cluster.settle();
+  for (const node of cluster.nodes) record(cluster, first, node, 'member');
+  return { cluster, first, last };
+}
+
+/** Both halves have quorum. Only the last node has received, and stored, its last change. */
+function split(cluster: CibCluster): void {
+  const last = cluster.nodes.at(-1) as Node;
+  cluster.request(last, 101, addNode('stray'));
+  cluster.deliver(last);
+  cluster.finishStore(last);
+  for (const node of cluster.nodes) node.inbox = [];
+  cluster.allHaveQuorum = true;
+  const names = cluster.nodes.map(({ name }) => name);
+  cluster.setPartitions([names.slice(0, names.length / 2), names.slice(names.length / 2)]);
+}
+
+function restartAll(cluster: CibCluster): void {
+  for (const node of cluster.nodes) cluster.stop(node);
+  cluster.allHaveQuorum = false;
+  cluster.partitions = [cluster.nodes.map(({ name }) => name)];
+  for (const node of cluster.nodes) cluster.start(node);
+  cluster.settle();
+}
+
+const storedTerm = ({ disk }: Node) => rankOf(disk.lineage ?? UNKNOWN_LINEAGE).term;
+const has = (node: Node, id: string) => hasMatch(node.state.cib, `//node[@id='${id}']`);
+
+for (const [count, fencing, kind] of [
+  [2, DEVICE, 'a fence device'],
+  [4, DEVICE, 'a fence device'],
+  [2, setOption('stonith-watchdog-timeout', '10s'), 'watchdogs'],
+] as const) {
+  test(`half of ${count} nodes with ${kind} confirms a change after the fencing, in a term of its own`, () => {
+    const { cluster, first, last } = start(count, fencing);
+    const term = storedTerm(first);
+    split(cluster);
+    cluster.request(first, 1, addNode('kept'));
+    cluster.settle();
+    for (const target of cluster.nodes.slice(count / 2)) {
+      assert.deepEqual([cluster.replies.get(1), cluster.replies.get(101)], [undefined, undefined]);
+      assert.deepEqual([storedTerm(first), storedTerm(last)], [term, term]);
+      record(cluster, first, target, 'down');
+    }
+    assert.deepEqual(cluster.replies.get(1), { ok: true });
+    assert.ok(storedTerm(first) > term);
+    restartAll(cluster);
+    assert.ok(has(last, 'kept') && !has(last, 'stray'));
+  });
+}
+
+test('the reply of a survivor waits until its term is on disk', () => {
+  const { cluster, first, last } = start(2, undefined);
+  const term = storedTerm(first);
+  split(cluster);
+  cluster.stop(last);
+  cluster.request(first, 1, addNode('kept'));
+  while (!cluster.replies.has(1)) {
+    cluster.settleMessages();
+    assert.ok(first.stores.length > 0);
+    cluster.finishStore(first);
+  }
+  assert.ok(storedTerm(first) > term);
+  restartAll(cluster);
+  assert.ok(has(last, 'kept'));
+});
+
+test('after the fencing, the status of the survivor outranks a write that only the fenced node has', () => {
+  const { cluster, first, last } = start(2, DEVICE);
+  cluster.request(last, 1, addNode('stray1'));
+  cluster.step(last, { kind: 'cib-write', from: 'controller', request: 2, body: addNode('stray2') });
+  for (let i = 0; i < 2; i += 1) cluster.deliver(last);
+  while (last.stores.length > 0) cluster.finishStore(last);
+  first.inbox = [];
+  cluster.allHaveQuorum = true;
+  cluster.stop(last);
+  record(cluster, first, last, 'down');
+  cluster.start(last);
+  cluster.settle();
+  assert.ok(hasMatch(last.state.cib, "//node_state[@id='n1']"));
+});
+
+test('if the fencing fails, a change is applied but not confirmed, also when it is repeated', () => {
+  const { cluster, first } = start(2, DEVICE);
+  split(cluster);
+  for (const request of [1, 2]) {
+    cluster.request(first, request, setOption('delay', '1'));
+    cluster.settle();
+    const waited = Number(deadline(first.state)) - cluster.now;
+    assert.ok(waited > 10_000 && waited < 20_000);
+    cluster.now += waited;
+    cluster.step(first, { kind: 'tick' });
+    const reply = cluster.replies.get(request);
+    assert.ok(reply?.ok === false);
+    assert.match(reply.message, /applied but is not confirmed.*stonith_admin --confirm n2$/);
+  }
+  assert.ok(hasMatch(first.disk.cib, "//nvpair[@name='delay']"));
+  cluster.request(first, 3, setOption('stonith-enabled', 'false'));
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(3), { ok: true });
+});
+
+test('writes of daemons, and writes that change nothing, do not wait for the fencing', () => {
+  const { cluster, first } = start(2, DEVICE);
+  split(cluster);
+  cluster.step(first, { kind: 'cib-write', from: 'controller', request: 1, body: addNode('n9') });
+  cluster.request(first, 1, DEVICE);
+  cluster.settle();
+  assert.deepEqual([first.state.pending.size, cluster.replies.get(1)], [0, { ok: true }]);
+});
+
+test('an outdated node that fences the survivor does not outrank its confirmed changes', () => {
+  const { cluster, first, last } = start(2, DEVICE);
+  cluster.allHaveQuorum = true;
+  cluster.stop(last);
+  record(cluster, first, last, 'down');
+  cluster.request(first, 1, addNode('kept'));
+  cluster.settle();
+  cluster.stop(first);
+  cluster.start(last);
+  record(cluster, last, first, 'down');
+  assert.ok(storedTerm(last) > storedTerm(first));
+  restartAll(cluster);
+  assert.ok(has(last, 'kept'));
+});
+
+test('the last running node of three keeps its changes, if the others have left in order', () => {
+  const { cluster, last } = start(3, DEVICE);
+  const others = cluster.nodes.slice(0, 2);
+  cluster.hostsHaveQuorum = true;
+  for (const node of others) {
+    cluster.stop(node);
+    record(cluster, last, node, 'down');
+  }
+  cluster.request(last, 1, addNode('kept'));
+  cluster.settle();
+  cluster.stop(last);
+  for (const node of cluster.nodes) {
+    cluster.start(node);
+    cluster.settle();
+  }
+  assert.ok(has(last, 'kept'));
+});
+
+test('a single CIB manager of three does not confirm a change while the others restart', () => {
+  const { cluster, last } = start(3, DEVICE);
+  cluster.hostsHaveQuorum = true;
+  for (const node of cluster.nodes.slice(0, 2)) cluster.stop(node);
+  cluster.request(last, 1, addNode('kept'));
+  cluster.settle();
+  assert.equal(cluster.replies.get(1), undefined);
+  cluster.start(cluster.nodes[0] as Node);
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(1), { ok: true });
+});
