@@ -60,6 +60,7 @@ async function main(): Promise<number> {
     return 0;
   }
   const session = createSession(args);
+  session.shadow = session.environment.CIB_shadow || undefined;
   if (args.shadow !== undefined) {
     const { selectShadow } = await import('./commands/cib.ts');
     if (!(await selectShadow(session, args.shadow))) return 1;

@@ -1,9 +1,10 @@
 /** Files and folders of the demo: one folder per node, a shared folder, and the sockets of the bus and the demo. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeName } from '../core/model/names.ts';
 import { nodeName } from '../core/model/names.ts';
+import { pathsOf } from '../core/model/node-paths.ts';
 
 export interface Layout {
   readonly folder: string;
@@ -44,20 +45,43 @@ export function chooseAddress({ folder }: Pick<Layout, 'folder'>): string {
   return `127.${1 + (second % 254)}.${third}.${1 + (fourth % 254)}`;
 }
 
-/** Creates the folders and configuration files of the bus and the nodes. Deletes those of an earlier demo. */
+const BUS_FILE = 'bus.json';
+const BUS_OF_NODES = '../bus.socket';
+const OTHER_NAMES = ['shared', 'page', 'cluster.crm', 'bus.socket', 'control.socket'];
+
+function readJson(path: string): { readonly bus?: unknown; readonly twoNode?: unknown } | undefined {
+  try {
+    return JSON.parse(readFileSync(path, 'utf8'));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Lists the files and folders that the demo would change, and that no earlier demo has created. */
+export function listForeignPaths(layout: Layout): readonly string[] {
+  const isDemoFolder = readJson(join(layout.folder, BUS_FILE))?.twoNode !== undefined;
+  return [
+    ...(isDemoFolder ? [] : [BUS_FILE, ...OTHER_NAMES].map(name => join(layout.folder, name))),
+    ...layout.nodes.map(name => nodeFolder(layout, name)).filter(path => !isDemoFolder || !isDemoNode(path)),
+  ].filter(path => lstatSync(path, { throwIfNoEntry: false }) !== undefined);
+}
+
+export const isDemoNode = (path: string): boolean =>
+  readJson(pathsOf(path).configurationFile)?.bus === BUS_OF_NODES;
+
+/** Creates the folders and configuration files of the bus and the nodes. Deletes what the daemons of an earlier demo have stored. */
 export function createFolders(layout: Layout): void {
   const { folder, nodes } = layout;
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const votes = nodes.map(name => ({ name }));
   const bus = { nodes: votes, twoNode: nodes.length === 2 };
-  writeFileSync(join(folder, 'bus.json'), `${JSON.stringify(bus, null, 2)}\n`);
-  rmSync(sharedFolder(layout), { recursive: true, force: true });
-  mkdirSync(sharedFolder(layout));
+  writeFileSync(join(folder, BUS_FILE), `${JSON.stringify(bus, null, 2)}\n`);
+  mkdirSync(join(sharedFolder(layout), 'web'), { recursive: true });
   for (const [index, name] of nodes.entries()) {
-    const path = nodeFolder(layout, name);
-    rmSync(path, { recursive: true, force: true });
-    mkdirSync(path);
-    const file = { name, id: String(index + 1), bus: '../bus.socket' };
-    writeFileSync(join(path, 'node.json'), `${JSON.stringify(file, null, 2)}\n`);
+    const { configurationFile, ...statePaths } = pathsOf(nodeFolder(layout, name));
+    mkdirSync(nodeFolder(layout, name), { recursive: true });
+    const file = { name, id: String(index + 1), bus: BUS_OF_NODES };
+    writeFileSync(configurationFile, `${JSON.stringify(file, null, 2)}\n`);
+    for (const path of Object.values(statePaths)) rmSync(path, { recursive: true, force: true });
   }
 }

@@ -3,7 +3,7 @@
  * or the network of a running demo.
  */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -21,7 +21,9 @@ import {
   controlSocket,
   createFolders,
   type Endpoint,
+  isDemoNode,
   type Layout,
+  listForeignPaths,
   MAX_NODES,
   nodeFolder,
   sharedFolder,
@@ -81,6 +83,13 @@ async function main(): Promise<number> {
   const layout = { folder, nodes: chooseNodeNames(count) };
   const reply = await sendControlRequest(controlSocket(layout), 'machines').catch(() => undefined);
   if (reply !== undefined) throw new DemoError(`a demo is already running in ${folder}`);
+  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() === false)
+    throw new DemoError(`${folder} is not a folder`);
+  const foreignPaths = listForeignPaths(layout);
+  if (foreignPaths.length > 0)
+    throw new DemoError(
+      `the demo would change files that it has not created: ${foreignPaths.join(', ')}. Select another folder with --dir`,
+    );
   const address = chooseAddress(layout);
   const port = await findFreePort(address, firstPort);
   return runDemo({ layout, endpoint: { address, port }, check: values.check, hasPage: !values['no-page'] });
@@ -132,7 +141,6 @@ async function runDemo({ layout, endpoint, check, hasPage }: Settings): Promise<
   });
   killLeftovers(layout.folder);
   createFolders(layout);
-  mkdirSync(join(sharedFolder(layout), 'web'));
   writeFileSync(join(sharedFolder(layout), 'web', 'index.html'), WEB_PAGE);
   try {
     const outcome = await Promise.race([interrupted, startCluster(cluster, layout, endpoint)]);
@@ -154,7 +162,10 @@ async function runDemo({ layout, endpoint, check, hasPage }: Settings): Promise<
 /** Kills the processes of an earlier demo, which was killed and could not stop them. */
 function killLeftovers(folder: string): void {
   if (!existsSync(folder)) return;
-  for (const name of ['.', ...readdirSync(folder)]) killNodeProcesses(join(folder, name));
+  const nodeFolders = readdirSync(folder)
+    .map(name => join(folder, name))
+    .filter(isDemoNode);
+  for (const path of [folder, ...nodeFolders]) killNodeProcesses(path);
 }
 
 async function startCluster(cluster: DemoCluster, layout: Layout, endpoint: Endpoint): Promise<'up'> {

@@ -6,7 +6,7 @@ import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format-configuration.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
-import { type Assumptions, applyAssumptions } from '../core/rehearsal/node-loss.ts';
+import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
 import { executeOnPaper } from '../core/rehearsal/settle.ts';
 import {
   type Durations,
@@ -64,6 +64,10 @@ export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProbl
 export function createPlan(input: ScheduleInput, changed: XmlElement, options: PlanOptions = {}): Plan {
   const { error: problems = [], warning: warnings = [] } = checkChange(input.cib, changed);
   if (problems.length > 0) return createFailedPlan(input.cib, problems);
+  const unknownNames =
+    options.assumptions &&
+    checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
+  if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
   const first = scheduleChange({ ...input, cib: changed }, options);
   const transitions = options.isQuick ? first : addFollowUps(input, first);
   const actions = transitions

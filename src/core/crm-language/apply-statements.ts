@@ -1,19 +1,17 @@
 import { lookUp } from '../base/table.ts';
 import { appendChildren } from '../xml/edit.ts';
 import { attribute, element, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
-import { assignIds, createUniqueId, listIds } from './assign-ids.ts';
+import { assignIds, createUniqueId, hasUniqueId, listIds } from './assign-ids.ts';
 import { canonicalizeElement } from './canonicalize.ts';
 import { restoreHiddenValues } from './hidden-values.ts';
 import { hasModernSchema, modernizeElement } from './modernize.ts';
+import { ObjectTable } from './object-table.ts';
 import {
   type CrmObject,
   DEFAULT_SET_IDS,
-  type Entry,
   getObjectKey,
   isAttributeSet,
-  listEntries,
   type ObjectKind,
-  replaceEntries,
   splitIntoObjects,
 } from './objects.ts';
 import type { ParsedStatement } from './parse-configuration.ts';
@@ -40,37 +38,37 @@ export function applyStatements(
   statements: readonly ParsedStatement[],
   method: LoadMethod,
 ): ApplyResult {
-  const editor = new ConfigurationEditor(cib, method);
-  for (const statement of statements) editor.apply(statement);
+  const table = new ObjectTable(cib);
+  const problems = applyToTable(table, statements, { method, isModern: hasModernSchema(cib) });
+  return { cib: table.toCib(), problems };
+}
+
+export function applyToTable(
+  table: ObjectTable,
+  statements: readonly ParsedStatement[],
+  { method, isModern }: { readonly method: LoadMethod; readonly isModern: boolean },
+): readonly SyntaxProblem[] {
+  const editor = new ConfigurationEditor(table, method);
+  for (const { element, line } of statements)
+    editor.apply({ element: isModern ? modernizeElement(element) : element, line });
   return editor.finish();
 }
 
 class ConfigurationEditor {
-  readonly #cib: XmlElement;
+  readonly #table: ObjectTable;
   readonly #method: LoadMethod;
-  readonly #isModern: boolean;
-  readonly #entries: Entry[];
-  /** Index in `#entries` by the key of the object. */
-  readonly #indexes = new Map<string, number>();
   readonly #usedIds: Set<string>;
   /** Keys of the objects that the statements define. */
   readonly #definedKeys = new Set<string>();
   readonly #problems: SyntaxProblem[] = [];
 
-  constructor(cib: XmlElement, method: LoadMethod) {
-    this.#cib = cib;
+  constructor(table: ObjectTable, method: LoadMethod) {
+    this.#table = table;
     this.#method = method;
-    this.#isModern = hasModernSchema(cib);
-    this.#entries = [...listEntries(cib)];
-    this.#entries.forEach((entry, index) => {
-      if (entry.kind !== 'other') this.#indexes.set(getObjectKey(entry), index);
-    });
-    this.#usedIds = new Set(this.#entries.flatMap(entry => listIds(entry.element)));
+    this.#usedIds = table.usedIds;
   }
 
-  apply(statement: ParsedStatement): void {
-    const { line } = statement;
-    const element = this.#isModern ? modernizeElement(statement.element) : statement.element;
+  apply({ element, line }: ParsedStatement): void {
     if (element.name === 'op') this.#addOperation(element, line);
     else if (element.name === 'rsc_defaults' || element.name === 'op_defaults') {
       for (const set of element.children) this.#putObject({ kind: element.name, id: '', element: set }, line);
@@ -81,20 +79,15 @@ class ConfigurationEditor {
     }
   }
 
-  finish(): ApplyResult {
-    const deletesOthers = this.#method === 'replace' || this.#method === 'push';
-    const entries = this.#entries.filter(
-      entry =>
-        !deletesOthers ||
-        entry.kind === 'other' ||
-        entry.kind === 'node' ||
-        (this.#method === 'push' && isAttributeSet(entry.kind)) ||
-        this.#definedKeys.has(getObjectKey(entry)),
-    );
-    return {
-      cib: replaceEntries(this.#cib, resolveObjectReferences(entries)),
-      problems: this.#problems,
-    };
+  finish(): readonly SyntaxProblem[] {
+    if (this.#method === 'replace' || this.#method === 'push')
+      this.#table.deleteAll(
+        object =>
+          object.kind !== 'node' &&
+          !(this.#method === 'push' && isAttributeSet(object.kind)) &&
+          !this.#definedKeys.has(getObjectKey(object)),
+      );
+    return this.#problems;
   }
 
   #fail(line: number, word: string, message: string): void {
@@ -104,9 +97,7 @@ class ConfigurationEditor {
   #putObject(parsedObject: CrmObject, line: number): void {
     const object = isAttributeSet(parsedObject.kind) ? this.#chooseSet(parsedObject) : parsedObject;
     const key = getObjectKey(object);
-    const index = this.#indexes.get(key);
-    const oldEntry = index === undefined ? undefined : this.#entries[index];
-    const old = oldEntry?.kind === 'other' ? undefined : oldEntry;
+    const old = this.#table.get(key);
     const conflict = this.#findConflict(object, old);
     if (conflict !== undefined) {
       this.#fail(line, object.id, conflict);
@@ -119,9 +110,7 @@ class ConfigurationEditor {
     for (const name of missingNames) {
       this.#fail(line, name, `the value is hidden, and ${object.id} has no stored value`);
     }
-    const entry = { ...object, element: this.#createElement({ ...object, element }, old, isContinued) };
-    if (index === undefined) this.#indexes.set(key, this.#entries.push(entry) - 1);
-    else this.#entries[index] = entry;
+    this.#table.put({ ...object, element: this.#createElement({ ...object, element }, old, isContinued) });
   }
 
   /**
@@ -130,7 +119,7 @@ class ConfigurationEditor {
    */
   #chooseSet(object: CrmObject): CrmObject {
     const defaultId = lookUp(DEFAULT_SET_IDS, object.kind) as string;
-    const sets = this.#entries.filter(entry => entry.kind === object.kind) as readonly CrmObject[];
+    const sets = this.#table.listOfKind(object.kind);
     const hasRule = object.element.children.some(({ name }) => name === 'rule');
     const onlySet = sets.length === 1 && !hasRule ? sets[0] : undefined;
     const id = idOf(object.element) ?? onlySet?.id ?? defaultId;
@@ -153,12 +142,11 @@ class ConfigurationEditor {
     const element = isMerged && old !== undefined ? mergeSets(old.element, object.element) : object.element;
     for (const id of old === undefined ? [] : listIds(old.element)) this.#usedIds.delete(id);
     const elementId = idOf(element);
-    if (elementId !== undefined) this.#usedIds.add(elementId);
+    if (elementId !== undefined && hasUniqueId(element)) this.#usedIds.add(elementId);
     const identified = assignIds(element, {
       usedIds: this.#usedIds,
       ...(old === undefined ? {} : { old: old.element }),
     });
-    for (const id of listIds(identified)) this.#usedIds.add(id);
     const isUnchanged =
       old !== undefined && canonicalizeElement(identified) === canonicalizeElement(old.element);
     return isUnchanged ? old.element : identified;
@@ -167,9 +155,8 @@ class ConfigurationEditor {
   /** Executes `monitor RSC …`, which adds an operation to an existing primitive. */
   #addOperation(parsedOperation: XmlElement, line: number): void {
     const id = attribute(parsedOperation, 'rsc') ?? '';
-    const index = this.#indexes.get(id);
-    const primitive = index === undefined ? undefined : this.#entries[index];
-    if (index === undefined || primitive?.kind !== 'primitive') {
+    const primitive = this.#table.get(id);
+    if (primitive?.kind !== 'primitive') {
       this.#fail(line, id, 'the primitive does not exist');
       return;
     }
@@ -192,7 +179,7 @@ class ConfigurationEditor {
       { ...primitive.element, children: newChildren },
       { old: primitive.element, usedIds: this.#usedIds },
     );
-    this.#entries[index] = { ...primitive, element: changedElement };
+    this.#table.put({ ...primitive, element: changedElement });
   }
 }
 
@@ -223,29 +210,4 @@ function mergeSets(old: XmlElement, newSet: XmlElement): XmlElement {
     else children[index] = withAttribute(oldNvpair, 'value', attribute(nvpair, 'value'));
   }
   return { ...old, children };
-}
-
-/**
- * In crm syntax, `$id-ref` can name an object instead of one of its elements. Replaces it by the id of the element with
- * the same name in that object, for example of its rule or its operations.
- */
-function resolveObjectReferences(entries: readonly Entry[]): readonly Entry[] {
-  const objects = new Map<string, XmlElement>();
-  for (const entry of entries) if (entry.kind !== 'other') objects.set(entry.id, entry.element);
-  const resolve = (element: XmlElement): XmlElement => {
-    const reference = attribute(element, 'id-ref');
-    const object = reference === undefined ? undefined : objects.get(reference);
-    const target =
-      object?.name === element.name ? undefined : object?.children.find(({ name }) => name === element.name);
-    const targetId = target === undefined ? undefined : idOf(target);
-    if (targetId !== undefined) return withAttribute(element, 'id-ref', targetId);
-    const children = element.children.map(resolve);
-    const isUnchanged = children.every((child, index) => child === element.children[index]);
-    return isUnchanged ? element : { ...element, children };
-  };
-  return entries.map(entry => {
-    if (entry.kind === 'other') return entry;
-    const resolvedElement = resolve(entry.element);
-    return resolvedElement === entry.element ? entry : { ...entry, element: resolvedElement };
-  });
 }

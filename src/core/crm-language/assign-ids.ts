@@ -19,7 +19,7 @@ export function assignIds(element: XmlElement, { old, usedIds }: AssignOptions):
   if (old !== undefined) pairElements(element, old, oldElements);
   for (const oldElement of oldElements.values()) {
     const id = idOf(oldElement);
-    if (id !== undefined && !isReference(oldElement)) usedIds.add(id);
+    if (id !== undefined && hasUniqueId(oldElement)) usedIds.add(id);
   }
   return assignIdsBelow(element, '', { usedIds, oldElements });
 }
@@ -34,7 +34,7 @@ function assignIdsBelow(element: XmlElement, parentPrefix: string, context: IdCo
   if (element.name === COMMENT || isReference(element)) return element;
   const identified = assignId(element, parentPrefix, context);
   const id = idOf(identified);
-  if (id !== undefined) context.usedIds.add(id);
+  if (id !== undefined && hasUniqueId(identified)) context.usedIds.add(id);
   const prefix = getIdPrefix(identified, parentPrefix);
   const children = element.children.map(child => assignIdsBelow(child, prefix, context));
   const isUnchanged = children.every((child, index) => child === element.children[index]);
@@ -47,7 +47,11 @@ function assignId(element: XmlElement, prefix: string, { usedIds, oldElements }:
   if (preferredId === undefined) return element;
   const oldElement = oldElements.get(element);
   const oldId = oldElement === undefined ? undefined : idOf(oldElement);
-  return withAttribute(element, 'id', oldId ?? createUniqueId(preferredId, usedIds));
+  return withAttribute(
+    element,
+    'id',
+    oldId ?? (hasUniqueId(element) ? createUniqueId(preferredId, usedIds) : preferredId),
+  );
 }
 
 const ATTRIBUTE_SETS = ['instance_attributes', 'meta_attributes', 'utilization', 'cluster_property_set'];
@@ -69,16 +73,20 @@ function getPreferredId(element: XmlElement, prefix: string): string | undefined
   const { name } = element;
   if (ATTRIBUTE_SETS.includes(name)) {
     if (prefix === '') return DEFAULT_SET_IDS.property;
-    return DEFAULTS_SECTIONS.includes(prefix) ? lookUp(DEFAULT_SET_IDS, prefix) : `${prefix}-${name}`;
+    return DEFAULTS_SECTIONS.includes(prefix) ? lookUp(DEFAULT_SET_IDS, prefix) : toId(`${prefix}-${name}`);
   }
-  if (name === 'nvpair') return `${prefix}-${attribute(element, 'name')}`;
-  if (name === 'op') return `${prefix}-${attribute(element, 'name')}-${attribute(element, 'interval')}`;
+  if (name === 'nvpair') return toId(`${prefix}-${attribute(element, 'name')}`);
+  if (name === 'op') return toId(`${prefix}-${attribute(element, 'name')}-${attribute(element, 'interval')}`);
   if (name === 'rule') return `${prefix}-rule`;
   if (EXPRESSIONS.includes(name)) return `${prefix}-expression`;
   if (name === 'duration' || name === 'date_spec') return `${prefix}-${name}`;
   if (name === 'node') return attribute(element, 'uname');
   return NUMBERED_ELEMENTS.includes(name) ? prefix : undefined;
 }
+
+/** Names of parameters and nodes can have characters that an id cannot have, or begin with a digit. */
+export const toId = (text: string): string =>
+  text.replace(/[^\p{L}\p{N}_.-]/gu, '.').replace(/^(?=[\d.-])/, '_');
 
 /** The prefix for the ids of the element's children. */
 function getIdPrefix(element: XmlElement, parentPrefix: string): string {
@@ -105,11 +113,15 @@ const REFERENCE_ELEMENTS = ['resource_ref', 'obj_ref', 'role_ref', 'role', MEMBE
 /** Whether the `id` of the element is that of another element. */
 export const isReference = (element: XmlElement): boolean => REFERENCE_ELEMENTS.includes(element.name);
 
-/** The ids of an element and its descendants, without references. */
+/** The names of nodes and users are free text, and can equal an id. */
+export const hasUniqueId = (element: XmlElement): boolean =>
+  !isReference(element) && element.name !== 'node' && element.name !== 'acl_target';
+
+/** The ids of an element and its descendants that must be unique. */
 export function listIds(element: XmlElement): readonly string[] {
   return [...walk(element)].flatMap(descendant => {
     const id = idOf(descendant);
-    return id === undefined || isReference(descendant) ? [] : [id];
+    return id !== undefined && hasUniqueId(descendant) ? [id] : [];
   });
 }
 

@@ -1,7 +1,7 @@
 /** Reads and changes single `nvpair` values in the attribute sets of an object. */
 import { appendChildren } from '../xml/edit.ts';
 import { attribute, element, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
-import { createUniqueId, listIds } from './assign-ids.ts';
+import { createUniqueId, listIds, toId } from './assign-ids.ts';
 import {
   getObjectKey,
   listEntries,
@@ -78,9 +78,9 @@ function setNvpair(
   const set = sets.find(candidate => findNvpair(candidate, name) !== undefined) ?? sets.find(hasNoRule);
   const usedIds = new Set(listEntries(cib).flatMap(entry => listIds(entry.element)));
   const createNvpair = (setId: string | undefined) =>
-    element('nvpair', { id: createUniqueId(`${setId}-${name}`, usedIds), name, value });
+    element('nvpair', { id: createUniqueId(toId(`${setId}-${name}`), usedIds), name, value });
   if (set === undefined) {
-    const id = createUniqueId(`${attribute(object, 'uname') ?? idOf(object)}-${setName}`, usedIds);
+    const id = createUniqueId(toId(`${attribute(object, 'uname') ?? idOf(object)}-${setName}`), usedIds);
     return insertSet(object, element(setName, { id }, [createNvpair(id)]));
   }
   const nvpair = findNvpair(set, name);

@@ -1,42 +1,92 @@
-import { findOption, isValidOptionValue } from '../model/options/registry.ts';
-import { attribute, type XmlElement } from '../xml/element.ts';
+/** Warns about names and values that the cluster cannot read, and would ignore in silence. */
+import { findSimilarName } from '../base/similar-name.ts';
+import { checkDuration, findUnreadableValues } from '../cib/validate/values.ts';
+import type { OptionDefinition } from '../model/options/definition.ts';
+import { findOption, isValidOptionValue, OPTIONS } from '../model/options/registry.ts';
+import { attribute, attributePairs, childrenNamed, walk, type XmlElement } from '../xml/element.ts';
 import type { Finding } from './check-references.ts';
 import { type CrmObject, DEFAULT_SET_IDS, isResource } from './objects.ts';
 
-/** Warns about unknown names and invalid values of cluster properties and meta attributes. */
 export function checkOptions(objects: readonly CrmObject[]): readonly Finding[] {
   return objects.flatMap(object => {
-    if (object.kind === 'property') {
-      // Agents store their own values in other sets.
-      return object.id === DEFAULT_SET_IDS.property
-        ? checkAttributeSet(object, object.element, 'cluster')
-        : [];
-    }
-    if (object.kind === 'rsc_defaults') return checkAttributeSet(object, object.element, 'resource');
-    if (!isResource(object.kind) && object.kind !== 'rsc_template') return [];
-    const sets = object.element.children.filter(({ name }) => name === 'meta_attributes');
-    return sets.flatMap(set => checkAttributeSet(object, set, 'resource'));
+    const parts = [...walk(object.element)];
+    const messages = [
+      ...checkObjectOptions(object),
+      ...parts.filter(({ name }) => name === 'op').flatMap(checkOperationSets),
+      ...parts.flatMap(findUnreadableValues),
+      ...parts.flatMap(findTypographicQuotes),
+    ];
+    return messages.map(message => ({ severity: 'warning', object: object.id, message }));
   });
 }
 
-function checkAttributeSet(
-  object: CrmObject,
-  set: XmlElement,
-  scope: 'cluster' | 'resource',
-): readonly Finding[] {
-  const findings: Finding[] = [];
-  const addWarning = (message: string) => findings.push({ severity: 'warning', object: object.id, message });
-  for (const nvpair of set.children) {
-    const name = nvpair.name === 'nvpair' ? attribute(nvpair, 'name') : undefined;
-    const value = attribute(nvpair, 'value');
-    if (name === undefined) continue;
-    const option = findOption(scope, name);
-    if (option === undefined) {
-      addWarning(`unknown ${scope === 'cluster' ? 'cluster property' : 'meta attribute'} ${name}`);
-    } else if (value !== undefined && !isValidOptionValue(option, value)) {
-      const expected = option.values === undefined ? option.type : `one of ${option.values.join(', ')}`;
-      addWarning(`invalid value ${name}="${value}"; expected ${expected}`);
-    }
-  }
-  return findings;
+function checkObjectOptions({ kind, id, element }: CrmObject): readonly string[] {
+  // Agents store their own values in other sets.
+  if (kind === 'property')
+    return id === DEFAULT_SET_IDS.property ? checkAttributeSet(element, 'cluster') : [];
+  if (kind === 'rsc_defaults') return checkAttributeSet(element, 'resource');
+  if (kind === 'op_defaults') return checkAttributeSet(element, 'operation');
+  if (!isResource(kind) && kind !== 'rsc_template') return [];
+  return childrenNamed(element, 'meta_attributes').flatMap(set => checkAttributeSet(set, 'resource'));
 }
+
+const TERMS = {
+  cluster: 'cluster property',
+  resource: 'meta attribute',
+  operation: 'attribute of operations',
+};
+
+/** Valid names that Pacemaker's lists of options omit: its programs write them, or they are for special resources. */
+const UNLISTED_NAMES: Readonly<Record<keyof typeof TERMS, readonly string[]>> = {
+  cluster: ['last-lrm-refresh'],
+  resource: ['provides', 'collocated', 'container', 'description'],
+  operation: ['description', 'allow-migrate'],
+};
+
+function checkAttributeSet(set: XmlElement, scope: keyof typeof TERMS): readonly string[] {
+  return childrenNamed(set, 'nvpair').flatMap(nvpair => {
+    const [name, value] = [attribute(nvpair, 'name'), attribute(nvpair, 'value')];
+    if (name === undefined || UNLISTED_NAMES[scope].includes(name)) return [];
+    const option = findOption(scope, name);
+    if (option === undefined) return `unknown ${TERMS[scope]} ${name}`;
+    return value === undefined || value === '#default' ? [] : checkValue(option, name, value);
+  });
+}
+
+function checkValue(option: OptionDefinition, name: string, value: string): readonly string[] {
+  const { type, values } = option;
+  // Only the digits at the start of `1,000` or `1.5` are read.
+  const isCut = /integer|score/.test(type) && /^\s*[+-]?\d+[^\d\s]/.test(value);
+  if (isCut || !isValidOptionValue(option, value))
+    return [
+      `invalid value ${name}="${value}"; expected ${values === undefined ? type : `one of ${values.join(', ')}`}`,
+    ];
+  const problem = type === 'duration' || type === 'timeout' ? checkDuration(value) : undefined;
+  return problem === undefined ? [] : [`${name}="${value}" ${problem}`];
+}
+
+/** In crm syntax, an unknown name after `op` is a parameter for the agent. So a misspelt attribute is one, too. */
+function checkOperationSets(operation: XmlElement): readonly string[] {
+  const names = OPTIONS.operation.map(({ name }) => name).filter(name => name !== 'name');
+  const parameters = childrenNamed(operation, 'instance_attributes').flatMap(set =>
+    childrenNamed(set, 'nvpair'),
+  );
+  return [
+    ...childrenNamed(operation, 'meta_attributes').flatMap(set => checkAttributeSet(set, 'operation')),
+    ...parameters.flatMap(nvpair => {
+      const name = attribute(nvpair, 'name') ?? '';
+      const similar = names.includes(name) ? undefined : findSimilarName(name.toLowerCase(), names);
+      if (similar === undefined) return [];
+      return `operation ${attribute(operation, 'name')} has no attribute ${name}, which only the agent gets; did you mean ${similar}?`;
+    }),
+  ];
+}
+
+/** Word processors and web pages replace straight quotes. The replacements become a part of the value. */
+const findTypographicQuotes = (element: XmlElement): readonly string[] =>
+  [...attributePairs(element)]
+    .filter(([, value]) => /^[“”„‘’‚«»″]/.test(value))
+    .map(([name, value]) => {
+      const shownName = name === 'value' ? (attribute(element, 'name') ?? name) : name;
+      return `the value of ${shownName} begins with the typographic quote ${value[0]}, which is a part of it; write "`;
+    });

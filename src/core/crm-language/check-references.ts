@@ -1,6 +1,6 @@
 /** Checks the references between objects, which the schema does not check. */
 import { attribute, idOf, walk, type XmlElement } from '../xml/element.ts';
-import { isReference } from './assign-ids.ts';
+import { hasUniqueId, isReference } from './assign-ids.ts';
 import {
   type CrmObject,
   getMemberIds,
@@ -86,7 +86,7 @@ function checkUniqueIds(objects: readonly CrmObject[]): readonly Finding[] {
   for (const object of objects) {
     for (const element of walk(object.element)) {
       const id = idOf(element);
-      if (id === undefined || isReference(element) || element.name === 'node') continue;
+      if (id === undefined || !hasUniqueId(element)) continue;
       const owner = owners.get(id);
       if (owner === undefined) owners.set(id, object);
       else findings.push(createError(object, `the id ${id} is already used in ${owner.id}`));

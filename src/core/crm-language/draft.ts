@@ -1,12 +1,16 @@
 import { createPatchset } from '../cib/patchset/create.ts';
 import { isEqualTree } from '../xml/edit.ts';
 import type { XmlElement } from '../xml/element.ts';
-import { applyStatements, type LoadMethod } from './apply-statements.ts';
+import { applyToTable, type LoadMethod } from './apply-statements.ts';
 import { checkOptions } from './check-options.ts';
 import { checkReferences, type Finding } from './check-references.ts';
-import { createFormatContext } from './format-configuration.ts';
-import { type CrmObject, getObjectKey, listObjects } from './objects.ts';
+import { findContradictions } from './contradictions.ts';
+import { type Adjustment, adjustConstraints, listContainers } from './enter-container.ts';
+import { hasModernSchema } from './modernize.ts';
+import { collectObjects, ObjectTable } from './object-table.ts';
+import { type CrmObject, getMemberIds, getObjectKey, isContainer, listObjects } from './objects.ts';
 import { parseConfiguration } from './parse-configuration.ts';
+import { listReferences } from './references.ts';
 import type { SyntaxProblem } from './statement.ts';
 import type { ProviderLookup } from './statements/resource.ts';
 
@@ -16,11 +20,25 @@ import type { ProviderLookup } from './statements/resource.ts';
  */
 export class Draft {
   readonly original: XmlElement;
-  cib: XmlElement;
+  #cib: XmlElement;
+  /** Kept between the statements of a script. Building the CIB from it takes time, so `cib` does that only on demand. */
+  #table: ObjectTable | undefined;
+  #isTableNewer = false;
 
   constructor(original: XmlElement) {
     this.original = original;
-    this.cib = original;
+    this.#cib = original;
+  }
+
+  get cib(): XmlElement {
+    if (this.#isTableNewer && this.#table !== undefined) this.#cib = this.#table.toCib();
+    this.#isTableNewer = false;
+    return this.#cib;
+  }
+
+  set cib(cib: XmlElement) {
+    this.#cib = cib;
+    this.#table = undefined;
   }
 
   get isChanged(): boolean {
@@ -33,20 +51,58 @@ export class Draft {
 
   /** Applies a text in crm syntax. If it has any problem, the draft remains unchanged. */
   load(text: string, method: LoadMethod, findProvider?: ProviderLookup): readonly SyntaxProblem[] {
+    this.#table ??= new ObjectTable(this.#cib);
+    const table = this.#table;
+    table.begin();
     const context = {
-      nodes: createFormatContext(this.cib).nodes,
+      get nodes() {
+        return table.listOfKind('node').map(({ id }) => id);
+      },
       ...(findProvider === undefined ? {} : { findProvider }),
     };
-    const { statements, problems } = parseConfiguration(text, context);
-    if (problems.length > 0) return problems;
-    const result = applyStatements(this.cib, statements, method);
-    if (result.problems.length === 0) this.cib = result.cib;
-    return result.problems;
+    const parsed = parseConfiguration(text, context);
+    if (parsed.problems.length > 0) return parsed.problems;
+    const problems = applyToTable(table, parsed.statements, { method, isModern: hasModernSchema(this.#cib) });
+    if (problems.length > 0) table.undo();
+    else this.#isTableNewer = true;
+    return problems;
+  }
+
+  /** Adjusts the constraints of the members of the containers that the last `load` has created. */
+  adjustConstraints(): Adjustment {
+    const table = this.#table ?? new ObjectTable(this.#cib);
+    const notes: string[] = [];
+    for (const container of table.listChanged().filter(({ kind }) => isContainer(kind))) {
+      const adjustment = adjustConstraints(table, container);
+      if ('problem' in adjustment) return adjustment;
+      notes.push(...adjustment.notes);
+    }
+    this.#isTableNewer = true;
+    return { notes };
+  }
+
+  /** Reverts the last `load`, with its adjustments. */
+  undoLoad(): void {
+    this.#table?.undo();
+    this.#isTableNewer = true;
+  }
+
+  /** The primitives that the last `load` has changed, in a small CIB with everything that they inherit. */
+  getLoadedPrimitives(): { readonly ids: ReadonlySet<string>; readonly cib: XmlElement } {
+    const table = this.#table ?? new ObjectTable(this.#cib);
+    const primitives = table.listChanged().filter(({ kind }) => kind === 'primitive');
+    const objects = collectObjects([...primitives, ...table.listOfKind('op_defaults')], object => {
+      const members = new Set(getMemberIds(object));
+      const references = listReferences(object.element).filter(id => !members.has(id));
+      return [...listContainers(table, object.id), ...references.map(id => table.findOwner(id))];
+    });
+    return { ids: new Set(primitives.map(({ id }) => id)), cib: table.createExcerpt(objects) };
   }
 
   /** Checks references and options. For a commit, returns warnings only for changed objects. */
   check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
-    const findings = [...checkReferences(this.cib), ...checkOptions(listObjects(this.cib))];
+    const objects = listObjects(this.cib);
+    const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
     if (!isCommit) return findings;
     const changedIds = new Set(this.listChangedObjects().map(object => object.id));
     return findings.filter(finding => finding.severity === 'error' || changedIds.has(finding.object));

@@ -2,7 +2,14 @@ import { attribute, element, idOf, walk, type XmlElement } from '../xml/element.
 import { assignIds } from './assign-ids.ts';
 import { canonicalizeElement } from './canonicalize.ts';
 import { formatObject, formatXmlStatement } from './format-object.ts';
-import { type CrmObject, getMemberIds, listObjects, MEMBER_REFERENCE, type ObjectKind } from './objects.ts';
+import {
+  type CrmObject,
+  getMemberIds,
+  getObjectKey,
+  listObjects,
+  MEMBER_REFERENCE,
+  type ObjectKind,
+} from './objects.ts';
 import { parseConfiguration } from './parse-configuration.ts';
 import { PLAIN_STYLE, type TextStyle } from './style.ts';
 import type { FormatContext } from './words.ts';
@@ -24,13 +31,13 @@ export function formatConfiguration(
   { style = PLAIN_STYLE, isSorted = true, isIncluded = () => true }: FormatOptions = {},
 ): string {
   const objects = listObjects(cib);
-  const objectById = new Map(objects.map(object => [object.id, object]));
+  const objectById = new Map(objects.map(object => [getObjectKey(object), object]));
   const context = createFormatContext(cib, style);
   const idsInXml = new Set<string>();
   const texts = new Map<CrmObject, string>();
   // Containers precede their members.
   for (const object of objects) {
-    if (!isIncluded(object) || idsInXml.has(object.id)) continue;
+    if (!isIncluded(object) || idsInXml.has(getObjectKey(object))) continue;
     const statement = formatAsStatement(object, context);
     if (statement === undefined) {
       for (const id of listNestedMembers(object, objectById)) idsInXml.add(id);
@@ -38,7 +45,7 @@ export function formatConfiguration(
     texts.set(object, statement ?? formatXmlStatement(embedMembers(object, objectById), context, 'lines'));
   }
   return sortObjects([...texts.keys()], isSorted)
-    .filter(object => !idsInXml.has(object.id))
+    .filter(object => !idsInXml.has(getObjectKey(object)))
     .map(object => `${texts.get(object)}\n`)
     .join('');
 }

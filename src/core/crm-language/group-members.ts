@@ -1,4 +1,6 @@
 import { element, type XmlElement } from '../xml/element.ts';
+import { adjustConstraints } from './enter-container.ts';
+import { ObjectTable } from './object-table.ts';
 import {
   type ChangeResult,
   type CrmObject,
@@ -6,7 +8,6 @@ import {
   isResource,
   listObjects,
   MEMBER_REFERENCE,
-  replaceObject,
 } from './objects.ts';
 
 /** Adds a primitive to a group: before or after the neighbor, or at the end. */
@@ -19,8 +20,8 @@ export function addGroupMember(
   const objects = listObjects(cib);
   const group = findGroup(objects, groupId);
   if (group === undefined) return { problem: `group ${groupId} does not exist` };
-  const resource = objects.find(object => object.id === id);
-  if (resource === undefined || !isResource(resource.kind)) {
+  const resource = objects.find(object => object.id === id && isResource(object.kind));
+  if (resource === undefined) {
     return { problem: `resource ${id} does not exist` };
   }
   if (resource.kind !== 'primitive') return { problem: `${id} is not a primitive` };
@@ -53,5 +54,9 @@ function setMembers(cib: XmlElement, group: CrmObject, members: readonly string[
   const otherChildren = group.element.children.filter(child => child.name !== MEMBER_REFERENCE);
   const references = members.map(id => element(MEMBER_REFERENCE, { id }));
   const children = [...otherChildren, ...references];
-  return { cib: replaceObject(cib, { ...group, element: { ...group.element, children } }) };
+  const changed = { ...group, element: { ...group.element, children } };
+  const table = new ObjectTable(cib);
+  table.put(changed);
+  const adjustment = adjustConstraints(table, changed, group);
+  return 'problem' in adjustment ? adjustment : { ...adjustment, cib: table.toCib() };
 }

@@ -8,8 +8,10 @@ import { attribute, COMMENT, child, element, idOf, type XmlElement } from '../xm
 /** Name of the element that replaces a member resource in its container. Its `id` is the id of the member. */
 export const MEMBER_REFERENCE = 'crmsh-ref';
 
-/** The changed CIB, or an error message. */
-export type ChangeResult = { readonly cib: XmlElement } | { readonly problem: string };
+/** The changed CIB with messages about further effects, or an error message. */
+export type ChangeResult =
+  | { readonly cib: XmlElement; readonly notes?: readonly string[]; readonly warnings?: readonly string[] }
+  | { readonly problem: string };
 
 export type ObjectKind =
   | 'node'
@@ -133,9 +135,9 @@ function getObjectId(element: XmlElement): string {
   return idOf(element) ?? '';
 }
 
-/** A unique key of the object. A node can have the same name as another object. */
+/** A unique key of the object. A node or a user can have the same name as another object. */
 export const getObjectKey = ({ kind, id }: Pick<CrmObject, 'kind' | 'id'>): string =>
-  kind === 'node' ? `node ${id}` : id;
+  kind === 'node' || kind === 'acl_target' ? `${kind} ${id}` : id;
 
 /** Lists the contents of all sections in document order, each container before its members. */
 export function listEntries(cib: XmlElement): readonly Entry[] {

@@ -7,6 +7,10 @@ import {
   withAttributes,
   type XmlElement,
 } from '../xml/element.ts';
+import { isReference } from './assign-ids.ts';
+import { isSequential } from './contradictions.ts';
+import { passConstraintsToMembers } from './leave-container.ts';
+import { ObjectTable } from './object-table.ts';
 import {
   type CrmObject,
   type Entry,
@@ -17,7 +21,7 @@ import {
   listObjects,
   replaceEntries,
 } from './objects.ts';
-import { REFERENCE_ATTRIBUTES, REFERENCE_ELEMENTS, redirectConstraints } from './rename-object.ts';
+import { REFERENCE_ATTRIBUTES } from './references.ts';
 import { PAIR_ATTRIBUTES } from './statements/constraint.ts';
 
 export interface RemovalResult {
@@ -29,13 +33,17 @@ export interface RemovalResult {
 
 /**
  * Deletes objects and all references to them. Constraints that need the reference are deleted, too, and so are containers
- * and tags that become empty. The members of a deleted container are kept, and its constraints then refer to a member.
+ * and tags that become empty. The members of a deleted container are kept, and its constraints then apply to each of them.
  */
 export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalResult {
   const objects = listObjects(cib);
-  const deletedKeys = new Set(objects.filter(({ id }) => ids.includes(id)).map(getObjectKey));
+  const named = objects.filter(({ id }) => ids.includes(id));
+  // A user with the name of another object is deleted only when that object no longer exists.
+  const isShadowed = (object: CrmObject) =>
+    object.kind === 'acl_target' && named.some(other => other !== object && other.id === object.id);
+  const deletedKeys = new Set(named.filter(object => !isShadowed(object)).map(getObjectKey));
   const dependents: CrmObject[] = [];
-  let entries = listEntries(redirectConstraintsToMembers(cib, objects, ids)).filter(
+  let entries = listEntries(passOnConstraints(cib, objects, ids)).filter(
     entry => entry.kind === 'other' || !deletedKeys.has(getObjectKey(entry)),
   );
   let previousCount: number;
@@ -54,34 +62,23 @@ export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalR
   return { cib: replaceEntries(cib, entries), dependents, missingIds };
 }
 
-/** Changes the constraints of deleted containers so that they refer to the first member that is kept. */
-function redirectConstraintsToMembers(
+/** Containers precede their members, so the constraints of a clone reach the members of its deleted group. */
+function passOnConstraints(
   cib: XmlElement,
   objects: readonly CrmObject[],
   deletedIds: readonly string[],
 ): XmlElement {
-  const ids = [...deletedIds];
-  // A container is also deleted if all its members are. Members follow their containers, hence the reverse order.
-  for (const object of [...objects].reverse()) {
-    const members = getMemberIds(object);
-    if (members.length > 0 && members.every(id => ids.includes(id)) && !ids.includes(object.id)) {
-      ids.push(object.id);
-    }
-  }
-  const findKeptMember = (containerId: string): string | undefined => {
-    const container = objects.find(({ id }) => id === containerId);
-    for (const member of container === undefined ? [] : getMemberIds(container)) {
-      const keptMember = ids.includes(member) ? findKeptMember(member) : member;
-      if (keptMember !== undefined) return keptMember;
-    }
-    return undefined;
+  const table = new ObjectTable(cib);
+  const hasKeptPart = (id: string): boolean => {
+    const object = table.get(id);
+    const members = object === undefined ? [] : getMemberIds(object);
+    return members.length === 0 ? !deletedIds.includes(id) : members.some(hasKeptPart);
   };
-  let redirectedCib = cib;
-  for (const from of ids) {
-    const to = findKeptMember(from);
-    if (to !== undefined) redirectedCib = redirectConstraints(redirectedCib, { from, to });
+  for (const container of objects.filter(({ kind, id }) => isContainer(kind) && deletedIds.includes(id))) {
+    const members = getMemberIds(container).filter(hasKeptPart);
+    if (members.length > 0) passConstraintsToMembers(table, container, members);
   }
-  return redirectedCib;
+  return table.toCib();
 }
 
 /** Returns the object without references to deleted objects, or nothing if it is invalid without them. */
@@ -107,7 +104,7 @@ function removeReferences(object: CrmObject, deletedKeys: ReadonlySet<string>): 
 
 function removeReferenceElements(element: XmlElement, deletedKeys: ReadonlySet<string>): XmlElement {
   const children = element.children
-    .filter(child => !(REFERENCE_ELEMENTS.includes(child.name) && deletedKeys.has(idOf(child) ?? '')))
+    .filter(child => !(isReference(child) && deletedKeys.has(idOf(child) ?? '')))
     .flatMap(child => (child.name === 'fencing-level' ? removeDevices(child, deletedKeys) : [child]))
     .map(child => removeReferenceElements(child, deletedKeys))
     .filter(child => child.name !== 'resource_set' || child.children.length > 0);
@@ -136,7 +133,12 @@ function replaceSetsByPair(constraint: XmlElement): XmlElement {
     return constraint;
   }
   const isOneSet = first.set === second.set;
-  if (isOneSet && attribute(first.set, 'sequential') === 'false') return constraint;
+  if (isOneSet && !isSequential(first.set)) return constraint;
+  // A pair cannot express these options of a set.
+  if (
+    members.some(({ set }) => ['score', 'kind', 'ordering'].some(name => attribute(set, name) !== undefined))
+  )
+    return constraint;
   // In `rsc_colocation`, `rsc` depends on `with-rsc`, but within a set the second member depends on the first.
   const isReversed = isOneSet && constraint.name === 'rsc_colocation';
   const [pairFirst, pairSecond] = isReversed ? [second, first] : [first, second];
@@ -147,7 +149,9 @@ function replaceSetsByPair(constraint: XmlElement): XmlElement {
       [names.first]: pairFirst.id,
       [names.firstQualifier]: attribute(pairFirst.set, names.qualifier),
       [names.second]: pairSecond.id,
-      [names.secondQualifier]: attribute(pairSecond.set, names.qualifier),
+      // The default of `then-action` is `first-action`, but that of a set is `start`.
+      [names.secondQualifier]:
+        attribute(pairSecond.set, names.qualifier) ?? (attribute(pairFirst.set, 'action') && 'start'),
     },
   );
 }

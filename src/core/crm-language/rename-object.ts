@@ -1,20 +1,15 @@
-import { attribute, idOf, withAttribute, type XmlElement } from '../xml/element.ts';
+import { parsePattern } from '../base/pattern.ts';
+import { attribute, withAttribute, type XmlElement } from '../xml/element.ts';
+import { hasUniqueId, listIds } from './assign-ids.ts';
 import {
   type ChangeResult,
+  type CrmObject,
   type Entry,
   getObjectKey,
-  isConstraint,
   listEntries,
-  listObjects,
-  MEMBER_REFERENCE,
   replaceEntries,
 } from './objects.ts';
-
-/** XML attributes that contain the id of a resource or template. */
-export const REFERENCE_ATTRIBUTES = ['rsc', 'with-rsc', 'first', 'then', 'template'];
-
-/** XML elements whose `id` is that of another object. */
-export const REFERENCE_ELEMENTS = ['resource_ref', 'obj_ref', MEMBER_REFERENCE, 'role', 'role_ref'];
+import { mapAttributes, mapElements, replaceReferences } from './references.ts';
 
 interface Renaming {
   readonly from: string;
@@ -23,59 +18,88 @@ interface Renaming {
 
 /** Changes the id of an object and all references to it. */
 export function renameObject(cib: XmlElement, { from, to }: Renaming): ChangeResult {
-  const objects = listObjects(cib);
+  const entries = listEntries(cib);
+  const objects = entries.filter(entry => entry.kind !== 'other');
   const object = objects.find(({ id }) => id === from);
   if (object === undefined) return { problem: `object ${from} does not exist` };
-  if (object.kind === 'node') {
+  if (object.kind === 'node')
     return { problem: `${from} is a node; its name is defined in the cluster layer` };
-  }
-  if (objects.some(({ kind, id }) => id === to && kind !== 'node')) {
+  if (objects.some(other => getObjectKey(other) === getObjectKey({ ...object, id: to })))
     return { problem: `object ${to} already exists` };
-  }
-  const entries = listEntries(cib).map((entry): Entry => {
+  const newIds = chooseNewIds(objects, object, to);
+  const rename = (id: string) => newIds.get(id) ?? id;
+  const isRemoteNode =
+    attribute(object.element, 'type') === 'remote' && attribute(object.element, 'provider') === 'pacemaker';
+  const renamedEntries = entries.map((entry): Entry => {
     if (entry.kind === 'other') return entry;
-    const element = renameReferences(entry.element, { from, to });
-    if (getObjectKey(entry) !== getObjectKey(object)) return { ...entry, element };
-    return { ...entry, id: to, element: renamePartIds(withAttribute(element, 'id', to), { from, to }) };
+    const element = mapElements(replaceReferences(entry.element, rename), part => {
+      const renamed = renameOtherReferences(part, rename);
+      return isRemoteNode ? renameNode(renamed, { from, to }) : renamed;
+    });
+    return entry === object
+      ? { ...entry, id: to, element: withAttribute(element, 'id', to) }
+      : { ...entry, element };
   });
-  return { cib: replaceEntries(cib, entries) };
+  return { cib: replaceEntries(cib, renamedEntries), warnings: listPatternWarnings(objects, { from, to }) };
 }
 
-/** Changes the constraints that refer to one resource so that they refer to another one. */
-export function redirectConstraints(cib: XmlElement, renaming: Renaming): XmlElement {
-  const entries = listEntries(cib).map((entry): Entry => {
-    if (entry.kind === 'other' || !isConstraint(entry.kind)) return entry;
-    const element = renameReferences(entry.element, renaming);
-    return element === entry.element ? entry : { ...entry, element };
-  });
-  return replaceEntries(cib, entries);
+/** Also the parts of the object and the constraints of `move` and `ban`, which `clear` finds by their ids. */
+function chooseNewIds(
+  objects: readonly CrmObject[],
+  object: CrmObject,
+  to: string,
+): ReadonlyMap<string, string> {
+  const from = object.id;
+  const usedIds = new Set(objects.flatMap(({ element }) => listIds(element)));
+  const parts = listIds(object.element)
+    .filter(id => id.startsWith(`${from}-`))
+    .map(id => [id, `${to}${id.slice(from.length)}`] as const);
+  const moves = objects
+    .filter(
+      ({ kind, id, element }) =>
+        kind === 'location' && id.startsWith('cli-') && attribute(element, 'rsc') === from,
+    )
+    .flatMap(({ element }) => listIds(element))
+    .map(
+      id =>
+        [
+          id,
+          id.replace(
+            /^(cli-(?:prefer(?:-rule|-expr|-lifetime-end)?|ban)-)(.*)/,
+            (_, prefix, rest) => prefix + rest.replace(from, to),
+          ),
+        ] as const,
+    );
+  const newIds = new Map([...parts, ...moves].filter(([, id]) => !usedIds.has(id)));
+  // The name of a user is no id that other objects refer to.
+  return object.kind === 'acl_target' ? newIds : newIds.set(from, to);
 }
 
-function renameReferences(element: XmlElement, { from, to }: Renaming): XmlElement {
-  let renamed = element;
-  for (const name of REFERENCE_ATTRIBUTES) {
-    if (attribute(renamed, name) === from) renamed = withAttribute(renamed, name, to);
-  }
-  if (REFERENCE_ELEMENTS.includes(element.name) && idOf(element) === from) {
-    renamed = withAttribute(renamed, 'id', to);
-  }
-  const devices = element.name === 'fencing-level' ? attribute(element, 'devices')?.split(',') : undefined;
-  if (devices?.includes(from)) {
-    const renamedDevices = devices.map(device => (device === from ? to : device));
-    renamed = withAttribute(renamed, 'devices', renamedDevices.join(','));
-  }
-  const children = element.children.map(child => renameReferences(child, { from, to }));
-  const isUnchanged = children.every((child, index) => child === element.children[index]);
-  return isUnchanged ? renamed : { ...renamed, children };
+function renameOtherReferences(part: XmlElement, rename: (id: string) => string): XmlElement {
+  if (part.name === 'fencing-level')
+    return mapAttributes(part, ['devices'], devices => devices.split(',').map(rename).join(','));
+  const renamed = mapAttributes(
+    part,
+    ['id-ref', 'reference', 'ref', ...(hasUniqueId(part) ? ['id'] : [])],
+    rename,
+  );
+  return mapAttributes(renamed, ['xpath'], xpath =>
+    xpath.replace(/(?<=@(?:id|rsc)\s*=\s*["'])[^"']*/g, rename),
+  );
 }
 
-/** Changes the ids of the descendants that begin with the old id of the object. */
-function renamePartIds(element: XmlElement, { from, to }: Renaming): XmlElement {
-  const children = element.children.map(child => {
-    const id = idOf(child);
-    const hasPrefix = id?.startsWith(`${from}-`) && !REFERENCE_ELEMENTS.includes(child.name);
-    const renamed = hasPrefix ? withAttribute(child, 'id', `${to}${id?.slice(from.length)}`) : child;
-    return renamePartIds(renamed, { from, to });
+/** The id of a remote connection is also the name of its node. */
+function renameNode(part: XmlElement, { from, to }: Renaming): XmlElement {
+  const names = attribute(part, 'attribute') === '#uname' ? ['value'] : ['node', 'target'];
+  return mapAttributes(part, names, name => (name === from ? to : name));
+}
+
+function listPatternWarnings(objects: readonly CrmObject[], { from, to }: Renaming): readonly string[] {
+  return objects.flatMap(({ id, element }) => {
+    const text = attribute(element, 'rsc-pattern');
+    const pattern = text === undefined ? undefined : parsePattern(text.replace(/^!/, ''));
+    if (pattern === undefined || pattern.test(from) === pattern.test(to)) return [];
+    const applies = pattern.test(to) !== text?.startsWith('!');
+    return [`the pattern of ${id} ${applies ? 'now' : 'no longer'} selects ${to}`];
   });
-  return { ...element, children };
 }

@@ -52,6 +52,31 @@ export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Ass
   return injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib;
 }
 
+/** A misspelt name would give the answer that nothing happens. */
+export function checkAssumptions(
+  status: ClusterStatus,
+  assumptions: Partial<Assumptions>,
+): readonly { readonly object: string; readonly message: string }[] {
+  const { lostNodes, standbyNodes, revokedTickets, failedResources } = { ...NO_ASSUMPTIONS, ...assumptions };
+  const findUnknown = (term: string, names: readonly string[], knownNames: readonly string[]) =>
+    names
+      .filter(name => !knownNames.includes(name))
+      .map(object => ({ object, message: `there is no ${term} ${object}` }));
+  return [
+    ...findUnknown('node', [...lostNodes, ...standbyNodes], [...status.nodeByName.keys()]),
+    ...findUnknown(
+      'ticket',
+      revokedTickets,
+      status.tickets.map(({ id }) => id),
+    ),
+    ...findUnknown(
+      'resource',
+      failedResources,
+      listRows(status).map(({ id }) => id),
+    ),
+  ];
+}
+
 /** The configured monitor fails, so that its `on-fail` applies. */
 function listFailedMonitors(status: ClusterStatus, id: string): readonly string[] {
   const nodes = Object.keys(listRows(status).find(row => row.id === id)?.cells ?? {});

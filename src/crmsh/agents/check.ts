@@ -1,5 +1,6 @@
 /** Compares primitives with the metadata of their agents on this host. */
 
+import { findSimilarName } from '../../core/base/similar-name.ts';
 import type { Finding } from '../../core/crm-language/check-references.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { isTrue } from '../../core/model/boolean.ts';
@@ -10,7 +11,6 @@ import { isAgentInstalled, listAgentTypes } from '../../tools/installed-agents.t
 import type { Session } from '../shell/session.ts';
 import { formatAgent, getName, listAgentNames, listMetadata, readMetadata } from './installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from './primitives.ts';
-import { findSimilarName } from './similar-name.ts';
 
 type Problem = Omit<Finding, 'object'>;
 
@@ -38,13 +38,29 @@ export async function checkChangedAgents(
   );
 }
 
+/** The same for the last text that the draft has loaded, in a time that does not depend on the other objects. */
+export async function checkLoadedAgents(
+  session: Session,
+  draft: Draft,
+  severity: Finding['severity'],
+): Promise<boolean> {
+  if (session.options.checkFrequency !== 'always') return true;
+  const { ids, cib } = draft.getLoadedPrimitives();
+  return reportFindings(
+    session,
+    listPrimitives(cib).filter(({ id }) => ids.has(id)),
+    severity,
+  );
+}
+
 async function reportFindings(
   session: Session,
   primitives: readonly Primitive[],
   maxSeverity: Finding['severity'],
 ): Promise<boolean> {
   const isStrict = maxSeverity === 'error' && session.options.checkMode === 'strict';
-  const checks = new Map<string, Check>();
+  const checks = (session.draft && checksByDraft.get(session.draft)) ?? new Map<string, Check>();
+  if (session.draft !== undefined) checksByDraft.set(session.draft, checks);
   let ok = true;
   for (const primitive of primitives) {
     const name = formatAgent(primitive.agent);
@@ -59,6 +75,9 @@ async function reportFindings(
 }
 
 type Check = (primitive: Primitive) => readonly Problem[];
+
+/** So that a script runs each agent only once. The next draft reads the metadata again. */
+const checksByDraft = new WeakMap<Draft, Map<string, Check>>();
 
 /** Creates the check for all primitives of one agent, so that the agent runs only once. */
 async function createCheck(session: Session, { agent }: Primitive): Promise<Check> {
@@ -79,6 +98,7 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
   return primitive => [
     ...findMissingParameters(primitive, metadata),
     ...findUnknownParameters(primitive, metadata),
+    ...findUnknownOperations(primitive, metadata),
     ...findShortTimeouts(primitive, metadata),
   ];
 }
@@ -134,6 +154,25 @@ function findUnknownParameters({ agent, parameters }: Primitive, metadata: XmlEl
       const hint = suggestName(name, names) ?? `"ra info ${formatAgent(agent)}" lists the parameters`;
       return createError(`agent ${formatAgent(agent)} has no parameter ${name}; ${hint}`);
     });
+}
+
+/** Many agents do not list all their actions, so only a name that is close to a listed one counts as a mistake. */
+function findUnknownOperations({ operations }: Primitive, metadata: XmlElement): readonly Problem[] {
+  const names = [
+    'start',
+    'stop',
+    'monitor',
+    'promote',
+    'demote',
+    'notify',
+    'reload',
+    'status',
+    ...listMetadata(metadata, 'action').map(getName),
+  ];
+  return operations.map(getName).flatMap(name => {
+    const hint = names.includes(name) ? undefined : suggestName(name, names);
+    return hint === undefined ? [] : createWarning(`the agent has no operation ${name}; ${hint}`);
+  });
 }
 
 function findShortTimeouts(primitive: Primitive, metadata: XmlElement): readonly Problem[] {

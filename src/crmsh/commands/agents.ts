@@ -41,6 +41,7 @@ export const AGENTS_LEVEL: Level = {
     },
     providers: {
       usage: 'TYPE',
+      otherWords: ['ocf'],
       summary: 'list the providers of an OCF agent',
       run: (session, { words }) => {
         const [, type] = words;
@@ -50,7 +51,7 @@ export const AGENTS_LEVEL: Level = {
       },
     },
     info: {
-      usage: '[CLASS:[PROVIDER:]]TYPE',
+      usage: '{[CLASS:[PROVIDER:]]TYPE | TYPE CLASS [PROVIDER]}',
       summary: 'show the description, parameters and operations of an agent',
       aliases: ['meta'],
       run: (session, { words }) => printDescription(session, words.slice(1)),

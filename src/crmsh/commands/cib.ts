@@ -87,6 +87,8 @@ async function createShadow(session: Session, operands: readonly string[]): Prom
 }
 
 async function commitShadow(session: Session, operand: string | undefined): Promise<boolean> {
+  if (session.plannedShadow !== undefined)
+    return session.error('for this plan, type "cib use live" and then "cib commit NAME --plan"');
   const name = operand ?? session.shadow;
   if (name === undefined) return session.error('no shadow CIB is in use; give the name of one');
   const shadow = readShadow(session, name);
@@ -149,6 +151,7 @@ empty       begin with an empty configuration`,
     },
     use: {
       usage: '[NAME | live]',
+      otherWords: ['withstatus'],
       summary: 'use a shadow CIB for all further commands, or the live cluster again',
       run: (session, { words }) => selectShadow(session, words[1] === 'live' ? undefined : words[1]),
       complete: listShadows,

@@ -121,6 +121,7 @@ const EVENTS: Level['commands'] = {
   },
   op: {
     usage: OPERATION_USAGE,
+    otherWords: ['done'],
     summary: 'pretend the result of an operation',
     help: `OPERATION is probe, monitor[:SECONDS], start, stop, promote, demote or another one of the agent.
 CODE is an exit status: a number, or one of ${Object.keys(EXIT_STATUSES).join(', ')}.
@@ -184,11 +185,13 @@ export const CIBSTATUS_LEVEL: Level = {
     },
     run: {
       usage: SIMULATION_USAGE,
+      otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do',
       run: (session, { words }) => simulate(session, '--run', ...readSimulationOptions(words)),
     },
     simulate: {
       usage: SIMULATION_USAGE,
+      otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do, and its status afterwards',
       run: (session, { words }) => simulate(session, '--simulate', ...readSimulationOptions(words)),
     },

@@ -1,10 +1,9 @@
 import { listObjects } from '../../core/crm-language/objects.ts';
-import { nodeName } from '../../core/model/names.ts';
 import { formatScore, score } from '../../core/model/score.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import type { Session } from '../shell/session.ts';
-import { runTool } from './tool.ts';
+import { deleteTransientAttributes, setTransientAttribute } from './transient-attributes.ts';
 
 export const FAIL_COUNT_USAGE = 'RSC {set NODE VALUE [OPERATION [INTERVAL]] | delete NODE | show NODE}';
 
@@ -19,7 +18,7 @@ export async function runFailCount(session: Session, operands: readonly string[]
   const cib = await session.queryCib();
   if (cib === undefined) return false;
   const name = await getFailCountName(cib, { resource, operation, interval });
-  return runTool(session, 'attrd_updater', ['--name', name, '--update', value, '--node', node]);
+  return setTransientAttribute(session, { node, name }, value);
 }
 
 const reportUsage = (session: Session): false => session.error(`usage: failcount ${FAIL_COUNT_USAGE}`);
@@ -27,15 +26,14 @@ const reportUsage = (session: Session): false => session.error(`usage: failcount
 /** Deletes the fail counts of all operations and the times of their last failures. */
 async function deleteFailCounts(session: Session, resource: string, node: string): Promise<boolean> {
   const escapedId = resource.replace(/[.+*?^${}()|[\]\\]/g, '\\$&');
-  const reply = await session.request({
-    kind: 'attribute',
-    operation: 'delete',
-    pattern: `^(fail-count|last-failure)-${escapedId}(:\\d+)?(#.+)?$`,
-    node: nodeName(node),
-  });
+  const problem = await deleteTransientAttributes(
+    session,
+    node,
+    `^(fail-count|last-failure)-${escapedId}(:[0-9]+)?(#.+)?$`,
+  );
   return (
-    reply.ok ||
-    session.error(`the fail count of ${resource} on node ${node} was not deleted: ${reply.message}`)
+    problem === undefined ||
+    session.error(`the fail count of ${resource} on node ${node} was not deleted: ${problem}`)
   );
 }
 

@@ -62,7 +62,7 @@ async function loadHistory(session: Session): Promise<History | undefined> {
 
 /** Creates a command that works with the history. */
 const createCommand = (
-  description: Pick<Command, 'usage' | 'summary' | 'help' | 'aliases' | 'complete'>,
+  description: Omit<Command, 'run'>,
   run: (session: Session, history: History, operands: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
@@ -230,6 +230,7 @@ const SETTINGS: Level['commands'] = {
   },
   refresh: {
     usage: '',
+    otherWords: ['force'],
     summary: 'collect the history again',
     run: session => changeState(session, {}),
   },
@@ -311,7 +312,7 @@ export const HISTORY_LEVEL: Level = {
       (session, history, ids) => printEvents(session, history, event => isAboutResource(event, ids)),
     ),
     peinputs: createCommand(
-      { usage: '', summary: 'list the scheduler inputs', aliases: ['transitions'] },
+      { usage: '', summary: 'list the scheduler inputs', aliases: ['transitions'], otherWords: ['v'] },
       (session, { inputs }) =>
         printLines(
           session,
@@ -321,15 +322,24 @@ export const HISTORY_LEVEL: Level = {
     transition: createCommand(
       {
         usage: TRANSITION_USAGE,
+        checksOperands: true,
         summary: 'show what the scheduler decided on an input, or its reasons for a resource',
         help: INPUT_HELP,
       },
       printTransition,
     ),
     graph: createCommand(
-      { usage: '[INPUT]', summary: 'print the transition of an input as a DOT graph', help: INPUT_HELP },
-      async (session, history, [word]) => {
-        const input = findInput(session, history, word);
+      {
+        usage: '[INPUT] [dot]',
+        summary: 'print the transition of an input as a DOT graph',
+        help: INPUT_HELP,
+      },
+      async (session, history, words) => {
+        const input = findInput(
+          session,
+          history,
+          words.find(word => word !== 'dot'),
+        );
         if (input === undefined) return false;
         return runTool(session, 'crm_simulate', ['--quiet', '--xml-file', input.path, '--save-dotfile', '-']);
       },
@@ -352,6 +362,7 @@ export const HISTORY_LEVEL: Level = {
     diff: createCommand(
       {
         usage: 'INPUT INPUT [status]',
+        otherWords: ['html'],
         summary: 'compare the configurations, or the status, in two inputs',
         help: `${INPUT_HELP} "live" is the present configuration.`,
         aliases: ['wdiff'],

@@ -33,6 +33,8 @@ export const MAINTENANCE_LEVEL: Level = {
       run: async (session, { words: [, id, action = '', ...rest] }) => {
         if (id === undefined || !ACTIONS.includes(action) || rest.length > 0)
           return session.error(`usage: action ${ACTION_USAGE}; actions: ${ACTIONS.join(', ')}`);
+        if (session.shadow !== undefined)
+          return session.error('the action would run on this node, but the shell uses a shadow CIB');
         const cib = await session.queryCib();
         if (cib === undefined) return false;
         const objects = listObjects(cib);

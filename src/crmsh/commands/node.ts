@@ -10,13 +10,7 @@ import { createAttributeCommand } from './attribute-command.ts';
 import { changeConfiguration } from './configure/commit.ts';
 import { listNodes } from './list-ids.ts';
 import { runTool, waitIfRequested } from './tool.ts';
-
-/** Name of the node that the shell is connected to. */
-async function findLocalNode(session: Session): Promise<string | undefined> {
-  const reply = await session.request({ kind: 'controller', operation: 'who-am-i' });
-  if (!reply.ok || reply.output === undefined) return undefined;
-  return attribute(reply.output, 'node');
-}
+import { deleteTransientAttributes, setTransientAttribute } from './transient-attributes.ts';
 
 /** Returns the given nodes, all nodes for `--all`, or the local node. Prints an error if a node does not exist. */
 async function selectNodes(
@@ -28,16 +22,17 @@ async function selectNodes(
   const nodes = listObjects(cib)
     .filter(({ kind }) => kind === 'node')
     .map(({ id }) => id);
-  const selectedNodes = operands.includes('--all')
-    ? nodes
-    : operands.filter(word => !word.startsWith('-')).map(word => resolveNodeNameInCib(cib, word));
-  const unknownNode = selectedNodes.find(node => !nodes.includes(node));
+  const names = operands
+    .filter(word => !['--all', '--force', '-F'].includes(word))
+    .map(word => resolveNodeNameInCib(cib, word));
+  const selectedNodes = operands.includes('--all') ? nodes : names;
+  const unknownNode = names.find(node => !nodes.includes(node));
   if (unknownNode !== undefined) {
     session.error(`node ${unknownNode} does not exist`);
     return undefined;
   }
   if (selectedNodes.length > 0) return selectedNodes;
-  const localNode = await findLocalNode(session);
+  const localNode = await session.findLocalNode();
   if (localNode !== undefined) return [localNode];
   session.error('the local node is unknown; give the name of a node');
   return undefined;
@@ -74,6 +69,9 @@ const createMaintenanceCommand = (value: 'true' | 'false', summary: string): Com
   complete: completeSelection,
 });
 
+const NEEDS_CLUSTER =
+  'the command acts on the running cluster, but the shell uses a shadow CIB or a CIB file';
+
 const STANDBY_LIFETIMES = ['reboot', 'forever'];
 
 const STATUS_ATTRIBUTE_USAGE = 'NODE {set NAME VALUE | delete NAME | show NAME}';
@@ -101,7 +99,7 @@ export const NODE_LEVEL: Level = {
         );
         if (nodes === undefined) return false;
         return lifetime === 'reboot'
-          ? setTransientAttribute(session, nodes, 'standby', 'on')
+          ? beginTransientStandby(session, nodes)
           : setNodeAttribute(session, nodes, 'standby', 'on');
       },
       complete: async session => [...STANDBY_LIFETIMES, ...(await completeSelection(session))],
@@ -158,6 +156,8 @@ export const NODE_LEVEL: Level = {
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: delete NODE');
+        if (session.usesCibFile)
+          return session.error(`${NEEDS_CLUSTER}; "configure delete" removes a node from the configuration`);
         return runTool(session, 'crm_node', ['--force', '--remove', node]);
       },
       complete: listNodes,
@@ -177,16 +177,16 @@ export const NODE_LEVEL: Level = {
       summary: 'show, set or delete a transient attribute of a node',
       help: 'A transient attribute is deleted when the node leaves the cluster.',
       run: async (session, { words }) => {
-        const [, node, action, name, value = ''] = words;
-        if (node === undefined || name === undefined) {
+        const [, node, action, name, value] = words;
+        const isValid = action === 'set' ? value !== undefined : action === 'show' || action === 'delete';
+        if (node === undefined || name === undefined || !isValid) {
           return session.error(`usage: status-attr ${STATUS_ATTRIBUTE_USAGE}`);
         }
         const location = ['--name', name, '--node', node];
         if (action === 'show') {
           return runTool(session, 'crm_attribute', ['--lifetime', 'reboot', ...location, '--query']);
         }
-        if (action === 'delete') return runTool(session, 'attrd_updater', [...location, '--delete']);
-        return setTransientAttribute(session, [node], name, value);
+        return setTransientAttribute(session, { node, name }, action === 'set' ? value : undefined);
       },
       complete: listNodes,
     },
@@ -203,6 +203,7 @@ async function requestFencing(
   session: Session,
   request: Extract<FencerRequest, { readonly operation: 'fence' | 'confirm' }>,
 ): Promise<boolean> {
+  if (session.usesCibFile) return session.error(NEEDS_CLUSTER);
   const reply = await session.request(request);
   if (!reply.ok && reply.refusal === 'not-connected') {
     await session.close();
@@ -218,23 +219,13 @@ async function requestFencing(
 /** Ends both kinds of standby: `forever` and `reboot`. */
 async function endStandby(session: Session, nodes: readonly string[]): Promise<boolean> {
   if (!(await setNodeAttribute(session, nodes, 'standby', 'off'))) return false;
-  for (const node of nodes) {
-    // Refused for a CIB file, which has no transient attributes.
-    await session.request({ kind: 'attribute', operation: 'delete', name: 'standby', node: nodeName(node) });
-  }
+  for (const node of nodes) await deleteTransientAttributes(session, node, '^standby$');
   return true;
 }
 
-async function setTransientAttribute(
-  session: Session,
-  nodes: readonly string[],
-  name: string,
-  value: string,
-): Promise<boolean> {
-  for (const node of nodes) {
-    const args = ['--name', name, '--update', value, '--node', node];
-    if (!(await runTool(session, 'attrd_updater', args))) return false;
-  }
+async function beginTransientStandby(session: Session, nodes: readonly string[]): Promise<boolean> {
+  for (const node of nodes)
+    if (!(await setTransientAttribute(session, { node, name: 'standby' }, 'on'))) return false;
   return true;
 }
 

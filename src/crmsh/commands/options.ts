@@ -16,7 +16,11 @@ function setOption(session: Session, [name = '', ...words]: readonly string[]): 
   const problem = changeSetting(session.options, name, words.join(' '));
   if (problem !== undefined) return session.error(problem);
   // The session of a single command ends now, so only a saved value has an effect.
-  return !session.isSingleCommand || saveOptions(session, setting => setting === findSetting(name));
+  return (
+    !session.isSingleCommand ||
+    session.options.plan ||
+    saveOptions(session, setting => setting === findSetting(name))
+  );
 }
 
 /** Saves the present values of the selected settings, and keeps the saved values of the others. */
@@ -34,6 +38,7 @@ const SETTING_COMMANDS: Readonly<Record<string, Command>> = Object.fromEntries(
     name,
     {
       usage,
+      checksOperands: true,
       aliases: name.includes('-') ? [name.replaceAll('-', '_')] : [],
       summary,
       run: (session, { words }) => setOption(session, words),
@@ -61,6 +66,7 @@ export const OPTIONS_LEVEL: Level = {
     },
     set: {
       usage: 'OPTION VALUE',
+      checksOperands: true,
       summary: 'change the value of an option',
       run: (session, { words }) => setOption(session, words.slice(1)),
       complete: (_, [, name]) =>

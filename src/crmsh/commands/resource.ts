@@ -1,3 +1,4 @@
+import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import {
   type ChangeResult,
@@ -57,6 +58,39 @@ export const changeMetaAttribute = (
       : alone;
   });
 
+/** A resource is also in maintenance if its container is, or the cluster. Only its own maintenance and that of its members end. */
+async function endMaintenance(session: Session, ids: readonly string[]): Promise<boolean> {
+  const cib = await session.queryCib();
+  if (cib === undefined) return false;
+  const objects = listObjects(cib);
+  const resources = objects.filter(({ kind }) => isResource(kind));
+  const listWithMembers = (resource: CrmObject) => [resource, ...listNestedMembers(resource, objects)];
+  const targets = resources
+    .filter(({ id }) => ids.includes(id))
+    .flatMap(resource => listWithMembers(findClone(resource, objects) ?? resource));
+  const endedIds: string[] = [];
+  for (const resource of resources.filter(({ element }) =>
+    isTrue(getAttributeValue(element, 'meta_attributes', 'maintenance')),
+  )) {
+    const { id } = resource;
+    if (targets.includes(resource) && (await session.confirm(`${id} is in maintenance. End it`)))
+      endedIds.push(id);
+    else if (listWithMembers(resource).some(member => targets.includes(member)))
+      session.warn(`${id} is in maintenance and stays unmanaged; "resource maintenance ${id} off" ends that`);
+  }
+  const properties = sectionOf(cib, 'crm_config');
+  if (
+    properties !== undefined &&
+    isTrue(getAttributeValue(properties, 'cluster_property_set', 'maintenance-mode'))
+  )
+    session.warn(
+      'the cluster is in maintenance mode, so all resources stay unmanaged; "maintenance off" ends that',
+    );
+  return (
+    endedIds.length === 0 || changeMetaAttribute(session, endedIds, { name: 'maintenance', value: 'false' })
+  );
+}
+
 /** Sets the attribute of the resources or, for members of clones, of their clones. */
 function setMetaAttribute(
   cib: XmlElement,
@@ -100,11 +134,7 @@ function listNestedMembers(container: CrmObject, objects: readonly CrmObject[]):
   return members.flatMap(member => [member, ...listNestedMembers(member, objects)]);
 }
 
-interface ToolCommand {
-  readonly usage: string;
-  readonly summary: string;
-  readonly help?: string;
-  readonly aliases?: readonly string[];
+interface ToolCommand extends Omit<Command, 'run' | 'complete'> {
   /** Returns the arguments of `crm_resource`, or nothing if the operands are invalid. */
   readonly createArgs: (operands: readonly string[]) => readonly string[] | undefined;
   /** Prints more information after `crm_resource` has succeeded. */
@@ -142,7 +172,8 @@ function createLocationArgs(
 ): readonly string[] | undefined {
   if (resource === undefined || operands.length > 2) return undefined;
   const lifetime = operands.find(word => parseLifetime(word) !== undefined);
-  const node = operands.find(word => word !== lifetime);
+  const [node, ...extraWords] = operands.filter((_, index) => index !== operands.indexOf(lifetime ?? ''));
+  if (extraWords.length > 0) return undefined;
   const args = [action, '--quiet', ...createSelectionArgs(resource, node)];
   return lifetime === undefined ? args : [...args, `--lifetime=${parseLifetime(lifetime)}`];
 }
@@ -186,16 +217,24 @@ export const RESOURCE_LEVEL: Level = {
       value: 'Unpromoted',
       promotable: true,
     }),
-    manage: createMetaCommand('let the cluster start and stop resources again', {
-      name: 'is-managed',
-      value: 'true',
-    }),
+    manage: {
+      usage: 'RSC …',
+      summary: 'let the cluster start and stop resources again',
+      help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm -F" ends it.',
+      run: async (session, { words: [, ...ids] }) =>
+        ids.length === 0
+          ? session.error('usage: manage RSC …')
+          : (await changeMetaAttribute(session, ids, { name: 'is-managed', value: 'true' })) &&
+            endMaintenance(session, ids),
+      complete: listResources,
+    },
     unmanage: createMetaCommand('prevent the cluster from starting and stopping resources', {
       name: 'is-managed',
       value: 'false',
     }),
     maintenance: {
       usage: MAINTENANCE_USAGE,
+      otherWords: ['true', 'false', 'yes', 'no'],
       summary: 'begin or end the maintenance of a resource: it is not started, stopped or monitored',
       run: async (session, { words }) => {
         const [, id, state = 'on'] = words;
@@ -237,6 +276,7 @@ export const RESOURCE_LEVEL: Level = {
     }),
     clear: createToolCommand({
       usage: 'RSC [NODE]',
+      otherWords: ['force'],
       summary: 'delete the constraints that "move" and "ban" have created',
       aliases: ['unmove', 'unmigrate', 'unban'],
       createArgs: operands => createActionArgs('--clear', operands),
@@ -314,6 +354,8 @@ check    compare the value with its digest`,
           id !== undefined && name !== undefined && values.length === (action === 'set' ? 1 : 0);
         if (!isComplete || !SECRET_ACTIONS.includes(action))
           return session.error(`usage: secret ${SECRET_USAGE}`);
+        if (session.shadow !== undefined && action !== 'show' && action !== 'check')
+          return session.error('secrets are files on the nodes, which a shadow CIB cannot hold');
         const command = action === 'show' ? 'get' : action;
         return runTool(session, 'cibsecret', ['--', command, id, name, ...values]);
       },

@@ -65,6 +65,7 @@ export const ROOT_LEVEL: Level = {
     },
     report: {
       usage: '[-f TIME] [-t TIME] [DEST]',
+      checksOperands: true,
       summary: 'collect logs, configuration and status of all nodes in one archive',
       help: 'Runs crm_report; "crm_report --help" shows all options. Without TIME, the report begins 12 hours ago.',
       run: (session, { words: [, ...words] }) => {
@@ -75,6 +76,7 @@ export const ROOT_LEVEL: Level = {
     },
     plan: {
       usage: 'FILE [update]',
+      otherWords: ['replace', 'push'],
       summary: 'show the difference, the actions and the interruptions if FILE became the configuration',
       help: `With "update", objects that are not in FILE are kept.
 "configure load {replace | update} FILE --token TOKEN" commits the plan, unless the cluster has changed meanwhile.`,

@@ -65,11 +65,13 @@ export const SCRIPT_LEVEL: Level = {
   commands: {
     list: {
       usage: '[names]',
+      otherWords: ['all'],
       summary: 'list the scripts, which configure common services',
       run: (session, { words }) => listScripts(session, words.includes('names')),
     },
     show: {
       usage: 'SCRIPT',
+      otherWords: ['all'],
       summary: 'show the parameters of a script',
       run: (session, { words: [, name] }) => showScript(session, name),
       complete: completeScript,

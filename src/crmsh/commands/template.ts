@@ -51,6 +51,7 @@ const createCommand = (
   run: (session: Session, name: string, words: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
+  otherWords: ['force'],
   complete: listForms,
   run: (session, { words: [command, ...words] }) => {
     const name = words.find(word => !KEYWORDS.includes(word)) ?? currentForms.get(session);

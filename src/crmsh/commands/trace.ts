@@ -34,6 +34,8 @@ function readSelection(operands: readonly string[]): TraceSelection | undefined 
   const folder = others.find(word => word.startsWith('/'));
   const interval = others.find(word => /^\d/.test(word));
   const operation = others.find(word => word !== folder && word !== interval);
+  if ([folder, interval, operation].filter(word => word !== undefined).length < others.length)
+    return undefined;
   const selection = { resource, ...(folder === undefined ? {} : { folder }) };
   if (operation === 'probe') return { ...selection, operation: 'monitor', interval: interval ?? '0' };
   return {

@@ -14,6 +14,10 @@ export interface Command {
   readonly summary: string;
   /** More paragraphs for `help COMMAND`. */
   readonly help?: string;
+  /** Words that `usage` does not show, such as those that only crmsh needs. Any other extra word is an error. */
+  readonly otherWords?: readonly string[];
+  /** The command refuses extra words itself, because `usage` does not show their number. */
+  readonly checksOperands?: boolean;
   readonly aliases?: readonly string[];
   /** Returns whether the command succeeded. After a failure it has already printed the error. */
   readonly run: (session: Session, line: InputLine) => boolean | Promise<boolean>;

@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
 import { Draft } from '../../core/crm-language/draft.ts';
+import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
 import { formatSpan, isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -63,13 +64,21 @@ const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): P
   withTemporaryFolder(async folder => {
     const file = join(folder, 'cib.xml');
     writeFileSync(file, formatXml(cib));
-    const environment = { ...session.environment, CIB_file: file, CIB_shadow: undefined };
+    // The folder has no socket, so neither the shell nor a tool in it can connect to a daemon.
+    const environment = {
+      ...session.environment,
+      CIB_file: file,
+      CIB_shadow: undefined,
+      [NODE_FOLDER_VARIABLE]: folder,
+    };
     const copy = new Session(
       { ...session.io, environment, runCommand: refuseCommand },
       { ...session.options, plan: true },
     );
     copy.draft =
       session.draft && Object.assign(new Draft(session.draft.original), { cib: session.draft.cib });
+    copy.localNode = await session.findLocalNode();
+    copy.plannedShadow = session.shadow;
     const ok = await runCommand(copy);
     await copy.close();
     if (!ok) return false;

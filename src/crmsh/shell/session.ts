@@ -2,7 +2,7 @@ import type { Connection } from '../../client/connection.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
-import { element, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import type { InputText } from '../../system/input-file.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
 
@@ -71,6 +71,10 @@ export class Session {
   isSingleCommand = false;
   /** The line of a file or pipe at which the current command begins. */
   inputLine: number | undefined;
+  /** For a plan, which has no connection to a node. */
+  localNode: string | undefined;
+  /** For a plan: the shadow CIB of which it has a copy. */
+  plannedShadow: string | undefined;
   #connection: Promise<Connection> | undefined;
 
   constructor(io: ShellIo, options: ShellOptions) {
@@ -155,6 +159,12 @@ export class Session {
     if (reply.ok) return reply.output ?? element('cib');
     this.error(reply.message);
     return undefined;
+  }
+
+  /** Name of the node that the shell is connected to. */
+  async findLocalNode(): Promise<string | undefined> {
+    const reply = await this.request({ kind: 'controller', operation: 'who-am-i' });
+    return reply.ok && reply.output !== undefined ? attribute(reply.output, 'node') : this.localNode;
   }
 
   /** Asks the user a yes-or-no question. Without a terminal the answer is yes with `--force`, otherwise no. */

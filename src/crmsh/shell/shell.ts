@@ -3,9 +3,11 @@ import { quote } from '../../core/crm-language/words.ts';
 import type { Command, InputLine, Level } from './command.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';
+import { findExtraWord } from './operands.ts';
 import type { Session } from './session.ts';
 
-const PLAN_OPTION = /\s--(?:plan|token(?:=|\s+|$)(\S*))(?!\S)/;
+/** The look-ahead skips the inside of quotes. */
+const PLAN_OPTION = /\s--(?:plan|token(?:=|\s+|$)(\S*))(?!\S)(?=(?:[^"'\\]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')*$)/;
 const UP_COMMANDS = ['up', 'back', '..', 'end', 'cd'];
 const QUIT_COMMANDS = ['quit', 'bye', 'exit'];
 
@@ -55,12 +57,7 @@ export class Shell {
   async #execute(words: readonly string[], text: string): Promise<boolean> {
     const [first, ...operands] = words;
     if (first === undefined) return true;
-    // The operands of `cluster run` belong to another program.
-    if (
-      !words.slice(0, 2).includes('run') &&
-      operands.some(word => PLAN_OPTION.exec(` ${word}`)?.index === 0)
-    )
-      return this.#plan(text);
+    if (operands.some(word => PLAN_OPTION.exec(` ${word}`)?.[0] === ` ${word}`)) return this.#plan(text);
     if (operands.length === 0) {
       if (UP_COMMANDS.includes(first)) return this.#goUp();
       if (QUIT_COMMANDS.includes(first)) return this.#quit();
@@ -76,6 +73,8 @@ export class Shell {
 
   /** Executes a command with `--plan` or `--token TOKEN` on a copy of the CIB, together with the uncommitted changes. */
   async #plan(text: string): Promise<boolean> {
+    if (!PLAN_OPTION.test(text))
+      return this.session.error('write --plan or --token at the end, without quotes');
     const { planCommand } = await import('./plan.ts');
     const run = async (copy: Session): Promise<boolean> => {
       const shell = new Shell(copy);
@@ -91,6 +90,16 @@ export class Shell {
     { words, text }: InputLine,
   ): Promise<boolean> {
     if (words.includes('--help') || words.includes('-h')) return this.#printHelp([name]);
+    const extraWord = findExtraWord(command, words.slice(1));
+    if (extraWord !== undefined)
+      return this.session.error(
+        `unexpected word "${extraWord}"; a value with blanks needs quotes. Usage: ${name} ${command.usage}`.trim(),
+      );
+    const level = this.openLevels.at(-1) ?? ROOT;
+    if (this.session.options.plan && !(await import('./plannable.ts')).hasPlan(level, name))
+      return this.session.error(
+        `"${level === ROOT ? name : `${level} ${name}`}" has no plan; nothing was done`,
+      );
     // The name can be abbreviated.
     return command.run(this.session, { words: [name, ...words.slice(1)], text: text.replace(/^\S+/, name) });
   }

@@ -4,6 +4,7 @@ import { findOption, isValidOptionValue } from '../../model/options/registry.ts'
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { type IdIndex, idIndexOf } from '../id-index.ts';
 import { sectionOf } from '../sections.ts';
+import { findUnreadableValues } from './values.ts';
 
 /** A mistake in a configuration that is valid according to the schema. */
 export interface Finding {
@@ -15,7 +16,7 @@ export interface Finding {
 }
 
 /**
- * Checks for invalid option values and roles, constraints on missing resources, and missing fence devices. Only
+ * Checks for invalid option values, roles, dates and durations, constraints on missing resources, and missing fence devices. Only
  * `crm_verify` reports the findings; the cluster accepts such a configuration.
  */
 export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
@@ -23,6 +24,7 @@ export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkFencing(cib),
   ...checkTargetRoles(cib),
   ...checkConstraints(cib),
+  ...checkValues(cib),
 ];
 
 const createFinding = (element: XmlElement, message: string): Finding => {
@@ -49,6 +51,14 @@ function checkOptions(cib: XmlElement): readonly Finding[] {
     return [createFinding(pair, message)];
   });
 }
+
+const checkValues = (cib: XmlElement): readonly Finding[] =>
+  [...walk(sectionOf(cib, 'configuration') ?? cib)].flatMap(element =>
+    findUnreadableValues(element).map(problem => ({
+      ...createFinding(element, `${element.name} ${idOf(element)}: ${problem}`),
+      level: 'warning',
+    })),
+  );
 
 const RESOURCE_ELEMENTS: ReadonlySet<string> = new Set(['primitive', 'group', 'clone', 'master', 'bundle']);
 

@@ -54,6 +54,9 @@ function parseNvpair(cursor: Cursor): XmlElement {
   if (reference !== null) return element('nvpair', { 'id-ref': reference[1], name: reference[2] });
   const withId = /^\$([^:=\s]+):([^=\s]+)=(.*)$/s.exec(word);
   if (withId !== null) return element('nvpair', { id: withId[1], name: withId[2], value: withId[3] });
+  // crmsh reads `$NAME=VALUE` as a pair whose id is its name.
+  const named = /^\$([\w-]+)=(.*)$/s.exec(word);
+  if (named !== null) return element('nvpair', { id: named[1], name: named[1], value: named[2] });
   const nameAndValue = NAME_VALUE.exec(word);
   if (nameAndValue !== null) return element('nvpair', { name: nameAndValue[1], value: nameAndValue[2] });
   if (!/^[\w#][^\s:{}()[\]$"']*$/.test(word)) return cursor.failAtPreviousWord('expected NAME=VALUE');

@@ -150,7 +150,8 @@ export function parseTicket(cursor: Cursor): XmlElement {
 function requireMembers(cursor: Cursor, sets: readonly XmlElement[]): readonly XmlElement[] {
   const count = sets.reduce((sum, set) => sum + set.children.length, 0);
   const isTicket = cursor.statement.words[0]?.text.toLowerCase() === 'rsc_ticket';
-  if (count === 0 || (count < 2 && sets.length < 2 && !isTicket)) {
+  const hasBrackets = cursor.statement.words.some(({ text }) => text === '(' || text === '[');
+  if (count === 0 || (count < 2 && !hasBrackets && !isTicket)) {
     cursor.fail('expected at least two resources');
   }
   return sets;

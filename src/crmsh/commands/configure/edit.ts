@@ -3,6 +3,7 @@ import { addGroupMember, removeGroupMember } from '../../../core/crm-language/gr
 import { type ChangeResult, listObjects, replaceObject } from '../../../core/crm-language/objects.ts';
 import { eraseObjects, removeObjects } from '../../../core/crm-language/remove-objects.ts';
 import { renameObject } from '../../../core/crm-language/rename-object.ts';
+import { parseInterval } from '../../../core/model/interval.ts';
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';
 import type { Command } from '../../shell/command.ts';
@@ -17,7 +18,7 @@ export const EDIT_COMMANDS: Readonly<Record<string, Command>> = {
   delete: {
     usage: '[--force] ID …',
     summary: 'delete objects and the constraints that refer to them',
-    help: `The members of a deleted group or clone are kept.
+    help: `The members of a deleted group or clone are kept, and each of them gets its constraints.
 An active resource is deleted only with --force. The cluster then stops it as a removed resource.`,
     aliases: ['remove', 'rm'],
     run: (session, { words }) => deleteObjects(session, words.slice(1)),
@@ -108,23 +109,26 @@ async function editDraft(
   const result = await change(draft);
   if ('problem' in result) return session.error(result.problem);
   draft.cib = result.cib;
+  for (const note of result.notes ?? []) session.info(note);
+  for (const warning of result.warnings ?? []) session.warn(warning);
   return true;
 }
 
 async function deleteObjects(session: Session, words: readonly string[]): Promise<boolean> {
   const isForced = session.options.force || words.includes('--force') || words.includes('-f');
-  const ids = words.filter(word => !word.startsWith('-'));
+  const ids = words.filter(word => !['--force', '-f', '-F'].includes(word));
   if (ids.length === 0) return session.error('usage: delete [--force] ID …');
   const draft = await openDraft(session);
   if (draft === undefined) return false;
-  const activeResources = isForced ? [] : await findActiveResources(session, ids);
+  const { cib, missingIds, dependents } = removeObjects(draft.cib, ids);
+  // The primitives of a template are deleted with it.
+  const primitiveIds = dependents.filter(({ kind }) => kind === 'primitive').map(({ id }) => id);
+  const activeResources = isForced ? [] : await findActiveResources(session, [...ids, ...primitiveIds]);
   for (const { id, node } of activeResources) {
     session.error(`resource ${id} is active on node ${node}; stop it first or use --force`);
   }
-  if (activeResources.length > 0) return false;
-  const { cib, missingIds, dependents } = removeObjects(draft.cib, ids);
   for (const id of missingIds) session.error(`object ${id} does not exist`);
-  if (missingIds.length > 0) return false;
+  if (activeResources.length > 0 || missingIds.length > 0) return false;
   for (const { kind, id } of dependents) session.info(`also deleted: ${kind} ${id}`);
   draft.cib = cib;
   return true;
@@ -146,13 +150,17 @@ async function changeGroup(session: Session, words: readonly string[]): Promise<
 
 function setValue(session: Session, words: readonly string[]): Promise<boolean> | boolean {
   const [path = '', value] = words;
-  const [id = '', ...names] = path.split('.');
-  const name = names.pop();
-  const operation = names.join('.');
-  if (name === undefined || value === undefined) return session.error(`usage: set ${SET_USAGE}`);
+  if (!path.includes('.') || value === undefined) return session.error(`usage: set ${SET_USAGE}`);
   return editDraft(session, draft => {
-    const object = listObjects(draft.cib).find(candidate => candidate.id === id);
-    if (object === undefined) return { problem: `object ${id} does not exist` };
+    // An id can contain dots.
+    const [object] = listObjects(draft.cib)
+      .filter(({ id }) => path.startsWith(`${id}.`))
+      .sort((left, right) => right.id.length - left.id.length);
+    if (object === undefined) return { problem: `object ${path.split('.')[0]} does not exist` };
+    const { id } = object;
+    const names = path.slice(id.length + 1).split('.');
+    const name = names.pop() ?? '';
+    const operation = names.join('.');
     const element =
       operation === ''
         ? setNamedValue(object.element, name, value)
@@ -185,18 +193,22 @@ function setOperationValue(
 ): XmlElement | undefined {
   const listIndex = primitive.children.findIndex(child => child.name === 'operations');
   const index =
-    primitive.children[listIndex]?.children.findIndex(element => {
-      const [operationName = '', interval = ''] = [
-        attribute(element, 'name'),
-        attribute(element, 'interval'),
-      ];
-      return [operationName, operationName + interval, `${operationName}.${interval}`].includes(operation);
-    }) ?? -1;
+    primitive.children[listIndex]?.children.findIndex(element => isNamedOperation(element, operation)) ?? -1;
   if (index < 0) return undefined;
   return updateElementAt(
     primitive,
     [listIndex, index],
     element => setNamedValue(element, name, value) ?? withAttribute(element, name, value),
+  );
+}
+
+/** `10` and `10s` are the same interval. */
+function isNamedOperation(operation: XmlElement, text: string): boolean {
+  const [name, interval = '0'] = [attribute(operation, 'name'), attribute(operation, 'interval')];
+  if (name === undefined || !text.startsWith(name)) return false;
+  const given = text.slice(name.length).replace(/^\./, '');
+  return (
+    given === '' || given === interval || (parseInterval(given) ?? Number.NaN) === parseInterval(interval)
   );
 }
 

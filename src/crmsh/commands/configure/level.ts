@@ -1,14 +1,6 @@
 import { lookUp } from '../../../core/base/table.ts';
-import type { Draft } from '../../../core/crm-language/draft.ts';
-import {
-  type CrmObject,
-  getMemberIds,
-  isContainer,
-  listObjects,
-} from '../../../core/crm-language/objects.ts';
 import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse-configuration.ts';
-import { redirectConstraints } from '../../../core/crm-language/rename-object.ts';
-import { checkChangedAgents } from '../../agents/check.ts';
+import { checkLoadedAgents } from '../../agents/check.ts';
 import { findDefaultProvider } from '../../agents/installed.ts';
 import type { Command, InputLine, Level } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
@@ -22,6 +14,7 @@ import { STATEMENT_HELP } from './statement-help.ts';
 /** Creates the command for a statement of crm syntax, such as `primitive web apache …`. */
 const createStatementCommand = (keyword: string): Command => ({
   ...(lookUp(STATEMENT_HELP, keyword) ?? { usage: '…', summary: `define a ${keyword}` }),
+  checksOperands: true,
   run: defineObject,
   complete: async (session, words) =>
     (await import('./complete-statement.ts')).completeStatement(session, words),
@@ -30,35 +23,20 @@ const createStatementCommand = (keyword: string): Command => ({
 async function defineObject(session: Session, { text, words }: InputLine): Promise<boolean> {
   const draft = await openDraft(session);
   if (draft === undefined) return false;
-  const before = draft.cib;
-  const earlierIds = new Set(listObjects(draft.cib).map(object => object.id));
   const problems = draft.load(text, 'create', type => findDefaultProvider(session, type));
   if (problems.length > 0) return reportProblems(session, problems);
-  const fitsAgent = await checkChangedAgents(
-    session,
-    { before, after: draft.cib },
-    words[0] === 'xml' ? 'warning' : 'error',
-  );
+  const fitsAgent = await checkLoadedAgents(session, draft, words[0] === 'xml' ? 'warning' : 'error');
   if (!fitsAgent && !(await session.confirm('Accept the statement anyway'))) {
-    draft.cib = before;
+    draft.undoLoad();
     return session.error('nothing was changed; "crm --force" accepts the statement');
   }
-  for (const object of listObjects(draft.cib)) {
-    if (isContainer(object.kind) && !earlierIds.has(object.id)) {
-      moveConstraintsToContainer(session, draft, object);
-    }
+  const adjustment = draft.adjustConstraints();
+  if ('problem' in adjustment) {
+    draft.undoLoad();
+    return session.error(adjustment.problem);
   }
+  for (const note of adjustment.notes) session.info(note);
   return true;
-}
-
-/** Changes the constraints of the members of a new group, clone or bundle so that they refer to the container. */
-function moveConstraintsToContainer(session: Session, draft: Draft, container: CrmObject): void {
-  for (const member of getMemberIds(container)) {
-    const cib = redirectConstraints(draft.cib, { from: member, to: container.id });
-    if (cib === draft.cib) continue;
-    draft.cib = cib;
-    session.info(`the constraints of ${member} now refer to ${container.id}`);
-  }
 }
 
 const ALIASES: Readonly<Record<string, string>> = { master: 'ms', collocation: 'colocation' };
@@ -83,6 +61,7 @@ export const CONFIGURE_LEVEL: Level = {
     ...AGENT_COMMANDS,
     commit: {
       usage: '[force] [--plan | --token TOKEN]',
+      otherWords: ['replace'],
       summary: 'verify the changes and send them to the cluster',
       help: `Only the changes are sent: concurrent changes of other users to other parts are kept.
 With "force", the configuration is committed despite errors. --plan only prints the difference, the actions,

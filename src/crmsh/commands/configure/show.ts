@@ -49,8 +49,8 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
     },
   },
   save: {
-    usage: '[xml] [ID …] FILE',
-    summary: 'write the configuration or some of its objects to a file',
+    usage: '[xml] [ID …] {FILE | -}',
+    summary: 'write the configuration or some of its objects to a file or standard output',
     help: SELECTION_HELP,
     run: (session, { words }) => saveObjects(session, words.slice(1)),
   },
@@ -62,9 +62,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
       if (type !== 'dot' || rest.length > 0) return session.error('usage: graph [dot [FILE]]');
       const draft = await openDraft(session);
       if (draft === undefined) return false;
-      if (file !== undefined) return saveText(session, file, formatGraph(draft.cib));
-      session.write(formatGraph(draft.cib));
-      return true;
+      return saveText(session, file ?? '-', formatGraph(draft.cib));
     },
   },
   'get-property': {
@@ -106,7 +104,8 @@ async function saveObjects(session: Session, words: readonly string[]): Promise<
 
 async function saveText(session: Session, file: string, text: string): Promise<boolean> {
   try {
-    await writeFile(file, text);
+    if (file === '-') session.write(text);
+    else await writeFile(file, text);
     return true;
   } catch (error) {
     return session.error(`${file}: ${(error as Error).message}`);
