@@ -1,6 +1,4 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createSecureContext } from 'node:tls';
 import { connectToCluster, type Environment } from '../client/open.ts';
 import { seconds } from '../core/base/time.ts';
 import type { User } from '../core/messages/client.ts';
@@ -11,7 +9,7 @@ import { findProjectFolder } from '../system/project-folder.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand } from '../tools/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
-import type { Certificate } from '../web/authority.ts';
+import { type CertificateSource, watchCertificateFile } from '../web/certificate-source.ts';
 import { Cluster } from '../web/cluster.ts';
 import { PlannerThread } from '../web/planner-thread.ts';
 import { readAddress, type ServerOptions, startServer } from '../web/server.ts';
@@ -37,7 +35,7 @@ const definition = defineCommand({
     certificate: {
       takes: 'value',
       valueName: 'FILE',
-      help: 'Encrypt connections with this certificate and its private key, both in one PEM file (default: one from the authority of the cluster)',
+      help: 'Encrypt connections with this certificate and its private key, both in one PEM file, which is read again when it changes (default: one from the authority of the cluster)',
     },
     port: { takes: 'value', valueName: 'PORT', help: `Port to listen on (default: ${DEFAULT_PORT}; 0: any)` },
     'plain-port': {
@@ -89,7 +87,7 @@ export const tool: Tool<typeof definition.options> = {
       plainPort: values['plain-port'] === undefined ? undefined : parsePort(values['plain-port']),
       name: values.name,
       pageFolder: values.page ?? join(findProjectFolder(), 'dist/page'),
-      certificate: readCertificate(values.certificate),
+      certificate: await openCertificate(values.certificate),
     }).catch(reportStartError);
     // Without the key, because more users can read the log.
     report.line(`Listening on ${peers.origin}`);
@@ -137,15 +135,13 @@ function parsePort(text: string | undefined): number {
   throw new ToolError('usage', `Invalid port: ${text}`);
 }
 
-function readCertificate(file: string | undefined): Certificate | undefined {
+async function openCertificate(file: string | undefined): Promise<CertificateSource | undefined> {
   if (file === undefined) return undefined;
-  try {
-    const pem = readFileSync(file, 'utf8');
-    createSecureContext({ cert: pem, key: pem });
-    return { cert: pem, key: pem };
-  } catch (error) {
-    throw new ToolError('usage', `Cannot use the certificate ${file}: ${(error as Error).message}`);
-  }
+  const source = watchCertificateFile(file);
+  await source().catch(({ message }: Error) => {
+    throw new ToolError('usage', message);
+  });
+  return source;
 }
 
 function reportStartError(error: Error): never {

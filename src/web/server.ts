@@ -5,12 +5,17 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
-import { hostname, networkInterfaces } from 'node:os';
+import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import type { NodePaths } from '../core/model/node-paths.ts';
 import { createApp, createMonitoringApp } from './app.ts';
-import type { Certificate } from './authority.ts';
+import {
+  type CertificateSource,
+  issueCertificates,
+  listHostNames,
+  renewCertificate,
+} from './certificate-source.ts';
 import { History } from './history.ts';
 import { checkPasswordAt } from './login.ts';
 import { Peers } from './peers.ts';
@@ -27,12 +32,12 @@ export interface ServerOptions {
   /** The host in the address of the page. Default: the address, or the host name for a server on all addresses. */
   readonly name?: string | undefined;
   readonly pageFolder: string;
-  readonly certificate?: Certificate | undefined;
+  /** Default: the authority of the cluster. */
+  readonly certificate?: CertificateSource | undefined;
 }
 
 const LOOPBACK = /^(?:127\.\d+\.\d+\.\d+|::1|localhost)$/;
 const PEER_INTERVAL_MS = 5000;
-const RENEWAL_INTERVAL_MS = 7 * 86_400_000;
 
 /** Rejects if a port is in use. */
 export async function startServer(options: ServerOptions): Promise<Services> {
@@ -89,16 +94,12 @@ async function createTlsServer(
   secret: Buffer,
   name: string,
 ): Promise<Server> {
-  if (certificate !== undefined) return createSecureServer(certificate);
-  const { issueCertificate } = await import('./authority.ts');
-  const listAddresses = () =>
-    Object.values(networkInterfaces()).flatMap(list => list?.map(({ address }) => address) ?? []);
-  const issue = () =>
-    issueCertificate(secret, [...new Set([name, hostname(), 'localhost', ...listAddresses()])]);
-  const first = await issue();
-  writePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority ?? '');
+  const source = certificate ?? issueCertificates(secret, () => [name, ...listHostNames()]);
+  const first = await source();
+  if (first.authority !== undefined)
+    writePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority);
   const server = createSecureServer(first);
-  setInterval(async () => server.setSecureContext(await issue()), RENEWAL_INTERVAL_MS).unref();
+  renewCertificate(server, { source, first, reportProblem: text => process.stderr.write(`${text}\n`) });
   return server;
 }
 
