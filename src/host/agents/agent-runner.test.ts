@@ -188,3 +188,14 @@ test('lsb and service run an init script, whose header becomes its metadata', as
   }
   assert.match(await output(runner.run(1, 'lsb', 'thing', 'meta-data')), /<shortdesc lang="en">A thing</);
 });
+
+test('an agent runs again for its metadata only after its file has changed, or after a failure', async () => {
+  const runner = new RunnerUnderTest();
+  const readMetadata = () => output(runner.run(1, 'ocf', 'Upgraded', 'meta-data'));
+  script('ocf/resource.d/test/Upgraded', 'echo $$; exit 1');
+  assert.notEqual(await readMetadata(), await readMetadata());
+  script('ocf/resource.d/test/Upgraded', 'echo old $$');
+  assert.equal(await readMetadata(), await readMetadata());
+  script('ocf/resource.d/test/Upgraded', 'echo new');
+  assert.equal(await readMetadata(), 'new\n');
+});

@@ -10,6 +10,7 @@ import {
   ocfEnvironment,
 } from './environment.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
+import { MetadataCache } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
 import { type AgentFolders, type ResolvedAgent, resolveAgent } from './resolve.ts';
 import { Systemd } from './systemd.ts';
@@ -47,6 +48,7 @@ export class AgentRunner {
   readonly #processRecords: ProcessRecords | undefined;
   readonly #systemd = new Systemd();
   readonly #running = new Map<EffectId, RunningAction>();
+  readonly #metadata = new MetadataCache();
   readonly #secrets: SecretStore;
 
   constructor(options: AgentRunnerOptions) {
@@ -96,7 +98,7 @@ export class AgentRunner {
         return;
       case 'ocf':
       case 'stonith':
-        this.#start(effect, this.#buildProgram(effect, resolved));
+        this.#startUnlessCached(effect, this.#buildProgram(effect, resolved));
         return;
       case 'lsb':
         if (effect.action === 'meta-data') this.#postOutput(effect, readLsbMetadata(resolved.program));
@@ -145,11 +147,19 @@ export class AgentRunner {
     }
   }
 
-  #start({ effect }: Spawn, program: Program): void {
+  #startUnlessCached(effect: Spawn, program: Program): void {
+    const isMetadata = /^meta-?data$/.test(effect.action) && Object.keys(effect.parameters).length === 0;
+    const cached = isMetadata ? this.#metadata.find(JSON.stringify(effect.agent), program.path) : undefined;
+    if (typeof cached === 'string') this.#postOutput(effect, cached);
+    else this.#start(effect, program, cached);
+  }
+
+  #start({ effect }: Spawn, program: Program, storeOutput?: (stdout: string) => void): void {
     const { post, spawner } = this.#options;
     const handlers: ExitHandlers = {
       exited: result => {
         this.#removeRunning(effect, child.pid);
+        if (result.status === 0) storeOutput?.(result.stdout);
         post({ kind: 'exited', effect, ...result });
       },
       failed: error => {

@@ -111,8 +111,8 @@ export interface LocalState {
   readonly historyRequests: readonly HistoryRequest[];
   /** Orders that cannot start yet. */
   readonly waitingOrders: readonly WaitingOrder[];
-  /** By agent; `none`: the agent has no metadata. */
-  readonly reloadRules: ReadonlyMap<string, ReloadRules | 'requested' | 'none'>;
+  /** By agent, from its latest metadata. */
+  readonly reloadRules: ReadonlyMap<string, ReloadRules>;
   /** Agents whose metadata was requested from the executor, by request number. */
   readonly metadataRequests: ReadonlyMap<number, string>;
   readonly lastLoadCheck: LoadCheck | undefined;

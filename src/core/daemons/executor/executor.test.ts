@@ -257,7 +257,7 @@ test('a call of the fencer is not repeated, and neither is a monitor of a fence 
   assert.deepEqual(bench.takeLog(), log);
 });
 
-test('one run of the agent answers all requests for its metadata', () => {
+test('one run of the agent answers the pending requests for its metadata, and a later request runs it again', () => {
   const bench = new ExecutorBench();
   const requestMetadata = (request: number) =>
     bench.request({
@@ -270,7 +270,12 @@ test('one run of the agent answers all requests for its metadata', () => {
   requestMetadata(2);
   bench.exit(1, 0);
   requestMetadata(3);
-  assert.deepEqual(bench.takeLog(), ['spawn 1 fence_x metadata', 'metadata', 'metadata', 'metadata']);
+  assert.deepEqual(bench.takeLog(), [
+    'spawn 1 fence_x metadata',
+    'metadata',
+    'metadata',
+    'spawn 2 fence_x metadata',
+  ]);
 });
 
 test('the list contains the action with the present parameters of each resource until it is cleared', () => {

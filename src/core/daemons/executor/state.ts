@@ -15,8 +15,11 @@ export interface ExecutorState {
   readonly resourceActions: ReadonlyMap<string, ExecutorAction>;
   /** For each resource that may be active, the action that started it; see `active-resources.ts`. */
   readonly activeResources: ReadonlyMap<string, ExecutorAction>;
-  /** By agent key, see `formatAgentKey`. */
-  readonly metadata: ReadonlyMap<string, CachedMetadata>;
+  /** Requests that wait for a running agent, by agent key: see `formatAgentKey`. */
+  readonly metadataRequests: ReadonlyMap<
+    string,
+    readonly { readonly asker: ExecutorClient; readonly request: number }[]
+  >;
   readonly waitingAlerts: readonly AlertCall[];
   /** Alerts that were not accepted since the last one that was. */
   readonly droppedAlerts: number;
@@ -84,12 +87,6 @@ export interface Ending {
   readonly signal: 'TERM' | 'KILL';
 }
 
-export interface CachedMetadata {
-  readonly xml?: string;
-  readonly fetchedAt?: Instant;
-  readonly pendingRequests: readonly { readonly asker: ExecutorClient; readonly request: number }[];
-}
-
 export const INITIAL_STATE: ExecutorState = {
   connected: false,
   nextEffect: 1,
@@ -99,7 +96,7 @@ export const INITIAL_STATE: ExecutorState = {
   unacknowledged: [],
   resourceActions: new Map(),
   activeResources: new Map(),
-  metadata: new Map(),
+  metadataRequests: new Map(),
   waitingAlerts: [],
   droppedAlerts: 0,
   lastAlert: 0,

@@ -17,24 +17,21 @@ import { writeResourceHistory } from './history-writes.ts';
 const formatAgent = ({ standard, provider = '', type }: ExecutorAction['agent']): string =>
   `${standard}:${provider}:${type}`;
 
-/** Requests the metadata of an OCF agent when it starts a resource for the first time. */
+/** Requests the metadata of an OCF agent when it starts a resource: the agent may have been upgraded. */
 export function requestMetadata(turn: Turn, { agent, call }: ExecutorAction): void {
-  const { reloadRules, metadataRequests } = turn.state.local;
+  const { metadataRequests } = turn.state.local;
   const agentName = formatAgent(agent);
-  if (agent.standard !== 'ocf' || reloadRules.has(agentName)) return;
-  updateLocal(turn, {
-    reloadRules: new Map(reloadRules).set(agentName, 'requested'),
-    metadataRequests: new Map(metadataRequests).set(call, agentName),
-  });
+  if (agent.standard !== 'ocf' || [...metadataRequests.values()].includes(agentName)) return;
+  updateLocal(turn, { metadataRequests: new Map(metadataRequests).set(call, agentName) });
   sendToExecutor(turn, { kind: 'metadata', asker: 'controller', request: call, agent });
 }
 
-export function reloadRulesOf(turn: Turn, agent: ExecutorAction['agent']): ReloadRules | undefined {
-  const rules = turn.state.local.reloadRules.get(formatAgent(agent));
-  return typeof rules === 'object' ? rules : undefined;
-}
+export const reloadRulesOf = (turn: Turn, agent: ExecutorAction['agent']): ReloadRules | undefined =>
+  turn.state.local.reloadRules.get(formatAgent(agent));
 
-/** Adds the missing digests to the records of starts that ended before the metadata arrived. */
+const NO_RULES: ReloadRules = { private: [] };
+
+/** Corrects the digests in the records of starts that ended before new metadata arrived. */
 export function handleMetadata(
   turn: Turn,
   reply: Extract<ExecutorReply, { readonly kind: 'metadata' }>,
@@ -44,9 +41,11 @@ export function handleMetadata(
   const agentName = metadataRequests.get(reply.request);
   if (agentName === undefined) return;
   metadataRequests.delete(reply.request);
-  const rules = reply.xml === undefined ? 'none' : parseReloadRules(reply.xml);
-  updateLocal(turn, { metadataRequests, reloadRules: new Map(reloadRules).set(agentName, rules) });
-  if (rules === 'none' || (rules.restart === undefined && rules.private.length === 0)) return;
+  const oldRules = reloadRules.get(agentName) ?? NO_RULES;
+  const rules = reply.xml === undefined ? oldRules : parseReloadRules(reply.xml);
+  updateLocal(turn, { metadataRequests });
+  if (JSON.stringify(rules) === JSON.stringify(oldRules)) return;
+  updateLocal(turn, { reloadRules: new Map(reloadRules).set(agentName, rules) });
   for (const [resource, { agent, records }] of turn.state.local.history ?? []) {
     if (formatAgent({ ...agent, standard: agent.class }) !== agentName) continue;
     const record = records.get(lastRecordId(resource));
@@ -93,7 +92,7 @@ function rewriteStartRecord(turn: Turn, record: OperationRecord, digests: StartD
  */
 function parseReloadRules(metadata: string): ReloadRules {
   const document = parseXml(metadata);
-  if (!document.ok) return { private: [] };
+  if (!document.ok) return NO_RULES;
   const parameters = childrenOf(document.root, 'parameters', 'parameter');
   const actions = new Set(
     childrenOf(document.root, 'actions', 'action').map(action => attribute(action, 'name')),
