@@ -43,9 +43,9 @@ async function checkLogin(credentials: Credentials): Promise<LoginReply> {
   const problem = findLoginProblem(SERVICE, credentials);
   if (problem !== undefined) return { ok: false, message: problem };
   const { user } = credentials;
-  if (user === 'root')
-    return { ok: false, message: 'root cannot log in: use a member of the group haclient' };
   const account = libc().findAccount(user);
+  if (account?.uid === 0)
+    return { ok: false, message: 'root cannot log in: use a member of the group haclient' };
   const groups = account === undefined ? [] : await readGroups(user, account.gid);
   return groups.includes('haclient')
     ? { ok: true, groups }

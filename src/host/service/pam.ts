@@ -3,7 +3,8 @@ import koffi from 'koffi';
 
 const PROMPT_HIDDEN = 1;
 const PROMPT_VISIBLE = 2;
-const POINTER_BYTES = 8;
+/** Debian's rules have `nullok`: without this flag, an account without a password accepts any. */
+const DISALLOW_NULL_AUTHTOK = 1;
 
 function load() {
   const pam = koffi.load('libpam.so.0');
@@ -38,12 +39,14 @@ export interface Credentials {
 
 /** Returns why the login is refused, or nothing. `service` is the name of the file in `/etc/pam.d`. */
 export function findLoginProblem(service: string, { user, password }: Credentials): string | undefined {
+  // PAM would check only the part before a zero byte. A directory service can take an empty password for an anonymous login.
+  if (`${user}${password}`.includes('\0') || user === '' || password === '') return 'Authentication failure';
   const pam = load();
   const answerPrompts = (count: number, messages: unknown, responses: unknown): number => {
     const size = koffi.sizeof(pam.response);
     const answers: unknown = pam.calloc(count, size);
     for (let index = 0; index < count; index += 1) {
-      const pointer: unknown = koffi.decode(messages, index * POINTER_BYTES, 'void *');
+      const pointer: unknown = koffi.decode(messages, index * koffi.sizeof('void *'), 'void *');
       const { style } = koffi.decode(pointer, pam.message) as { readonly style: number };
       if (style !== PROMPT_HIDDEN && style !== PROMPT_VISIBLE) continue;
       const text: unknown = pam.strdup(style === PROMPT_HIDDEN ? password : user);
@@ -55,8 +58,8 @@ export function findLoginProblem(service: string, { user, password }: Credential
   const talk = koffi.register(answerPrompts, pam.talk);
   const handle: unknown[] = [null];
   let status: number = pam.start(service, user, { talk, data: null }, handle);
-  if (status === 0) status = pam.authenticate(handle[0], 0);
-  if (status === 0) status = pam.checkAccount(handle[0], 0);
+  if (status === 0) status = pam.authenticate(handle[0], DISALLOW_NULL_AUTHTOK);
+  if (status === 0) status = pam.checkAccount(handle[0], DISALLOW_NULL_AUTHTOK);
   const problem = status === 0 ? undefined : (pam.describe(handle[0], status) as string);
   pam.end(handle[0], status);
   koffi.unregister(talk);
