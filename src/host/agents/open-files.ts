@@ -3,8 +3,8 @@
  * administrator has set: `select` fails with more than 1024 descriptors, and some programs close all possible ones.
  */
 import { libc } from '../service/libc.ts';
+import { linuxNumbers } from '../service/linux-numbers.ts';
 
-const RLIMIT_NOFILE = 7;
 const USUAL_LIMIT = 1024n;
 
 /** `bin/launch` has saved the limit before the start of Node.js. */
@@ -16,6 +16,7 @@ function readInitialLimit(): bigint {
 /** Processes that `start` creates inherit the initial limit. This process keeps the higher one for its pipes. */
 export function withInitialFileLimit<Result>(start: () => Result): Result {
   const { getrlimit, setrlimit } = libc();
+  const { RLIMIT_NOFILE } = linuxNumbers();
   const limits = new BigUint64Array(2);
   if (getrlimit(RLIMIT_NOFILE, limits) !== 0) return start();
   setrlimit(RLIMIT_NOFILE, limits.with(0, readInitialLimit()));

@@ -7,13 +7,10 @@ import { closeSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import koffi from 'koffi';
+import { linuxNumbers } from '../service/linux-numbers.ts';
 import type { Child, Program } from './agent-process.ts';
 import { withInitialFileLimit } from './open-files.ts';
 
-const O_CLOEXEC = 0o2000000;
-const O_RDONLY = 0;
-const WNOHANG = 1;
-const SPAWN_FLAGS = { defaultSignals: 0x04, signalMask: 0x08, newSession: 0x80 };
 const SIGNAL_SET_BYTES = 128;
 /** More than `posix_spawnattr_t` and `posix_spawn_file_actions_t` need. */
 const STRUCTURE_BYTES = 512;
@@ -21,11 +18,11 @@ const STRUCTURE_BYTES = 512;
 function load() {
   const library = koffi.load('libc.so.6');
   const attributes = Buffer.alloc(STRUCTURE_BYTES);
-  const { defaultSignals, signalMask, newSession } = SPAWN_FLAGS;
+  const { POSIX_SPAWN_SETSIGDEF, POSIX_SPAWN_SETSIGMASK, POSIX_SPAWN_SETSID } = linuxNumbers();
   library.func('int posix_spawnattr_init(void *)')(attributes);
   library.func('int posix_spawnattr_setflags(void *, short)')(
     attributes,
-    defaultSignals | signalMask | newSession,
+    POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSID,
   );
   library.func('int posix_spawnattr_setsigdefault(void *, void *)')(
     attributes,
@@ -99,7 +96,7 @@ export class PosixSpawner {
   #reapChildren(): void {
     for (const [pid, child] of this.#children) {
       const status: [number] = [0];
-      if (this.#library?.waitpid(pid, status, WNOHANG) !== pid) continue;
+      if (this.#library?.waitpid(pid, status, linuxNumbers().WNOHANG) !== pid) continue;
       this.#children.delete(pid);
       const signal = status[0] & 0x7f;
       if (signal === 0) child.emit('exit', status[0] >> 8, null);
@@ -113,7 +110,7 @@ const findSignalName = (signal: number): string | undefined =>
 
 function openPipe(library: Library, stream: number): Pipe | undefined {
   const ends: [reading: number, writing: number] = [0, 0];
-  if (library.pipe(ends, O_CLOEXEC) !== 0) return undefined;
+  if (library.pipe(ends, linuxNumbers().O_CLOEXEC) !== 0) return undefined;
   const [reading, writing] = ends;
   return stream === 0
     ? { stream, childEnd: reading, parentEnd: writing }
@@ -128,7 +125,7 @@ function spawnProgram(library: Library, program: Program, pipes: readonly Pipe[]
   library.createActions(actions);
   const errors: readonly number[] = [
     library.addChdir(actions, '/'),
-    library.addOpen(actions, 0, '/dev/null', O_RDONLY, 0),
+    library.addOpen(actions, 0, '/dev/null', linuxNumbers().O_RDONLY, 0),
     ...pipes.map(({ childEnd, stream }) => library.addDup(actions, childEnd, stream)),
     library.addCloseFrom(actions, 3),
   ];

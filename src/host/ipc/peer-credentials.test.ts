@@ -2,11 +2,14 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ExecutorListener } from '../executor/executor-listener.ts';
+import { linuxNumbers } from '../service/linux-numbers.ts';
 import { ClientListener } from './client-listener.ts';
+import { authenticate } from './peer-credentials.ts';
 
 /**
  * Client process: connects to the socket in its first argument, sends a request, and prints `answered`, `disconnected`
@@ -97,3 +100,22 @@ test('other accounts cannot connect to the executor', requiresRoot, () =>
     }
   }),
 );
+
+test('a socket option that returns something else than credentials is an error, not root', () =>
+  withSocket(async path => {
+    const numbers = linuxNumbers();
+    const { SO_PEERCRED } = numbers;
+    const server = createServer().listen(path);
+    const client = connect(path);
+    const [socket] = await once(server, 'connection');
+    try {
+      assert.equal((await authenticate(socket, 'clients')).pid, process.pid);
+      // SO_ERROR, whose result is four zero bytes.
+      numbers.SO_PEERCRED = 4;
+      await assert.rejects(authenticate(socket, 'clients'), /SO_PEERCRED/);
+    } finally {
+      numbers.SO_PEERCRED = SO_PEERCRED;
+      client.destroy();
+      server.close();
+    }
+  }));

@@ -6,11 +6,10 @@ import type { Socket } from 'node:net';
 import type { default as Koffi } from 'koffi';
 import { assert } from '../../core/base/assert.ts';
 import type { ClientIdentity } from '../../core/messages/client.ts';
+import { linuxNumbers } from '../service/linux-numbers.ts';
 
-const SOL_SOCKET = 1;
-const SO_PEERCRED = 17;
 const CREDENTIAL_BYTES = 12;
-const MAX_GROUPS = 256;
+const USUAL_GROUP_COUNT = 256;
 
 interface Credentials {
   readonly pid: number;
@@ -49,13 +48,12 @@ function loadAccountFunctions(
   return {
     userOf: uid => readName(getpwuid(uid)),
     groupsOf: (user, gid) => {
-      const ids = Buffer.alloc(MAX_GROUPS * 4);
-      const count = [MAX_GROUPS];
-      getgrouplist(user, gid, ids, count);
-      const groupIds = Array.from({ length: Math.min(count[0] ?? 0, MAX_GROUPS) }, (_, index) =>
-        ids.readUInt32LE(index * 4),
-      );
-      return groupIds.flatMap(id => readName(getgrgid(id)) ?? []);
+      let ids = new Uint32Array(USUAL_GROUP_COUNT);
+      const count: [number] = [ids.length];
+      // The call fails if the user has more groups, and sets their number. A missing group can be one that an ACL restricts.
+      while (getgrouplist(user, gid, ids, count) < 0 && count[0] > ids.length)
+        ids = new Uint32Array(count[0]);
+      return [...ids.subarray(0, count[0])].flatMap(id => readName(getgrgid(id)) ?? []);
     },
   };
 }
@@ -100,8 +98,10 @@ function readCredentials(socket: Socket, getsockopt: Libc['getsockopt']): Creden
   const fd = fileDescriptorOf(socket);
   const value = Buffer.alloc(CREDENTIAL_BYTES);
   const length = [CREDENTIAL_BYTES];
+  const { SOL_SOCKET, SO_PEERCRED } = linuxNumbers();
   const failed = getsockopt(fd, SOL_SOCKET, SO_PEERCRED, value, length);
-  assert(failed === 0, 'getsockopt(SO_PEERCRED) failed');
+  // The rest of a shorter result would be zero, which is root.
+  assert(failed === 0 && length[0] === CREDENTIAL_BYTES, 'getsockopt(SO_PEERCRED) returns the credentials');
   return { pid: value.readInt32LE(0), uid: value.readUInt32LE(4), gid: value.readUInt32LE(8) };
 }
 

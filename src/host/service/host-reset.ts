@@ -4,15 +4,16 @@
  */
 import { constants, openSync, writeSync } from 'node:fs';
 import { libc } from './libc.ts';
+import { linuxNumbers } from './linux-numbers.ts';
 
 const SYSRQ_FILE = '/proc/sysrq-trigger';
 
 /** For each action the key for the kernel, and the command for `reboot(2)`. */
 const ACTIONS = {
-  reboot: { key: 'b', command: 0x1234567 },
-  off: { key: 'o', command: 0x4321fedc },
+  reboot: { key: 'b', command: 'RB_AUTOBOOT' },
+  off: { key: 'o', command: 'RB_POWER_OFF' },
   /** Crashes the kernel, so that it writes a dump if it is configured to. */
-  crash: { key: 'c', command: 0x1234567 },
+  crash: { key: 'c', command: 'RB_AUTOBOOT' },
 } as const;
 
 type ResetAction = keyof typeof ACTIONS;
@@ -34,12 +35,16 @@ export function parseResetOptions(text: string | undefined): ResetOptions {
 export function prepareHostReset({ action, sync }: ResetOptions): () => void {
   const { key, command } = ACTIONS[action];
   const { sync: syncDisks, reboot } = libc();
+  const commandNumber = linuxNumbers()[command];
   const descriptor = openSysrqFile();
   return () => {
     if (sync) syncDisks();
-    if (descriptor !== undefined) writeSync(descriptor, key);
-    // Containers have no such file, or one without effect.
-    reboot(command);
+    try {
+      if (descriptor !== undefined) writeSync(descriptor, key);
+    } finally {
+      // Containers have no such file, or one without effect.
+      reboot(commandNumber);
+    }
   };
 }
 

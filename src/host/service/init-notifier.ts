@@ -3,12 +3,7 @@
  * status`. Does nothing under other init systems.
  */
 import { libc } from './libc.ts';
-
-const AF_UNIX = 1;
-const SOCK_DGRAM = 2;
-const SOCK_CLOEXEC = 0x80000;
-const MSG_DONTWAIT = 0x40;
-const MSG_NOSIGNAL = 0x4000;
+import { linuxNumbers } from './linux-numbers.ts';
 
 /** Signs of life are sent at this part of the interval after which systemd kills the daemon. */
 const WATCHDOG_FRACTION = 0.3;
@@ -41,12 +36,14 @@ export class InitNotifier {
 
   #send(text: string): void {
     if (this.#descriptor === undefined) return;
+    const { MSG_DONTWAIT, MSG_NOSIGNAL } = linuxNumbers();
     libc().send(this.#descriptor, text, Buffer.byteLength(text), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
 }
 
 function connectSocket(path: string): number | undefined {
   const { socket, connect } = libc();
+  const { AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC } = linuxNumbers();
   const descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   // An abstract socket has an @ for the first byte, which is zero.
   const name = Buffer.from(path.replace(/^@/, '\0'));

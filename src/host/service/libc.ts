@@ -17,10 +17,10 @@ function load() {
       const pointer: unknown = getpwnam(user);
       return pointer === null ? undefined : (koffi.decode(pointer, passwd) as Account);
     },
-    prctl: library.func(
-      'int prctl(int option, unsigned long value, unsigned long, unsigned long, unsigned long)',
-    ),
+    /** Variadic: PowerPC passes the parameters of such functions in another way. */
+    prctl: library.func('int prctl(int option, ...)'),
     initgroups: library.func('int initgroups(const char *user, uint32_t group)'),
+    capget: library.func('int capget(void *header, void *data)'),
     capset: library.func('int capset(void *header, void *data)'),
     getrlimit: library.func('int getrlimit(int resource, void *limits)'),
     setrlimit: library.func('int setrlimit(int resource, const void *limits)'),

@@ -5,6 +5,7 @@
 import { chmodSync, chownSync, lchownSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { libc } from './libc.ts';
+import { linuxNumbers } from './linux-numbers.ts';
 
 const CLUSTER_USER = 'hacluster';
 const CLUSTER_GROUP = 'haclient';
@@ -43,24 +44,26 @@ export function takeOverFiles(folder: string, { uid, gid }: ClusterAccount): voi
   }
 }
 
-const PR_SET_KEEPCAPS = 8;
-const CAPABILITY_VERSION_3 = 0x20080522;
-const CAP_KILL = 5;
-const CAP_SYS_BOOT = 22;
-
-/** Continues as the cluster's user. Only the permissions to restart the host and to kill a hanging executor are kept. */
+/**
+ * Continues as the cluster's user. Only the permissions to restart the host and to kill a hanging executor are kept. Throws
+ * if others would remain.
+ */
 export function dropPrivileges({ gid }: ClusterAccount): void {
-  const { prctl, initgroups, capset } = libc();
-  prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0);
-  initgroups(CLUSTER_USER, gid);
+  const { prctl, initgroups, capget, capset } = libc();
+  const { PR_SET_KEEPCAPS, _LINUX_CAPABILITY_VERSION_3, CAP_KILL, CAP_SYS_BOOT } = linuxNumbers();
+  checkCall('prctl', prctl(PR_SET_KEEPCAPS, 'unsigned long', 1));
+  checkCall('initgroups', initgroups(CLUSTER_USER, gid));
   process.setgid?.(gid);
   process.setuid?.(CLUSTER_USER);
-  const header = Buffer.alloc(8);
-  header.writeUInt32LE(CAPABILITY_VERSION_3);
+  const header = Uint32Array.of(_LINUX_CAPABILITY_VERSION_3, 0);
   // Effective, permitted and inheritable capabilities 0 to 31, then 32 to 63.
-  const sets = Buffer.alloc(24);
-  const capabilities = (1 << CAP_KILL) | (1 << CAP_SYS_BOOT);
-  sets.writeUInt32LE(capabilities, 0);
-  sets.writeUInt32LE(capabilities, 4);
-  capset(header, sets);
+  const sets = new Uint32Array(6);
+  checkCall('capget', capget(header, sets));
+  // In a container, root may lack some. A request for one of these would fail, and leave all others permitted.
+  const kept = (sets[1] ?? 0) & ((1 << CAP_KILL) | (1 << CAP_SYS_BOOT));
+  checkCall('capset', capset(header, Uint32Array.of(kept, kept, 0, 0, 0, 0)));
+}
+
+function checkCall(name: string, result: number): void {
+  if (result !== 0) throw new Error(`cannot continue as the user ${CLUSTER_USER}: ${name} has failed`);
 }

@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { libc } from './libc.ts';
+import { linuxNumbers } from './linux-numbers.ts';
 
 const INTERVAL_MS = 30_000;
 const MIN_GROWTH_BYTES = 10 * 1024 * 1024;
-const MADV_DONTNEED = 4;
 
 /** Checks regularly whether the process has grown. */
 export function releaseMemoryWhenGrown(): void {
@@ -24,7 +24,7 @@ export function releaseMemory(): void {
   const { madvise, malloc_trim: trimHeap } = libc();
   trimHeap(0);
   const regions = findProgramRegions(readFileSync('/proc/self/smaps', 'utf8'), process.execPath);
-  for (const { start, end } of regions) madvise(start, end - start, MADV_DONTNEED);
+  for (const { start, end } of regions) madvise(start, end - start, linuxNumbers().MADV_DONTNEED);
 }
 
 interface Region {

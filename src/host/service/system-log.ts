@@ -7,6 +7,7 @@ import { parseBoolean } from '../../core/model/boolean.ts';
 import { type HostOptionName, readHostOption } from '../../core/model/options/registry.ts';
 import { formatLine, Log, type LogEntry, type LogOutput } from '../log.ts';
 import { libc } from './libc.ts';
+import { linuxNumbers } from './linux-numbers.ts';
 import type { ClusterAccount } from './privileges.ts';
 
 export interface SystemLogOptions {
@@ -64,11 +65,9 @@ const PRIORITY_LEVELS: Readonly<Record<string, LogLevel>> = {
   debug: 'debug',
 };
 
-const LOG_PID = 1;
-
 function openSyslog(daemon: string, facility: number): LogOutput['write'] {
   const { openlog, syslog } = libc();
-  openlog(daemon, LOG_PID, facility << 3);
+  openlog(daemon, linuxNumbers().LOG_PID, facility << 3);
   return ({ level, text, fields }: LogEntry) => {
     const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
     syslog(PRIORITIES[level], '%s', 'str', `${text}${details.join('')}`);

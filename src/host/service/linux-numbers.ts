@@ -1,0 +1,47 @@
+/**
+ * The numbers of Linux and glibc that native calls need. Some differ between processors: `linux-numbers.test.ts` compares all
+ * with the headers of each known processor. All known processors are little-endian, with pointers and `long` of 64 bits.
+ */
+import { lookUp } from '../../core/base/table.ts';
+
+const COMMON_NUMBERS = {
+  AF_UNIX: 1,
+  CAP_KILL: 5,
+  CAP_SYS_BOOT: 22,
+  _LINUX_CAPABILITY_VERSION_3: 0x20080522,
+  LOG_PID: 1,
+  MADV_DONTNEED: 4,
+  MSG_DONTWAIT: 0x40,
+  MSG_NOSIGNAL: 0x4000,
+  O_CLOEXEC: 0x80000,
+  O_RDONLY: 0,
+  POSIX_SPAWN_SETSID: 0x80,
+  POSIX_SPAWN_SETSIGDEF: 0x04,
+  POSIX_SPAWN_SETSIGMASK: 0x08,
+  PR_SET_KEEPCAPS: 8,
+  RB_AUTOBOOT: 0x1234567,
+  RB_POWER_OFF: 0x4321fedc,
+  RLIMIT_NOFILE: 7,
+  SO_PEERCRED: 17,
+  SOCK_CLOEXEC: 0x80000,
+  SOCK_DGRAM: 2,
+  SOL_SOCKET: 1,
+  WNOHANG: 1,
+};
+
+type LinuxNumbers = Readonly<typeof COMMON_NUMBERS>;
+
+/** By the name of the processor in Node.js. */
+export const NUMBERS_BY_PROCESSOR: Readonly<Record<string, LinuxNumbers>> = {
+  x64: COMMON_NUMBERS,
+  arm64: COMMON_NUMBERS,
+  ppc64: { ...COMMON_NUMBERS, SO_PEERCRED: 21 },
+};
+
+/** Throws on other processors: a wrong number can make a call succeed with another meaning. */
+export function linuxNumbers(): LinuxNumbers {
+  const numbers = process.platform === 'linux' ? lookUp(NUMBERS_BY_PROCESSOR, process.arch) : undefined;
+  if (numbers !== undefined) return numbers;
+  const known = Object.keys(NUMBERS_BY_PROCESSOR).join(', ');
+  throw new Error(`${process.platform} on ${process.arch} is not supported, only Linux on ${known}`);
+}
