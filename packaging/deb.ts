@@ -1,37 +1,44 @@
 /** Builds the package for Debian and its relatives. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
-import { listFiles } from './file-list.ts';
+import { DOCUMENT_FOLDER, listFiles, type PackageFile, PROGRAM_FOLDER } from './file-list.ts';
+import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION } from './platforms.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
 
-/** Names of processors in Node.js and in Debian. */
-const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64', arm64: 'arm64' };
-
 const DEPENDENCIES = [
-  'corosync (>= 3)',
-  'libcfg7',
-  'libcmap4',
-  'libcpg4',
-  'libquorum5',
-  'libc6 (>= 2.28)',
-  'libgcc-s1',
-  'libstdc++6',
+  `corosync (>= ${MINIMUM_VERSIONS.corosync})`,
+  `systemd (>= ${MINIMUM_VERSIONS.systemd})`,
+  'dbus | dbus-system-bus',
+  ...Object.values(LIBRARIES),
+  // The files that our PAM rules include.
+  'libpam-runtime',
+  // /bin/kill, for `systemctl reload`.
+  'procps',
   // The accounts, the folders, the settings in /etc/default, and the schemas that crmsh and pcs read.
   'pacemaker-common',
 ];
 
-const CONTROL = ({ version }: PackageOptions): string => `Package: pacemaker-ts
+const PROVIDED = ['pacemaker', 'pacemaker-cli-utils'].flatMap(name =>
+  [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} (= ${version})`),
+);
+
+const CONTROL = (
+  { version, processor, maintainer }: PackageOptions,
+  size: number,
+): string => `Package: pacemaker-ts
 Version: ${version}
-Architecture: ${ARCHITECTURES[process.arch] ?? process.arch}
-Maintainer: pacemaker-ts <root@localhost>
+Architecture: ${processor.deb}
+Maintainer: ${maintainer}
+Installed-Size: ${Math.ceil(size / 1024)}
 Section: admin
 Priority: optional
-Pre-Depends: init-system-helpers
 Depends: ${DEPENDENCIES.join(', ')}
 Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
-Provides: pacemaker (= ${PACEMAKER_VERSION}), pacemaker-cli-utils (= ${PACEMAKER_VERSION})
+Provides: ${PROVIDED.join(', ')}
 Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
 Replaces: pacemaker, pacemaker-cli-utils
 Description: cluster resource manager for highly available services
@@ -40,30 +47,62 @@ Description: cluster resource manager for highly available services
  configuration, agents and command-line tools.
 `;
 
+const CHANGELOG = ({
+  version,
+  maintainer,
+  date,
+}: PackageOptions): string => `pacemaker-ts (${version}) stable; urgency=medium
+
+  * See CHANGELOG.md in this folder.
+
+ -- ${maintainer}  ${date.toUTCString().replace('GMT', '+0000')}
+`;
+
+const listDebianFiles = (options: PackageOptions): readonly PackageFile[] => [
+  { target: `${DOCUMENT_FOLDER}/changelog.gz`, content: gzipSync(CHANGELOG(options), { level: 9 }) },
+  {
+    target: '/usr/share/lintian/overrides/pacemaker-ts',
+    source: join(import.meta.dirname, 'lintian-overrides'),
+  },
+  // See deb/postinst.
+  {
+    target: `${PROGRAM_FOLDER}/pacemaker.service`,
+    source: join(import.meta.dirname, 'systemd/pacemaker.service'),
+  },
+];
+
 /** Returns the path of the package. */
 export async function buildDeb(options: PackageOptions): Promise<string> {
-  const { outputFolder, stagingFolder, version, compression } = options;
+  const { outputFolder, stagingFolder, version, compression, processor } = options;
   const root = join(stagingFolder, 'deb');
-  const files = await listFiles({
-    systemdUnits: '/lib/systemd/system',
-    daemons: '/usr/lib/pacemaker',
+  const hostFolders = {
+    daemons: ['/usr/lib/pacemaker'],
     pamRules: ['@include common-auth', '@include common-account'],
-  });
+  };
+  const files = [...(await listFiles(hostFolders)), ...listDebianFiles(options)];
   stageFiles(files, root);
-  const control = join(root, 'DEBIAN');
-  mkdirSync(control);
-  writeFileSync(join(control, 'control'), CONTROL(options));
-  const configuration = files.map(({ target }) => target).filter(target => target.startsWith('/etc/'));
-  writeFileSync(join(control, 'conffiles'), configuration.map(target => `${target}\n`).join(''));
-  const scripts = join(import.meta.dirname, 'deb');
-  for (const name of readdirSync(scripts)) cpSync(join(scripts, name), join(control, name));
-  const path = join(
-    outputFolder,
-    `pacemaker-ts_${version}_${ARCHITECTURES[process.arch] ?? process.arch}.deb`,
-  );
+  writeControlFiles(root, files, options);
+  const path = join(outputFolder, `pacemaker-ts_${version}_${processor.deb}.deb`);
   const compressor = compression === 'fast' ? ['-Zzstd', '-z1'] : ['-Zxz'];
   execFileSync('dpkg-deb', ['--root-owner-group', ...compressor, '--build', root, path], {
     stdio: 'inherit',
   });
   return path;
+}
+
+function writeControlFiles(root: string, files: readonly PackageFile[], options: PackageOptions): void {
+  const folder = join(root, 'DEBIAN');
+  const writeLines = (name: string, lines: readonly string[]) =>
+    writeFileSync(join(folder, name), `${lines.join('\n')}\n`);
+  const targets = files.filter(file => !('link' in file)).map(({ target }) => target);
+  const isConfiguration = (target: string): boolean => target.startsWith('/etc/');
+  const formatSum = (target: string): string =>
+    `${hash('md5', readFileSync(join(root, target)))}  ${target.slice(1)}`;
+  mkdirSync(folder);
+  const size = targets.reduce((sum, target) => sum + statSync(join(root, target)).size, 0);
+  writeFileSync(join(folder, 'control'), CONTROL(options, size));
+  writeLines('conffiles', targets.filter(isConfiguration));
+  writeLines('md5sums', targets.filter(target => !isConfiguration(target)).map(formatSum));
+  const scripts = join(import.meta.dirname, 'deb');
+  for (const name of readdirSync(scripts)) cpSync(join(scripts, name), join(folder, name));
 }

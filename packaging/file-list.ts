@@ -1,16 +1,19 @@
 /** The installed files, for all package formats. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { pathsOf } from '../src/core/model/node-paths.ts';
 import { COMMANDS_IN_PACEMAKERD } from '../src/programs/run-tool.ts';
 import { COMMAND_CLIENT, compileCommandClient } from './command-client.ts';
+import { COPYRIGHT, formatOtherLicences } from './licences.ts';
 import { listDocumentation } from './manual/documentation.ts';
 import { formatSettingsFile, LOG_ROTATION } from './settings-file.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 
 /** Folder of the programs on the host, with the same layout as the project's folder. */
-const PROGRAM_FOLDER = '/usr/lib/pacemaker-ts';
+export const PROGRAM_FOLDER = '/usr/lib/pacemaker-ts';
+export const DOCUMENT_FOLDER = '/usr/share/doc/pacemaker-ts';
+const UNIT_FOLDER = '/usr/lib/systemd/system';
 
 /** An installed file: a copy of `source`, a new file with `content`, or a symbolic link to `link`. */
 export type PackageFile = { readonly target: string; readonly mode?: number } & (
@@ -21,9 +24,8 @@ export type PackageFile = { readonly target: string; readonly mode?: number } & 
 
 /** Folders that differ between distributions. */
 export interface HostFolders {
-  readonly systemdUnits: string;
   /** Where cluster shells call Pacemaker's daemons for their version and metadata. */
-  readonly daemons: string;
+  readonly daemons: readonly string[];
   /** File with the daemons' settings. Absent: the package pacemaker-common has it, and the rotation of the log. */
   readonly settingsFile?: string;
   /** Lines of /etc/pam.d that use the distribution's way to check passwords and accounts. */
@@ -38,9 +40,9 @@ const DEMO_AGENTS = /^agents\/(?:fence\/fence_bus$|ocf\/demo\/)/;
 
 /** Packages that the bundles load at run time. */
 const RUNTIME_PACKAGES = ['koffi', 'libxml2-wasm', '@jellybrick/dbus-next'];
-/** Parts of packages that no program reads: sources of native code, builds for other systems, types, documentation. */
+/** Parts of packages that no program reads: sources of native code, builds for other systems, types, documentation, scripts. */
 const UNUSED_PACKAGE_FILES =
-  /\.(?:map|md|d\.[cm]?ts|cc|hh|inc|S|asm|def)$|^node_modules\/(?:koffi\/(?:doc|lib|vendor)|@koromix\/[^/]+\/musl_[^/]+)\//;
+  /\.(?:map|md|d\.[cm]?ts|cc|hh|inc|S|asm|def)$|^node_modules\/(?:koffi\/(?:doc|lib|vendor)|@koromix\/[^/]+\/musl_[^/]+|fast-xml-parser\/src\/(?:cli|v6))\/|\/(?:cnoke|trampolines)\.cjs$/;
 
 /** All files, sorted by target. Requires the bundles of `npm run build`. */
 export async function listFiles(folders: HostFolders): Promise<readonly PackageFile[]> {
@@ -52,8 +54,7 @@ export async function listFiles(folders: HostFolders): Promise<readonly PackageF
     ...copyFolder('agents').filter(({ source }) => !DEMO_AGENTS.test(source.slice(ROOT.length + 1))),
     ...copyFolder('schema'),
     ...listConfiguration(folders),
-    copyFile('LICENSE', '/usr/share/doc/pacemaker-ts/copyright'),
-    copyFile('CHANGELOG.md', '/usr/share/doc/pacemaker-ts/CHANGELOG.md'),
+    ...listDocuments(),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
 }
@@ -72,6 +73,25 @@ function copyFolder(folder: string): readonly CopiedFile[] {
     .map(path => copyFile(path));
 }
 
+/** The manual, in the layout of the project so that its links work, and the licences. */
+function listDocuments(): readonly PackageFile[] {
+  const manual = copyFolder('docs').map(({ source }) => relative(ROOT, source));
+  const bundled = JSON.parse(
+    readFileSync(join(ROOT, 'dist/bundled-packages.json'), 'utf8'),
+  ) as readonly string[];
+  const loaded = [...findPackages(RUNTIME_PACKAGES)].map(name => `node_modules/${name}`);
+  return [
+    ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'LICENSE', ...manual].map(path =>
+      copyFile(path, `${DOCUMENT_FOLDER}/${path}`),
+    ),
+    { target: `${DOCUMENT_FOLDER}/copyright`, content: COPYRIGHT },
+    {
+      target: `${DOCUMENT_FOLDER}/third-party-licenses`,
+      content: formatOtherLicences([...bundled, ...loaded]),
+    },
+  ];
+}
+
 const listCommands = (): readonly string[] =>
   readdirSync(join(ROOT, 'bin')).filter(name => name !== 'launch' && !DEMO_PROGRAMS.includes(name));
 
@@ -79,7 +99,7 @@ const listCommands = (): readonly string[] =>
 const PACEMAKER_DAEMON = /^pacemaker-(?:attrd|based|controld|execd|fenced|schedulerd)$/;
 
 /** The bundles, and the commands that start them. */
-function listPrograms(commands: readonly string[], daemonFolder: string): readonly PackageFile[] {
+function listPrograms(commands: readonly string[], daemonFolders: readonly string[]): readonly PackageFile[] {
   const isInstalled = ({ source }: CopiedFile): boolean =>
     !DEMO_PROGRAMS.some(program => source.includes(`/${program}.cjs`));
   return [
@@ -96,9 +116,12 @@ function listPrograms(commands: readonly string[], daemonFolder: string): readon
       target: `${PROGRAM_FOLDER}/bin/${name}`,
       link: COMMANDS_IN_PACEMAKERD.has(name) ? COMMAND_CLIENT : 'launch',
     })),
-    ...commands.map(name =>
+    ...commands.flatMap(name =>
       PACEMAKER_DAEMON.test(name)
-        ? { target: `${daemonFolder}/${name}`, link: `${PROGRAM_FOLDER}/bin/${name}` }
+        ? daemonFolders.map(folder => ({
+            target: `${folder}/${name}`,
+            link: relative(folder, `${PROGRAM_FOLDER}/bin/${name}`),
+          }))
         : { target: commandPath(name), link: `../lib/pacemaker-ts/bin/${name}` },
     ),
   ];
@@ -140,10 +163,10 @@ function findPackages(names: readonly string[]): ReadonlySet<string> {
   return found;
 }
 
-function listConfiguration({ systemdUnits, settingsFile, pamRules }: HostFolders): readonly PackageFile[] {
+function listConfiguration({ settingsFile, pamRules }: HostFolders): readonly PackageFile[] {
   const units = readdirSync(join(ROOT, 'packaging/systemd'));
   return [
-    ...units.map(name => copyFile(`packaging/systemd/${name}`, `${systemdUnits}/${name}`)),
+    ...units.map(name => copyFile(`packaging/systemd/${name}`, `${UNIT_FOLDER}/${name}`)),
     copyFile('packaging/corosync-access.conf', '/etc/corosync/uidgid.d/pacemaker'),
     { target: '/etc/pam.d/pacemaker-web', content: `${pamRules.join('\n')}\n` },
     ...(settingsFile === undefined

@@ -1,12 +1,14 @@
 /**
  * Builds packages for servers into `packages/`. Options: `--format deb|rpm|tar` (several; default: deb), `--fast` compresses
- * less, `--output FOLDER`, and `--version VERSION` in place of the version in package.json.
+ * less, `--output FOLDER`, and `--version VERSION` in place of the version in package.json. `DEBFULLNAME` and
+ * `DEBEMAIL` name the maintainer.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildDeb } from './deb.ts';
+import { findProcessor } from './platforms.ts';
 import { buildRpm } from './rpm.ts';
 import type { PackageOptions } from './staging.ts';
 import { buildTarball } from './tarball.ts';
@@ -32,9 +34,18 @@ async function main(): Promise<void> {
     readonly version: string;
   };
   const formats = values.format ?? ['deb'];
+  const unknown = formats.find(name => !BUILDERS.some(({ format }) => format === name));
+  if (unknown !== undefined) throw new Error(`unknown format ${unknown}: use deb, rpm or tar`);
+  const processor = findProcessor();
+  const { DEBFULLNAME = 'pacemaker-ts contributors', DEBEMAIL = 'pacemaker-ts@localhost' } = process.env;
+  // The folders of the package get their permissions from it.
+  process.umask(0o022);
   const stagingFolder = mkdtempSync(join(tmpdir(), 'package-'));
   const options: PackageOptions = {
     version: values.version ?? version,
+    processor,
+    maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,
+    date: new Date(),
     outputFolder: values.output ?? join(ROOT, 'packages'),
     stagingFolder,
     compression: values.fast === true ? 'fast' : 'small',
@@ -50,4 +61,7 @@ async function main(): Promise<void> {
   }
 }
 
-void main();
+main().catch((error: Error) => {
+  process.stderr.write(`Cannot build the package: ${error.message}\n`);
+  process.exitCode = 1;
+});

@@ -1,26 +1,96 @@
-/** Builds the package for Fedora, RHEL, SUSE and their relatives. */
+/** Builds one package for RHEL, SUSE and their relatives. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
-import { listFiles } from './file-list.ts';
+import { DOCUMENT_FOLDER, listFiles } from './file-list.ts';
+import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION } from './platforms.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
 
-const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'x86_64', arm64: 'aarch64' };
+/** Names of libraries and files instead of packages, wherever the distributions name their packages differently. */
+const REQUIREMENTS = [
+  `corosync >= ${MINIMUM_VERSIONS.corosync}`,
+  `systemd >= ${MINIMUM_VERSIONS.systemd}`,
+  `glibc >= ${MINIMUM_VERSIONS.glibc}`,
+  '(dbus or dbus-1 or dbus-broker)',
+  ...Object.keys(LIBRARIES).map(name => `${name}()(64bit)`),
+  '/usr/bin/kill',
+  'logrotate',
+  // pcs and crmsh read the schemas.
+  'pacemaker-schemas',
+];
 
-const SPECIFICATION = (version: string, root: string, files: readonly string[]): string => `Name: pacemaker-ts
+/** The pcs of RHEL requires the last two names. */
+const PROVIDED = ['pacemaker', 'pacemaker-cli', 'pcmk-cluster-manager'].flatMap(name =>
+  [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} = ${version}`),
+);
+
+/** As in Pacemaker's packages. pcs expects them before the first start of the cluster. */
+const DATA_FOLDERS = {
+  '/etc/pacemaker': '750,root,haclient',
+  '/var/lib/pacemaker': '750,hacluster,haclient',
+  '/var/lib/pacemaker/cib': '750,hacluster,haclient',
+  '/var/lib/pacemaker/pengine': '750,hacluster,haclient',
+  '/var/log/pacemaker': '770,hacluster,haclient',
+};
+
+const SCRIPTS = `%pre
+# The numbers are those of Pacemaker's packages, so that they are the same on all nodes.
+getent group haclient >/dev/null || groupadd -r -g 189 haclient || groupadd -r haclient
+account='-r -g haclient -d /var/lib/pacemaker -s /sbin/nologin hacluster'
+getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $account
+# The removal of Pacemaker's package, later in the same transaction, disables the unit.
+if [ -L /etc/systemd/system/multi-user.target.wants/pacemaker.service ]; then touch /run/pacemaker-was-enabled; fi
+
+%post
+# SUSE has other files to include than RHEL.
+if [ ! -e /etc/pam.d/password-auth ] && [ -e /etc/pam.d/common-auth ]; then
+  sed -i -E 's/^(auth|account) include (password|system)-auth$/\\1 include common-\\1/' /etc/pam.d/pacemaker-web
+fi
+if [ -d /run/systemd/system ]; then
+  systemctl daemon-reload || :
+  # After an upgrade, the new programs take over from the running ones. Services are not touched.
+  if [ $1 -gt 1 ] && systemctl --quiet is-active pacemaker.service; then systemctl reload pacemaker.service || :; fi
+  systemctl try-restart pacemaker-web.service || :
+fi
+
+%posttrans
+if [ -e /run/pacemaker-was-enabled ]; then
+  # systemctl refuses to enable a unit that is masked, as it is during "crm cluster adopt".
+  mkdir -p /etc/systemd/system/multi-user.target.wants
+  ln -sf /usr/lib/systemd/system/pacemaker.service /etc/systemd/system/multi-user.target.wants/
+  unlink /run/pacemaker-was-enabled
+fi
+
+%preun
+if [ $1 = 0 ]; then
+  systemctl disable --now pacemaker.service pacemaker-execd.service pacemaker-web.service pacemaker-login.socket || :
+fi
+
+%postun
+if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi`;
+
+const SPECIFICATION = (
+  { version, maintainer, date }: PackageOptions,
+  root: string,
+  files: readonly string[],
+): string => `Name: pacemaker-ts
 Version: ${version}
 Release: 1
 Summary: Cluster resource manager for highly available services
 License: GPL-2.0-or-later
+Group: Productivity/Clustering/HA
+Packager: ${maintainer}
 # The files are finished: no search for dependencies, no changes.
 AutoReqProv: no
 %global __os_install_post %{nil}
 %global debug_package %{nil}
-Requires: corosync >= 3, corosynclib
-Requires(pre): shadow-utils
-Recommends: pacemaker-schemas, resource-agents, fence-agents-all, bzip2
-Provides: pacemaker = ${PACEMAKER_VERSION}, pacemaker-cli = ${PACEMAKER_VERSION}
+%global _build_id_links none
+Requires: ${REQUIREMENTS.join(', ')}
+Requires(pre): /usr/sbin/groupadd, /usr/sbin/useradd, coreutils
+Requires(post): sed, pam
+Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2
+Provides: ${PROVIDED.join(', ')}, user(hacluster), group(haclient)
 Conflicts: pacemaker, pacemaker-cli, pacemaker-remote
 
 %description
@@ -30,45 +100,50 @@ configuration, agents and command-line tools.
 
 %install
 cp -a ${root}/. %{buildroot}/
+cd %{buildroot} && mkdir -p .${Object.keys(DATA_FOLDERS).join(' .')}
 
-%pre
-getent group haclient >/dev/null || groupadd -r haclient
-getent passwd hacluster >/dev/null ||
-  useradd -r -g haclient -d /var/lib/pacemaker -s /sbin/nologin hacluster
-
-%post
-systemctl daemon-reload || :
-# After an upgrade, the new programs take over from the running ones. Services are not touched.
-if systemctl --quiet is-active pacemaker.service; then systemctl reload pacemaker.service || :; fi
-
-%preun
-if [ $1 = 0 ]; then systemctl disable --now pacemaker.service pacemaker-execd.service || :; fi
-
-%postun
-systemctl daemon-reload || :
+${SCRIPTS}
 
 %files
 %defattr(-,root,root)
-${files.map(file => `${file.startsWith('/etc/') ? '%config(noreplace) ' : ''}"${file}"\n`).join('')}`;
+${formatFileList(files)}
+
+%changelog
+* ${date.toDateString()} ${maintainer} - ${version}-1
+- See CHANGELOG.md in ${DOCUMENT_FOLDER}.
+`;
+
+function formatFileList(files: readonly string[]): string {
+  const folders = new Set(files.map(dirname));
+  // A set also iterates over the elements that are added meanwhile.
+  for (const folder of folders) folders.add(dirname(folder));
+  return [
+    ...Object.entries(DATA_FOLDERS).map(([folder, attributes]) => `%dir %attr(${attributes}) ${folder}`),
+    ...[...folders].filter(folder => folder.includes('/pacemaker')).map(folder => `%dir "${folder}"`),
+    ...files.map(file => `${classifyFile(file)}"${file}"`),
+  ].join('\n');
+}
+
+function classifyFile(file: string): string {
+  if (file.startsWith('/etc/')) return '%config(noreplace) ';
+  return /\/(?:copyright|LICENSE|third-party-licenses)$/.test(file) ? '%license ' : '';
+}
 
 /** Returns the path of the package. */
-export async function buildRpm({
-  outputFolder,
-  stagingFolder,
-  version,
-  compression,
-}: PackageOptions): Promise<string> {
+export async function buildRpm(options: PackageOptions): Promise<string> {
+  const { outputFolder, stagingFolder, version, compression, processor } = options;
   const root = join(stagingFolder, 'rpm-root');
   const files = await listFiles({
-    systemdUnits: '/usr/lib/systemd/system',
-    daemons: '/usr/libexec/pacemaker',
+    // Some releases of SUSE use the second.
+    daemons: ['/usr/libexec/pacemaker', '/usr/lib/pacemaker'],
     settingsFile: '/etc/sysconfig/pacemaker',
-    pamRules: ['auth include system-auth', 'account include system-auth'],
+    // RHEL's rules for logins over the network.
+    pamRules: ['auth include password-auth', 'account include password-auth'],
   });
   stageFiles(files, root);
   const specification = join(stagingFolder, 'pacemaker-ts.spec');
   const targets = files.map(({ target }) => target);
-  writeFileSync(specification, SPECIFICATION(version, root, targets));
+  writeFileSync(specification, SPECIFICATION(options, root, targets));
   const buildFolder = join(stagingFolder, 'rpmbuild');
   mkdirSync(buildFolder);
   const settings = {
@@ -81,5 +156,5 @@ export async function buildRpm({
   execFileSync('rpmbuild', ['-bb', '--quiet', '--nodeps', ...definitions, specification], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  return join(outputFolder, `pacemaker-ts-${version}-1.${ARCHITECTURES[process.arch] ?? process.arch}.rpm`);
+  return join(outputFolder, `pacemaker-ts-${version}-1.${processor.rpm}.rpm`);
 }

@@ -2,9 +2,14 @@
 import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { PackageFile } from './file-list.ts';
+import type { Processor } from './platforms.ts';
 
 export interface PackageOptions {
   readonly version: string;
+  readonly processor: Processor;
+  /** Name and mail address. */
+  readonly maintainer: string;
+  readonly date: Date;
   readonly outputFolder: string;
   /** Folder for temporary files. */
   readonly stagingFolder: string;

@@ -9,8 +9,7 @@ export async function buildTarball(options: PackageOptions): Promise<string> {
   const { outputFolder, stagingFolder, version, compression } = options;
   const root = join(stagingFolder, 'tar-root');
   const folders = {
-    systemdUnits: '/usr/lib/systemd/system',
-    daemons: '/usr/lib/pacemaker',
+    daemons: ['/usr/lib/pacemaker'],
     settingsFile: '/etc/default/pacemaker',
     // Not every distribution has a file to include.
     pamRules: ['auth required pam_unix.so', 'account required pam_unix.so'],

@@ -16,13 +16,15 @@ const OPTIONS = {
   target: 'es2024',
   jsx: 'automatic',
   minify: true,
+  metafile: true,
   define: { 'process.env.NODE_ENV': '"production"' },
   external: ['inter.woff2'],
   logLevel: 'warning',
 } satisfies BuildOptions;
 
-export async function buildPage(folder: string): Promise<void> {
-  const [playground] = await Promise.all([
+/** Returns the paths of the files that the page is made of. */
+export async function buildPage(folder: string): Promise<readonly string[]> {
+  const results = await Promise.all([
     build({ ...OPTIONS, entryPoints: ['../playground/playground.tsx'], write: false }),
     build({
       ...OPTIONS,
@@ -34,7 +36,11 @@ export async function buildPage(folder: string): Promise<void> {
   ]);
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(SOURCE, file), join(folder, file));
   copyFileSync(FONT, join(folder, 'inter.woff2'));
-  writeFileSync(join(folder, 'playground.html'), embedFiles(folder, playground.outputFiles[0]?.text ?? ''));
+  writeFileSync(join(folder, 'playground.html'), embedFiles(folder, results[0].outputFiles[0]?.text ?? ''));
+  return [
+    FONT,
+    ...results.flatMap(({ metafile }) => Object.keys(metafile.inputs).map(path => resolve(SOURCE, path))),
+  ];
 }
 
 /** One file that works without a server. Its policy forbids all connections. */

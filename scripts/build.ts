@@ -5,6 +5,7 @@
  * - `dist/NAME.cjs`: the starter, which loads the program with its compiled code
  * - `dist/program/NAME.cjs`: the program
  * - `dist/program/NAME.cjs.code`: the compiled code
+ * - `dist/bundled-packages.json`: the folders of the npm packages in the bundles, for their licences
  * - `dist/output/NAME.ARGUMENT`: the output of a call that always prints the same
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -80,8 +81,10 @@ script.runInThisContext()(program.exports, require, program, filename, folder);
 module.exports = script;
 `;
 
-async function bundle({ name, source }: Program): Promise<void> {
-  await build({
+/** Returns the paths of the files in the bundle. */
+async function bundle({ name, source }: Program): Promise<readonly string[]> {
+  const { metafile } = await build({
+    metafile: true,
     stdin: { contents: source, resolveDir: ROOT, sourcefile: `${name}.ts`, loader: 'ts' },
     outfile: join(DIST, 'program', `${name}.cjs`),
     bundle: true,
@@ -105,11 +108,16 @@ async function bundle({ name, source }: Program): Promise<void> {
     logLevel: 'warning',
   });
   writeFileSync(join(DIST, `${name}.cjs`), STARTER(name));
+  return Object.keys(metafile.inputs);
 }
 
 rmSync(DIST, { recursive: true, force: true });
 mkdirSync(join(DIST, 'program'), { recursive: true });
-await Promise.all([...PROGRAMS.map(bundle), buildPage(join(DIST, 'page'))]);
+const inputs = await Promise.all([...PROGRAMS.map(bundle), buildPage(join(DIST, 'page'))]);
+const packages = inputs
+  .flat()
+  .flatMap(path => /(?:node_modules\/(?:@[^/]+\/)?[^/]+\/)+/.exec(path)?.[0].slice(0, -1) ?? []);
+writeFileSync(join(DIST, 'bundled-packages.json'), JSON.stringify([...new Set(packages)]));
 
 /** Arguments for a typical run of each tool, on an example CIB. Default: `--version`. */
 const TYPICAL_ARGUMENTS: Readonly<Record<string, readonly string[]>> = {

@@ -69,7 +69,7 @@ export async function listDocumentation(commands: readonly string[]): Promise<re
 
 const createPageFile = (page: Page): PackageFile => ({
   target: `/usr/share/man/man${page.section}/${page.name}.${page.section}.gz`,
-  content: gzipSync(formatPage(page)),
+  content: gzipSync(formatPage(page), { level: 9 }),
 });
 
 async function loadDefinition(command: string): Promise<CommandDefinition> {

@@ -1,0 +1,118 @@
+/** The packages with the distributions' own tools: dpkg and rpm on a host, lintian and rpmlint. */
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { Cluster } from './cluster.ts';
+import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+
+const PACKAGING = join(import.meta.dirname, '../../packaging');
+const need = (path: string) => ({ skip: existsSync(path) ? false : `${path} is not installed` });
+
+describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, () => {
+  let hosts: Hosts;
+  let deb: string;
+  const run = command => hosts.execute('node1', command);
+  const readEnabled = async () => (await run('systemctl is-enabled pacemaker 2>/dev/null || true')).trim();
+  const readProcess = () => run('systemctl show -P MainPID pacemaker');
+
+  function buildRpm(): string {
+    const words = ['--fast', '--format', 'rpm', '--version', '0.0.1', '--output', hosts.sharedFolder];
+    return execFileSync(process.execPath, [join(PACKAGING, 'package.ts'), ...words], {
+      encoding: 'utf8',
+    }).split(':')[0];
+  }
+  let rpm: string;
+
+  before(async () => {
+    hosts = await Hosts.start(1);
+    deb = buildPackage(hosts.sharedFolder, '0.0.1');
+  });
+  after(() => hosts.stop());
+
+  test(
+    "the unit survives the replacement and the purge of Debian's package",
+    need('/etc/init.d/pacemaker'),
+    async () => {
+      await run(`dpkg -i ${deb}`);
+      assert.equal(await run('dpkg --verify pacemaker-ts'), '');
+      assert.equal(await readEnabled(), 'enabled');
+      await run('dpkg --purge pacemaker pacemaker-cli-utils');
+      assert.equal(await readEnabled(), 'enabled');
+    },
+  );
+
+  test('the package contains the manual and the licences of its libraries', async () => {
+    const folder = '/usr/share/doc/pacemaker-ts';
+    const files = await run(`dpkg-deb --contents ${deb}`);
+    assert.ok(files.includes(`${folder}/docs/security.md`));
+    const licences = await run(
+      `dpkg-deb --fsys-tarfile ${deb} | tar xO .${folder}/third-party-licenses | grep ^====`,
+    );
+    for (const name of ['node-linux', 'koffi', 'hono', 'react', '@fontsource-variable/inter'])
+      assert.match(licences, new RegExp(`^==== ${name}`, 'm'));
+  });
+
+  test('an upgrade reloads pacemakerd unless policy-rc.d forbids it', async () => {
+    await new Cluster(hosts).start(deb);
+    const old = await readProcess();
+    await run(
+      `printf '#!/bin/sh\\necho "$@" >>/run/policy\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d`,
+    );
+    await run(`dpkg -i ${deb}; sleep 2; rm /usr/sbin/policy-rc.d`);
+    assert.match(await run('cat /run/policy'), /pacemaker.service reload/);
+    assert.equal(await readProcess(), old);
+    await run(`dpkg -i ${deb}`);
+    await waitUntil('a new pacemakerd runs', async () => !['0\n', old].includes(await readProcess()));
+  });
+
+  test("a removal and an installation keep the administrator's choice, and a purge deletes it", async () => {
+    for (const [command, state] of [
+      ['disable', 'disabled'],
+      ['enable', 'enabled'],
+    ]) {
+      await run(`systemctl ${command} pacemaker; dpkg --remove --force-depends pacemaker-ts`);
+      assert.equal(await run('pidof pacemakerd pacemaker-execd || true'), '');
+      await run(`dpkg -i ${deb}`);
+      assert.equal(await readEnabled(), state);
+    }
+    await run('dpkg --purge --force-depends pacemaker-ts');
+    assert.equal(await run('find /etc/systemd/system -name pacemaker.service'), '');
+    await run(`dpkg -i ${deb}`);
+    assert.equal(await readEnabled(), 'enabled');
+  });
+
+  test(
+    "the rpm runs a cluster, and uses SUSE's PAM files, which Debian has too",
+    need('/usr/bin/rpmbuild'),
+    async () => {
+      rpm = buildRpm();
+      await run(
+        `dpkg --purge --force-depends pacemaker-ts; rm -rf /var/lib/pacemaker; rpm --install --nodeps ${rpm}`,
+      );
+      assert.equal(
+        await run('cat /etc/pam.d/pacemaker-web'),
+        'auth include common-auth\naccount include common-account\n',
+      );
+      assert.equal(await run('stat -c "%a %U" /var/lib/pacemaker/cib'), '750 hacluster\n');
+      assert.match(await run('/usr/libexec/pacemaker/pacemaker-schedulerd metadata'), /<resource-agent/);
+      await new Cluster(hosts).start();
+      await run('rpm --erase --nodeps pacemaker-ts');
+      assert.equal(
+        await run('pidof pacemakerd pacemaker-execd; ls -d /usr/lib/pacemaker-ts 2>/dev/null || true'),
+        '',
+      );
+    },
+  );
+
+  test('rpmlint reports no error', need('/usr/bin/rpmlint'), () => {
+    const words = ['--config', join(PACKAGING, 'rpmlint.toml'), rpm ?? buildRpm()];
+    assert.match(spawnSync('rpmlint', words, { encoding: 'utf8' }).stdout, / 0 errors/);
+  });
+
+  test('lintian reports no error', need('/usr/bin/lintian'), () => {
+    const { status, stdout } = spawnSync('lintian', ['--fail-on', 'error', deb], { encoding: 'utf8' });
+    assert.equal(status, 0, stdout);
+  });
+});
