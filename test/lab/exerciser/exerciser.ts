@@ -1,6 +1,6 @@
 /** Causes random faults in a cluster on lab hosts. After each, it waits until all services run again, and checks them. */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Random } from '../../../src/core/base/random.ts';
 import { Cluster } from '../cluster.ts';
@@ -8,16 +8,23 @@ import { buildPackage, Hosts, waitUntil } from '../hosts.ts';
 import { CHANGES } from './changes.ts';
 import type { FaultKind, Target } from './fault.ts';
 import { FAULTS } from './faults.ts';
-import { findMisplaced, formatConfiguration, readActiveServices } from './services.ts';
+import {
+  AGENT_PATH,
+  findMisplaced,
+  formatConfiguration,
+  formatUnit,
+  readActiveServices,
+} from './services.ts';
+import { SYSTEMD_FAULTS } from './systemd-faults.ts';
 
 const RECOVERY_MS = 120_000;
 /** After a slower recovery, the logs are kept for a look at the reason. */
 const SLOW_RECOVERY_MS = 60_000;
 const POLL_MS = 500;
-const AGENT = 'ExclusiveService';
+const AGENTS = [AGENT_PATH, '/usr/sbin/fence_cord'];
 /** Lines of the log that only a fault in the programs can cause. */
 const INTERNAL_ERROR = 'uncaught|assertion|TypeError|RangeError|ReferenceError';
-const KINDS: Readonly<Record<string, FaultKind>> = { ...FAULTS, ...CHANGES };
+const KINDS: Readonly<Record<string, FaultKind>> = { ...FAULTS, ...SYSTEMD_FAULTS, ...CHANGES };
 export const FAULT_NAMES = Object.keys(KINDS);
 
 export class Exerciser implements Target {
@@ -48,13 +55,14 @@ export class Exerciser implements Target {
 
   async #configure(): Promise<void> {
     const { hosts } = this;
-    mkdirSync(this.#folder);
-    copyFileSync(join(import.meta.dirname, AGENT), join(hosts.sharedFolder, AGENT));
+    const folders = { services: this.#folder, cords: join(hosts.sharedFolder, 'cords') };
+    for (const folder of Object.values(folders)) mkdirSync(folder);
     const configuration = join(hosts.sharedFolder, 'configuration.crm');
-    writeFileSync(configuration, formatConfiguration(this.#folder));
-    await hosts.executeOnAll(
-      `install -D ${hosts.sharedFolder}/${AGENT} /usr/lib/ocf/resource.d/lab/${AGENT}`,
-    );
+    writeFileSync(configuration, formatConfiguration(folders));
+    for (const path of AGENTS)
+      await hosts.writeFile(path, readFileSync(join(import.meta.dirname, basename(path)), 'utf8'));
+    await hosts.executeOnAll(`chmod +x ${AGENTS.join(' ')}`);
+    await hosts.writeFile('/etc/systemd/system/exclusive@.service', formatUnit(folders));
     await this.#cluster.start(this.packageFiles[0] as string);
     await hosts.execute('node1', `/usr/bin/crm configure load update ${configuration}`);
     await this.#waitUntilSettled();

@@ -2,13 +2,41 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The configuration in crm syntax. `folder` is shared by all hosts. */
-export function formatConfiguration(folder: string): string {
+export const AGENT_PATH = '/usr/lib/ocf/resource.d/lab/ExclusiveService';
+/** The services that are systemd units. */
+export const UNITS = ['queue', 'mail'];
+export const UNIT_MONITOR_MS = 1000;
+
+/** Folders that all hosts share. */
+export interface SharedFolders {
+  /** For the locks of the services. */
+  readonly services: string;
+  /** For the states of the power cords: see `fence_cord`. */
+  readonly cords: string;
+}
+
+/** The template `exclusive@.service`. Its process holds the same kind of lock as those of the other services. */
+export const formatUnit = ({ services }: SharedFolders): string => `[Service]
+Type=forking
+Environment=OCF_RESOURCE_INSTANCE=%i OCF_RESKEY_folder=${services}
+ExecStart=${AGENT_PATH} start
+PIDFile=/run/exclusive-services/%i
+`;
+
+/** The configuration in crm syntax. */
+export function formatConfiguration({ services: folder, cords }: SharedFolders): string {
+  const cord = (name: string): string =>
+    `primitive ${name}-cord stonith:fence_cord params cord=${name} folder=${cords} op monitor interval=30s`;
+  const unit = (name: string): string =>
+    `primitive ${name} systemd:exclusive@${name} op monitor interval=${UNIT_MONITOR_MS}ms`;
   const service = (name: string, rest = ''): string =>
     `primitive ${name} ocf:lab:ExclusiveService params folder=${folder} ${rest || 'op monitor interval=6s'}`;
   return `
 property stonith-enabled=true priority-fencing-delay=2s
-primitive power stonith:fence_lab op monitor interval=30s
+${cord('left')}
+${cord('right')}
+fencing_topology pattern:node.* left-cord,right-cord
+${UNITS.map(unit).join('\n')}
 ${service('storage')}
 ${service('web', 'op monitor interval=6s meta priority=10')}
 ${service('search')}
@@ -16,7 +44,7 @@ ${service('backup')}
 ${service('log')}
 ${service('database', 'op monitor interval=6s role=Unpromoted op monitor interval=5s role=Promoted')}
 ${service('client')}
-group site storage web
+group site storage queue web
 clone logs log
 clone databases database meta promotable=true
 location site-prefers-node1 site 100: node1
@@ -27,12 +55,13 @@ order database-before-client Mandatory: databases:promote client:start
 }
 
 /** Locks that exactly one host holds. */
-const SINGLE = ['storage', 'web', 'search', 'backup', 'client', 'database.promoted'];
+const SINGLE = ['storage', 'web', 'search', 'backup', 'client', 'database.promoted', ...UNITS];
 /** Clones with an instance on each host. */
 const CLONES = ['log', 'database'];
 /** Locks that the same host holds. */
 const TOGETHER = [
   ['storage', 'web'],
+  ['storage', 'queue'],
   ['client', 'database.promoted'],
 ] as const;
 
