@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
 import { readCommands } from './manual.ts';
+import { checkLogins, checkManual } from './security.ts';
 
 const [OK, ERROR, NOT_INSTALLED, STOPPED] = [0, 1, 5, 7];
 const SLEEP = 'ExecStart=/bin/sleep 7777';
@@ -234,4 +235,8 @@ esac`;
     assert.match(log, /stop.*shop|shop.*stop/);
     assert.doesNotMatch(log, /timed out|not running.*shop/i);
   });
+
+  test('the commands of the manual about security work', () => checkManual(hosts, 'node1'));
+
+  test('only a member of haclient with its password can log in', () => checkLogins(hosts, 'node1'));
 });
