@@ -35,7 +35,7 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     "the unit survives the replacement and the purge of Debian's package",
     need('/etc/init.d/pacemaker'),
     async () => {
-      await run(`dpkg -i ${deb}`);
+      await run(`systemctl enable pacemaker; dpkg -i ${deb}`);
       assert.equal(await run('dpkg --verify pacemaker-ts'), '');
       assert.equal(await readEnabled(), 'enabled');
       await run('dpkg --purge pacemaker pacemaker-cli-utils');
