@@ -20,7 +20,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/transition',
   ],
   'core/cluster': ['core/base', 'core/model'],
-  'core/corosync': ['core/base'],
+  'core/corosync': ['core/base', 'core/model', 'core/cluster'],
   'core/injection': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/history', 'core/transition'],
   'core/messages': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/transition', 'core/cluster'],
   'core/daemons': [

@@ -20,7 +20,7 @@ test('two_node is set while exactly two nodes share the votes', () => {
   assert.equal(readTwoNode(two), '1');
   const three = addNode(two, createNode(3));
   assert.equal(readTwoNode(three), undefined);
-  assert.equal(formatDocument(removeNode(three, 3)), formatDocument(two));
+  assert.equal(formatDocument(removeNode(three, 2)), formatDocument(two));
 });
 
 test('a quorum device replaces two_node', () => {
@@ -54,4 +54,18 @@ test('a new cluster encrypts its messages and lists all links of all nodes', () 
   assert.equal(findValue(document, 'totem.crypto_cipher'), 'aes256');
   assert.deepEqual(findValues(document, 'nodelist.node.ring1_addr'), ['10.0.1.1', '10.0.1.2', '10.0.1.3']);
   assert.deepEqual(parseDocument(formatDocument(document)), { document, problems: [] });
+});
+
+test('entries without nodeid and name are different nodes', () => {
+  const entries = ['10.0.0.1', '10.0.0.2', 'db3'].map(address => `node {\nring0_addr: ${address}\n}\n`);
+  const { document } = parseDocument(`nodelist {\n${entries.join('')}}\n`);
+  assert.deepEqual(
+    readNodes(document).map(({ id }) => id),
+    [167_772_161, 167_772_162, undefined],
+  );
+  assert.deepEqual(
+    readNodes(removeNode(document, 2)).map(({ name }) => name),
+    ['10.0.0.1', '10.0.0.2'],
+  );
+  assert.equal(getNextNodeId(document), 1, 'the next address keeps its id');
 });

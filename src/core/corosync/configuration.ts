@@ -1,5 +1,8 @@
 /** The nodes in corosync.conf, and the settings that depend on their number. */
+
 import { parseInteger } from '../base/integer.ts';
+import { deriveNodeId, findConfiguredName } from '../cluster/node-identity.ts';
+import { isSameNodeName } from '../model/names.ts';
 import {
   appendSubsection,
   changeSections,
@@ -8,6 +11,7 @@ import {
   createSetting,
   findSections,
   findValue,
+  findValues,
   getItemIndentation,
   listSubsections,
   parseDocument,
@@ -15,7 +19,9 @@ import {
 } from './document.ts';
 
 export interface CorosyncNode {
-  readonly id: number;
+  /** `undefined` if Corosync derives it from the address of a host name. */
+  readonly id: number | undefined;
+  /** The address of link 0 if the node has the name of its host. */
   readonly name: string;
   /** The address of each link, by the number of the link. */
   readonly addresses: ReadonlyMap<number, string>;
@@ -67,25 +73,31 @@ export function createConfiguration({ name, nodes }: NewCluster): Section {
 }
 
 export const readNodes = (document: Section): readonly CorosyncNode[] =>
-  findSections(document, 'nodelist.node').map(readNode);
+  findSections(document, 'nodelist.node').map(section => readNode(document, section));
 
-function readNode(section: Section): CorosyncNode {
+function readNode(document: Section, section: Section): CorosyncNode {
   const addresses = new Map<number, string>();
   for (const item of section.items) {
     if (item.kind !== 'setting') continue;
     const [, link] = /^ring(\d)_addr$/.exec(item.key) ?? [];
     if (link !== undefined) addresses.set(Number(link), item.value);
   }
+  const address = addresses.get(0);
+  const clearsHighBit = findValue(document, 'totem.clear_node_high_bit') === 'yes';
   return {
-    id: parseInteger(findValue(section, 'nodeid') ?? '') ?? 0,
-    name: findValue(section, 'name') ?? addresses.get(0) ?? '',
+    id: parseInteger(findValue(section, 'nodeid') ?? '') ?? deriveNodeId(address ?? '', { clearsHighBit }),
+    name: findConfiguredName({ name: findValue(section, 'name'), address }) ?? address ?? '',
     addresses,
   };
 }
 
-/** Returns the lowest id above all ids in use: the CIB may still have the history of a removed node with a lower one. */
+/** Whether the word is the node's name or one of its addresses. */
+export const isNodeCalled = ({ name, addresses }: CorosyncNode, word: string): boolean =>
+  [name, ...addresses.values()].some(text => isSameNodeName(text, word));
+
+/** Returns the lowest id above all configured ids: the CIB may still have the history of a removed node with a lower one. */
 export const getNextNodeId = (document: Section): number =>
-  Math.max(0, ...readNodes(document).map(node => node.id)) + 1;
+  Math.max(0, ...findValues(document, 'nodelist.node.nodeid').map(id => parseInteger(id) ?? 0)) + 1;
 
 export function addNode(document: Section, { id, name, addresses }: CorosyncNode): Section {
   const hasList = findSections(document, 'nodelist').length > 0;
@@ -102,16 +114,18 @@ export function addNode(document: Section, { id, name, addresses }: CorosyncNode
       );
       // An address is no name. Without a name, Corosync and Pacemaker use that of the host.
       const nameSettings = name === addresses.get(0) ? [] : [createSetting('name', name, inner)];
-      const items = [...nameSettings, createSetting('nodeid', String(id), inner), ...settings];
+      const idSettings = id === undefined ? [] : [createSetting('nodeid', String(id), inner)];
+      const items = [...nameSettings, ...idSettings, ...settings];
       return createSection('node', items, indentation);
     });
   });
   return adjustQuorum(changed);
 }
 
-export const removeNode = (document: Section, id: number): Section =>
+/** `position`: the index of the node in the result of `readNodes`. Not all nodes have a name or an id. */
+export const removeNode = (document: Section, position: number): Section =>
   adjustQuorum(
-    changeSections(document, 'nodelist.node', section => (readNode(section).id === id ? undefined : section)),
+    changeSections(document, 'nodelist.node', (section, index) => (index === position ? undefined : section)),
   );
 
 /**

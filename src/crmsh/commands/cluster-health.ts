@@ -68,7 +68,7 @@ async function checkHosts(session: Session): Promise<boolean> {
   if (file.status !== 0) return true;
   const nodes = readNodes(parseDocument(file.output).document);
   const hosts = await findClusterHosts(session, nodes);
-  const names = nodes.map(({ name }) => name);
+  const names = hosts.map(({ name }) => name);
   const script = `${CHECK_SCRIPT}${createFencingTest(names)}`;
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: 90 });
   let ok = true;
@@ -81,7 +81,7 @@ async function checkHosts(session: Session): Promise<boolean> {
       );
     } else checks.push({ host, lines: result.output.split('\n') });
   }
-  const getNodeName = (id: string) => nodes.find(node => String(node.id) === id)?.name ?? id;
+  const getNodeName = (id: string) => names[nodes.findIndex(node => String(node.id) === id)] ?? id;
   for (const check of checks) ok = checkHost(session, check, getNodeName) && ok;
   const outputs = checks.map(({ host, lines }) => ({ host: host.name, lines }));
   ok = reportFencingTest(session, names, outputs) && ok;

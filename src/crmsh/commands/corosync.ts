@@ -1,5 +1,11 @@
 import { lookUp } from '../../core/base/table.ts';
-import { addNode, getNextNodeId, readNodes, removeNode } from '../../core/corosync/configuration.ts';
+import {
+  addNode,
+  getNextNodeId,
+  isNodeCalled,
+  readNodes,
+  removeNode,
+} from '../../core/corosync/configuration.ts';
 import {
   appendSubsection,
   changeSections,
@@ -12,7 +18,8 @@ import {
 } from '../../core/corosync/document.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
-import { getCorosyncPath, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { getCorosyncPath, readCorosyncConfiguration, selectHosts } from '../hosts/cluster-hosts.ts';
 import type { Level } from '../shell/command.ts';
 import { getEditor, getPager } from '../shell/programs.ts';
 import type { Session } from '../shell/session.ts';
@@ -27,6 +34,8 @@ const STATUS_COMMANDS: Readonly<Record<string, string>> = {
 
 /** Sections that `set` creates if they are missing. Any other name is probably misspelled. */
 const KNOWN_SECTIONS = ['totem', 'logging', 'quorum', 'nodelist', 'system', 'resources', 'nozzle'];
+
+const THIS_HOST = { name: 'this host' };
 
 export const COROSYNC_LEVEL: Level = {
   name: 'corosync',
@@ -91,7 +100,7 @@ An empty VALUE removes the setting.`,
     push: {
       usage: '[NODE …]',
       summary: 'copy corosync.conf from this host to other nodes (default: all)',
-      run: (session, { words }) => copyFile(session, [getCorosyncPath(session), ...words.slice(1)]),
+      run: (session, { words }) => pushConfiguration(session, words.slice(1)),
     },
     pull: {
       usage: 'NODE',
@@ -180,15 +189,7 @@ async function saveConfiguration(session: Session, document: Section): Promise<b
   const { runCommand } = session.io;
   const path = getCorosyncPath(session);
   const content = formatDocument(document);
-  const check = await runCommand({
-    script: `command -v corosync >/dev/null || exit 0
-file=$(mktemp) && cat > "$file" && { corosync -t -c "$file" 2>&1; status=$?; rm "$file"; exit $status; }`,
-    input: content,
-  });
-  if (check.status !== 0) {
-    const reason = check.output.split('\n').find(line => /error/.test(line)) ?? describeFailure(check);
-    return session.error(`${path} was not changed, because Corosync refuses the new text: ${reason}`);
-  }
+  if (!(await checkCorosyncConfiguration(session, [THIS_HOST], content))) return false;
   const result = await writeHostFile(runCommand, { path, content });
   if (result.status !== 0) return session.error(`cannot write ${path}: ${describeFailure(result)}`);
   session.info('"crm corosync push" copies the file to the other nodes, "crm corosync reload" applies it.');
@@ -210,9 +211,7 @@ async function addNodeEntry(session: Session, words: readonly string[]): Promise
   if (addresses.length !== links) {
     return session.error(`the cluster has ${links} links; the new node needs one address for each`);
   }
-  const usedWord = [name, ...addresses].find(word =>
-    nodes.some(node => node.name === word || [...node.addresses.values()].includes(word)),
-  );
+  const usedWord = [name, ...addresses].find(word => nodes.some(node => isNodeCalled(node, word)));
   if (usedWord !== undefined) return session.error(`corosync.conf already has a node ${usedWord}`);
   const linkNumbers = [...(nodes[0]?.addresses.keys() ?? addresses.keys())];
   const node = {
@@ -228,11 +227,17 @@ async function removeNodeEntry(session: Session, words: readonly string[]): Prom
   if (word === undefined || words.length > 1) return session.error('usage: del-node NAME | ADDRESS');
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;
-  const node = readNodes(document).find(
-    ({ name, addresses }) => name === word || [...addresses.values()].includes(word),
-  );
-  if (node === undefined) return session.error(`corosync.conf has no node ${word}`);
-  return saveConfiguration(session, removeNode(document, node.id));
+  const position = readNodes(document).findIndex(node => isNodeCalled(node, word));
+  if (position < 0) return session.error(`corosync.conf has no node ${word}`);
+  return saveConfiguration(session, removeNode(document, position));
+}
+
+async function pushConfiguration(session: Session, names: readonly string[]): Promise<boolean> {
+  const document = await readCorosyncConfiguration(session);
+  const hosts = document && (await selectHosts(session, names, { excludesLocal: true }));
+  if (document === undefined || hosts === undefined) return false;
+  if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(document)))) return false;
+  return copyFile(session, [getCorosyncPath(session), ...names]);
 }
 
 async function pullConfiguration(session: Session, words: readonly string[]): Promise<boolean> {
@@ -243,6 +248,7 @@ async function pullConfiguration(session: Session, words: readonly string[]): Pr
   // This host may not have a corosync.conf yet, so the name is used as it is.
   const source = await readHostFile(runCommand, { host: name, path });
   if (source.status !== 0) return session.error(`cannot read ${path} on ${name}: ${describeFailure(source)}`);
+  if (!(await checkCorosyncConfiguration(session, [THIS_HOST], source.output))) return false;
   const result = await writeHostFile(runCommand, { path, content: source.output });
   return result.status === 0 || session.error(`cannot write ${path}: ${describeFailure(result)}`);
 }

@@ -1,6 +1,10 @@
 /** The hosts of the cluster, as corosync.conf of this host lists them. Their daemons need not run. */
-import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { listClusterNodes, type NodeEntry } from '../../core/cib/cluster-nodes.ts';
+import { isIpAddress } from '../../core/cluster/node-identity.ts';
+import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
+import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { parseXml } from '../../core/xml/parse.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import type { Session } from '../shell/session.ts';
@@ -32,33 +36,60 @@ export async function readCorosyncConfiguration(session: Session): Promise<Secti
   return undefined;
 }
 
-/** Finds out which node is this host, and how the others can be reached: by their name, else by their first address. */
+/**
+ * Finds out which node is this host, and how the others can be reached: by their name, else by their first address. A node
+ * without a name in corosync.conf has that of the CIB on `member` (default: this host), else its address.
+ */
 export async function findClusterHosts(
   session: Session,
   nodes: readonly CorosyncNode[],
+  { member }: { readonly member?: ClusterHost } = {},
 ): Promise<readonly ClusterHost[]> {
   const names = nodes.map(node => quoteForShell(node.name)).join(' ');
   const { output } = await session.io.runCommand({
-    script: `uname -n\nfor name in ${names}; do getent hosts "$name" >/dev/null && echo "$name"; done`,
+    script: `uname -n\nfor name in ${names}; do getent hosts "$name" >/dev/null && echo "$name"; done
+ip -o addr show 2>/dev/null | sed -n 's|.* inet6\\? \\([^/ ]*\\).*|address \\1|p'`,
   });
-  const [hostName = '', ...resolvableNames] = output.trim().split('\n');
-  const isLocal = createNodeMatcher(nodes, hostName);
+  const [hostName = '', ...lines] = output.trim().split('\n');
+  const localNode =
+    findNodeOfHost(nodes, hostName) ??
+    nodes.find(({ addresses }) => lines.includes(`address ${addresses.get(0)}`));
+  const knownNodes = nodes.some(({ name }) => isIpAddress(name)) ? await readCibNodes(session, member) : [];
   return nodes.map(node => {
-    const { name, addresses } = node;
-    if (isLocal(node)) return { name };
-    return { name, host: resolvableNames.includes(name) ? name : (addresses.get(0) ?? name) };
+    const { id, name, addresses } = node;
+    const knownName = knownNodes.find(known => known.id === String(id))?.name;
+    if (node === localNode) return { name: isIpAddress(name) ? (knownName ?? hostName) : name };
+    if (isIpAddress(name)) return { name: knownName ?? name, host: name };
+    return { name, host: lines.includes(name) ? name : (addresses.get(0) ?? name) };
   });
 }
 
 /** As Corosync does: the node with the name of the host, else the one with the same name without domain. */
-function createNodeMatcher(
-  nodes: readonly CorosyncNode[],
-  hostName: string,
-): (node: CorosyncNode) => boolean {
+function findNodeOfHost(nodes: readonly CorosyncNode[], hostName: string): CorosyncNode | undefined {
   const removeDomain = (name: string) => name.split('.')[0];
-  if (nodes.some(node => node.name === hostName)) return node => node.name === hostName;
-  return node => removeDomain(node.name) === removeDomain(hostName);
+  return (
+    findNodeByName(nodes, hostName) ??
+    nodes.find(({ name }) => !isIpAddress(name) && isSameNodeName(removeDomain(name), removeDomain(hostName)))
+  );
 }
+
+/** Reads the file if the cluster does not run there. */
+async function readCibNodes({ io }: Session, member: ClusterHost | undefined): Promise<readonly NodeEntry[]> {
+  const { output } = await io.runCommand({
+    script: 'timeout 10 cibadmin --query 2>/dev/null || cat /var/lib/pacemaker/cib/cib.xml',
+    ...(member?.host === undefined ? {} : { host: member.host }),
+  });
+  const parsed = parseXml(output);
+  return parsed.ok ? listClusterNodes(parsed.root) : [];
+}
+
+/** The index of the node with this name or address in `nodes`, and in `hosts` from `findClusterHosts`; else -1. */
+export const findNodePosition = (
+  nodes: readonly CorosyncNode[],
+  hosts: readonly ClusterHost[],
+  word: string,
+): number =>
+  nodes.findIndex((node, index) => isNodeCalled(node, word) || isSameNodeName(hosts[index]?.name, word));
 
 /**
  * Returns the hosts with these names. Without names, all hosts, or all others with `excludesLocal`. Prints an error if
@@ -71,12 +102,14 @@ export async function selectHosts(
 ): Promise<readonly ClusterHost[] | undefined> {
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return undefined;
-  const hosts = await findClusterHosts(session, readNodes(document));
-  const unknownName = names.find(name => !hosts.some(host => host.name === name));
+  const nodes = readNodes(document);
+  const hosts = await findClusterHosts(session, nodes);
+  const positions = names.map(name => findNodePosition(nodes, hosts, name));
+  const unknownName = names[positions.indexOf(-1)];
   if (unknownName !== undefined) {
     session.error(`no node "${unknownName}" in ${getCorosyncPath(session)}`);
     return undefined;
   }
-  if (names.length > 0) return hosts.filter(({ name }) => names.includes(name));
+  if (names.length > 0) return hosts.filter((_, index) => positions.includes(index));
   return excludesLocal ? hosts.filter(({ host }) => host !== undefined) : hosts;
 }

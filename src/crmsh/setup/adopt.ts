@@ -1,25 +1,30 @@
 /**
  * `crm cluster adopt`: replaces the cluster manager on all nodes while the services run. It uses only commands that Pacemaker
- * has, too, so it works in both directions.
+ * has, too, so it works in both directions. `sbd` continues to run: it does not reset a node whose cluster manager
+ * stops in order during maintenance.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { parseBoolean } from '../../core/model/boolean.ts';
+import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile, writeHostFile } from '../../system/ssh/host-files.ts';
-import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { waitForNodes } from './cluster-state.ts';
 import { installPackages, preparePackages, simulateInstallation } from './packages.ts';
 import { ensureAccess } from './ssh-access.ts';
+import { checkCluster, checkHosts, checkScheduler } from './takeover-checks.ts';
 import {
   compareActiveResources,
   findMaintenanceMode,
+  formatTickets,
   listActiveResources,
   listInterventions,
   listNodeAttributes,
-  listUnsupportedResources,
   type TakeoverRecord,
 } from './takeover-record.ts';
 
@@ -37,6 +42,7 @@ const SET_MAINTENANCE = 'crm_attribute --type crm_config --name maintenance-mode
 const WAIT_UNTIL_IDLE = `crm_resource --wait --timeout=${IDLE_TIMEOUT_SECONDS}`;
 /** The executor is a unit of its own in some packages. */
 const STOP = 'systemctl stop pacemaker && { systemctl stop pacemaker-execd 2>/dev/null || :; }';
+const READ_STATUS = 'crm_mon -1 --output-as=xml';
 const START = 'systemctl start pacemaker';
 const SIMULATE = `file=$(mktemp) && cibadmin --query >"$file" &&
 CIB_file=$file ${SET_MAINTENANCE} --update false >&2 && crm_simulate --xml-file "$file" --simulate --output-as=xml
@@ -58,7 +64,7 @@ interface Step {
 const STEPS: readonly Step[] = [
   {
     title: 'Set maintenance-mode=true, so that the cluster manager leaves all services alone',
-    run: ({ session }) => runHere(session, `${SET_MAINTENANCE} --update true && ${WAIT_UNTIL_IDLE}`),
+    run: beginMaintenance,
   },
   { title: 'Stop the cluster manager on all nodes', run: takeover => runOnAll(takeover, STOP) },
   {
@@ -66,20 +72,22 @@ const STEPS: readonly Step[] = [
     run: ({ session, hosts, packages }) => installPackages(session, hosts, packages),
   },
   { title: 'Start the new cluster manager on all nodes', run: startAll },
-  { title: 'Restore the temporary node attributes', run: restoreAttributes },
+  { title: 'Restore the temporary node attributes and the tickets', run: restoreAttributes },
   { title: 'Check that it finds the same active resources', run: checkActiveResources },
   { title: 'Simulate the end of maintenance, which must not affect any service', run: rehearseEnd },
   { title: 'Restore maintenance-mode', run: endMaintenance },
 ];
 
 export async function adoptCluster(session: Session, words: readonly string[]): Promise<boolean> {
-  const hosts = await selectHosts(session, []);
-  if (hosts === undefined) return false;
+  const document = await readCorosyncConfiguration(session);
+  if (document === undefined) return false;
+  const nodes = readNodes(document);
+  if (nodes.length === 0) return session.error('corosync.conf has no nodelist');
+  const hosts = await findClusterHosts(session, nodes);
   for (const { host } of hosts) if (host !== undefined && !(await ensureAccess(session, host))) return false;
-  if (!(await checkWatchdog(session, hosts))) return false;
   const packages = await preparePackages(session, hosts, words);
   if (packages === undefined || !(await simulateInstallation(session, hosts, packages))) return false;
-  const record = await createRecord(session);
+  const record = await createRecord(session, nodes, hosts);
   if (record === undefined) return false;
   session.writeLine(
     `\nThis replaces the cluster manager on ${hosts.map(({ name }) => name).join(', ')}. All services continue to run, but ` +
@@ -105,21 +113,12 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   return true;
 }
 
-/** `sbd` resets a node whose cluster manager ends while services run. */
-async function checkWatchdog(session: Session, hosts: readonly ClusterHost[]): Promise<boolean> {
-  const results = await runOnHosts(session, hosts, { script: 'systemctl is-active sbd || :' });
-  if (!reportFailures(session, hosts, results, 'connect')) return false;
-  const names = hosts
-    .filter((_, index) => results[index]?.output.trim() === 'active')
-    .map(({ name }) => name);
-  if (names.length === 0) return true;
-  return session.error(
-    `sbd runs on ${names.join(', ')} and would reset these nodes. Disable it, and restart Corosync on one node after the other`,
-  );
-}
-
-/** Records what runs now, or continues with the record of an interrupted takeover. */
-async function createRecord(session: Session): Promise<TakeoverRecord | undefined> {
+/** Checks the cluster and records what runs now, or continues with the record of an interrupted takeover. */
+async function createRecord(
+  session: Session,
+  nodes: readonly CorosyncNode[],
+  hosts: readonly ClusterHost[],
+): Promise<TakeoverRecord | undefined> {
   const { runCommand } = session.io;
   const cib = await readXml(session, 'cibadmin --query');
   const maintenanceMode = cib && findMaintenanceMode(cib);
@@ -134,19 +133,42 @@ async function createRecord(session: Session): Promise<TakeoverRecord | undefine
     session.error('the cluster does not run on this host');
     return undefined;
   }
-  const unsupported = listUnsupportedResources(cib);
-  if (unsupported.length > 0) {
-    session.error(`Pacemaker Remote and DLM cannot be taken over yet: ${unsupported.join(', ')}`);
+  if (!(await runHere(session, WAIT_UNTIL_IDLE))) return undefined;
+  const idleCib = await readXml(session, 'cibadmin --query');
+  const report = await readXml(session, READ_STATUS);
+  if (idleCib === undefined || report === undefined) {
+    session.error('cannot read the status of the cluster');
     return undefined;
   }
-  if (!(await runHere(session, WAIT_UNTIL_IDLE))) return undefined;
-  const report = await readXml(session, 'crm_mon -1 --output-as=xml');
-  if (report === undefined) return undefined;
+  const problems = [
+    ...(await checkHosts(session, nodes, hosts)),
+    ...checkCluster(idleCib, report, hosts),
+    ...(await checkScheduler(session, idleCib)),
+  ];
+  if (problems.length > 0) {
+    session.error(`nothing was changed, because:\n${problems.map(line => `  ${line}`).join('\n')}`);
+    return undefined;
+  }
+  const tickets = formatTickets(idleCib);
   return {
     ...(maintenanceMode === undefined ? {} : { maintenanceMode }),
     active: listActiveResources(report),
-    attributes: listNodeAttributes(cib),
+    attributes: listNodeAttributes(idleCib),
+    ...(tickets === undefined ? {} : { tickets }),
   };
+}
+
+/** Without maintenance, the end of the cluster manager would stop all services. */
+async function beginMaintenance({ session }: Takeover): Promise<boolean> {
+  // An interrupted takeover can have stopped the cluster manager, which it does only in maintenance.
+  if ((await readXml(session, 'cibadmin --query')) === undefined) return true;
+  if (!(await runHere(session, `${SET_MAINTENANCE} --update true && ${WAIT_UNTIL_IDLE}`))) return false;
+  const report = await readXml(session, READ_STATUS);
+  const options = report && [...walk(report)].find(({ name }) => name === 'cluster_options');
+  return (
+    (options && attribute(options, 'maintenance-mode')) === 'true' ||
+    session.error('maintenance-mode has no effect; check the rules of its property set')
+  );
 }
 
 /** Executes a script on this host and prints the error. */
@@ -183,11 +205,16 @@ async function startAll(takeover: Takeover): Promise<boolean> {
 }
 
 /** Without them, the cluster would move services with a rule for such an attribute, and demote promoted instances. */
-async function restoreAttributes({ session }: Takeover, { attributes }: TakeoverRecord): Promise<boolean> {
+async function restoreAttributes(
+  { session }: Takeover,
+  { attributes, tickets }: TakeoverRecord,
+): Promise<boolean> {
   const commands = attributes.map(({ node, name, value }) => {
     const [quotedNode, quotedName, quotedValue] = [node, name, value].map(quoteForShell);
     return `attrd_updater --node ${quotedNode} --name ${quotedName} --update ${quotedValue}`;
   });
+  if (tickets !== undefined)
+    commands.push(`cibadmin --modify --allow-create --scope status --xml-text ${quoteForShell(tickets)}`);
   return commands.length === 0 || runHere(session, `set -e\n${commands.join('\n')}`);
 }
 
@@ -195,7 +222,7 @@ async function checkActiveResources({ session }: Takeover, { active }: TakeoverR
   if (!(await runHere(session, WAIT_UNTIL_IDLE))) return false;
   const end = performance.now() + RESULT_TIMEOUT_SECONDS * 1000;
   for (;;) {
-    const report = await readXml(session, 'crm_mon -1 --output-as=xml');
+    const report = await readXml(session, READ_STATUS);
     const differences = compareActiveResources(
       active,
       report === undefined ? [] : listActiveResources(report),
@@ -210,7 +237,8 @@ async function checkActiveResources({ session }: Takeover, { active }: TakeoverR
   }
 }
 
-async function rehearseEnd({ session }: Takeover): Promise<boolean> {
+async function rehearseEnd({ session }: Takeover, { maintenanceMode }: TakeoverRecord): Promise<boolean> {
+  if (parseBoolean(maintenanceMode) === true) return true;
   const report = await readXml(session, SIMULATE);
   if (report === undefined) return session.error('crm_simulate failed');
   const interventions = listInterventions(report);

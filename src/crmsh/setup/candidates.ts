@@ -1,6 +1,8 @@
 /** Hosts that may become nodes: what they are, and whether they can form a cluster. */
+
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
@@ -44,7 +46,7 @@ export function checkHosts(session: Session, hosts: readonly CandidateHost[]): b
       program => !facts.programs.includes(program),
     );
     if (missing.length > 0) ok = session.error(`${name}: not installed: ${missing.join(', ')}`);
-    if (hosts.findIndex(host => host.name === name) < index) {
+    if (hosts.findIndex(host => isSameNodeName(host.name, name)) < index) {
       ok = session.error(`two hosts have the name ${name}; change one with "hostnamectl hostname NAME"`);
     }
     if (first === undefined || missing.length > 0) continue;

@@ -1,5 +1,7 @@
 /** The state of a running cluster, read with `crm_mon`, so that it does not matter which version of Pacemaker runs. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isSameNodeName } from '../../core/model/names.ts';
 import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
@@ -23,8 +25,11 @@ async function readClusterState(
     ...(host === undefined ? {} : { host }),
   });
   const parsed = parseXml(result.output);
-  if (result.status !== 0 || !parsed.ok) return undefined;
-  const elements = [...walk(parsed.root)];
+  return result.status === 0 && parsed.ok ? parseClusterState(parsed.root) : undefined;
+}
+
+export function parseClusterState(report: XmlElement): ClusterState {
+  const elements = [...walk(report)];
   const dc = elements.find(({ name }) => name === 'current_dc');
   const nodes = elements
     .filter(({ name }) => name === 'nodes')
@@ -32,7 +37,12 @@ async function readClusterState(
   return {
     isReady: dc !== undefined && isTrueAttribute(dc, 'present') && isTrueAttribute(dc, 'with_quorum'),
     onlineNodes: nodes
-      .filter(node => isTrueAttribute(node, 'online') && !isTrueAttribute(node, 'pending'))
+      .filter(
+        node =>
+          isTrueAttribute(node, 'online') &&
+          !isTrueAttribute(node, 'pending') &&
+          !isTrueAttribute(node, 'unclean'),
+      )
       .map(node => attribute(node, 'name') ?? ''),
   };
 }
@@ -48,7 +58,9 @@ export async function waitForNodes(
   const end = performance.now() + timeoutSeconds * 1000;
   for (;;) {
     const state = await readClusterState(runCommand, host);
-    const missing = names.filter(name => state?.isReady !== true || !state.onlineNodes.includes(name));
+    const missing = names.filter(
+      name => state?.isReady !== true || !state.onlineNodes.some(online => isSameNodeName(online, name)),
+    );
     if (missing.length === 0 || performance.now() >= end) return missing;
     await sleep(POLL_INTERVAL_MS);
   }

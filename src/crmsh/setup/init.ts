@@ -1,8 +1,11 @@
 /** `crm cluster init`: creates a cluster of this host and others. */
+
 import { randomBytes } from 'node:crypto';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
@@ -52,6 +55,7 @@ export async function initializeCluster(session: Session, options: InitOptions):
     configuration: formatDocument(createConfiguration({ name: options.clusterName, nodes })),
     authkey: randomBytes(AUTHKEY_BYTES).toString('base64'),
   };
+  if (!(await checkCorosyncConfiguration(session, hosts, files.configuration))) return false;
   const results = await Promise.all(hosts.map(host => installNode(session, host, files)));
   if (results.includes(false) || !(await waitForCluster(session, hosts))) return false;
   if (options.quorumDevice !== undefined) {
@@ -71,7 +75,9 @@ async function findHosts(
   const [own] = (await inspectHosts(session, [undefined])) ?? [];
   if (own === undefined) return undefined;
   const ownNames = [own.name, own.name.split('.')[0], ...own.facts.addresses.map(({ address }) => address)];
-  const names = [...new Set(otherHosts)].filter(name => !ownNames.includes(name));
+  const names = [...new Set(otherHosts)].filter(
+    name => !ownNames.some(ownName => isSameNodeName(ownName, name)),
+  );
   for (const name of names) if (!(await ensureAccess(session, name))) return undefined;
   const others = await inspectHosts(session, names);
   return others === undefined ? undefined : [own, ...others];

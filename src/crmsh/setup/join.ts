@@ -1,13 +1,17 @@
 /** `crm cluster join`: adds this host to a cluster. */
+
 import {
   addNode,
   type CorosyncNode,
   getNextNodeId,
+  isNodeCalled,
   readNodes,
   removeNode,
 } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { findQuorumDeviceHost } from '../../core/corosync/quorum-device.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import {
@@ -44,12 +48,15 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   });
   if (typeof node === 'string') return session.error(node);
 
-  const memberNodes = readNodes(document).filter(({ name }) => name !== own.name);
-  const members = (await findClusterHosts(session, memberNodes)).map((host, index) => ({
-    ...host,
-    ...(host.name === memberHost.name ? { host: member } : {}),
-    addresses: [...(memberNodes[index]?.addresses.values() ?? [])],
-  }));
+  const nodes = readNodes(document);
+  const memberNodes = nodes.filter(entry => !isEntryOf(entry, own));
+  const members = (await findClusterHosts(session, memberNodes, { member: memberHost })).map(
+    (host, index) => ({
+      ...host,
+      ...(isSameNodeName(host.name, memberHost.name) ? { host: member } : {}),
+      addresses: [...(memberNodes[index]?.addresses.values() ?? [])],
+    }),
+  );
   for (const { host } of members) {
     if (host === undefined || host === member) continue;
     await authorizeThrough(session, { member, host });
@@ -58,9 +65,16 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   const ownHost = { name: own.name, addresses: [...node.addresses.values()] };
   if (!(await exchangeKeys(session, [ownHost, ...members]))) return false;
 
-  const changed = addNode(removeNode(document, node.id), node);
-  if (!(await distributeConfiguration(session, members, changed))) return false;
+  const changed = addNode(
+    removeNode(
+      document,
+      nodes.findIndex(entry => isEntryOf(entry, own)),
+    ),
+    node,
+  );
   const configuration = formatDocument(changed);
+  if (!(await checkCorosyncConfiguration(session, [ownHost], configuration))) return false;
+  if (!(await distributeConfiguration(session, members, changed))) return false;
   if (!(await installNode(session, { name: own.name }, { ...files, configuration }))) return false;
   if (!(await waitForCluster(session, [own, memberHost]))) return false;
   const device = findQuorumDeviceHost(document);
@@ -72,6 +86,10 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   return true;
 }
 
+/** An entry without a name has the address in its place. */
+const isEntryOf = (node: CorosyncNode, { name, facts }: CandidateHost): boolean =>
+  isNodeCalled(node, name) || facts.addresses.some(({ address }) => address === node.name);
+
 interface AddressChoice {
   readonly interfaces: readonly string[];
   /** The address of this host in its ssh connection to the member. */
@@ -81,11 +99,12 @@ interface AddressChoice {
 /** Returns an error message if this host has no address for one of the links. */
 function createNode(
   document: Section,
-  { name, facts }: CandidateHost,
+  host: CandidateHost,
   { interfaces, ownClientAddress }: AddressChoice,
 ): CorosyncNode | string {
+  const { name, facts } = host;
   const nodes = readNodes(document);
-  const [member] = nodes.filter(node => node.name !== name);
+  const [member] = nodes.filter(node => !isEntryOf(node, host));
   const addresses = new Map<number, string>();
   for (const [link, memberAddress] of member?.addresses ?? []) {
     const selected = interfaces[addresses.size];
@@ -103,6 +122,6 @@ function createNode(
     addresses.set(link, address);
   }
   // A host that was installed again gets back its entry.
-  const id = nodes.find(node => node.name === name)?.id ?? getNextNodeId(document);
+  const id = nodes.find(node => isEntryOf(node, host))?.id ?? getNextNodeId(document);
   return { id, name, addresses };
 }

@@ -39,19 +39,32 @@ export async function preparePackages(
   return packages;
 }
 
-/** Simulates the installation where the package manager can do this. Prints what changes. */
+/** Packages whose removal would end the cluster, or reset its hosts. */
+const VITAL_PACKAGES = ['corosync', 'corosync-qdevice', 'sbd'];
+
+/** Simulates the installation, and downloads the packages that it needs. Prints what changes. */
 export async function simulateInstallation(
   session: Session,
   hosts: readonly ClusterHost[],
   packages: readonly string[],
 ): Promise<boolean> {
-  const script = `command -v apt-get >/dev/null || exit 0
-LC_ALL=C apt-get -s --allow-downgrades install ${packages.map(quoteForShell).join(' ')}`;
+  const names = packages.map(quoteForShell).join(' ');
+  const script = `export LC_ALL=C
+if command -v apt-get >/dev/null; then
+  apt-get -s --allow-downgrades install ${names} && apt-get -qq --download-only --allow-downgrades install ${names}
+elif command -v dnf >/dev/null; then dnf -y --allowerasing --setopt=tsflags=test install ${names}
+else zypper --non-interactive install --dry-run --force-resolution --allow-unsigned-rpm ${names}
+fi`;
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
   if (!reportFailures(session, hosts, results, 'install the packages')) return false;
   for (const [index, { output }] of results.entries()) {
     const listNames = (action: string) =>
       [...output.matchAll(new RegExp(`^${action} (\\S+)`, 'gm'))].map(([, name]) => name).join(', ');
+    const vital = VITAL_PACKAGES.find(name => listNames('Remv').split(', ').includes(name));
+    if (vital !== undefined)
+      return session.error(
+        `${hosts[index]?.name}: the installation would remove ${vital}; nothing was changed`,
+      );
     const changes = [
       ['installs', listNames('Inst')],
       ['removes', listNames('Remv')],

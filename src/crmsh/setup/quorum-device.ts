@@ -1,5 +1,5 @@
 /** `crm cluster init qdevice` and `crm cluster remove --qdevice`: a further host that votes, but runs no services. */
-import { readNodes } from '../../core/corosync/configuration.ts';
+import { isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, type Section } from '../../core/corosync/document.ts';
 import {
   findQuorumDeviceHost,
@@ -45,7 +45,7 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;
   const nodes = readNodes(document);
-  if (nodes.some(({ name, addresses }) => [name, ...addresses.values()].includes(device.host))) {
+  if (nodes.some(node => isNodeCalled(node, device.host))) {
     return session.error(`${device.host} is a node of the cluster; the quorum device must be another host`);
   }
   if (!(await ensureAccess(session, device.host))) return false;

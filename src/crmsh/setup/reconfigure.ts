@@ -1,6 +1,7 @@
 import { formatDocument, type Section } from '../../core/corosync/document.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -12,6 +13,7 @@ export async function distributeConfiguration(
   document: Section,
 ): Promise<boolean> {
   const content = formatDocument(document);
+  if (!(await checkCorosyncConfiguration(session, nodes, content))) return false;
   const results = await Promise.all(
     nodes.map(({ host }) => writeHostFile(session.io.runCommand, { host, path: COROSYNC_CONF, content })),
   );

@@ -1,7 +1,10 @@
 /** `crm cluster remove`: takes nodes out of the cluster. */
+
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
+import { formatDocument } from '../../core/corosync/document.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
-import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { findClusterHosts, findNodePosition, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { uninstallNode } from './install-node.ts';
@@ -24,18 +27,20 @@ async function removeOneNode(
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;
   const nodes = readNodes(document);
-  const removed = nodes.find(node => node.name === name || [...node.addresses.values()].includes(name));
-  if (removed === undefined) return session.error(`the cluster has no node ${name}`);
   const hosts = await findClusterHosts(session, nodes);
-  const host = hosts.find(candidate => candidate.name === removed.name) ?? { name: removed.name };
+  const position = findNodePosition(nodes, hosts, name);
+  const host = hosts[position];
+  if (host === undefined) return session.error(`the cluster has no node ${name}`);
   const others = hosts.filter(candidate => candidate !== host);
   const isLocal = host.host === undefined;
   if (isLocal && !includesLocalHost) {
     return session.error(
-      `${removed.name} is this host; to remove it${others.length === 0 ? ' and the cluster' : ''}, add --force`,
+      `${host.name} is this host; to remove it${others.length === 0 ? ' and the cluster' : ''}, add --force`,
     );
   }
-  if (!(await session.confirm(`Stop all services on ${removed.name} and remove it from the cluster`))) {
+  const changed = removeNode(document, position);
+  if (!(await checkCorosyncConfiguration(session, others, formatDocument(changed)))) return false;
+  if (!(await session.confirm(`Stop all services on ${host.name} and remove it from the cluster`))) {
     return session.error('not confirmed; nothing was changed (-y confirms)');
   }
   const isReachable =
@@ -44,17 +49,17 @@ async function removeOneNode(
     if (!(await uninstallNode(session, host))) return false;
   } else {
     session.warn(
-      `${removed.name} cannot be reached. If it still runs, stop its services: systemctl disable --now pacemaker corosync`,
+      `${host.name} cannot be reached. If it still runs, stop its services: systemctl disable --now pacemaker corosync`,
     );
   }
   const [survivor] = others;
   if (survivor === undefined) return true;
-  if (!(await distributeConfiguration(session, others, removeNode(document, removed.id)))) return false;
-  const script = `crm_node --force --remove ${quoteForShell(removed.name)}`;
+  if (!(await distributeConfiguration(session, others, changed))) return false;
+  const script = `crm_node --force --remove ${quoteForShell(host.name)}`;
   const result = await runOnHost(session, survivor, { script });
   if (result.status !== 0) {
-    return session.error(`cannot delete ${removed.name} from the configuration: ${describeFailure(result)}`);
+    return session.error(`cannot delete ${host.name} from the configuration: ${describeFailure(result)}`);
   }
-  session.writeLine(`${removed.name} is no longer part of the cluster`);
+  session.writeLine(`${host.name} is no longer part of the cluster`);
   return true;
 }

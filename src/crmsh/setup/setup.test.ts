@@ -11,11 +11,16 @@ import { Shell } from '../shell/shell.ts';
 const refuse = (errors: string): HostResult => ({ status: 255, output: '', errors });
 
 /** Three hosts with two networks. All commands of the set-up succeed, and nodes with a corosync.conf are online. */
-function createBench(localHost: string, { unreachable = [] as readonly string[] } = {}) {
+function createBench(
+  localHost: string,
+  { unreachable = [] as readonly string[], refusing = [] as string[] } = {},
+) {
   const answer = (host: string, { script, input = '' }: HostCommand): string | HostResult | undefined => {
     const path = `${host}:${COROSYNC_CONF}`;
     const number = host.slice('node'.length);
     if (unreachable.includes(host)) return refuse('No route to host');
+    if (script.includes('corosync -t') && refusing.includes(host))
+      return { status: 3, output: 'parse error', errors: '' };
     if (script.startsWith('echo "name')) {
       const programs = ['systemctl', 'corosync', 'pacemakerd'].map(program => `program ${program}`);
       const addresses = ['0', '1'].map(link => `address eth${link} 10.0.${link}.${number}/24`);
@@ -118,4 +123,19 @@ test('remove stops a node, and deletes it from corosync.conf and the CIB', async
   assert.equal(hosts.commands.at(-1), "node1: crm_node --force --remove 'node2'");
   assert.ok(!(await crm('remove', '-y', 'node1')));
   assert.match(takeErrors(), /node1 is this host/);
+});
+
+test('no host gets a corosync.conf that Corosync refuses on one of them', async () => {
+  const refusing = ['node3'];
+  const { crm, hosts, readNodesOn, takeErrors } = createBench('node1', { refusing });
+  assert.ok(!(await crm('init', '-N', 'node2', '-N', 'node3')));
+  assert.match(takeErrors(), /Corosync on node3 refuses the new text: parse error/);
+  assert.deepEqual(readNodesOn('node1'), []);
+  refusing.pop();
+  assert.ok(await crm('init', '-N', 'node2', '-N', 'node3'));
+  refusing.push('node3');
+  const files = new Map(hosts.files);
+  assert.ok(!(await crm('remove', '-y', 'NODE2')));
+  assert.match(takeErrors(), /refuses the new text/);
+  assert.deepEqual(hosts.files, files);
 });

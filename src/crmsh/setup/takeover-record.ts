@@ -1,5 +1,7 @@
 /** A record of the active services, made before the cluster manager is replaced and compared afterwards. */
-import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
+import { sectionOf } from '../../core/cib/sections.ts';
+import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../core/xml/element.ts';
+import { formatXml } from '../../core/xml/format.ts';
 
 export interface TakeoverRecord {
   /** The value of `maintenance-mode` before the takeover. Absent if it was not set. */
@@ -8,6 +10,8 @@ export interface TakeoverRecord {
   readonly active: readonly string[];
   /** Temporary node attributes, which are deleted when the cluster manager stops on all nodes. */
   readonly attributes: readonly NodeAttribute[];
+  /** The XML of the tickets' states, which are deleted, too. Absent if there are none. */
+  readonly tickets?: string;
 }
 
 export interface NodeAttribute {
@@ -49,6 +53,13 @@ export function listNodeAttributes(cib: XmlElement): readonly NodeAttribute[] {
       }))
       .filter(({ name }) => !CONTROL_ATTRIBUTE.test(name)),
   );
+}
+
+export function formatTickets(cib: XmlElement): string | undefined {
+  const tickets = child(sectionOf(cib, 'status') ?? cib, 'tickets');
+  return tickets === undefined || tickets.children.length === 0
+    ? undefined
+    : formatXml(element('status', {}, [tickets]));
 }
 
 /** Resources that cannot be taken over: Pacemaker Remote has a protocol of its own, and DLM uses Pacemaker's libraries. */

@@ -1,0 +1,113 @@
+/** The checks of `crm cluster adopt` before its first change. Each returns what prevents the takeover. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { listClusterNodes } from '../../core/cib/cluster-nodes.ts';
+import { isIpAddress } from '../../core/cluster/node-identity.ts';
+import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
+import { parseDocument } from '../../core/corosync/document.ts';
+import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
+import { formatXml } from '../../core/xml/format.ts';
+import { parseXml } from '../../core/xml/parse.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import { withTemporaryFolder } from '../../system/temporary-folder.ts';
+import { tool as crmSimulate } from '../../tools/crm-simulate.ts';
+import { executeTool } from '../../tools/tool.ts';
+import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+import { parseClusterState } from './cluster-state.ts';
+import { listInterventions, listUnsupportedResources } from './takeover-record.ts';
+
+/** The installed package needs about half of it. */
+const MIN_FREE_MEGABYTES = 300;
+
+const HOST_SCRIPT = `echo "host $(uname -n)"
+echo "node $(timeout 20 crm_node --name 2>/dev/null)"
+echo "pacemaker $(systemctl is-active pacemaker)"
+echo "free $(df -Pm /usr | awk 'NR == 2 { print $4 }')"
+echo configuration
+cat ${COROSYNC_CONF}`;
+
+/** `hosts` has the order of `nodes`. */
+export async function checkHosts(
+  session: Session,
+  nodes: readonly CorosyncNode[],
+  hosts: readonly ClusterHost[],
+): Promise<readonly string[]> {
+  const results = await runOnHosts(session, hosts, { script: HOST_SCRIPT, timeoutSeconds: 60 });
+  const describeList = (list: readonly CorosyncNode[]) =>
+    list
+      .map(({ id, name }) => `${id} ${name}`)
+      .sort()
+      .join();
+  return results.flatMap((result, index) => {
+    const { name = '' } = hosts[index] ?? {};
+    if (result.status !== 0) return [`${name}: ${describeFailure({ ...result, output: '' })}`];
+    const [facts = '', configuration = ''] = result.output.split('\nconfiguration\n');
+    const read = (key: string) => new RegExp(`^${key} (.*)`, 'm').exec(facts)?.[1] ?? '';
+    const listedName = nodes[index]?.name ?? '';
+    const nextName = isIpAddress(listedName) ? read('host') : listedName;
+    return [
+      read('pacemaker') !== 'active' && 'the unit pacemaker is not active',
+      read('node') !== '' &&
+        !isSameNodeName(read('node'), nextName) &&
+        `the node ${read('node')} would be named ${nextName} after its restart; set its name in corosync.conf`,
+      describeList(readNodes(parseDocument(configuration).document)) !== describeList(nodes) &&
+        'corosync.conf has other nodes than on this host; see "crm corosync diff"',
+      Number(read('free') || Number.NaN) < MIN_FREE_MEGABYTES &&
+        `/usr has ${read('free')} MB free, and needs ${MIN_FREE_MEGABYTES} MB`,
+    ].flatMap(problem => (problem === false ? [] : [`${name}: ${problem}`]));
+  });
+}
+
+/** `report` is the output of `crm_mon`. After the restart, a node that does not join would be fenced. */
+export function checkCluster(
+  cib: XmlElement,
+  report: XmlElement,
+  hosts: readonly ClusterHost[],
+): readonly string[] {
+  const { isReady, onlineNodes } = parseClusterState(report);
+  const unsupported = listUnsupportedResources(cib);
+  const isSetTwice = [...walk(cib)].filter(pair => attribute(pair, 'name') === 'maintenance-mode').length > 1;
+  return [
+    ...(isReady ? [] : ['the cluster has no DC with quorum']),
+    ...hosts
+      .filter(({ name }) => !onlineNodes.some(online => isSameNodeName(online, name)))
+      .map(({ name }) => `${name} is not online; start it, or remove it from the cluster`),
+    ...listClusterNodes(cib)
+      .filter(({ name }) => findNodeByName(hosts, name) === undefined)
+      .map(
+        ({ name }) =>
+          `${name} is in the CIB, but not in corosync.conf; delete it: crm_node --force --remove ${name}`,
+      ),
+    ...(unsupported.length > 0
+      ? [`Pacemaker Remote and DLM cannot be taken over yet: ${unsupported.join(', ')}`]
+      : []),
+    ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
+  ];
+}
+
+/** Runs the schema and the scheduler of this program, which need not be the installed one, on the CIB of the idle cluster. */
+export function checkScheduler({ environment }: Session, cib: XmlElement): Promise<readonly string[]> {
+  return withTemporaryFolder(async folder => {
+    const path = join(folder, 'cib.xml');
+    writeFileSync(path, formatXml(cib));
+    let output = '';
+    const write = (text: string) => {
+      output += text;
+    };
+    const args = ['--xml-file', path, '--run', '--output-as=xml'];
+    const exit = await executeTool(crmSimulate, {
+      args,
+      environment,
+      writeOutput: write,
+      writeError: () => {},
+    });
+    const parsed = parseXml(output);
+    const errors = parsed.ok ? [...walk(parsed.root)].filter(({ name }) => name === 'error') : [];
+    if (exit !== 'ok' || !parsed.ok)
+      return [`the CIB cannot be used: ${errors.map(({ text }) => text).join('; ')}`];
+    return listInterventions(parsed.root).map(action => `the scheduler would ${action}`);
+  });
+}
