@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker. */
+/** Runs the commands of `docs/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -7,8 +7,15 @@ import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts } from './hosts.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
-const hasPacemaker = existsSync('/usr/lib/pacemaker/pacemaker-controld');
-const skip = findObstacle() ?? (hasPacemaker ? false : "Debian's package pacemaker is not installed");
+const hasPacemaker = existsSync('/usr/lib/pacemaker/pacemaker-controld') && existsSync('/usr/sbin/sbd');
+const skip =
+  findObstacle() ?? (hasPacemaker ? false : "Debian's packages pacemaker and sbd are not installed");
+
+/** Lost after a boot. */
+const MARKER = '/run/not-reset';
+/** The hosts have no watchdog: sbd resets them itself. */
+const SBD_SETTINGS =
+  'SBD_PACEMAKER=yes\nSBD_WATCHDOG_DEV=/dev/null\nSBD_WATCHDOG_TIMEOUT=15\nSBD_SYNC_RESOURCE_STARTUP=yes\n';
 
 test('Pacemaker is replaced while a web server is in use, and comes back', {
   skip,
@@ -29,19 +36,25 @@ test('Pacemaker is replaced while a web server is in use, and comes back', {
     execFileSync('apt-get', download, { cwd: folder });
     buildPackage(folder, '0.0.1');
     await hosts.allowSsh();
-    await cluster.start();
+    await hosts.writeFile('/etc/default/sbd', SBD_SETTINGS);
+    await hosts.executeOnAll(`systemctl enable sbd && touch ${MARKER}`);
+    await cluster.start(undefined, { hasNames: false });
+    await hosts.execute('node1', 'crm_ticket --ticket site --grant --force');
     await cluster.enableFencing();
     await createWebService(cluster);
     const stopClient = await startWebClient(cluster);
     await hosts.execute('node1', `dpkg-deb --extract ${folder}/pacemaker-ts_*.deb /var/tmp/pacemaker-ts`);
     await adopt('/var/tmp/pacemaker-ts/usr/bin/crm', './pacemaker-ts_*.deb');
     assert.deepEqual(await readControllers(), ['', '', '']);
+    assert.equal(await hosts.execute('node2', 'crm_attribute -q -G -n have-watchdog'), 'true\n');
     await adopt('crm', './pacemaker_*.deb ./pacemaker-cli-utils_*.deb');
     assert.deepEqual(await readControllers(), Array(3).fill('Pacemaker\n'));
     const { requests, failures } = await stopClient();
     context.diagnostic(`${requests} requests, ${failures} failed`);
     assert.equal(failures, 0);
     assert.deepEqual(hosts.readFencedHosts(), []);
+    assert.match(await hosts.execute('node2', 'crm_ticket --ticket site --get-attr granted'), /true/);
+    await hosts.executeOnAll(`test -e ${MARKER} && systemctl is-active sbd`);
   } catch (error) {
     context.diagnostic(hosts.saveLogs());
     throw error;

@@ -1,9 +1,10 @@
 /** Lets Corosync check the text of a corosync.conf before it is written. */
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
 import { runOnHosts } from './run-on-hosts.ts';
 
-const REFUSED = 3;
+const SSH_FAILURE = 255;
 
 /** A host that joins has no key yet, so the check gets one. */
 const SCRIPT = `command -v corosync >/dev/null || exit 0
@@ -11,7 +12,7 @@ folder=$(mktemp -d) && trap 'rm -rf "$folder"' EXIT && cat >"$folder/text" || ex
 if [ ! -r /etc/corosync/authkey ] && ! grep -Eq '^[[:space:]]*key(file)?[[:space:]]*:' "$folder/text"; then
   head -c 256 /dev/urandom >"$folder/key" && printf '\\ntotem {\\nkeyfile: %s\\n}\\n' "$folder/key" >>"$folder/text"
 fi
-corosync -t -c "$folder/text" 2>&1 || exit ${REFUSED}`;
+corosync -t -c "$folder/text" 2>&1`;
 
 /**
  * Runs `corosync -t` on each host, because each must find itself in the node list. Prints the errors. A host that cannot be
@@ -24,10 +25,9 @@ export async function checkCorosyncConfiguration(
 ): Promise<boolean> {
   const results = await runOnHosts(session, hosts, { script: SCRIPT, input: content, timeoutSeconds: 60 });
   let ok = true;
-  for (const [index, { status, output }] of results.entries()) {
-    if (status !== REFUSED) continue;
-    const lines = output.trim().split('\n');
-    const reason = lines.find(line => /error/i.test(line)) ?? lines.at(-1);
+  for (const [index, result] of results.entries()) {
+    if (result.status === 0 || result.status === SSH_FAILURE) continue;
+    const reason = result.output.split('\n').find(line => /error/i.test(line)) ?? describeFailure(result);
     ok = session.error(
       `corosync.conf was not changed, because Corosync on ${hosts[index]?.name} refuses the new text: ${reason}`,
     );

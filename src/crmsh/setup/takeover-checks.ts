@@ -1,4 +1,5 @@
 /** The checks of `crm cluster adopt` before its first change. Each returns what prevents the takeover. */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listClusterNodes } from '../../core/cib/cluster-nodes.ts';
@@ -9,9 +10,11 @@ import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { SchemaValidator } from '../../system/schema/schema-validator.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { tool as crmSimulate } from '../../tools/crm-simulate.ts';
+import { formatProblem } from '../../tools/session.ts';
 import { executeTool } from '../../tools/tool.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHosts } from '../hosts/run-on-hosts.ts';
@@ -89,7 +92,10 @@ export function checkCluster(
 }
 
 /** Runs the schema and the scheduler of this program, which need not be the installed one, on the CIB of the idle cluster. */
-export function checkScheduler({ environment }: Session, cib: XmlElement): Promise<readonly string[]> {
+export async function checkScheduler({ environment }: Session, cib: XmlElement): Promise<readonly string[]> {
+  const problems = new SchemaValidator().validate(cib);
+  if (problems.length > 0)
+    return problems.map(problem => `the CIB cannot be used: ${formatProblem(problem)}`);
   return withTemporaryFolder(async folder => {
     const path = join(folder, 'cib.xml');
     writeFileSync(path, formatXml(cib));
