@@ -95,7 +95,7 @@ export function checkCluster(
 export async function checkScheduler({ environment }: Session, cib: XmlElement): Promise<readonly string[]> {
   const problems = new SchemaValidator().validate(cib);
   if (problems.length > 0)
-    return problems.map(problem => `the CIB cannot be used: ${formatProblem(problem)}`);
+    return problems.map(problem => `the CIB cannot be used: ${formatProblem(problem).trim()}`);
   return withTemporaryFolder(async folder => {
     const path = join(folder, 'cib.xml');
     writeFileSync(path, formatXml(cib));
