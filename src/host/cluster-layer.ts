@@ -32,6 +32,8 @@ export interface NodeHandlers extends ClusterHandlers {
 export interface Cluster {
   /** This node. */
   readonly node: Member;
+  /** Differs between any two runs of the node's operating system. */
+  readonly boot: string;
   readonly infrastructure: HostProperties['clusterInfrastructure'];
   readonly join: (handlers: NodeHandlers) => ClusterLayer;
 }

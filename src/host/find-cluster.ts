@@ -13,16 +13,17 @@ const RETRY_MS = 200;
 
 /** Resolves when Corosync or the hub of the local bus can be used. */
 export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<Cluster> {
-  if (localBus !== undefined) return waitForLocalBus(localBus, (level, text) => log.write(level, text));
+  const boot = readBootId(paths.bootIdFile);
+  if (localBus !== undefined)
+    return { ...(await waitForLocalBus(localBus, (level, text) => log.write(level, text))), boot };
   // Loaded only here: the local bus needs no native library.
   const { readCorosyncConfiguration } = await import('./corosync/node-list.ts');
   const { CorosyncLayer } = await import('./corosync/corosync-layer.ts');
   for (let attempt = 0; ; attempt += 1) {
     try {
       const configuration = readCorosyncConfiguration();
-      const boot = readBootId(paths.bootIdFile);
       const join: Cluster['join'] = handlers => new CorosyncLayer({ configuration, boot, handlers, log });
-      return { node: configuration.self, infrastructure: 'corosync', join };
+      return { node: configuration.self, boot, infrastructure: 'corosync', join };
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       if (attempt === 0) log.write('notice', `waiting for Corosync: ${reason}`);

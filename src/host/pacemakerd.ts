@@ -9,6 +9,7 @@ import type {
   SupervisorEnv,
   SupervisorEvent,
 } from '../core/daemons/contract.ts';
+import { formatIncarnation } from '../core/daemons/incarnations.ts';
 import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.ts';
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
@@ -23,9 +24,11 @@ import { type Command, CommandListener, type CommandResult } from './ipc/command
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
+import type { RecordFolderOptions } from './record-folder.ts';
 import { SbdLink } from './sbd/sbd-link.ts';
 import { SbdStatus } from './sbd/sbd-status.ts';
 import { SchedulerThread } from './scheduler/scheduler-thread.ts';
+import { StatusStore } from './status-store.ts';
 
 export interface PacemakerdOptions {
   readonly configuration: NodeConfiguration;
@@ -65,6 +68,7 @@ export class Pacemakerd {
   readonly #commands: CommandListener;
   readonly #scheduler: SchedulerThread;
   readonly #attributes: AttributeStore;
+  readonly #status: StatusStore;
   #executor: ExecutorConnection | undefined;
   #clusterLayer: ClusterLayer | undefined;
   readonly #sbdStatus = new SbdStatus(process.env);
@@ -80,6 +84,7 @@ export class Pacemakerd {
     const { node, infrastructure } = cluster;
     const properties = readHostProperties(process.env);
     const random = new Random(randomInt(SEED_COUNT));
+    const incarnation = formatIncarnation(cluster.boot, randomInt(SEED_COUNT));
     this.#loop = new Loop({
       machine: { ...supervisor, step: stepContainingErrors },
       performers: this.#performers(),
@@ -90,6 +95,7 @@ export class Pacemakerd {
         const { zoneOffset } = localNow();
         const host = {
           ...properties,
+          incarnation,
           clusterInfrastructure: infrastructure,
           watchdogTimeout,
           zoneOffset,
@@ -98,14 +104,9 @@ export class Pacemakerd {
         return { now: now(), node, host, random, validate };
       },
     });
-    this.#attributes = new AttributeStore({
-      path: configuration.paths.attributeFolder,
-      reportProblem: reason => {
-        if (reason === undefined) log.write('notice', 'the transient attributes are saved again');
-        else log.write('warning', `cannot save the transient attributes: ${reason}`);
-      },
-      reportUnreadable: message => log.write('err', message),
-    });
+    const { attributeFolder, statusFolder } = configuration.paths;
+    this.#attributes = new AttributeStore(describeFolder(attributeFolder, 'the transient attributes', log));
+    this.#status = new StatusStore(describeFolder(statusFolder, 'the parts of the status', log));
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener(command => this.#runCommand(command));
     this.#scheduler = new SchedulerThread({
@@ -126,7 +127,12 @@ export class Pacemakerd {
   async start(): Promise<void> {
     const { configuration, cluster, disk } = this.#options;
     const { paths } = configuration;
-    this.#loop.post({ kind: 'started', ...loadCib(disk), attributes: this.#attributes.read() });
+    this.#loop.post({
+      kind: 'started',
+      ...loadCib(disk),
+      attributes: this.#attributes.read(),
+      status: this.#status.read(),
+    });
     this.#watchClock();
     await this.#clients.listen(paths.clientSocket);
     await this.#commands.listen(paths.commandSocket);
@@ -195,6 +201,7 @@ export class Pacemakerd {
       notify: ({ client, notification }) => this.#clients.notify(client, notification),
       'store-cib': effect => void this.#store(effect),
       'save-attributes': ({ attributes }) => this.#attributes.save(attributes),
+      'save-status': ({ name, content }) => this.#status.save(name, content),
       'compute-transition': effect => this.#scheduler.compute({ ...effect, kind: 'transition' }),
       'compute-device-placement': effect =>
         this.#scheduler.compute({
@@ -244,8 +251,8 @@ export class Pacemakerd {
     const isPlanned = outcome === 'stopped' || this.#isHandingOver;
     this.#options.log.write(isPlanned ? 'notice' : 'err', `exiting: ${reason}`);
     this.#loop.stop();
-    // The attributes of a node end when it leaves the cluster.
-    if (outcome === 'stopped') this.#attributes.clear();
+    // The attributes and the status of a node end when it leaves the cluster.
+    if (outcome === 'stopped') for (const store of [this.#attributes, this.#status]) store.clear();
     this.#scheduler.stop();
     this.#commands.close();
     this.#clients.close();
@@ -261,6 +268,15 @@ export class Pacemakerd {
     void end();
   }
 }
+
+const describeFolder = (path: string, subject: string, log: Log): RecordFolderOptions => ({
+  path,
+  reportProblem: reason => {
+    if (reason === undefined) log.write('notice', `${subject} are saved again`);
+    else log.write('warning', `cannot save ${subject}: ${reason}`);
+  },
+  reportUnreadable: message => log.write('err', message),
+});
 
 /** With an unreadable folder, the node starts without a CIB and gets that of its peers. */
 function loadCib(disk: CibDisk): ReturnType<CibDisk['load']> {

@@ -74,7 +74,7 @@ export class FencerCluster {
   readonly queue: { from: NodeName; to?: NodeName; message: FencerMessage }[] = [];
   readonly runningAgents: { node: NodeName; action: ExecutorAction }[] = [];
   readonly log: string[] = [];
-  readonly fencedWhileRunning: NodeName[] = [];
+  readonly boots = new Map<string, number>();
   /** The last result announced by each node. */
   readonly lastResults = new Map<NodeName, FencingEnded>();
   readonly replies: ClientReply[] = [];
@@ -113,12 +113,19 @@ export class FencerCluster {
     }
   }
 
+  /** Shows all nodes a CIB in which this incarnation of the node has joined. */
+  recordIncarnation(name: string, incarnation: string): void {
+    const status = `<status><node_state uname="${name}" incarnation="${incarnation}"/></status>`;
+    const after = parse(`<cib><configuration><nodes/></configuration>${status}</cib>`);
+    for (const node of this.nodes) this.feed(node, { kind: 'cib-changed', after });
+  }
+
   feed(node: NodeName, event: fencer.Event): void {
     const env = {
       now: this.now,
       node: { id: nodeId(node.slice(1)), name: node },
       random: new Random(1),
-      host: this.host,
+      host: { ...this.host, incarnation: `${node}-${this.boots.get(node) ?? 0}/1` },
     };
     const [state, effects] = fencer.step(this.states.get(node) ?? fencer.initial, event, env);
     this.states.set(node, state);
@@ -159,7 +166,6 @@ export class FencerCluster {
       case 'announce':
         if (effect.body.kind !== 'fencing-ended') return;
         this.lastResults.set(node, effect.body);
-        if (effect.body.target === node && effect.body.wasKnown) this.fencedWhileRunning.push(node);
         this.log.push(`${node} ended ${effect.body.action} ${effect.body.target} ${effect.body.ok}`);
         return;
     }

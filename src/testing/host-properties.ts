@@ -3,6 +3,7 @@ import type { HostProperties } from '../core/daemons/contract.ts';
 /** For tests of single daemons. */
 export const TEST_HOST: HostProperties = {
   clusterInfrastructure: 'corosync',
+  incarnation: 'boot/1',
   watchdogTimeout: undefined,
   processors: 8,
   zoneOffset: 0,

@@ -35,6 +35,9 @@ interface Node {
   readonly activeResources: Map<string, ExecutorAction>;
   /** Saved by `pacemakerd`, read by the next one, lost when the node is killed. */
   attributes: readonly AttributeState[];
+  readonly status: Map<string, XmlElement>;
+  boots: number;
+  processes: number;
   readonly random: Random;
   /** `RESOURCE ACTION` of each agent run. */
   readonly agentRuns: string[];
@@ -88,6 +91,9 @@ export class SmallCluster {
       executor: executor.initial,
       activeResources: new Map(),
       attributes: [],
+      status: new Map(),
+      boots: 0,
+      processes: 0,
       random: new Random(index),
       agentRuns: [],
       alerts: [],
@@ -104,8 +110,10 @@ export class SmallCluster {
   startSupervisor(name: string, cib?: XmlElement): void {
     const node = this.node(name);
     node.supervisor = supervisor.initial;
+    node.processes += 1;
     const { attributes } = node;
-    this.stepSupervisor(node, { kind: 'started', ...(cib && { cib }), problems: [], attributes });
+    const status = [...node.status.values()];
+    this.stepSupervisor(node, { kind: 'started', ...(cib && { cib }), problems: [], attributes, status });
     this.setClientUser(name, 'root');
     this.updateMembership();
     if (node.executor === undefined) return;
@@ -148,6 +156,8 @@ export class SmallCluster {
     node.executor = undefined;
     node.activeResources.clear();
     node.attributes = [];
+    node.status.clear();
+    node.boots += 1;
     this.updateMembership();
   }
 
@@ -175,7 +185,7 @@ export class SmallCluster {
   stepSupervisor(node: Node, event: SupervisorEvent): void {
     if (node.supervisor === undefined) return;
     const measureLoad = () => ({ loadAverage: this.loadAverage, daemonLoad: 0 });
-    const host = { ...TEST_HOST, ...this.host, measureLoad };
+    const host = { ...TEST_HOST, ...this.host, measureLoad, incarnation: `${node.boots}/${node.processes}` };
     const env = { now: this.now, node, random: node.random, host, validate: this.validate };
     const before = node.supervisor;
     this.observe(event, () => {
@@ -210,6 +220,10 @@ export class SmallCluster {
         return;
       case 'save-attributes':
         node.attributes = effect.attributes;
+        return;
+      case 'save-status':
+        if (effect.content === undefined) node.status.delete(effect.name);
+        else node.status.set(effect.name, effect.content);
         return;
       case 'compute-transition': {
         const graph = this.#scheduler(effect.cib, effect.transition, effect.now);

@@ -89,8 +89,7 @@ test('the description of a fencing names its action, requester, result and refer
     action: 'reboot',
     origin: nodeName('n1'),
     client: 'pacemaker-controld',
-    wasKnown: true,
-    isTargetCurrent: true,
+    isManual: false,
     completedAt: instant(0),
   } as const;
   const succeeded = { ...fencing, ok: true, delegate: nodeName('n2') };

@@ -42,6 +42,8 @@ export interface SupervisorEnv {
 /** The host of this node: its settings and its measured load. */
 export interface HostProperties {
   readonly clusterInfrastructure: 'corosync' | 'local-bus';
+  /** This run of `pacemakerd`, see `incarnations.ts`. */
+  readonly incarnation: string;
   readonly processors: number;
   /** Local time: minutes east of UTC. */
   readonly zoneOffset: number;
@@ -67,14 +69,15 @@ export type ClientId = number;
 
 export type SupervisorEvent =
   /**
-   * The CIB was read from disk. `cib` is absent if there was no valid one; `problems` has the reasons. `attributes` were
-   * saved by an earlier `pacemakerd` since the host started, unless that has left the cluster.
+   * The CIB was read from disk. `cib` is absent if there was no valid one; `problems` has the reasons. `attributes` and
+   * `status` were saved by an earlier `pacemakerd` since the host started, unless that has left the cluster.
    */
   | {
       readonly kind: 'started';
       readonly cib?: XmlElement;
       readonly lineage?: Lineage;
       readonly attributes?: readonly AttributeState[];
+      readonly status?: readonly XmlElement[];
       readonly problems: readonly string[];
     }
   /**
@@ -154,6 +157,11 @@ export type SupervisorEffect =
   | { readonly kind: 'notify'; readonly client: ClientId; readonly notification: Notification }
   /** Saves the transient attributes of all nodes for the next `pacemakerd`, until the host restarts. */
   | { readonly kind: 'save-attributes'; readonly attributes: readonly AttributeState[] }
+  /**
+   * Saves a part of the status for the next `pacemakerd`, until the host restarts; without `content`, deletes it. The part
+   * must be saved before the next effect is performed.
+   */
+  | { readonly kind: 'save-status'; readonly name: string; readonly content: XmlElement | undefined }
   /** The event `cib-stored` follows when the CIB is safely on disk, or `cib-not-stored`. */
   | {
       readonly kind: 'store-cib';

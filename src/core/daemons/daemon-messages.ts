@@ -173,8 +173,8 @@ export interface FencingEnded {
   readonly client: string;
   readonly delegate?: NodeName;
   readonly completedAt: Instant;
-  /** This `pacemakerd` has received the request, too. False if it has started since. */
-  readonly wasKnown: boolean;
-  /** The result is for the target's last incarnation: it has not joined the cluster since the first step of the fencing. */
-  readonly isTargetCurrent: boolean;
+  /** The incarnation of the target that has ended, see `incarnations.ts`. Absent: it is unknown. */
+  readonly targetIncarnation?: string;
+  /** An administrator has confirmed that the target is off. */
+  readonly isManual: boolean;
 }

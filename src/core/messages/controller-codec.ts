@@ -70,7 +70,7 @@ function encodeContent(message: ControllerMessage): Content {
         },
       };
     case 'join_confirm':
-      return { attributes: { join_id: message.join } };
+      return { attributes: { join_id: message.join, incarnation: message.incarnation } };
     case 'throttle': {
       const { level, actionLimit } = message;
       return { attributes: { 'crm-limit-mode': LOAD_LEVELS[level], 'crm-limit-max': actionLimit } };
@@ -193,8 +193,10 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
       if (answer !== 'true' && answer !== 'false') return undefined;
       return { kind, join, accepted: answer === 'true', ...(reason === undefined ? {} : { reason }) };
     }
-    case 'join_confirm':
-      return { kind, join };
+    case 'join_confirm': {
+      const incarnation = attribute(xml, 'incarnation');
+      return { kind, join, ...(incarnation === undefined ? {} : { incarnation }) };
+    }
     case 'throttle': {
       const level = findLoadLevel(number('crm-limit-mode'));
       return { kind, level, actionLimit: number('crm-limit-max') };

@@ -57,14 +57,14 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   /** A candidate for DC. All nodes compare only the values in these messages, so that they get the same result. */
   vote: record({ round: COUNT, featureSet: VERSION, uptime: number<Duration>({ minimum: 0 }) }),
   'no-vote': record({ owner: NODE, round: COUNT }),
-  /** To all: the sender has joined and has no DC. */
+  /** Requests an offer. To all: the sender has no DC. To the DC: the sender has lost its executor. */
   join_announce: record({}),
   /** From the DC, which also announces itself by this. A higher `join` cancels earlier ones. */
   join_offer: record({ join: COUNT, featureSet: VERSION }),
   join_request: record({ join: COUNT, featureSet: VERSION, cib: CIB_VERSION }),
   join_ack_nack: record({ join: COUNT, accepted: BOOLEAN, reason: optional(TEXT) }),
-  /** To the DC: the node's history in the CIB is up to date. */
-  join_confirm: record({ join: COUNT }),
+  /** To the DC: the node's history in the CIB is up to date, and its executor works. Release 0.1.0 sends no incarnation. */
+  join_confirm: record({ join: COUNT, incarnation: optional(TEXT) }),
   /** To the DC: the load of the sender, which limits the actions that it gets. */
   throttle: LOAD_REPORT,
   /** To the DC: requests the shutdown of the sender. */

@@ -24,6 +24,8 @@ export interface ExecutorAction {
   readonly parameters: Readonly<Record<string, string>>;
   /** Returned with each result: the transition key. */
   readonly userData?: string;
+  /** Only in the record of an active resource: an operation that has started and not ended. */
+  readonly unfinished?: string;
 }
 
 /** Whether the resource may now be active with the parameters of the action, so that its stop needs them. */

@@ -57,7 +57,9 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         st_output: message.reason,
       });
     case 'result':
-      return element(ROOT, { st_op: 'st_notify_fence' }, [encodeEntry(message.entry)]);
+      return element(ROOT, { st_op: 'st_notify_fence', st_target_incarnation: message.targetIncarnation }, [
+        encodeEntry(message.entry),
+      ]);
     case 'history':
       return element(ROOT, { st_op: 'st_fence_history' }, message.entries.map(encodeEntry));
     case 'clear-history':
@@ -136,7 +138,8 @@ export function decodeFencerMessage(from: XmlElement): FencerMessage | undefined
     }
     case 'st_notify_fence': {
       const [entry] = from.children.map(decodeEntry);
-      return entry === undefined ? undefined : { kind: 'result', entry };
+      const incarnation = readOptionalText(from, 'st_target_incarnation', 'targetIncarnation');
+      return entry === undefined ? undefined : { kind: 'result', entry, ...incarnation };
     }
     case 'st_fence_history':
       return { kind: 'history', entries: from.children.map(decodeEntry) };

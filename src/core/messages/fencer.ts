@@ -103,7 +103,8 @@ export const FENCER_MESSAGE = variants('kind', {
     refusal: optional(FENCING_REFUSAL),
     reason: optional(TEXT),
   }),
-  result: record({ entry: FENCING_ENTRY }),
+  /** `targetIncarnation`: see `daemons/incarnations.ts`. Release 0.1.0 does not send it. */
+  result: record({ entry: FENCING_ENTRY, targetIncarnation: optional(TEXT) }),
   /** To all, when a peer joins. */
   history: record({ entries: list(FENCING_ENTRY) }),
   'clear-history': record({ target: optional(NODE) }),
@@ -115,3 +116,4 @@ export type FenceRequest = MessageOf<'request'>;
 export type FenceOffer = MessageOf<'offer'>;
 export type FenceRun = MessageOf<'run'>;
 export type FenceRunResult = MessageOf<'run-result'>;
+export type FenceResult = MessageOf<'result'>;

@@ -5,6 +5,7 @@
 export const FORMAT_VERSIONS = {
   'CIB lineage': 2,
   'saved attributes': 2,
+  'saved status': 1,
   'active resource': 1,
   'running agent': 2,
   journal: 1,

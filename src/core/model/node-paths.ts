@@ -24,6 +24,8 @@ export interface NodePaths {
   readonly loginSocket: string;
   /** Transient attributes, saved by `pacemakerd` for its successor; deleted when the host restarts. */
   readonly attributeFolder: string;
+  /** Parts of the status section: likewise. */
+  readonly statusFolder: string;
   /** Id of the current run of the operating system; deleted when the host restarts. */
   readonly bootIdFile: string;
 }
@@ -52,6 +54,7 @@ const SYSTEM_PATHS: NodePaths = {
   webFolder: '/var/lib/pacemaker-web',
   loginSocket: '/run/pacemaker-login.socket',
   attributeFolder: '/run/crm/attributes',
+  statusFolder: '/run/crm/status',
   bootIdFile: '/run/crm/boot-id',
 };
 
@@ -73,6 +76,7 @@ export function pathsOf(folder: string | undefined): NodePaths {
     webFolder: `${folder}/web`,
     loginSocket: `${folder}/login.socket`,
     attributeFolder: `${folder}/run/attributes`,
+    statusFolder: `${folder}/run/status`,
     bootIdFile: `${folder}/run/boot-id`,
   };
 }

@@ -10,7 +10,7 @@ import { BusClient } from './bus-client.ts';
 export function waitForLocalBus(
   { node, socket }: { readonly node: Member; readonly socket: string },
   log: Log['write'],
-): Promise<Cluster> {
+): Promise<Omit<Cluster, 'boot'>> {
   type Delivery = (handlers: ClusterHandlers) => void;
   const queue: Delivery[] = [];
   let deliver = (delivery: Delivery): void => void queue.push(delivery);

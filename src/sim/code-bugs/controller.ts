@@ -6,8 +6,8 @@ export const CONTROLLER_BUGS = [
     {
       'join-during-fencing': [
         'a node joins while it is being fenced',
-        "join.phase !== 'integrated' || isBeingFenced(dcState, name)",
-        "join.phase !== 'integrated'",
+        ' && !isBeingFenced(dcState, name)',
+        '',
       ],
       'join-not-repeated': [
         'a node that missed the offer of the DC never joins',
@@ -16,7 +16,12 @@ export const CONTROLLER_BUGS = [
       ],
       'join-without-timeout': [
         'a node that does not answer stops all transitions',
-        "    setJoin(turn, name, { ...join, phase: 'timed-out' });\n",
+        ' && join.awaitedUntil > turn.env.now',
+        '',
+      ],
+      'restart-renews-join-limit': [
+        'a node in a crash loop is never fenced',
+        'if (!joinLimits.has(name)) ',
         '',
       ],
       'old-failures-not-counted': [
@@ -91,13 +96,13 @@ export const CONTROLLER_BUGS = [
       ],
       'new-incarnation-wiped': [
         'the history of a node that has rejoined after its fencing is deleted',
-        "  if (isMember && hasTargetLeft && dcState.joins.get(target)?.phase === 'confirmed') return;\n",
-        '',
+        'incarnation !== findLastIncarnation(turn.state, target)',
+        'false',
       ],
-      'lost-target-unmarked': [
-        'a fenced node that is back counts as still fenced',
-        '{ ...request, hasTargetLeft: true }',
-        'request',
+      'earlier-boot-fenced': [
+        'a rebooted node stops when the result of its fencing arrives',
+        'if (isSameBoot(incarnation, turn.env.host.incarnation)) ',
+        '',
       ],
       'endless-fencing': [
         'failed fencing is repeated without a limit',
@@ -146,8 +151,8 @@ export const CONTROLLER_BUGS = [
     {
       'orders-of-old-dc': [
         'waiting orders of a former DC are carried out',
-        '  for (const { order } of turn.state.local.waitingOrders) withdrawMigration(turn, order);\n  updateLocal(turn, { waitingOrders: [] });\n',
-        '',
+        'withdrawRecord(turn, waitingOrder);\n  updateLocal(turn, { waitingOrders: [] });\n',
+        'withdrawRecord(turn, waitingOrder);\n',
       ],
     },
   ),
@@ -166,8 +171,8 @@ export const CONTROLLER_BUGS = [
     {
       'services-left-running': [
         'a node without a DC stops while its services run',
-        ' && !isAnyResourceActive(turn)',
-        '',
+        "'none' && !isAnyResourceActive(turn)",
+        "'none'",
       ],
     },
   ),
@@ -209,7 +214,7 @@ export const CONTROLLER_BUGS = [
     {
       'restart-is-loss': [
         'an upgrade of pacemakerd gets its node fenced',
-        'if (hasMembership && isInGracePeriod) return undefined;',
+        'if (recorded !== undefined && isInGracePeriod && !isDown) return undefined;',
         '',
       ],
       'endless-restart': [
@@ -224,8 +229,8 @@ export const CONTROLLER_BUGS = [
       ],
       'fenced-member-online': [
         'a fenced node gets resources until the membership changes',
-        "  if (dcState.fencedMembers.has(name)) return { ...OFFLINE, expected: 'down' };\n",
-        '',
+        'if (fencing !== undefined)',
+        'if (fencing !== undefined && !view.members.has(name))',
       ],
       'shutdown-is-loss': [
         'a node that was shut down gets fenced',
@@ -300,11 +305,15 @@ export const CONTROLLER_BUGS = [
     },
   ),
   ...createBugs(
-    { file: 'daemons/controller/dc/limits.ts', test: 'daemons/controller/node/burst.test.ts' },
     {
-      'start-without-records': [
-        'a new DC starts resources before a restarting node has recorded its operations',
-        'isActivation(action) && mayLackRecords(state)',
+      file: 'daemons/controller/node/waiting-orders.ts',
+      test: 'daemons/controller/node/write-ahead.test.ts',
+    },
+    {
+      'start-before-record': ['a start runs before its record is confirmed', '!record.isConfirmed || ', ''],
+      'start-without-record': [
+        'a start runs although its record was deleted',
+        '!hasRecord(turn, order)',
         'false',
       ],
     },

@@ -26,8 +26,8 @@ export const FENCER_BUGS = [
       ],
       'rejoined-target-merged': [
         'a fencing of the earlier incarnation of a node counts for the present one',
-        ' && !operation.targetRejoined',
-        '',
+        'isForPresentTarget(turn, operation)',
+        'true',
       ],
     },
   ),

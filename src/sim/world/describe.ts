@@ -57,6 +57,7 @@ export function describeSupervisorEffect(effect: SupervisorEffect): string | und
       return `${effect.kind}: ${effect.reason}`;
     case 'notify':
     case 'save-attributes':
+    case 'save-status':
       return undefined;
     case 'kill-executor':
       return effect.kind;

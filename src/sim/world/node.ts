@@ -4,6 +4,7 @@ import type { Protocol } from '../../core/cluster/process-frames.ts';
 import type { Member } from '../../core/daemons/contract.ts';
 import type { AttributeState } from '../../core/messages/attributes.ts';
 import type { ExecutorAction } from '../../core/messages/executor.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
 import type { CorosyncEnd } from '../corosync/network.ts';
 import type { Disk } from './disk.ts';
 import type { EventQueue, ScheduledEvent } from './event-queue.ts';
@@ -40,6 +41,8 @@ export class SimNode {
   readonly activeResources = new Map<string, ExecutorAction>();
   /** The attributes that `pacemakerd` has saved for its successor: likewise. */
   attributes: readonly AttributeState[] = [];
+  /** Likewise the parts of the status, by name. */
+  readonly status = new Map<string, XmlElement>();
   /** Number of power losses. Events that were scheduled before a power loss are dropped. */
   #powerCycles = 0;
   #lastPid = 0;
@@ -172,6 +175,7 @@ export class SimNode {
     this.#executor = undefined;
     this.activeResources.clear();
     this.attributes = [];
+    this.status.clear();
     this.disk.interrupt(this.random);
     this.world.truth.handlePowerLoss(this.member.name);
     this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
@@ -241,6 +245,7 @@ export class SimNode {
 
   #handleCleanLeave(): void {
     this.attributes = [];
+    this.status.clear();
     const { truth } = this.world;
     truth.handleCleanLeave(this.member.name);
     this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));

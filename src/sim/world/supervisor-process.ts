@@ -9,6 +9,7 @@ import type {
   SupervisorEvent,
 } from '../../core/daemons/contract.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
+import { formatIncarnation } from '../../core/daemons/incarnations.ts';
 import * as supervisor from '../../core/daemons/supervisor/supervisor.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
@@ -27,7 +28,8 @@ const PROCESSORS = 2;
 const LOAD_PERIOD = 7 * 60_000;
 
 /** The load rises and falls, at other times on each node, so that limits of all levels occur. */
-const createHost = ({ index, world }: SimNode): HostProperties => ({
+const createHost = ({ index, world, boots }: SimNode, pid: number): HostProperties => ({
+  incarnation: formatIncarnation(String(boots), pid),
   clusterInfrastructure: 'corosync',
   watchdogTimeout: world.settings.watchdogs ? WATCHDOG_TIMEOUT : undefined,
   processors: PROCESSORS,
@@ -54,7 +56,8 @@ export class SupervisorProcess {
     this.#node = node;
     const random = node.random.fork();
     const clock = node.clockFromNow();
-    const host = createHost(node);
+    const pid = node.createPid();
+    const host = createHost(node, pid);
     this.process = new Process<supervisor.State, SupervisorEvent, SupervisorEffect, SupervisorEnv>(
       supervisor,
       {
@@ -81,7 +84,7 @@ export class SupervisorProcess {
     this.layer = new ClusterLayer({
       ...{ network: world.network, index: node.index, node: node.member },
       ...{
-        pid: node.createPid(),
+        pid,
         boot: String(node.boots),
         protocol: node.protocol,
         random: random.fork(),
@@ -108,7 +111,12 @@ export class SupervisorProcess {
 
   start(contents: DiskContents): void {
     this.#isStarted = true;
-    this.handle({ kind: 'started', ...contents, attributes: this.#node.attributes });
+    this.handle({
+      kind: 'started',
+      ...contents,
+      attributes: this.#node.attributes,
+      status: [...this.#node.status.values()],
+    });
     this.layer.connect();
   }
 
@@ -249,6 +257,10 @@ const PERFORMERS: Performers = {
   },
   'save-attributes': (_process, node, { attributes }) => {
     node.attributes = attributes;
+  },
+  'save-status': (_process, node, { name, content }) => {
+    if (content === undefined) node.status.delete(name);
+    else node.status.set(name, content);
   },
   'compute-transition': (process, node, { effect, cib, now, transition }) => {
     node.world.notifyCheckers(watcher => watcher.transitionRequested(node.member.name, node.index));

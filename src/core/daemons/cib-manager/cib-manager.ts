@@ -28,6 +28,7 @@ import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from 
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
 import { addMissingStatus, finishStore } from './local-cib.ts';
 import { handleProgressRequest, recordProgress, reportAndReply, requestProgressIfDue } from './progress.ts';
+import { restoreStatus, saveStatus } from './saved-status.ts';
 import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
 import { checkStorage, clearStorageProblem, failStore, storageDeadline } from './storage.ts';
 import { refuseOverdueChanges } from './survivors.ts';
@@ -53,6 +54,7 @@ export const initial: State = INITIAL_STATE;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn = new Turn(state, env);
   handleEvent(turn, event);
+  saveStatus(turn);
   reportAndReply(turn);
   finalizeTerm(turn);
   refuseOverdueChanges(turn);
@@ -118,13 +120,11 @@ function handleEvent(turn: Turn, event: Event): void {
   }
 }
 
-function initializeCib(turn: Turn, { cib, lineage, problems }: EventOf<'started'>): void {
+function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: EventOf<'started'>): void {
   for (const problem of problems) turn.log('err', problem);
-  const initialCib = addMissingStatus(cib ?? emptyCib());
-  const initialLineage = (cib && lineage) ?? UNKNOWN_LINEAGE;
-  turn.set({ cib: initialCib, lineage: initialLineage });
-  if (cib !== undefined) turn.set({ stored: { cib: initialCib, lineage: initialLineage } });
-  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: initialCib } });
+  const stored = { cib: addMissingStatus(cib ?? emptyCib()), lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
+  turn.set(cib === undefined ? stored : { ...restoreStatus(stored, status), stored });
+  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: turn.cib } });
   agreement.sendPosition(turn);
 }
 

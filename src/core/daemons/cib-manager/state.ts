@@ -39,6 +39,15 @@ export interface State {
   readonly storageProblem: { readonly reason: string; readonly retryAt: Instant } | undefined;
   /** The content of the disk; absent while unknown. */
   readonly stored: { readonly cib: XmlElement; readonly lineage: Lineage } | undefined;
+  /** The result of the last check in `saved-status.ts`, with its inputs. */
+  readonly savedStatus:
+    | {
+        readonly cib: XmlElement;
+        readonly view: View;
+        readonly lineage: Lineage;
+        readonly content: XmlElement;
+      }
+    | undefined;
   readonly nextCall: number;
   readonly nextEffect: EffectId;
   readonly checkAt: Instant | undefined;
@@ -176,6 +185,7 @@ export const INITIAL_STATE: State = {
   storing: undefined,
   storageProblem: undefined,
   stored: undefined,
+  savedStatus: undefined,
   sendAt: undefined,
   expectedWriters: undefined,
   checkAt: undefined,

@@ -7,7 +7,7 @@ import type { LogLevel, SupervisorEnv } from '../contract.ts';
 import type { CommonEffect, EffectOf } from '../daemon-messages.ts';
 import type { Agreed, Requester, State } from './state.ts';
 
-export type Effect = CommonEffect | EffectOf<'store-cib'>;
+export type Effect = CommonEffect | EffectOf<'store-cib' | 'save-status'>;
 
 /** The state and the effects of the current step. Must not be kept after it. */
 export class Turn {

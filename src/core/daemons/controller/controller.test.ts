@@ -274,10 +274,10 @@ test('the entry of a pending operation stays when an earlier operation ends', ()
     bench.run(1000);
   };
   order('stop', 1);
-  order('start', 2);
+  order('demote', 2);
   end('stop');
   assert.deepEqual(bench.history('b'), ['r_last_0 -1:193', 'r_stop_0 0:0']);
-  end('start');
+  end('demote');
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0']);
 });
 

@@ -10,6 +10,7 @@
  *    `no-quorum-policy`. It does not run before the CIB has the present value.
  * 4. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
  *    when that write is durable.
+ * 5. A start, promotion or migration runs only after the CIB has confirmed its pending record (`node/write-ahead.ts`).
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -34,7 +35,7 @@ import type {
 import { ruleTime } from '../host-clock.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
-import { handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
+import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
 import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
 import { failActionsOn, handleAcknowledgement, handleCibChanges } from './dc/results.ts';
@@ -59,16 +60,27 @@ import {
 } from './node/executor-check.ts';
 import { addHistoryRequest, executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory } from './node/history-writes.ts';
-import { continueJoin, executorStartDeadline, handleJoinAnswer } from './node/join.ts';
+import { continueJoin, handleJoinAnswer } from './node/join.ts';
 import { loadCheckDeadline, reportLoad } from './node/load.ts';
 import { addUnrecordedResource, probeUnrecordedResources } from './node/local-probes.ts';
 import { handleMetadata } from './node/metadata.ts';
 import { checkWatchdog } from './node/own-fencing.ts';
 import { handleExecutorConnection, reconcileHistory } from './node/reconciliation.ts';
 import { handleCancellation, handleResult } from './node/results.ts';
-import { continueShutdown, handleShutdownRequest, startShutdown } from './node/shutdown.ts';
+import { loadSavedHistory, saveHistory } from './node/saved-history.ts';
+import {
+  continueShutdown,
+  executorStartDeadline,
+  handleShutdownRequest,
+  startShutdown,
+} from './node/shutdown.ts';
 import { handleStorageChange } from './node/storage.ts';
-import { acceptOrder, rejectOverdueOrders, startWaitingOrders } from './node/waiting-orders.ts';
+import {
+  acceptOrder,
+  handleRecordOutcome,
+  rejectOverdueOrders,
+  startWaitingOrders,
+} from './node/waiting-orders.ts';
 import { readOptions } from './options.ts';
 import { type ControllerState, type HistoryRequest, INITIAL_STATE } from './state.ts';
 import {
@@ -87,6 +99,7 @@ export type State = ControllerState;
 
 export type Event =
   | EventOf<
+      | 'started'
       | 'membership'
       | 'executor-connected'
       | 'executor-disconnected'
@@ -123,19 +136,19 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
     if (message !== undefined) handleMessage(turn, env.node.name, message);
     continueWork(turn);
   }
+  saveHistory(turn);
   return [turn.state, turn.effects];
 }
 
 /** When the controller needs the next `tick`. The last step has handled all deadlines up to its own time. */
 export function deadline(state: State): Instant | undefined {
   if (state.stopped) return undefined;
-  const { local, join, shutdown, dcDeadline, lastStepAt } = state;
+  const { local, shutdown, dcDeadline, lastStepAt } = state;
   const deadlines = [
     election.deadline(state.election),
     dcDeadline,
     shutdown?.deadline,
     shutdown === undefined ? undefined : executorStartDeadline(state),
-    join?.phase === 'accepted' ? join.executorDeadline : undefined,
     local.rewriteAt,
     local.burst?.until,
     executorCheckDeadline(state),
@@ -152,6 +165,9 @@ export function deadline(state: State): Instant | undefined {
 
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
+    case 'started':
+      loadSavedHistory(turn, event.status ?? []);
+      return;
     case 'membership':
       handleMembership(turn, event);
       return;
@@ -220,6 +236,7 @@ function continueWork(turn: Turn): void {
   checkExecutor(turn);
   continueJoin(turn);
   continueShutdown(turn);
+  dropSettledFencings(turn);
   continueDcWork(turn);
 }
 
@@ -265,6 +282,7 @@ function handleWriteOutcome(turn: Turn, { request, outcome }: CibWriteResult): v
   updateState(turn, { pendingWrites });
   if (purpose.kind === 'history') {
     handleHistoryWrite(turn, purpose, outcome);
+    if (purpose.order !== undefined) handleRecordOutcome(turn, purpose.order, outcome);
   } else if (!outcome.ok) {
     log(turn, 'warning', `the CIB manager refused a write: ${outcome.message}`);
     if (purpose.kind === 'cluster-state') {

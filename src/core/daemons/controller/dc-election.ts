@@ -87,21 +87,15 @@ export function stepElection(turn: Turn, event: election.Event): void {
 }
 
 function becomeDc(turn: Turn): void {
-  const { view, fencedNodes } = turn.state;
   log(turn, 'notice', 'this node is the DC');
-  const fencedMembers = new Set([...fencedNodes].filter(name => view.members.has(name)));
   updateState(turn, {
     dc: turn.env.node.name,
     dcDeadline: undefined,
     join: undefined,
-    dcState: { ...createDcState(createUuid(turn), turn.env.now), nodesToWipe: fencedNodes, fencedMembers },
-    fencedNodes: new Set(),
+    dcState: createDcState(createUuid(turn), turn.env.now),
     peersWithoutDc: new Set(),
   });
-  offerJoin(
-    turn,
-    [...view.peers].filter(name => !fencedMembers.has(name)),
-  );
+  offerJoin(turn, [...turn.state.view.peers]);
 }
 
 function createUuid({ env }: Turn): string {
@@ -128,6 +122,7 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
     dc: from,
     dcDeadline: undefined,
     join: { id: joinId, phase: 'offered' },
+    joinLimits: from === turn.env.node.name ? turn.state.joinLimits : new Map(),
     peersWithoutDc: new Set(),
   });
 }

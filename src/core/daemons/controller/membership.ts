@@ -1,16 +1,17 @@
 /** Changes of the cluster membership: their effect on the election, on joins and on the running transition. */
+
 import { seconds } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findDepartedPeers, findJoinedPeers, updateView, type View } from '../../cluster/view.ts';
 import { type NodeName, nodeName } from '../../model/names.ts';
 import { attribute, childrenNamed, element } from '../../xml/element.ts';
 import type { EventOf } from '../daemon-messages.ts';
-import { markLostTargets } from './dc/fencing.ts';
 import { deleteJoins, offerJoin } from './dc/joins.ts';
 import { completeNodeShutdowns, failActionsOn } from './dc/results.ts';
 import { requestTransition } from './dc/transition-requests.ts';
 import { announceNode, startElection, stepElection } from './dc-election.ts';
 import { handleQuorumLoss } from './node/own-fencing.ts';
+import { rejectOrders } from './node/waiting-orders.ts';
 import type { ControllerState } from './state.ts';
 import { log, sendAlerts, type Turn, updateDcState, updateState } from './turn.ts';
 
@@ -25,9 +26,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   const joined = findJoinedPeers(previousView, view);
   const departed = findDepartedPeers(previousView, view);
   const lostNodes = [...previousView.members.keys()].filter(name => !view.members.has(name));
-  const { peersWithoutDc, fencedNodes } = turn.state;
-  const hasJoined = (name: NodeName) =>
-    joined.includes(name) || (view.members.has(name) && !previousView.members.has(name));
+  const { peersWithoutDc, unrecordedFencings, joinLimits } = turn.state;
   updateState(turn, {
     view,
     configuredNodes: event.configuredNodes,
@@ -36,14 +35,18 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     peersWithoutDc: new Set(
       [...peersWithoutDc].filter(name => view.peers.has(name) && !joined.includes(name)),
     ),
-    fencedNodes: new Set([...fencedNodes].filter(name => !hasJoined(name))),
+    // A fencing of the storage leaves the incarnation alive. If that joins again, it writes its true history.
+    unrecordedFencings: new Map([...unrecordedFencings].filter(([name]) => !joined.includes(name))),
+    joinLimits: new Map([...joinLimits].filter(([name]) => view.members.has(name))),
   });
   publishMembership(turn);
   sendMembershipAlerts(turn, previousView);
-  if (previousView.quorate && !view.quorate) handleQuorumLoss(turn);
+  if (previousView.quorate && !view.quorate) {
+    // The record of a start would be confirmed by the minority alone.
+    rejectOrders(turn, ({ record }) => record !== undefined, 'the quorum was lost');
+    handleQuorumLoss(turn);
+  }
   const { dc } = turn.state;
-  // A host that was fenced can be back before its loss is noticed. Then only its new pacemakerd shows that it restarted.
-  markLostTargets(turn, [...lostNodes, ...joined]);
   if (dc !== undefined && !view.peers.has(dc)) {
     log(turn, 'notice', `lost the DC ${dc}`);
     startElection(turn);

@@ -1,5 +1,5 @@
 /** Cluster options that the controller uses. */
-import { type Duration, instant, milliseconds } from '../../base/time.ts';
+import { type Duration, instant, milliseconds, seconds } from '../../base/time.ts';
 import { unpackNvpairs } from '../../cib/nvpairs.ts';
 import type { RuleContext } from '../../cib/rules/context.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -11,7 +11,8 @@ import type { XmlElement } from '../../xml/element.ts';
 export interface Options {
   readonly dcDeadtime: Duration;
   readonly electionTimeout: Duration;
-  readonly joinTimeout: Duration;
+  /** How long a member may be without a confirmed join before it is fenced. */
+  readonly joinLimit: Duration;
   readonly recheckInterval: Duration;
   readonly shutdownEscalation: Duration;
   readonly shutdownLock: boolean;
@@ -35,6 +36,9 @@ export interface Options {
   readonly loadThreshold: number;
 }
 
+/** Shorter than the default of `join-integration-timeout`, because the services of the node are not recovered meanwhile. */
+const JOIN_LIMIT = seconds(60);
+
 export function readOptions(cib: XmlElement | undefined, context: RuleContext): Options {
   const section = cib === undefined ? undefined : sectionOf(cib, 'crm_config');
   const { values } = unpackNvpairs(section, {
@@ -50,7 +54,7 @@ export function readOptions(cib: XmlElement | undefined, context: RuleContext): 
   return {
     dcDeadtime: duration('dc-deadtime'),
     electionTimeout: duration('election-timeout'),
-    joinTimeout: duration('join-integration-timeout'),
+    joinLimit: values.has('join-integration-timeout') ? duration('join-integration-timeout') : JOIN_LIMIT,
     recheckInterval: duration('cluster-recheck-interval'),
     shutdownEscalation: duration('shutdown-escalation'),
     shutdownLock: parseBoolean(readClusterOption('shutdown-lock', values)) === true,

@@ -86,17 +86,39 @@ test('a node whose pacemakerd the new DC has never seen counts as lost after the
   for (const name of ['a', 'c']) bench.startSupervisor(name, cib);
   bench.run(9000);
   assert.equal(bench.dcNames().length, 1);
-  assert.equal(bench.nodeState('b'), 'true online member member');
+  assert.deepEqual([bench.nodeState('b'), bench.history('b')], ['true online down member', []]);
   bench.run(3000);
   assert.equal(bench.nodeState('b'), 'true offline down member');
 });
 
-test('after a restart of all pacemakerds, recurring operations without a record are cancelled', () => {
+test('the history, with its failures and monitors, survives a restart of all pacemakerds', () => {
+  const { bench, running } = createRunningBench();
+  running.clear();
+  bench.run(12_000);
+  const [cib, history] = [clearStatus(bench.cib()), bench.history('b')];
+  for (const name of ['a', 'b', 'c']) bench.killSupervisor(name);
+  bench.run(100);
+  for (const name of ['a', 'b', 'c']) bench.startSupervisor(name, cib);
+  bench.run(3000);
+  assert.ok(history.includes('r_last_failure_0 0:7'));
+  assert.deepEqual(bench.history('b'), history);
+  assert.ok(bench.attributes('b').includes('fail-count-r#monitor_10000=1'));
+});
+
+test('a deleted history is not saved any more', () => {
+  const { bench } = createRunningBench();
+  bench.startTransition(createAction(1, 'b', 'stop'), createAction(2, 'b', 'delete'));
+  bench.run(3000);
+  assert.deepEqual([...bench.node('b').status.keys()], ['cluster']);
+});
+
+test('without a saved history, recurring operations without a record are cancelled', () => {
   const { bench } = createRunningBench();
   const countOperations = () => bench.node('b').executor?.queues.get('r')?.recurring.size ?? 0;
   const cib = clearStatus(bench.cib());
   for (const name of ['a', 'b', 'c']) bench.killSupervisor(name);
   assert.equal(countOperations(), 1);
+  bench.node('b').status.clear();
   for (const name of ['a', 'b', 'c']) bench.startSupervisor(name, cib);
   bench.run(3000);
   assert.equal(countOperations(), 0);
@@ -140,7 +162,7 @@ test('a new node is recorded before its pacemakerd runs, so that it does not cou
   bench.run(1000);
   bench.killSupervisor('c');
   bench.run(1000);
-  assert.equal(bench.nodeState('b'), 'true offline down -');
+  assert.match(bench.nodeState('b'), /^17\d{8} offline down -$/);
 });
 
 test('a node of which only attributes are recorded does not count as never seen while its pacemakerd restarts', () => {
@@ -151,7 +173,7 @@ test('a node of which only attributes are recorded does not count as never seen 
   const input = element('node_state', { id: '2', uname: 'b' }, [attributes]);
   bench.request('a', { kind: 'cib', operation: 'replace', xpath: "//node_state[@uname='b']", input });
   bench.run(1000);
-  assert.equal(bench.nodeState('b'), 'true offline down -');
+  assert.match(bench.nodeState('b'), /^17\d{8} offline down -$/);
 });
 
 test('after a restart of the executor, the history is deleted and active resources are probed', () => {
@@ -166,7 +188,7 @@ test('after a restart of the executor, the history is deleted and active resourc
   assert.ok(bench.schedulerRuns > runsBefore);
 });
 
-test('an operation that the executor did not survive does not count as failed', () => {
+test('a start that the executor did not survive fails the probe, without a fail count', () => {
   const bench = new Bench();
   bench.agent = () => undefined;
   bench.startTransition(createAction(1, 'b', 'start'));
@@ -176,8 +198,7 @@ test('an operation that the executor did not survive does not count as failed', 
   bench.agent = createDummyAgent(new Set());
   bench.startExecutor('b');
   bench.run(3000);
-  // The node has probed the resource: not running.
-  assert.deepEqual(bench.history('b'), ['r_last_0 0:7']);
+  assert.deepEqual(bench.history('b'), ['r_last_0 0:1', 'r_last_failure_0 0:1']);
   assert.equal(formatState(bench.controller('a')), 'S_IDLE');
   assert.deepEqual(bench.attributes('b'), [`#feature-set=${FEATURE_SET}`]);
 });
@@ -205,4 +226,49 @@ test('a history in which the resources of the executor are stopped counts as out
   bench.run(3000);
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0', 'r_last_failure_0 0:0']);
   assert.deepEqual(bench.node('b').agentRuns.slice(-1), ['r monitor']);
+});
+
+test('a node does not join without its executor, and does not write an empty history', () => {
+  const { bench } = createRunningBench();
+  const history = bench.history('b');
+  bench.killSupervisor('b');
+  bench.node('b').executor = undefined;
+  bench.startSupervisor('b');
+  bench.run(59_000);
+  assert.deepEqual([formatState(bench.controller('b')), bench.history('b')], ['S_PENDING', history]);
+  assert.equal(bench.nodeState('b'), 'true online member member');
+  bench.run(2000);
+  assert.deepEqual([bench.nodeState('b'), bench.history('b')], ['true offline down member', history]);
+  bench.startExecutor('b');
+  bench.run(1000);
+  assert.equal(bench.nodeState('b'), 'true online member member');
+});
+
+test('the loss of the executor ends the join, also on the DC, after join-integration-timeout if that is set', () => {
+  for (const name of ['a', 'b']) {
+    const bench = new Bench();
+    const option = element('nvpair', { id: 'o-j', name: 'join-integration-timeout', value: '20s' });
+    const input = element('crm_config', {}, [element('cluster_property_set', { id: 'o' }, [option])]);
+    bench.request('a', { kind: 'cib', operation: 'modify', section: 'crm_config', input, allowCreate: true });
+    bench.run(1000);
+    bench.killExecutor(name);
+    bench.run(19_000);
+    assert.equal(bench.nodeState(name), 'true online member member');
+    bench.run(2000);
+    assert.equal(bench.nodeState(name), 'true offline down member');
+  }
+});
+
+test('a new pacemakerd does not inherit the shutdown request of its predecessor', () => {
+  const bench = new Bench();
+  bench.stepSupervisor(bench.node('b'), { kind: 'shut-down' });
+  bench.run(1000);
+  const hasRequest = () => bench.attributes('b').some(pair => pair.startsWith('shutdown='));
+  assert.equal(hasRequest(), true);
+  const cib = clearStatus(bench.cib());
+  for (const name of ['a', 'b', 'c']) bench.killSupervisor(name);
+  bench.run(100);
+  for (const name of ['a', 'b', 'c']) bench.startSupervisor(name, cib);
+  bench.run(3000);
+  assert.equal(hasRequest(), false);
 });

@@ -47,8 +47,10 @@ export interface ControllerState {
   readonly local: LocalState;
   /** Present once this node has been asked to shut down. */
   readonly shutdown: Shutdown | undefined;
-  /** Nodes that were fenced while this node was not the DC; used if it becomes the DC. */
-  readonly fencedNodes: ReadonlySet<NodeName>;
+  /** Successful fencings that the CIB does not show yet, by target. Every node has them, because it may become the DC. */
+  readonly unrecordedFencings: ReadonlyMap<NodeName, Fencing>;
+  /** Until when members have to join, see `dc/joins.ts`. An election that this node wins again does not renew them. */
+  readonly joinLimits: ReadonlyMap<NodeName, Instant | 'overdue'>;
   readonly hasAppliedStartState: boolean;
   readonly stopped: boolean;
   readonly nextRequest: number;
@@ -57,10 +59,15 @@ export interface ControllerState {
   readonly pendingWrites: ReadonlyMap<number, WritePurpose>;
 }
 
-type LocalJoin =
-  | { readonly id: number; readonly phase: 'offered' | 'requested' | 'joined' }
-  /** `executorDeadline`: when the node joins without its executor. */
-  | { readonly id: number; readonly phase: 'accepted'; readonly executorDeadline: Instant };
+interface LocalJoin {
+  readonly id: number;
+  readonly phase: 'offered' | 'requested' | 'accepted' | 'joined';
+}
+
+export interface Fencing {
+  readonly incarnation: string;
+  readonly isManual: boolean;
+}
 
 interface Shutdown {
   /** When the node leaves even if resources are still running (`shutdown-escalation`). */
@@ -79,6 +86,8 @@ export type WritePurpose =
       /** Results to acknowledge to the executor when the write is durable. */
       readonly results: readonly number[];
       readonly isDeletion?: true;
+      /** Transition key of the order that waits for this write. */
+      readonly order?: string;
     }
   /** The node joins the cluster after this write. */
   | { readonly kind: 'start-state' }
@@ -94,6 +103,8 @@ export interface LocalState {
   readonly executorCheck: { readonly isWaiting: boolean; readonly until: Instant } | undefined;
   /** Absent until the first listing was compared with the CIB. */
   readonly history: History | undefined;
+  /** The history as it is saved for the next `pacemakerd`; at first, that of the previous one. */
+  readonly savedHistory: History;
   /** The next `call-id`. */
   readonly nextCall: number;
   /** Operations that the executor has not finished, by call. */
@@ -146,8 +157,10 @@ export type HistoryRequest = Extract<
 export interface WaitingOrder {
   readonly order: ResourceOrder;
   readonly deadline: Instant;
-  /** For `migrate_to`: whether this node's history has the pending migration. */
-  readonly migration: 'unrecorded' | 'recorded';
+  /** Present once the history has the pending operation, see `node/write-ahead.ts`. */
+  readonly record:
+    | { readonly isConfirmed: boolean; readonly replaced: OperationRecord | undefined }
+    | undefined;
 }
 
 /** Live migrations to this node; see `migration/protocol.ts`. */
@@ -189,20 +202,12 @@ export interface DcState {
   readonly run: string;
   readonly lastJoinId: number;
   readonly joins: ReadonlyMap<NodeName, Join>;
-  /** Nodes that have joined this DC, even if they have left since. */
-  readonly joinedNodes: ReadonlySet<NodeName>;
   /** The last report of each node that has joined. */
   readonly loads: ReadonlyMap<NodeName, LoadReport>;
-  /** When the DC stops waiting for nodes that are joining. */
-  readonly joinDeadline: Instant | undefined;
   /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
   readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
-  /** Nodes that were fenced and that the cluster layer still reports as members. */
-  readonly fencedMembers: ReadonlySet<NodeName>;
   /** Nodes whose `pacemakerd` restarted. Results of orders sent before the restart will not arrive. */
   readonly restartedPeers: ReadonlySet<NodeName>;
-  /** Fenced nodes whose history is still to be deleted. */
-  readonly nodesToWipe: ReadonlySet<NodeName>;
   /** Why a new transition is needed. */
   readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
@@ -245,7 +250,11 @@ export interface DcState {
 
 export interface Join {
   readonly id: number;
-  readonly phase: 'offered' | 'integrated' | 'accepted' | 'confirmed' | 'refused' | 'timed-out';
+  readonly phase: 'offered' | 'integrated' | 'accepted' | 'confirmed' | 'refused';
+  /** Until when the scheduler waits for this join. Absent: it does not wait. */
+  readonly awaitedUntil?: Instant | undefined;
+  /** Present once the join is confirmed. */
+  readonly incarnation?: string;
 }
 
 interface FencingRequest {
@@ -254,8 +263,6 @@ interface FencingRequest {
   /** Number of the fencing action in the graph of `transition`. */
   readonly actionId: number;
   readonly transition: number;
-  /** The target left the cluster before or after the request. If it is a member again, it has restarted since. */
-  readonly hasTargetLeft: boolean;
   /** When the fencer counts as unresponsive. */
   readonly deadline: Instant;
   /** Node attributes to set after the node was unfenced. */
@@ -279,6 +286,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   listing: undefined,
   executorCheck: undefined,
   history: undefined,
+  savedHistory: new Map(),
   lastLoadCheck: undefined,
   rewriteAt: undefined,
 };
@@ -293,7 +301,8 @@ export const INITIAL_STATE: ControllerState = {
   election: election.initial,
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,
-  fencedNodes: new Set(),
+  unrecordedFencings: new Map(),
+  joinLimits: new Map(),
   hasAppliedStartState: false,
   stopped: false,
   nextRequest: 1,
@@ -314,12 +323,9 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   run,
   lastJoinId: 0,
   joins: new Map(),
-  joinedNodes: new Set(),
   loads: new Map(),
   shutdownOrders: new Map(),
-  fencedMembers: new Set(),
   restartedPeers: new Set(),
-  nodesToWipe: new Set(),
   transitionRequest: 'a new DC was elected',
   notBefore: now,
   hasAddedListedNodes: false,
@@ -329,7 +335,6 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),
-  joinDeadline: undefined,
   awaitedFailCount: undefined,
   retryWriteAt: undefined,
   computing: undefined,

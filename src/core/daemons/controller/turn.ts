@@ -11,7 +11,7 @@ import type { ControllerState, DcState, LocalState, WritePurpose } from './state
 
 export type Effect =
   | CommonEffect
-  | EffectOf<'send-to-executor' | 'kill-executor' | 'compute-transition' | 'exit' | 'panic'>;
+  | EffectOf<'send-to-executor' | 'kill-executor' | 'compute-transition' | 'save-status' | 'exit' | 'panic'>;
 
 /** Created by `step` and dropped at its end. */
 export interface Turn {

@@ -1,21 +1,52 @@
 /**
  * Records of resources that may be active, with the action that started them. They survive a crash of the executor: the
- * next one can still report a running service whose resource was deleted meanwhile. Invariant: the record is saved
- * before the action starts.
+ * next one can still report a running service whose resource was deleted meanwhile. Invariants:
+ *
+ * 1. The record is saved before the action starts, and is marked as unfinished until the action has ended.
+ * 2. After an interrupted action, every probe of the resource fails until a stop has succeeded. The agent may have handed its
+ *    work to another process, so that the service appears after a probe has found nothing.
  */
+import { isProbe } from '../../history/operation-record.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
 import type { Turn } from './state.ts';
 
-const MAY_ACTIVATE = new Set(['start', 'promote', 'migrate_from', 'reload', 'reload-agent']);
+/** Actions whose work can continue without their agent, and end with an active or promoted service. */
+const NEEDS_STOP_IF_INTERRUPTED = new Set(['start', 'promote', 'migrate_from', 'migrate_to']);
 
 export function recordActionStart(turn: Turn, action: ExecutorAction): void {
-  if (isClusterService(action) && MAY_ACTIVATE.has(action.operation)) saveActiveResource(turn, action);
+  if (!isClusterService(action)) return;
+  if (NEEDS_STOP_IF_INTERRUPTED.has(action.operation)) {
+    // A migration does not change the parameters of the resource.
+    const known =
+      action.operation === 'migrate_to' ? turn.state.activeResources.get(action.resource) : undefined;
+    saveActiveResource(turn, { ...(known ?? action), unfinished: action.operation });
+  } else if (action.operation === 'reload' || action.operation === 'reload-agent') {
+    saveActiveResource(turn, action);
+  }
+}
+
+/** Returns the outcome that counts for a probe. One action of a resource runs at a time, so the mark is of an earlier executor. */
+export function distrustProbe({ state }: Turn, action: ExecutorAction, outcome: Outcome): Outcome {
+  const unfinished = state.activeResources.get(action.resource)?.unfinished;
+  if (unfinished === undefined || !isClusterService(action) || !isProbe(action)) return outcome;
+  return {
+    status: EXECUTION.done,
+    exitStatus: unfinished === 'promote' ? OCF.failedPromoted : OCF.unknownError,
+    exitReason: `pacemaker-execd ended during ${unfinished}: the resource must be stopped`,
+  };
 }
 
 export function recordActionEnd(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
-  if (!isClusterService(action) || status !== EXECUTION.done) return;
+  if (!isClusterService(action)) return;
+  const record = turn.state.activeResources.get(action.resource);
+  if (record?.unfinished !== undefined && action.operation !== 'stop') {
+    const { unfinished, ...finished } = record;
+    if (unfinished === action.operation) saveActiveResource(turn, finished);
+    return;
+  }
+  if (status !== EXECUTION.done) return;
   const { operation, resource } = action;
   const isStopped = operation === 'stop' ? exitStatus === OCF.ok : exitStatus === OCF.notRunning;
   if ((operation === 'stop' || operation === 'monitor') && isStopped) deleteActiveResource(turn, resource);

@@ -9,7 +9,7 @@ import {
 } from '../../model/fence-parameters.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId } from '../contract.ts';
-import { recordActionEnd, recordActionStart } from './active-resources.ts';
+import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
 import { finishMetadataRun } from './metadata.ts';
 import { CANCELLED, createTimeout, type Outcome, translateOperation } from './outcome.ts';
@@ -72,7 +72,7 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
   const outcome = getFinalOutcome(run, agentOutcome);
-  if (outcome !== undefined) recordOutcome(turn, run, outcome, errorOutput);
+  if (outcome !== undefined) recordOutcome(turn, run, distrustProbe(turn, run.action, outcome), errorOutput);
 }
 
 /** Returns whether the failed monitor of a fence device gets another attempt. */

@@ -11,7 +11,7 @@ import * as planning from './plan.ts';
 import { startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
 import { findLevels } from './topology.ts';
-import { getDefaultTimeout, multicast, type Turn, updateState, withoutKey } from './turn.ts';
+import { getDefaultTimeout, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
 
 /** Time for the first offer of a peer. */
 const OFFER_TIMEOUT = seconds(10);
@@ -238,7 +238,7 @@ function multicastResult(
     ...(delegate === undefined ? {} : { delegate }),
     ...failure,
   };
-  multicast(turn, { kind: 'result', entry });
+  multicastEntry(turn, entry);
 }
 
 const setFencing = (turn: Turn, fencing: CoordinatedFencing): void =>

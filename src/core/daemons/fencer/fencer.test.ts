@@ -69,6 +69,7 @@ test('a target that rejoined during its fencing is fenced again by the next requ
   cluster.join(['n1', 'n2']);
   cluster.requestFencing('n1', 'n3');
   cluster.join(['n1', 'n2', 'n3']);
+  cluster.recordIncarnation('n3', 'next/1');
   cluster.requestFencing('n1', 'n3', { request: 2 });
   assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
   cluster.finishAgent(0);

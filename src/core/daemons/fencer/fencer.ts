@@ -5,8 +5,8 @@
  *    peers, orders one peer at a time to use one device, and multicasts one result.
  * 2. A fencing succeeds only if a fence agent succeeds, the target's watchdog has had the time to reset it
  *    (`self-fencing.ts`), or an administrator confirms it. An unknown result is a failure.
- * 3. A request for a fencing that is already pending gets the same result, unless the target has joined the cluster
- *    since: then the request is for its next incarnation.
+ * 3. A result names the incarnation of the target from before the first agent ran (`../incarnations.ts`). A request for a
+ *    fencing that is already pending gets the same result, unless another incarnation has joined since.
  * 4. The target fences itself only if no other peer has the device of its level, or after all other peers have failed.
  * 5. When a coordinator leaves the cluster, its fencings fail, unless another peer runs the last step: that peer then
  *    sends the result.
@@ -50,7 +50,6 @@ import {
   handleRunOrder,
   handleRunResult,
   mergeHistory,
-  setOperation,
 } from './operation.ts';
 import {
   handleClockStep,
@@ -162,7 +161,7 @@ function handleEvent(turn: Turn, event: Event): void {
 }
 
 function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: EventOf<'membership'>): void {
-  const { peers: previousPeers, members: previousMembers } = turn.state;
+  const { peers: previousPeers } = turn.state;
   const peers = unsorted.toSorted();
   const names = members.map(({ name }) => name);
   updateState(turn, { peers, members: names });
@@ -172,13 +171,6 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   );
   const lostNode = previousPeers.find(peer => !names.includes(peer));
   if (lostNode !== undefined && quorate) prepareTargetLists(turn, lostNode);
-  for (const operation of turn.state.operations.values()) {
-    const { target } = operation;
-    // A host can be back before its loss is noticed. Then only its new pacemakerd shows that it restarted.
-    const isNewPeer = peers.includes(target) && !previousPeers.includes(target);
-    if (isNewPeer || (names.includes(target) && !previousMembers.includes(target)))
-      setOperation(turn, { ...operation, targetRejoined: true });
-  }
   const hasNewPeer = peers.some(peer => !previousPeers.includes(peer));
   const sender = previousPeers.find(peer => peers.includes(peer));
   if (hasNewPeer && sender === turn.env.node.name && turn.state.history.length > 0) {
@@ -205,7 +197,7 @@ function handleMessage(turn: Turn, from: NodeName, message: FencerMessage): void
       handleRunResult(turn, message);
       return;
     case 'result':
-      handleResult(turn, message.entry);
+      handleResult(turn, message);
       return;
     case 'history':
       mergeHistory(turn, message.entries);

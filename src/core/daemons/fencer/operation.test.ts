@@ -2,55 +2,54 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
-import { nodeId, nodeName } from '../../model/names.ts';
+import { nodeName } from '../../model/names.ts';
 
-test('a target that has restarted before the last step of its fencing does not count itself as fenced', () => {
-  for (const hasRestarted of [true, false]) {
-    const cluster = new FencerCluster();
-    cluster.requestFencing('n1', 'n3');
-    if (hasRestarted) cluster.states.delete(nodeName('n3'));
-    // After two failures, the next peer gets an order, which the target receives, too.
-    for (const exitStatus of [1, 1, 0]) cluster.finishAgent(exitStatus);
-    assert.deepEqual(cluster.fencedWhileRunning, hasRestarted ? [] : ['n3']);
-  }
-});
+const listIncarnations = ({ nodes, lastResults }: FencerCluster) =>
+  nodes.map(node => lastResults.get(node)?.targetIncarnation);
 
-test('a target has rejoined if it has a new pacemakerd, even if its loss was never reported', () => {
+test('a result names the incarnation from before the first agent ran, also for a target that has rebooted since', () => {
   const cluster = new FencerCluster();
-  const { nodes } = cluster;
+  cluster.recordIncarnation('n3', 'n3-0/1');
   cluster.requestFencing('n1', 'n3');
-  const members = nodes.map(name => ({ id: nodeId(name.slice(1)), name }));
-  for (const peers of [nodes.slice(0, 2), nodes]) {
-    cluster.feed(nodeName('n1'), { kind: 'membership', members, peers, quorate: true, configuredNodes: [] });
-    const [operation] = cluster.states.get(nodeName('n1'))?.operations.values() ?? [];
-    assert.equal(operation?.targetRejoined, peers === nodes);
-  }
+  cluster.states.delete(nodeName('n3'));
+  cluster.boots.set('n3', 1);
+  cluster.recordIncarnation('n3', 'n3-1/1');
+  // After two failures, the next peer gets an order, which the target receives, too.
+  for (const exitStatus of [1, 1, 0]) cluster.finishAgent(exitStatus);
+  assert.deepEqual(listIncarnations(cluster), ['n3-0/1', 'n3-0/1', 'n3-0/1']);
 });
 
-test('a manual confirmation is for the last incarnation of a lost node, but not of a member', () => {
-  for (const isMember of [false, true]) {
+test('a running target has its own incarnation, even if no DC has recorded it', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3');
+  cluster.finishAgent(0);
+  assert.deepEqual(listIncarnations(cluster), ['none', 'none', 'n3-0/1']);
+});
+
+test('a manual confirmation names the incarnation of a lost node, but not of a running one', () => {
+  for (const isPeer of [false, true]) {
     const cluster = new FencerCluster();
-    if (!isMember) cluster.join(['n1', 'n2']);
+    cluster.recordIncarnation('n3', 'n3-0/1');
+    if (!isPeer) cluster.join(['n1', 'n2']);
     cluster.feed(nodeName('n1'), {
       ...{ kind: 'client-request', client: 1, request: 1, identity: { user: 'root', groups: [] } },
       body: { kind: 'fencer', operation: 'confirm', target: nodeName('n3') },
     });
     cluster.settle();
-    assert.equal(cluster.lastResults.get(nodeName('n1'))?.isTargetCurrent, !isMember);
+    assert.equal(listIncarnations(cluster)[0], isPeer ? undefined : 'n3-0/1');
   }
 });
 
-test('a target that joins before the first step has not rejoined', () => {
+test('an incarnation that joins between the request and the first run is the target', () => {
   const cluster = new FencerCluster();
   const [from, target] = [nodeName('n1'), nodeName('n3')];
-  cluster.join(['n1', 'n2']);
   cluster.feed(from, { kind: 'fence', request: 1, target, action: 'reboot', timeout: seconds(60) });
   for (const { message } of cluster.queue.splice(0))
     for (const node of cluster.nodes) cluster.feed(node, { kind: 'message', from, body: message });
-  cluster.join(['n1', 'n2', 'n3']);
+  cluster.recordIncarnation('n3', 'next/1');
   cluster.settle();
-  const [operation] = cluster.states.get(from)?.operations.values() ?? [];
-  assert.deepEqual([cluster.runningAgents.length, operation?.targetRejoined], [1, false]);
+  cluster.finishAgent(0);
+  assert.equal(listIncarnations(cluster)[0], 'next/1');
 });
 
 test('an order that arrives after the result of its fencing runs no agent and leaves no operation', () => {

@@ -1,15 +1,22 @@
 /** All pending fencings of the cluster and the fencing history. Every peer keeps the same records. */
 
 import type { FencingAction } from '../../messages/client.ts';
-import type { FenceRequest, FenceRun, FenceRunResult, FencingEntry } from '../../messages/fencer.ts';
+import type {
+  FenceRequest,
+  FenceResult,
+  FenceRun,
+  FenceRunResult,
+  FencingEntry,
+} from '../../messages/fencer.ts';
 import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
+import { readIncarnation } from '../incarnations.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
 import { CONTROLLER_CLIENT, type FencingOperation, type Outcome } from './state.ts';
-import { log, multicast, type Turn, updateState, withoutKey } from './turn.ts';
+import { log, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
 
 /** Maximum number of entries in the history. */
 const MAX_HISTORY = 500;
@@ -25,7 +32,9 @@ export function handleFenceRequest(
     other === action || (client === CONTROLLER_CLIENT && action === 'reboot' && other === 'off');
   const duplicate = [...turn.state.operations.values()].find(
     operation =>
-      isSameNodeName(operation.target, target) && isSufficient(operation.action) && !operation.targetRejoined,
+      isSameNodeName(operation.target, target) &&
+      isSufficient(operation.action) &&
+      isForPresentTarget(turn, operation),
   );
   const operation: FencingOperation = {
     id,
@@ -35,8 +44,6 @@ export function handleFenceRequest(
     origin: from,
     coordinator: from,
     mergedRequests: [],
-    targetRejoined: false,
-    hasReceivedRequest: true,
   };
   setOperation(turn, operation);
   log(turn, 'notice', `${action} of ${target} was requested by ${client} on ${from}`);
@@ -51,6 +58,13 @@ export function handleFenceRequest(
     startDeviceQuery(turn, query);
   }
 }
+
+/** The target has its own incarnation even if no DC has recorded it. */
+const findIncarnation = ({ state, env }: Turn, target: NodeName): string =>
+  isSameNodeName(target, env.node.name) ? env.host.incarnation : readIncarnation(state.cib, target);
+
+const isForPresentTarget = (turn: Turn, { run, target, targetIncarnation }: FencingOperation): boolean =>
+  run === undefined || targetIncarnation === findIncarnation(turn, target);
 
 export function handleMerge(turn: Turn, id: string, into: string): void {
   updateState(turn, { operations: withoutKey(turn.state.operations, id) });
@@ -68,15 +82,10 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
   const { runResult: _, ...operation }: FencingOperation = turn.state.operations.get(id) ?? {
     ...{ id, target, action, client, coordinator, origin: coordinator },
     mergedRequests: [],
-    // If the target is a member, an earlier step may have restarted it.
-    targetRejoined: turn.state.members.includes(target),
-    hasReceivedRequest: false,
   };
-  // The first step also fences a target that has joined since the request.
-  const isFirstStep = operation.hasReceivedRequest && operation.run === undefined;
-  const targetRejoined = operation.targetRejoined && !isFirstStep;
+  const incarnation = order.run === 1 ? { targetIncarnation: findIncarnation(turn, target) } : {};
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
-  setOperation(turn, { ...operation, coordinator, targetRejoined, run: order });
+  setOperation(turn, { ...operation, ...incarnation, coordinator, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
 }
 
@@ -141,14 +150,15 @@ function finishTransferredFencing(
     },
     ...(runResult.ok ? {} : { refusal: 'failed', reason: runResult.reason ?? 'the agent failed' }),
   };
-  multicast(turn, { kind: 'result', entry });
+  multicastEntry(turn, entry);
 }
 
 /**
  * Adds the result to the history, announces it to the other daemons and answers the requests of this node. After a
  * partition there can be two results: the former coordinator reports a failure, and its successor the real result.
  */
-export function handleResult(turn: Turn, entry: FencingEntry): void {
+export function handleResult(turn: Turn, result: FenceResult): void {
+  const { entry } = result;
   const operation = turn.state.operations.get(entry.id);
   const history = addToHistory(turn.state.history, [entry]);
   if (operation === undefined && history === turn.state.history) return;
@@ -157,10 +167,12 @@ export function handleResult(turn: Turn, entry: FencingEntry): void {
   const refusal = entry.refusal ?? 'failed';
   log(turn, ok ? 'notice' : 'err', formatResult(entry));
   const isManual = delegate === MANUAL_CONFIRMATION;
-  const wasKnown = operation?.hasReceivedRequest === true || isManual;
+  const targetIncarnation = isManual
+    ? findConfirmedIncarnation(turn, target)
+    : (operation?.targetIncarnation ?? result.targetIncarnation);
   const body = {
-    ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, wasKnown } as const),
-    isTargetCurrent: isManual ? !turn.state.members.includes(target) : operation?.targetRejoined === false,
+    ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, isManual } as const),
+    ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
     ...(delegate === undefined ? {} : { delegate }),
     ...(ok ? {} : { failure: { refusal, ...(entry.reason === undefined ? {} : { reason: entry.reason }) } }),
   };
@@ -172,6 +184,14 @@ export function handleResult(turn: Turn, entry: FencingEntry): void {
   for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
     replyToRequester(turn, requestId, target, outcome);
   if (ok && isManual) completeFencingsOf(turn, target);
+}
+
+/** A running node that nobody tries to fence stops its services after a confirmation, but does not count as fenced. */
+function findConfirmedIncarnation(turn: Turn, target: NodeName): string | undefined {
+  const { peers, operations } = turn.state;
+  const isPending = [...operations.values()].some(other => other.target === target && other.action !== 'on');
+  const isRunning = peers.includes(target) && !isPending && target !== turn.env.node.name;
+  return isRunning ? undefined : findIncarnation(turn, target);
 }
 
 /** A manual confirmation that the node is down completes all pending fencings of it. */

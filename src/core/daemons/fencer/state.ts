@@ -70,10 +70,8 @@ export interface FencingOperation {
   readonly coordinator: NodeName;
   /** Ids of later identical requests, which get the same result. */
   readonly mergedRequests: readonly string[];
-  /** The target joined the cluster after the request: a new request is for its next incarnation. */
-  readonly targetRejoined: boolean;
-  /** False on a peer that joined after the request. */
-  readonly hasReceivedRequest: boolean;
+  /** The target's incarnation at the first run. Absent before that, and on a peer that has joined since. */
+  readonly targetIncarnation?: string;
   /** The last run that was ordered. */
   readonly run?: FenceRun;
   readonly runResult?: { readonly ok: boolean; readonly reason?: string };

@@ -1,6 +1,7 @@
 /** The step in progress, and functions that all parts of the fencer use. */
+
 import type { Duration } from '../../base/time.ts';
-import type { FencerMessage } from '../../messages/fencer.ts';
+import type { FencerMessage, FencingEntry } from '../../messages/fencer.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
 import { readFencingTimeout, WATCHDOG_AGENT } from '../watchdog-fencing.ts';
 import { type Device, isSameDefinition } from './device.ts';
@@ -28,6 +29,16 @@ export function createNumber(turn: Turn): number {
 
 export function multicast({ effects }: Turn, body: FencerMessage): void {
   effects.push({ kind: 'multicast', message: { to: 'fencer', body } });
+}
+
+/** Adds the target's incarnation, for peers that have joined after the first run. */
+export function multicastEntry(turn: Turn, entry: FencingEntry): void {
+  const { targetIncarnation } = turn.state.operations.get(entry.id) ?? {};
+  multicast(turn, {
+    kind: 'result',
+    entry,
+    ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
+  });
 }
 
 export function log(turn: Turn, level: 'err' | 'warning' | 'notice' | 'info', text: string): void {

@@ -44,6 +44,20 @@ test('a message that causes an exception is dropped', () => {
   assert.match(JSON.stringify(effects), /crit.*dropped the message x of b to cib/);
 });
 
+test('after a dropped message to the fencer, a process restarts unless it has just started', () => {
+  const state = { ...initial, controller: { ...initial.controller, startedAt: instant(0) } };
+  const restarts = (to: string, now: number) =>
+    stepContainingErrors(
+      state,
+      { ...MESSAGE, message: { to, body: { kind: 'x' } } },
+      { ...env, now },
+    )[1].some(effect => effect.kind === 'exit' && effect.outcome === 'restart');
+  assert.deepEqual(
+    [restarts('fencer', 60_000), restarts('fencer', 59_000), restarts('cib', 60_000)],
+    [true, false, false],
+  );
+});
+
 test('an exception after another event is not contained', () => {
   const event = { kind: 'x' } as unknown as SupervisorEvent;
   assert.throws(() => stepContainingErrors(initial, event, env));

@@ -1,10 +1,21 @@
+import { seconds } from '../../base/time.ts';
 import type { SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as supervisor from './supervisor.ts';
+
+const MIN_UPTIME = seconds(60);
+const RESTART = {
+  kind: 'exit',
+  outcome: 'restart',
+  reason: 'the state may differ from that of the peers',
+} as const;
 
 /**
  * Like `step`, but drops a client's request or a peer's message that causes an exception. The state is immutable, so it is
  * still that before the event. Without this, a single input could end `pacemakerd` on all nodes, which apply the same
  * messages. Exceptions after other events end the process.
+ *
+ * After a dropped message the daemon's state may differ from that of its peers. CIB managers compare theirs. For the other
+ * daemons the process restarts, which touches no service; a young process does not, because the message may come again.
  */
 export function stepContainingErrors(
   state: supervisor.State,
@@ -16,7 +27,10 @@ export function stepContainingErrors(
   } catch (error) {
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return [state, dropEvent(event, description.replace(/\n\s*/g, ' '))];
+    const effects = dropEvent(event, description.replace(/\n\s*/g, ' '));
+    const uptime = env.now - (state.controller.startedAt ?? env.now);
+    const mayDiffer = event.kind === 'message' && event.message.to !== 'cib';
+    return [state, mayDiffer && uptime >= MIN_UPTIME ? [...effects, RESTART] : effects];
   }
 }
 

@@ -34,6 +34,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       return [
         { to: 'cib', event },
         { to: 'attributes', event },
+        { to: 'controller', event },
       ];
     case 'cib-stored':
     case 'cib-not-stored':

@@ -36,9 +36,7 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
     if (nodeState === undefined || hasNeverJoined(nodeState)) return options.startupFencing || !isLost;
     if (attribute(nodeState, 'expected') !== 'member') return false;
     const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
-    return histories.length === 0
-      ? isLost
-      : histories.some(entries => mayHaveRole(role, latestOperations(entries)));
+    return histories.length === 0 || histories.some(entries => mayHaveRole(role, latestOperations(entries)));
   });
 }
 

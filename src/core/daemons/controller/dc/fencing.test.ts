@@ -11,14 +11,15 @@ import {
   selectActions,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { element } from '../../../xml/element.ts';
 import { handleMembership } from '../membership.ts';
 import { createDcState, type DcState, INITIAL_STATE } from '../state.ts';
 import { type Turn, updateDcState, updateState } from '../turn.ts';
 import {
+  dropSettledFencings,
   enforceFencingTimeouts,
   handleFencingEvent,
   handleFencingOutcome,
-  markLostTargets,
   requestFencing,
 } from './fencing.ts';
 import { handleCibChanges } from './results.ts';
@@ -34,6 +35,26 @@ const fence: GraphAction = {
   attributes: [['CRM_meta_stonith_action', 'reboot']],
 };
 
+function createCib({ incarnation = '7/1', expected = 'member' } = {}) {
+  const nodeState = element('node_state', { id: 2, uname: 'b', expected, incarnation });
+  return element('cib', {}, [element('status', {}, [nodeState])]);
+}
+
+const fencingEnded = {
+  ...{
+    kind: 'fencing-ended',
+    id: 'x',
+    target: b,
+    action: 'off',
+    ok: true,
+    origin: a,
+    client: 'stonith_admin',
+  },
+  ...{ completedAt: instant(1000), targetIncarnation: '7/1', isManual: false },
+} as const;
+
+const listFenced = ({ state }: Turn): string[] => [...state.unrecordedFencings.keys()];
+
 /** The DC `a` during the fencing of `b`. */
 function fencingTurn({ isTargetMember }: { readonly isTargetMember: boolean }): Turn {
   const now = instant(1000);
@@ -45,6 +66,8 @@ function fencingTurn({ isTargetMember }: { readonly isTargetMember: boolean }): 
       ...INITIAL_STATE,
       view,
       dc: a,
+      cib: createCib(),
+      cibAgreed: true,
       dcState: { ...createDcState('run', now), activeTransition: fencingTransition(1) },
     },
     effects: [],
@@ -84,17 +107,12 @@ const failure = {
 
 test('a lost node counts as fenced only after the success of the fencer', () => {
   const turn = fencingTurn({ isTargetMember: false });
-  assert.deepEqual([fencingPhase(turn), [...dcStateOf(turn).nodesToWipe]], ['running', []]);
+  handleFencingEvent(turn, { ...fencingEnded, ok: false });
+  handleFencingEvent(turn, { ...fencingEnded, action: 'on' });
+  assert.deepEqual([fencingPhase(turn), listFenced(turn)], ['running', []]);
+  handleFencingEvent(turn, fencingEnded);
   handleFencingOutcome(turn, success);
-  assert.deepEqual([fencingPhase(turn), [...dcStateOf(turn).nodesToWipe]], ['confirmed', ['b']]);
-});
-
-test('a fenced node counts as fenced while the cluster layer still reports it as a member', () => {
-  const turn = fencingTurn({ isTargetMember: true });
-  handleFencingOutcome(turn, success);
-  assert.deepEqual([...dcStateOf(turn).fencedMembers], ['b']);
-  markLostTargets(turn, [b]);
-  assert.deepEqual([...dcStateOf(turn).fencedMembers], []);
+  assert.deepEqual([fencingPhase(turn), listFenced(turn)], ['confirmed', ['b']]);
 });
 
 test('deleted history aborts a transition, except that of a node which the transition has fenced', () => {
@@ -122,25 +140,52 @@ test('deleted history aborts a transition, except that of a node which the trans
   assert.notEqual(dcStateOf(afterRejoin).transitionRequest, undefined);
 });
 
-test('a node that has left and rejoined during its fencing does not count as fenced', () => {
-  const turn = fencingTurn({ isTargetMember: true });
-  markLostTargets(turn, [b]);
-  updateDcState(turn, { joins: new Map([[b, { id: 2, phase: 'confirmed' }]]) });
-  handleFencingOutcome(turn, success);
-  assert.deepEqual(
-    [fencingPhase(turn), [...dcStateOf(turn).fencedMembers], [...dcStateOf(turn).nodesToWipe]],
-    ['confirmed', [], []],
-  );
+test('a result does not count after another incarnation has joined, and ends the transition', () => {
+  const joins = new Map([[b, { id: 2, phase: 'confirmed' as const, incarnation: '8/1' }]]);
+  for (const rejoin of [
+    (turn: Turn) => updateDcState(turn, { joins }),
+    (turn: Turn) => updateState(turn, { cib: createCib({ incarnation: '8/1' }) }),
+  ]) {
+    const turn = fencingTurn({ isTargetMember: false });
+    rejoin(turn);
+    handleFencingEvent(turn, fencingEnded);
+    assert.deepEqual([listFenced(turn), dcStateOf(turn).activeTransition?.completion], [[], 'restart']);
+  }
 });
 
-test('a node whose new pacemakerd joins during its fencing does not stay offline', () => {
-  const turn = fencingTurn({ isTargetMember: true });
-  updateState(turn, { view: { ...turn.state.view, peers: new Set([a]) } });
+test('every node keeps a result until the CIB shows it, or the target has joined again', () => {
   const members = [a, b].map(name => ({ id: nodeId(name === a ? '1' : '2'), name }));
-  handleMembership(turn, { kind: 'membership', members, peers: [a, b], quorate: true, configuredNodes: [] });
-  handleFencingOutcome(turn, success);
-  assert.deepEqual([...dcStateOf(turn).fencedMembers], []);
-  assert.deepEqual([...dcStateOf(turn).nodesToWipe], ['b']);
+  const keeps = (change: (turn: Turn) => void): boolean => {
+    const turn = fencingTurn({ isTargetMember: false });
+    updateState(turn, { dcState: undefined, dc: undefined });
+    handleFencingEvent(turn, fencingEnded);
+    change(turn);
+    dropSettledFencings(turn);
+    return listFenced(turn).length > 0;
+  };
+  assert.equal(
+    keeps(() => {}),
+    true,
+  );
+  assert.equal(
+    keeps(turn => updateState(turn, { cib: createCib({ expected: 'down' }) })),
+    false,
+  );
+  assert.equal(
+    keeps(turn => updateState(turn, { cib: createCib({ incarnation: '8/1' }) })),
+    false,
+  );
+  const membership = {
+    kind: 'membership',
+    members,
+    peers: [a, b],
+    quorate: true,
+    configuredNodes: [],
+  } as const;
+  assert.equal(
+    keeps(turn => handleMembership(turn, membership)),
+    false,
+  );
 });
 
 test('failed fencing is retried up to fencing-max-attempts; then the DC waits for a change', () => {
@@ -177,32 +222,11 @@ test('without a fence device the DC waits for a change after the first attempt',
   assert.equal(dcStateOf(turn).activeTransition?.completion, 'wait');
 });
 
-const fencingEnded = {
-  kind: 'fencing-ended',
-  id: 'x',
-  target: b,
-  action: 'off',
-  ok: true,
-  origin: a,
-  client: 'stonith_admin',
-  completedAt: instant(1000),
-  wasKnown: true,
-  isTargetCurrent: true,
-} as const;
-
-test('fencing by an administrator counts unless the node has rejoined since, even if it was lost again', () => {
-  for (const [isTargetMember, isTargetCurrent, isFenced] of [
-    [false, true, true],
-    [false, false, false],
-    [true, true, true],
-    [true, false, false],
-  ]) {
-    const turn = fencingTurn({ isTargetMember: isTargetMember === true });
-    updateDcState(turn, { fencingRequests: new Map() });
-    handleFencingEvent(turn, { ...fencingEnded, isTargetCurrent: isTargetCurrent === true });
-    assert.deepEqual([...dcStateOf(turn).nodesToWipe], isFenced ? ['b'] : []);
-    assert.deepEqual([...dcStateOf(turn).fencedMembers], isFenced && isTargetMember ? ['b'] : []);
-  }
+test('a fencing by an administrator causes a transition', () => {
+  const turn = fencingTurn({ isTargetMember: true });
+  updateDcState(turn, { fencingRequests: new Map(), transitionRequest: undefined });
+  handleFencingEvent(turn, fencingEnded);
+  assert.deepEqual([listFenced(turn), dcStateOf(turn).transitionRequest], [['b'], 'b was fenced']);
 });
 
 test('a node that receives the report of its own fencing reacts as fencing-reaction says', () => {
@@ -212,12 +236,9 @@ test('a node that receives the report of its own fencing reacts as fencing-react
   ] as const) {
     const turn = fencingTurn({ isTargetMember: true });
     updateState(turn, { options: { ...turn.state.options, fencingReaction } });
-    handleFencingEvent(turn, { ...fencingEnded, target: a, origin: b, wasKnown: false });
-    assert.ok(
-      !turn.effects.some(({ kind }) => kind === reaction),
-      'the report is for the previous incarnation',
-    );
-    handleFencingEvent(turn, { ...fencingEnded, target: a, origin: b });
+    handleFencingEvent(turn, { ...fencingEnded, target: a, origin: b, targetIncarnation: 'earlier-boot/1' });
+    assert.ok(!turn.effects.some(({ kind }) => kind === reaction), 'the report is for the previous boot');
+    handleFencingEvent(turn, { ...fencingEnded, target: a, origin: b, targetIncarnation: 'boot/0' });
     assert.ok(turn.effects.some(({ kind }) => kind === reaction));
   }
 });

@@ -2,13 +2,11 @@
  * Fencing for a transition, and the effect of any fencing on the state of the DC. Invariants:
  *
  * 1. A node counts as fenced only when the fencer reports success; a timeout or the node's absence prove nothing.
- * 2. The success applies to the incarnation of the node that the request was for. If the node has left and rejoined since,
- *    its present incarnation is not fenced.
+ * 2. The success counts only while the incarnation that it names is the last one that has joined (`../../incarnations.ts`).
  * 3. After `fencing-max-attempts` failures in a row, or without a device, the DC waits for a change in the cluster.
  */
 
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
-import { sectionOf } from '../../../cib/sections.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
@@ -18,12 +16,15 @@ import {
   INFINITE_PRIORITY,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import type { XmlElement } from '../../../xml/element.ts';
 import { attribute, child } from '../../../xml/element.ts';
-import type { Announcement, FenceOutcome } from '../../daemon-messages.ts';
+import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';
 import { hostNow } from '../../host-clock.ts';
+import { findNodeState, isSameBoot, readIncarnation } from '../../incarnations.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
+import type { ControllerState } from '../state.ts';
 import { log, type Turn, updateDcState, updateState, writeNodeAttribute } from '../turn.ts';
-import { deleteJoins } from './joins.ts';
+import { isConfirmedManually } from './node-states.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -48,7 +49,6 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
       action: fencingAction,
       actionId: action.id,
       transition: activeTransition.graph.id,
-      hasTargetLeft: !turn.state.view.members.has(target),
       deadline: addDuration(turn.env.now, milliseconds(timeout * FENCER_TIMEOUT_FACTOR + delay)),
       ...(fencingAction === 'on' ? { unfencingAttributes: getUnfencingAttributes(action) } : {}),
     }),
@@ -89,7 +89,6 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
   const isCurrent = dcState.activeTransition?.graph.id === request.transition;
   if (outcome.ok) {
     if (request.action === 'on') recordUnfencedNode(turn, target, request.unfencingAttributes ?? {});
-    else recordFencedNode(turn, target, request);
     if (isCurrent) completeAction(turn, actionId, { failed: false });
     return;
   }
@@ -134,66 +133,47 @@ function recordUnfencedNode(turn: Turn, target: NodeName, digests: Readonly<Reco
   }
 }
 
-/** Schedules the deletion of the node's history. If it still counts as a member, it has to leave and join again. */
-function recordFencedNode(
-  turn: Turn,
-  target: NodeName,
-  { hasTargetLeft }: { readonly hasTargetLeft: boolean },
-): void {
-  const { dcState, view } = turn.state;
-  if (dcState === undefined) return;
-  const isMember = view.members.has(target);
-  if (isMember && hasTargetLeft && dcState.joins.get(target)?.phase === 'confirmed') return;
-  updateDcState(turn, { nodesToWipe: new Set(dcState.nodesToWipe).add(target) });
-  if (!isMember || hasTargetLeft) return;
-  updateDcState(turn, { fencedMembers: new Set(dcState.fencedMembers).add(target) });
-  deleteJoins(turn, [target]);
-}
-
-type FencingEnded = Extract<Announcement, { readonly kind: 'fencing-ended' }>;
-
-/** Handles the end of any fencing in the cluster. For a request of this DC, `handleFencingOutcome` is called, too. */
+/** Handles the end of any fencing in the cluster. For a request of this DC, `handleFencingOutcome` is called afterwards. */
 export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
-  const { target, action, ok, origin, wasKnown, isTargetCurrent } = event;
-  if (!ok || action === 'on') return;
-  const { dcState, view, fencedNodes } = turn.state;
+  const { target, action, ok, origin, targetIncarnation: incarnation, isManual } = event;
+  if (!ok || action === 'on' || incarnation === undefined) return;
   if (target === turn.env.node.name) {
-    // Otherwise the fencing was for the node's previous incarnation.
-    if (wasKnown) handleOwnFencing(turn, origin);
+    if (isSameBoot(incarnation, turn.env.host.incarnation)) handleOwnFencing(turn, origin);
     return;
   }
-  // A target that has rejoined may have started services. That also holds if it was lost again before the result.
-  if (!isTargetCurrent) return;
-  if (dcState === undefined) {
-    updateState(turn, { fencedNodes: new Set(fencedNodes).add(target) });
+  const { dcState, unrecordedFencings } = turn.state;
+  if (incarnation !== findLastIncarnation(turn.state, target)) {
+    requestTransition(turn, `${target} has joined again during its fencing`);
     return;
   }
-  const isRequested = [...dcState.fencingRequests.values()].some(request => request.target === target);
-  if (isRequested || isRecordedAsFenced(turn, target)) return;
-  recordFencedNode(turn, target, { hasTargetLeft: !view.members.has(target) });
-  requestTransition(turn, `${target} was fenced`);
-}
-
-/** Whether the CIB has the node as offline, expected to be, and without a history. */
-function isRecordedAsFenced({ state: { cib } }: Turn, target: NodeName): boolean {
-  const status = cib === undefined ? undefined : sectionOf(cib, 'status');
-  const nodeState = status?.children.find(child => attribute(child, 'uname') === target);
-  return (
-    nodeState !== undefined &&
-    attribute(nodeState, 'in_ccm') === 'false' &&
-    attribute(nodeState, 'expected') === 'down' &&
-    child(nodeState, 'lrm') === undefined
+  updateState(turn, {
+    unrecordedFencings: new Map(unrecordedFencings).set(target, { incarnation, isManual }),
+  });
+  const isRequested = [...(dcState?.fencingRequests.values() ?? [])].some(
+    request => request.target === target,
   );
+  if (!isRequested && !isRecordedAsFenced(findNodeState(turn.state.cib, target)))
+    requestTransition(turn, `${target} was fenced`);
 }
 
-/** Records in the pending requests that their targets have left the cluster, or have a new `pacemakerd`. */
-export function markLostTargets(turn: Turn, lostNodes: readonly NodeName[]): void {
-  const { dcState } = turn.state;
-  if (dcState === undefined) return;
-  const fencingRequests = new Map(dcState.fencingRequests);
-  for (const [number, request] of fencingRequests) {
-    if (lostNodes.includes(request.target)) fencingRequests.set(number, { ...request, hasTargetLeft: true });
-  }
-  const fencedMembers = new Set([...dcState.fencedMembers].filter(name => !lostNodes.includes(name)));
-  updateDcState(turn, { fencingRequests, fencedMembers });
+/** The DC has the incarnation of a node a moment before the CIB. */
+const findLastIncarnation = ({ dcState, cib }: ControllerState, node: NodeName): string =>
+  dcState?.joins.get(node)?.incarnation ?? readIncarnation(cib, node);
+
+/** Whether the node is expected to be down, and has no history. */
+const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined &&
+  attribute(nodeState, 'expected') === 'down' &&
+  child(nodeState, 'lrm') === undefined;
+
+/** Drops the fencings that the CIB shows, and those whose target has joined with another incarnation. */
+export function dropSettledFencings(turn: Turn): void {
+  const { unrecordedFencings, cib, cibAgreed } = turn.state;
+  if (unrecordedFencings.size === 0 || !cibAgreed) return;
+  const remaining = [...unrecordedFencings].filter(([target, { incarnation, isManual }]) => {
+    const nodeState = findNodeState(cib, target);
+    const isRecorded = isRecordedAsFenced(nodeState) && (!isManual || isConfirmedManually(nodeState));
+    return !isRecorded && incarnation === findLastIncarnation(turn.state, target);
+  });
+  updateState(turn, { unrecordedFencings: new Map(remaining) });
 }

@@ -1,20 +1,34 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
+import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
+import { FEATURE_SET } from '../../../model/version.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import type { DcState, Join } from '../state.ts';
 import { type Turn, updateDcState, updateState } from '../turn.ts';
-import { continueJoins, handleJoinAnnounce, handleJoinConfirm } from './joins.ts';
+import {
+  continueJoins,
+  enforceJoinLimits,
+  handleJoinAnnounce,
+  handleJoinConfirm,
+  handleJoinRequest,
+  isOverdue,
+  offerJoin,
+} from './joins.ts';
 
 /** The peer `b` has this phase of the join. */
 const createTurn = (phase: Join['phase'], changes: Partial<DcState> = {}): Turn =>
   createDcTurn({ joins: new Map([[b, { id: 1, phase }]]), ...changes });
 
+const after = (turn: Turn, time: number): Turn => ({
+  ...turn,
+  env: { ...turn.env, now: instant(turn.env.now + time) },
+});
+
 const phaseOf = ({ state }: Turn): string | undefined => state.dcState?.joins.get(b)?.phase;
 
 test('a node is not accepted while it is being fenced', () => {
-  const request = { target: b, action: 'off', actionId: 1, transition: 1, hasTargetLeft: false } as const;
+  const request = { target: b, action: 'off', actionId: 1, transition: 1 } as const;
   const turn = createTurn('integrated', {
     fencingRequests: new Map([[1, { ...request, deadline: instant(200_000) }]]),
   });
@@ -25,12 +39,42 @@ test('a node is not accepted while it is being fenced', () => {
   assert.equal(phaseOf(turn), 'accepted');
 });
 
-test('the scheduler does not wait for a node that does not answer in time', () => {
-  for (const phase of ['offered', 'accepted'] as const) {
-    assert.equal(continueJoins(createTurn(phase, { joinDeadline: instant(100_001) })), true);
-    const turn = createTurn(phase, { joinDeadline: NOW });
-    assert.equal(continueJoins(turn), false);
-    assert.equal(phaseOf(turn), 'timed-out');
+test('the scheduler waits 5 s for a join, and runs again when the node joins later', () => {
+  const turn = createDcTurn({ transitionRequest: undefined });
+  offerJoin(turn, [b]);
+  handleJoinRequest(turn, b, { kind: 'join_request', join: 1, featureSet: FEATURE_SET, cib: {} });
+  assert.equal(continueJoins(turn), true);
+  assert.equal(continueJoins(after(turn, 4999)), true);
+  const late = after(turn, 5000);
+  assert.equal(continueJoins(late), false);
+  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 1 });
+  assert.deepEqual([phaseOf(late), late.state.dcState?.transitionRequest], ['confirmed', 'b has joined']);
+});
+
+test('a further offer does not renew the join limit, and a confirmed join ends it', () => {
+  const turn = createDcTurn({ transitionRequest: undefined });
+  offerJoin(turn, [b]);
+  const restarted = after(turn, 59_999);
+  offerJoin(restarted, [b]);
+  enforceJoinLimits(restarted);
+  assert.equal(isOverdue(restarted.state, b), false);
+  const late = after(restarted, 1);
+  enforceJoinLimits(late);
+  assert.equal(isOverdue(late.state, b), true);
+  assert.equal(late.state.dcState?.transitionRequest, 'b has not joined within 60s');
+  offerJoin(late, [b]);
+  assert.equal(continueJoins(late), false, 'an overdue node does not delay its own fencing');
+  updateDcState(late, { joins: new Map([[b, { id: 9, phase: 'accepted' }]]) });
+  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 9 });
+  assert.equal(late.state.joinLimits.size, 0);
+});
+
+test('a node with an older or another major feature set is refused', () => {
+  for (const featureSet of ['3.0.0', '4.0.0']) {
+    const turn = createTurn('offered');
+    handleJoinRequest(turn, b, { kind: 'join_request', join: 1, featureSet, cib: {} });
+    continueJoins(turn);
+    assert.equal(phaseOf(turn), 'refused');
   }
 });
 

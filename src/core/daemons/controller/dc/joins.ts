@@ -1,19 +1,27 @@
 /**
  * Peers join the DC in four messages: offer, request, acknowledgement, confirmation. Invariants:
  *
- * 1. The scheduler does not run while a peer is joining, unless the peer exceeds `join-integration-timeout`.
+ * 1. The scheduler does not run while a peer is joining, for at most `JOIN_WAIT`. The peer can still join later.
  * 2. The DC does not accept a node during its fencing.
  * 3. The DC refuses a node with an incompatible feature set.
+ * 4. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
+ *    (`node-states.ts`). Only a confirmed join ends or renews the limit: a restart of its `pacemakerd` does not.
  */
-import { addDuration } from '../../../base/time.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
+import { formatDuration } from '../../../model/interval.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
-import type { DcState, Join } from '../state.ts';
-import { log, send, type Turn, updateDcState } from '../turn.ts';
+import { formatIncarnation } from '../../incarnations.ts';
+import type { ControllerState, DcState, Join } from '../state.ts';
+import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { failActionsOn } from './results.ts';
+import { requestTransition } from './transition-requests.ts';
+
+/** A join takes milliseconds, or the time that an executor needs for a restart. */
+const JOIN_WAIT = seconds(5);
 
 /** Starts the join of these peers, from the beginning even if they had joined. */
 export function offerJoin(turn: Turn, peers: readonly NodeName[]): void {
@@ -21,16 +29,29 @@ export function offerJoin(turn: Turn, peers: readonly NodeName[]): void {
   if (dcState === undefined || peers.length === 0) return;
   const id = dcState.lastJoinId + 1;
   const joins = new Map(dcState.joins);
-  for (const name of peers) joins.set(name, { id, phase: 'offered' });
-  const joinDeadline = addDuration(turn.env.now, turn.state.options.joinTimeout);
-  updateDcState(turn, { lastJoinId: id, joins, joinDeadline });
+  const joinLimits = new Map(turn.state.joinLimits);
+  for (const name of peers) {
+    joins.set(name, { id, phase: 'offered', awaitedUntil: findEndOfWait(turn, name) });
+    if (!joinLimits.has(name)) joinLimits.set(name, addDuration(turn.env.now, turn.state.options.joinLimit));
+  }
+  updateState(turn, { joinLimits });
+  updateDcState(turn, { lastJoinId: id, joins });
   for (const name of peers) send(turn, name, { kind: 'join_offer', join: id, featureSet: FEATURE_SET });
 }
 
+const findEndOfWait = ({ state, env }: Turn, name: NodeName): Instant | undefined =>
+  isOverdue(state, name) ? undefined : addDuration(env.now, JOIN_WAIT);
+
+export const isOverdue = ({ joinLimits }: ControllerState, name: NodeName): boolean =>
+  joinLimits.get(name) === 'overdue';
+
+export const markOverdue = (turn: Turn, name: NodeName): void =>
+  updateState(turn, { joinLimits: new Map(turn.state.joinLimits).set(name, 'overdue') });
+
 export function handleJoinAnnounce(turn: Turn, from: NodeName): void {
   const { dcState, view } = turn.state;
-  if (dcState === undefined || !view.peers.has(from) || dcState.fencedMembers.has(from)) return;
-  // The peer has no DC: an earlier offer has not reached it, or an election has ended its join.
+  if (dcState === undefined || !view.peers.has(from)) return;
+  // An earlier offer has not reached the peer, or its join has ended by an election or by the loss of its executor.
   if (dcState.joins.get(from)?.phase !== 'refused') offerJoin(turn, [from]);
 }
 
@@ -45,7 +66,7 @@ export function handleJoinRequest(turn: Turn, from: NodeName, message: Message<'
     return;
   }
   log(turn, 'err', `refusing the join of ${from}: ${reason}`);
-  setJoin(turn, from, { ...join, phase: 'refused' });
+  setJoin(turn, from, { id: join.id, phase: 'refused' });
   send(turn, from, { kind: 'join_ack_nack', join: join.id, accepted: false, reason });
 }
 
@@ -58,8 +79,11 @@ function refusalReason(featureSet: string): string | undefined {
 export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'join_confirm'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
-  setJoin(turn, from, { ...join, phase: 'confirmed' });
-  updateDcState(turn, { joinedNodes: new Set(turn.state.dcState?.joinedNodes).add(from) });
+  // Each join of a node with release 0.1.0 counts as another incarnation.
+  const { incarnation = formatIncarnation(turn.state.dcState?.run ?? '', join.id) } = message;
+  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation });
+  updateState(turn, { joinLimits: new Map([...turn.state.joinLimits].filter(([name]) => name !== from)) });
+  if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);
   const fencingFailures = new Map(turn.state.dcState?.fencingFailures);
   if (fencingFailures.delete(from)) updateDcState(turn, { fencingFailures });
@@ -79,39 +103,40 @@ export function deleteJoins(turn: Turn, nodes: readonly NodeName[]): void {
   updateDcState(turn, { joins });
 }
 
-/** Accepts the peers that have requested to join; returns whether any peer is still joining. */
+/** Accepts the peers that have requested to join; returns whether the scheduler has to wait for any peer. */
 export function continueJoins(turn: Turn): boolean {
   const { dcState } = turn.state;
   if (dcState === undefined) return false;
-  dropUnresponsiveNodes(turn);
-  const joins = [...(turn.state.dcState?.joins ?? [])];
-  if (!joins.some(([, { phase }]) => phase === 'offered')) {
-    for (const [name, join] of joins) {
-      if (join.phase !== 'integrated' || isBeingFenced(dcState, name)) continue;
-      setJoin(turn, name, { ...join, phase: 'accepted' });
+  let isAwaited = false;
+  for (const [name, join] of dcState.joins) {
+    if (join.phase === 'integrated' && !isBeingFenced(dcState, name)) {
+      const awaitedUntil = findEndOfWait(turn, name);
+      setJoin(turn, name, { id: join.id, phase: 'accepted', awaitedUntil });
       send(turn, name, { kind: 'join_ack_nack', join: join.id, accepted: true });
+      isAwaited ||= awaitedUntil !== undefined;
+    } else if (join.awaitedUntil !== undefined) {
+      if (join.phase !== 'integrated' && join.awaitedUntil > turn.env.now) isAwaited = true;
+      else setJoin(turn, name, { ...join, awaitedUntil: undefined });
     }
   }
-  const isAnyNodeJoining = [...(turn.state.dcState?.joins ?? [])].some(
-    ([name, { phase }]) =>
-      phase === 'offered' ||
-      phase === 'accepted' ||
-      (phase === 'integrated' && !isBeingFenced(dcState, name)),
-  );
-  if (!isAnyNodeJoining) updateDcState(turn, { joinDeadline: undefined });
-  return isAnyNodeJoining;
+  return isAwaited;
 }
 
 const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
   [...fencingRequests.values()].some(({ target, action }) => target === name && action !== 'on');
 
-function dropUnresponsiveNodes(turn: Turn): void {
-  const { dcState } = turn.state;
-  if (dcState?.joinDeadline === undefined || dcState.joinDeadline > turn.env.now) return;
-  updateDcState(turn, { joinDeadline: undefined });
-  for (const [name, join] of dcState.joins) {
-    if (join.phase !== 'offered' && join.phase !== 'accepted') continue;
-    log(turn, 'err', `node ${name} has not joined in time`);
-    setJoin(turn, name, { ...join, phase: 'timed-out' });
+export function enforceJoinLimits(turn: Turn): void {
+  for (const [name, limit] of turn.state.joinLimits) {
+    if (limit === 'overdue' || limit > turn.env.now) continue;
+    const reason = `${name} has not joined within ${formatDuration(turn.state.options.joinLimit)}`;
+    log(turn, 'err', `${reason}: its pacemakerd or its pacemaker-execd does not work`);
+    markOverdue(turn, name);
+    failActionsOn(turn, [name]);
+    requestTransition(turn, reason);
   }
 }
+
+export const joinDeadlines = ({ joinLimits, dcState }: ControllerState): readonly (Instant | undefined)[] => [
+  ...[...joinLimits.values()].filter(limit => limit !== 'overdue'),
+  ...[...(dcState?.joins.values() ?? [])].map(({ awaitedUntil }) => awaitedUntil),
+];

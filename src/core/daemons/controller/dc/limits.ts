@@ -10,8 +10,6 @@
  *    that node as stopped, and recover its resources without fencing it.
  * 5. A node gets no more parallel actions than its load allows, and at least one.
  * 6. No resource starts during a stop that the transition does not contain (`unplanned-stops.ts`).
- * 7. Under a new DC, no resource starts while the `pacemakerd` of an online node is restarting. It may have ended between
- *    a start that the previous DC had ordered and the record of that start.
  */
 import { sectionOf } from '../../../cib/sections.ts';
 import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
@@ -25,9 +23,7 @@ import {
   type Limits,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { attribute } from '../../../xml/element.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
-import { nodeStateOf } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
@@ -71,11 +67,10 @@ export function limitsFor(
   };
 }
 
-/** See invariants 2 to 4, 6 and 7. */
+/** See invariants 2 to 4 and 6. */
 function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
   if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return true;
   if (state.dcState?.hasUnplannedStop === true && isActivation(action)) return true;
-  if (isActivation(action) && mayLackRecords(state)) return true;
   return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 
@@ -104,15 +99,6 @@ export function handleLoadReport(turn: Turn, from: NodeName, { level, actionLimi
 
 const hasJoined = ({ view, dcState }: ControllerState, node: NodeName): boolean =>
   view.peers.has(node) && dcState?.joins.get(node)?.phase === 'confirmed';
-
-/** See invariant 7. */
-function mayLackRecords({ view, dcState, cib }: ControllerState): boolean {
-  return [...view.graceEnds.keys()].some(name => {
-    if (cib === undefined || dcState?.joinedNodes.has(name)) return false;
-    const nodeState = nodeStateOf(cib, view.members.get(name) ?? '');
-    return nodeState !== undefined && attribute(nodeState, 'crmd') === 'online';
-  });
-}
 
 /** Whether the action starts a resource on a node that joined after this partition lost its quorum. */
 function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, action: GraphAction): boolean {

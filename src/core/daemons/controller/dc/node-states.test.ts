@@ -3,12 +3,15 @@ import { test } from 'node:test';
 import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
 import { nodeId } from '../../../model/names.ts';
+import type { XmlElement } from '../../../xml/element.ts';
 import { type AttributeValues, attribute, element } from '../../../xml/element.ts';
-import type { DcState, Join } from '../state.ts';
+import type { ControllerState, DcState, Join } from '../state.ts';
 import { updateState } from '../turn.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 
 const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
+
+const FENCED = { unrecordedFencings: new Map([[b, { incarnation: '0/1', isManual: false }]]) };
 
 interface Situation {
   /** The `node_state` of `b`; `undefined` if there is none. */
@@ -17,15 +20,24 @@ interface Situation {
   readonly membership?: 'peer' | 'no-daemon' | 'restarting' | 'left';
   readonly phase?: Join['phase'];
   readonly dcState?: Partial<DcState>;
+  readonly pairs?: readonly XmlElement[];
+  readonly state?: Partial<ControllerState>;
 }
 
 /** Returns the fields that the DC writes for `b`, and the paths that it deletes. */
-function writeState({ nodeState, membership = 'peer', phase, dcState = {} }: Situation): string[] {
+function writeState({
+  nodeState,
+  membership = 'peer',
+  phase,
+  dcState = {},
+  state,
+  pairs = [],
+}: Situation): string[] {
   const joins = new Map(phase === undefined ? [] : [[b, { id: 1, phase }]]);
   const turn = createDcTurn({ joins, ...dcState });
-  const attributes = element('transient_attributes', { id: 2 });
+  const content = [element('transient_attributes', { id: 2 }, pairs), element('lrm', { id: 2 })];
   const states =
-    nodeState === undefined ? [] : [element('node_state', { id: 2, uname: 'b', ...nodeState }, [attributes])];
+    nodeState === undefined ? [] : [element('node_state', { id: 2, uname: 'b', ...nodeState }, content)];
   const members = new Map([[a, nodeId('1')]]);
   if (membership !== 'left') members.set(b, nodeId('2'));
   const peers = new Set(membership === 'peer' ? [a, b] : [a]);
@@ -33,6 +45,7 @@ function writeState({ nodeState, membership = 'peer', phase, dcState = {} }: Sit
   updateState(turn, {
     cib: element('cib', {}, [element('configuration'), element('status', {}, states)]),
     view: { members, peers, graceEnds, quorate: true },
+    ...state,
   });
   writeNodeStates(turn);
   return turn.effects.flatMap(effect => {
@@ -46,16 +59,10 @@ function writeState({ nodeState, membership = 'peer', phase, dcState = {} }: Sit
 }
 
 test('the node_state of a peer follows its join', () => {
-  const phases = ['offered', 'accepted', 'confirmed', 'refused', 'timed-out'] as const;
+  const phases = ['offered', 'accepted', 'confirmed', 'refused'] as const;
   assert.deepEqual(
     phases.map(phase => writeState({ phase }).join()),
-    [
-      'true online down -',
-      'true online down -',
-      'true online member member',
-      'true online banned -',
-      'true online down -',
-    ],
+    ['true online down -', 'true online down -', 'true online member member', 'true online banned -'],
   );
   assert.deepEqual(
     writeState({ phase: 'offered', nodeState: ONLINE }),
@@ -92,14 +99,13 @@ test('while its pacemakerd restarts, a node keeps its fields, unless it was shut
   assert.deepEqual(writeState({ membership: 'restarting', nodeState: ONLINE }), []);
   assert.deepEqual(writeState({ membership: 'no-daemon', nodeState: ONLINE }), ['true offline down -']);
   assert.deepEqual(writeState({ membership: 'restarting', nodeState: { ...ONLINE, expected: 'down' } }), [
-    'true offline down down',
+    'true offline down -',
     'delete transient_attributes',
   ]);
 });
 
 test('a fenced node counts as offline even while it is a member, and its history is deleted', () => {
-  const dcState = { fencedMembers: new Set([b]), nodesToWipe: new Set([b]) };
-  assert.deepEqual(writeState({ phase: 'confirmed', nodeState: ONLINE, dcState }), [
+  assert.deepEqual(writeState({ phase: 'confirmed', nodeState: ONLINE, state: FENCED }), [
     'false offline down down',
     'delete transient_attributes',
     'delete lrm',
@@ -107,7 +113,7 @@ test('a fenced node counts as offline even while it is a member, and its history
 });
 
 test('a stopped node counts as never seen when a partition without a majority regains quorum', () => {
-  const isDeleted = ({ hadQuorum = 0, votes = 1, expected = 'down' }): boolean => {
+  const isDeleted = ({ hadQuorum = 0, votes = 1, expected = 'down', origin = '' }): boolean => {
     const turn = createDcTurn();
     updateState(turn, {
       view: { ...turn.state.view, members: new Map([[a, nodeId('1')]]), peers: new Set([a]) },
@@ -116,18 +122,53 @@ test('a stopped node counts as never seen when a partition without a majority re
         { name: b, votes: 1 },
       ],
     });
-    const status = element('status', {}, [element('node_state', { id: 2, uname: 'b', expected })]);
+    const status = element('status', {}, [
+      element('node_state', { id: 2, uname: 'b', expected, 'crm-debug-origin': origin }),
+    ]);
     return deleteOutdatedNodeStates(turn, element('cib', { 'have-quorum': hadQuorum }, [status]));
   };
   assert.equal(isDeleted({}), true);
   assert.equal(isDeleted({ hadQuorum: 1 }), false);
   assert.equal(isDeleted({ votes: 2 }), false);
+  assert.equal(isDeleted({ origin: 'manual_confirmation' }), false);
   assert.equal(isDeleted({ expected: 'member' }), false, 'a lost node keeps its history');
 });
 
 test('a fenced node that is a member again before the result of its fencing is expected to be down', () => {
-  const dcState = { nodesToWipe: new Set([b]) };
-  assert.ok(
-    writeState({ nodeState: ONLINE, membership: 'no-daemon', dcState }).includes('true offline down down'),
+  assert.equal(
+    writeState({ nodeState: ONLINE, membership: 'no-daemon', state: FENCED })[0],
+    'false offline down down',
   );
+});
+
+test('an overdue node is offline, and expected unless it is known to be down', () => {
+  const state = { joinLimits: new Map([[b, 'overdue' as const]]) };
+  const write = (expected: string | undefined, membership: Situation['membership'] = 'peer') =>
+    writeState({ phase: 'accepted', nodeState: { ...ONLINE, expected }, membership, state })[0];
+  assert.equal(write('member'), 'true offline down member');
+  assert.equal(
+    write('member', 'restarting'),
+    'true offline down member',
+    'the grace period does not protect it',
+  );
+  assert.equal(write(undefined), 'true offline down member');
+  assert.equal(write('down'), 'false offline down -');
+});
+
+test('the attribute shutdown ends with the pacemakerd of the node', () => {
+  const pairs = [element('instance_attributes', {}, [element('nvpair', { name: 'shutdown', value: 1 })])];
+  assert.deepEqual(writeState({ phase: 'confirmed', nodeState: ONLINE, pairs }), []);
+  assert.deepEqual(writeState({ membership: 'restarting', nodeState: ONLINE, pairs }), [
+    "delete nvpair[@name='shutdown']",
+  ]);
+});
+
+test('in_ccm is a time only until the first pacemakerd of a member has run', () => {
+  const write = (in_ccm: string) =>
+    writeState({ membership: 'no-daemon', nodeState: { in_ccm, crmd: 'online', expected: 'down' } })[0];
+  assert.deepEqual(['false', '42', 'true'].map(write), [
+    '100 offline down -',
+    '42 offline down -',
+    'true offline down -',
+  ]);
 });

@@ -1,33 +1,50 @@
 /**
- * The DC writes the membership fields of each `node_state`: `in_ccm`, `crmd`, `join` and `expected`. Invariants:
+ * The DC writes the membership fields of each `node_state`: `in_ccm`, `crmd`, `join`, `expected` and `incarnation`. The
+ * scheduler fences a node that is offline and expected to be a member. Invariants:
  *
  * 1. The fields follow the membership that the cluster layer reports. Only changes are written.
  * 2. While a `pacemakerd` may be starting, its node keeps its fields, unless the node was shut down. A new node gets some:
  *    without a `node_state`, the scheduler would fence it.
  * 3. A lost node that has never joined has no `node_state`: the scheduler takes its resources for possibly active.
- * 4. A fenced node counts as offline, even while the cluster layer still reports it as a member.
+ * 4. A fenced or overdue node counts as offline until it joins, even while the cluster layer reports it as a member.
+ * 5. Only a fencing or an order to exit makes a node expected to be down. The attribute `shutdown`, with which the scheduler
+ *    would not fence the node, ends with the `pacemakerd` that has requested it.
  */
+
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
+import { hostNow } from '../../host-clock.ts';
 import { nodeStateOf, xpathOfLrm } from '../node/history.ts';
+import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import type { ControllerState, DcState } from '../state.ts';
-import { log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import { log, type Turn, writeClusterState } from '../turn.ts';
+import { deleteJoins, isOverdue, markOverdue } from './joins.ts';
 
 /** `undefined`: the field keeps its value. */
 interface MembershipFields {
-  readonly in_ccm: 'true' | 'false';
+  /** `true`, `false`, or since when a member waits for its first `pacemakerd`, for `node-pending-timeout`. */
+  readonly in_ccm: string;
   readonly crmd: 'online' | 'offline';
   readonly join: 'member' | 'down' | 'banned' | undefined;
   readonly expected: 'member' | 'down' | undefined;
+  readonly incarnation?: string | undefined;
+  readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN;
 }
 
 const OFFLINE = { in_ccm: 'false', crmd: 'offline', join: 'down' } as const;
 
+const MANUAL_ORIGIN = 'manual_confirmation';
+
+/** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
+export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined && attribute(nodeState, 'crm-debug-origin') === MANUAL_ORIGIN;
+
 /** Returns whether anything had to be written. */
 export function writeNodeStates(turn: Turn): boolean {
+  endJoinsOfFencedMembers(turn);
   const { cib, dcState } = turn.state;
   if (cib === undefined || dcState === undefined) return false;
   const nodes = nodesOf(turn.state, cib);
@@ -36,10 +53,10 @@ export function writeNodeStates(turn: Turn): boolean {
     const nodeState = nodeStateOf(cib, id);
     const fields = computeFields(turn, dcState, name, nodeState);
     if (fields === undefined || hasFields(nodeState, fields)) continue;
-    const { in_ccm, crmd, join, expected } = fields;
+    const { in_ccm, crmd, ...others } = fields;
     const origin = { 'crm-debug-origin': 'do_state_transition' };
-    updates.push(element('node_state', { id, uname: name, in_ccm, crmd, ...origin, join, expected }));
-    if (in_ccm === 'false' && nodeState !== undefined && attribute(nodeState, 'in_ccm') === 'true') {
+    updates.push(element('node_state', { id, uname: name, in_ccm, crmd, ...origin, ...others }));
+    if (in_ccm === 'false' && isRecordedAsMember(nodeState)) {
       log(turn, 'notice', `node ${name} has left the cluster`);
     }
   }
@@ -50,9 +67,25 @@ export function writeNodeStates(turn: Turn): boolean {
   const deletions = [
     deleteUnjoinedNodes(turn, cib, nodes),
     deleteTransientAttributes(turn, cib, nodes),
-    deleteFencedHistories(turn, dcState, nodes),
+    deleteFencedHistories(turn, cib, nodes),
+    ...nodes.map(
+      node => !turn.state.view.peers.has(node.name) && deleteShutdownAttribute(turn, node, CLUSTER_STATE),
+    ),
   ];
   return updates.length > 0 || deletions.includes(true);
+}
+
+const CLUSTER_STATE = { kind: 'cluster-state' } as const;
+
+const isRecordedAsMember = (nodeState: XmlElement | undefined): boolean =>
+  ((nodeState && attribute(nodeState, 'in_ccm')) ?? 'false') !== 'false';
+
+/** The cluster layer notices the end of a fenced host only after its timeout. An unconfirmed join may be that of the next boot. */
+function endJoinsOfFencedMembers(turn: Turn): void {
+  for (const name of turn.state.unrecordedFencings.keys()) {
+    if (turn.state.view.members.has(name)) markOverdue(turn, name);
+    if (turn.state.dcState?.joins.get(name)?.phase === 'confirmed') deleteJoins(turn, [name]);
+  }
 }
 
 interface Node {
@@ -84,24 +117,29 @@ function computeFields(
   name: NodeName,
   nodeState: XmlElement | undefined,
 ): MembershipFields | undefined {
-  const { view } = turn.state;
+  const { view, unrecordedFencings } = turn.state;
+  const fencing = unrecordedFencings.get(name);
+  if (fencing !== undefined)
+    return {
+      ...OFFLINE,
+      expected: 'down',
+      ...(fencing.isManual ? { 'crm-debug-origin': MANUAL_ORIGIN } : {}),
+    };
   const expected = dcState.shutdownOrders.has(name) ? 'down' : undefined;
-  if (dcState.fencedMembers.has(name)) return { ...OFFLINE, expected: 'down' };
-  if (!view.members.has(name)) {
-    if (dcState.nodesToWipe.has(name)) return { ...OFFLINE, expected: 'down' };
+  if (!view.members.has(name))
     return nodeState === undefined || hasNeverJoined(nodeState) ? undefined : { ...OFFLINE, expected };
+  const isDown = (expected ?? (nodeState && attribute(nodeState, 'expected'))) === 'down';
+  if (isOverdue(turn.state, name)) {
+    // A node that runs nothing is not fenced again and again. As a pending node, it would block all starts.
+    return isDown ? { ...OFFLINE, expected } : { ...OFFLINE, in_ccm: 'true', expected: 'member' };
   }
   if (view.peers.has(name)) return computePeerFields(dcState, name, nodeState);
-  const wasDown = nodeState !== undefined && attribute(nodeState, 'expected') === 'down';
-  // A fenced node can be a member again before the fence agent has ended.
-  if (expected === 'down' || wasDown || dcState.nodesToWipe.has(name)) {
-    return { ...OFFLINE, in_ccm: 'true', expected: 'down' };
-  }
   const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
   // The attribute manager may have created the `node_state`, without these fields.
-  const hasMembership = nodeState !== undefined && attribute(nodeState, 'in_ccm') !== undefined;
-  if (hasMembership && isInGracePeriod) return undefined;
-  return { ...OFFLINE, in_ccm: 'true', expected };
+  const recorded = nodeState && attribute(nodeState, 'in_ccm');
+  if (recorded !== undefined && isInGracePeriod && !isDown) return undefined;
+  const isNew = recorded === undefined || recorded === 'false';
+  return { ...OFFLINE, in_ccm: isNew ? String(Math.floor(hostNow(turn.env) / 1000)) : recorded, expected };
 }
 
 function computePeerFields(
@@ -111,13 +149,12 @@ function computePeerFields(
 ): MembershipFields {
   const online = { in_ccm: 'true', crmd: 'online' } as const;
   const isShuttingDown = shutdownOrders.has(name);
-  switch (joins.get(name)?.phase) {
+  const { phase, incarnation } = joins.get(name) ?? {};
+  switch (phase) {
     case 'confirmed':
-      return { ...online, join: 'member', expected: isShuttingDown ? 'down' : 'member' };
+      return { ...online, join: 'member', expected: isShuttingDown ? 'down' : 'member', incarnation };
     case 'refused':
       return { ...online, join: 'banned', expected: isShuttingDown ? 'down' : undefined };
-    case 'timed-out':
-      return { ...online, join: 'down', expected: isShuttingDown ? 'down' : undefined };
     default: {
       const isMember = nodeState !== undefined && attribute(nodeState, 'join') === 'member';
       return { ...online, join: isMember ? undefined : 'down', expected: undefined };
@@ -135,9 +172,9 @@ const hasNeverJoined = (nodeState: XmlElement): boolean => attribute(nodeState, 
 
 /** Deletes the `node_state` of nodes that left before they joined: the scheduler would read it as "known to be down". */
 function deleteUnjoinedNodes(turn: Turn, cib: XmlElement, nodes: readonly Node[]): boolean {
-  const { view, dcState } = turn.state;
+  const { view, unrecordedFencings } = turn.state;
   const unjoinedNodes = nodes.filter(({ name, id }) => {
-    if (view.members.has(name) || dcState?.nodesToWipe.has(name)) return false;
+    if (view.members.has(name) || unrecordedFencings.has(name)) return false;
     const nodeState = nodeStateOf(cib, id);
     return nodeState !== undefined && hasNeverJoined(nodeState);
   });
@@ -146,7 +183,8 @@ function deleteUnjoinedNodes(turn: Turn, cib: XmlElement, nodes: readonly Node[]
 
 /**
  * A quorum device can pass the quorum between two partitions without a common node. A node that this CIB has as stopped may
- * then run services in the other one, so it counts as never seen. Must run before the CIB has the new quorum.
+ * then run services in the other one, so it counts as never seen, unless an administrator has confirmed that it is
+ * off. Must run before the CIB has the new quorum.
  */
 export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
   const { view, configuredNodes } = turn.state;
@@ -154,7 +192,8 @@ export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
   if (hasMajority(view.members.keys(), configuredNodes)) return false;
   const stoppedNodes = nodesOf(turn.state, cib).filter(({ name, id }) => {
     const nodeState = nodeStateOf(cib, id);
-    return !view.members.has(name) && nodeState !== undefined && attribute(nodeState, 'expected') === 'down';
+    if (view.members.has(name) || nodeState === undefined || isConfirmedManually(nodeState)) return false;
+    return attribute(nodeState, 'expected') === 'down';
   });
   return deleteNodeStates(turn, stoppedNodes);
 }
@@ -168,12 +207,12 @@ function deleteNodeStates(turn: Turn, nodes: readonly Node[]): boolean {
 
 /** Deletes the transient attributes of nodes that have left, in the CIB and in the attribute managers. */
 function deleteTransientAttributes(turn: Turn, cib: XmlElement, nodes: readonly Node[]): boolean {
-  const { view, dcState } = turn.state;
+  const { view, unrecordedFencings } = turn.state;
   const departedNodes = nodes.filter(({ name, id }) => {
     const nodeState = nodeStateOf(cib, id);
     if (nodeState === undefined || child(nodeState, 'transient_attributes') === undefined) return false;
     const hasShutDown = !view.peers.has(name) && attribute(nodeState, 'expected') === 'down';
-    return !view.members.has(name) || hasShutDown || dcState?.fencedMembers.has(name) === true;
+    return !view.members.has(name) || hasShutDown || unrecordedFencings.has(name);
   });
   for (const { id, name } of departedNodes) {
     const body = { kind: 'clear-node', node: name, reason: 'departed' } as const;
@@ -185,10 +224,10 @@ function deleteTransientAttributes(turn: Turn, cib: XmlElement, nodes: readonly 
 }
 
 /** Deletes the histories of fenced nodes: nothing in them is active any more. */
-function deleteFencedHistories(turn: Turn, { nodesToWipe }: DcState, nodes: readonly Node[]): boolean {
-  if (nodesToWipe.size === 0) return false;
-  updateDcState(turn, { nodesToWipe: new Set() });
-  const fencedNodes = nodes.filter(({ name }) => nodesToWipe.has(name));
+function deleteFencedHistories(turn: Turn, cib: XmlElement, nodes: readonly Node[]): boolean {
+  const fencedNodes = nodes.filter(
+    ({ name, id }) => turn.state.unrecordedFencings.has(name) && child(nodeStateOf(cib, id) ?? cib, 'lrm'),
+  );
   for (const { id } of fencedNodes) {
     writeClusterState(turn, { operation: 'delete', xpath: xpathOfLrm(id) });
   }

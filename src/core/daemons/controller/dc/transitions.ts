@@ -1,7 +1,7 @@
 /**
  * The DC runs the scheduler and then the transition that it has computed, again and again. Invariants:
  *
- * 1. The scheduler runs only when all peers have joined, and when the CIB is agreed and has the present node states,
+ * 1. The scheduler runs only when no peer is joining, and when the CIB is agreed and has the present node states,
  *    cluster properties and quorum.
  * 2. A computed transition is dropped if a new one has been requested in the meantime.
  * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. Only then does
@@ -25,7 +25,7 @@ import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchAction } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
-import { continueJoins } from './joins.ts';
+import { continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
@@ -46,6 +46,7 @@ export function continueDcWork(turn: Turn): void {
   if (turn.state.dcState === undefined) return;
   enforceActionTimeouts(turn);
   enforceFencingTimeouts(turn);
+  enforceJoinLimits(turn);
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const ready = prepareCib(turn);
     if (ready) sendShutdownOrders(turn);
@@ -225,14 +226,15 @@ function publishTransition(turn: Turn, transition: number, state: string): void 
   turn.effects.push({ kind: 'publish', topic: 'transition', body });
 }
 
-export function dcDeadlines({ dcState, view }: ControllerState): readonly (Instant | undefined)[] {
+export function dcDeadlines(state: ControllerState): readonly (Instant | undefined)[] {
+  const { dcState, view } = state;
   if (dcState === undefined) return [];
   const isIdle = dcState.activeTransition === undefined && dcState.computing === undefined;
   return [
     ...dcState.actionDeadlines.values(),
     ...[...dcState.fencingRequests.values()].map(({ deadline }) => deadline),
     dcState.stallDeadline,
-    dcState.joinDeadline,
+    ...joinDeadlines(state),
     dcState.retryWriteAt,
     isIdle && dcState.transitionRequest !== undefined ? findEarliestRun(dcState) : undefined,
     isIdle ? dcState.recheckAt : undefined,

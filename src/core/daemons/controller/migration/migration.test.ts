@@ -39,6 +39,7 @@ test('a migration starts after its target has recorded it', () => {
 test('without an answer of the target the migration does not start, and its record is deleted', () => {
   const bench = createBench();
   bench.killExecutor('c');
+  bench.run(6000);
   bench.startTransition(migrateTo);
   bench.run(29_000);
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0', 'r_migrate_to_0 -1:193']);

@@ -15,7 +15,7 @@
  * 6. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
  *    times, and the nodes' clocks may differ.
  *
- * `source.ts` and `target.ts` implement the two sides.
+ * `node/waiting-orders.ts` implements the source, and `target.ts` the target.
  */
 
 import { memoize } from '../../../base/memoize.ts';

@@ -39,27 +39,6 @@ test('a failure does not wait for the burst', () => {
   assert.ok(probe({ slow: undefined, x: 1 }).history('b').includes('x_last_failure_0 0:1'));
 });
 
-/** The `pacemakerd` of the DC ends during a start on its own node. The next DC plans the same start on node b. */
-function loseRecordOfStart(): Bench {
-  const bench = new Bench();
-  bench.agent = () => undefined;
-  bench.startTransition(createAction(1, 'a', 'start'));
-  runUntilStarted(bench, 'a', 1);
-  bench.graphs.push([createAction(1, 'b', 'start')]);
-  bench.killSupervisor('a');
-  bench.run(3000);
-  assert.deepEqual([bench.history('a', 'b'), bench.graphs], [[], []]);
-  return bench;
-}
-
-test('a new DC starts nothing until a restarting node has recorded its operations', () => {
-  const bench = loseRecordOfStart();
-  bench.startSupervisor('a');
-  bench.run(3000);
-  assert.deepEqual(bench.history('a', 'b'), ['r_last_0 -1:193']);
-  assert.deepEqual(bench.node('b').agentRuns, []);
-});
-
 test('the restart of a node that had joined the DC delays no start', () => {
   const bench = new Bench();
   bench.killSupervisor('c');

@@ -3,8 +3,8 @@
  *
  * 1. Results wait for the end of their burst, and reach the DC in one message. The result of a single operation, that of a
  *    slow one, and a failure are sent at once.
- * 2. The CIB shows a monitor, start or stop as pending only if it is still running at the end of its burst. A new DC does
- *    not depend on that record: it waits until the node has joined and written its whole history (`dc/limits.ts`).
+ * 2. The CIB shows a monitor or a stop as pending only if it is still running at the end of its burst. Until then the
+ *    resource counts as active or as not probed, so it starts nowhere else.
  */
 import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
@@ -15,7 +15,7 @@ import { writeResourceHistory } from './history-writes.ts';
 const MAX_BURST = milliseconds(250);
 
 export const isRecordedAfterBurst = (operation: string): boolean =>
-  operation === 'monitor' || operation === 'start' || operation === 'stop';
+  operation === 'monitor' || operation === 'stop';
 
 const findRunning = ({ burst, running }: LocalState): readonly ExecutorAction[] =>
   burst === undefined ? [] : [...running.values()].filter(({ call }) => call >= burst.firstCall);

@@ -16,16 +16,23 @@ type HistoryWrite = Extract<WritePurpose, { readonly kind: 'history' }>;
 
 const RETRY_DELAY = seconds(1);
 
+interface WriteOptions {
+  /** Until then the write may wait for others. */
+  readonly sendBy?: Instant | undefined;
+  /** Transition key of the order that waits for the write. */
+  readonly order?: string;
+}
+
 /** Writes the history of one resource. The given results are acknowledged to the executor when the write is durable. */
 export function writeResourceHistory(
   turn: Turn,
   resource: string,
   results: readonly number[],
-  sendBy?: Instant,
+  { sendBy, order }: WriteOptions = {},
 ): void {
   const { id } = turn.env.node;
   const history = turn.state.local.history?.get(resource);
-  const purpose = { kind: 'history', resource, results } as const;
+  const purpose = { kind: 'history', resource, results, ...(order === undefined ? {} : { order }) } as const;
   const xpath = xpathOfResource(id, resource);
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });

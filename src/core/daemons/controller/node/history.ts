@@ -1,14 +1,13 @@
 /** The history of this node's resources, and its form in the CIB: `node_state/lrm`. */
 
 import { sectionOf } from '../../../cib/sections.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
 import {
   isMigration,
   isPending,
   type OperationRecord,
   readOperationRecords,
 } from '../../../history/operation-record.ts';
-import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import type { History, ResourceHistory } from '../state.ts';
 
@@ -71,10 +70,10 @@ export function formatHistory(history: History, nodeId: string): XmlElement {
   return element('lrm', { id: nodeId }, [element('lrm_resources', {}, resources)]);
 }
 
-export function readHistory(nodeState: XmlElement | undefined): History {
+/** Reads the elements `lrm_resource` among these. */
+export function readResources(elements: readonly XmlElement[]): History {
   const history = new Map<string, ResourceHistory>();
-  const resources = findHistoryElement(nodeState);
-  for (const resource of resources === undefined ? [] : childrenNamed(resources, 'lrm_resource')) {
+  for (const resource of elements.filter(({ name }) => name === 'lrm_resource')) {
     const id = attribute(resource, 'id');
     if (id === undefined) continue;
     const lock = attribute(resource, 'shutdown-lock');

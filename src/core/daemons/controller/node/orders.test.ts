@@ -32,7 +32,7 @@ test('a node carries out orders of its DC only', () => {
 
 test('the end of the DC voids its orders that have not started', () => {
   const turn = createDcTurn();
-  updateLocal(turn, { waitingOrders: [{ order, deadline: NOW, migration: 'unrecorded' }] });
+  updateLocal(turn, { waitingOrders: [{ order, deadline: NOW, record: undefined }] });
   dropWaitingOrders(turn);
   assert.deepEqual(turn.state.local.waitingOrders, []);
 });

@@ -86,6 +86,10 @@ function reportDroppedMonitors(turn: Turn, resource: string): void {
 /** Operations that leave the resource as it is. Its recurring operations continue meanwhile. */
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify']);
 
+/** See `write-ahead.ts`. The record of a migration also covers its `migrate_from`. */
+export const isWrittenAhead = (operation: string): boolean =>
+  operation === 'start' || operation === 'promote' || operation === 'migrate_to';
+
 function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
   if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
@@ -103,7 +107,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   });
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
-  else if (operation !== 'notify') recordPending(turn, action);
+  else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
   if (operation === 'start') requestMetadata(turn, action);
   sendToExecutor(turn, { kind: 'execute', action });
 }
@@ -201,7 +205,7 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
   writeResourceHistory(turn, action.resource, []);
 }
 
-function addPendingRecord(turn: Turn, action: ExecutorAction): void {
+export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
   const records = createRecords({

@@ -13,9 +13,11 @@
  * 6. A resource that may be active and has no history is probed by this node itself: if it is not configured either, the DC
  *    would never probe it.
  * 7. A recurring operation without a record is cancelled: the scheduler would not cancel it when the resource changes its
- *    role. This happens if all nodes have lost the history, because their `pacemakerd` were restarted at the same time.
+ *    role. This happens if the history could not be saved, or an older CIB has prevailed.
  */
+
 import { lastRecordId, replacesLastRecord } from '../../../history/format-record.ts';
+import { findHistoryElement } from '../../../history/node-history.ts';
 import {
   isLastFailure,
   isPending,
@@ -30,7 +32,7 @@ import { resetIncomingMigrations } from '../migration/target.ts';
 import type { History, Listing } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
-import { nodeStateOf, readHistory, withoutRecords, withoutResource } from './history.ts';
+import { nodeStateOf, readResources, withoutRecords, withoutResource } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
 import { createLocalProbe } from './local-probes.ts';
 import { acknowledgeOrder, recordPending } from './orders.ts';
@@ -58,7 +60,8 @@ export function reconcileHistory(turn: Turn): void {
   if (listing === undefined || cib === undefined || !cibAgreed) return;
   updateLocal(turn, { listing: undefined });
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
-  const oldHistory = local.history ?? readHistory(nodeStateOf(cib, turn.env.node.id));
+  const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
+  const oldHistory = local.history ?? (recorded ? readResources(recorded.children) : local.savedHistory);
   const history = withoutOutdatedRecords(oldHistory, listing, results);
   resetIncomingMigrations(turn);
   updateLocal(turn, {

@@ -1,4 +1,5 @@
 /** Records the results of operations in the history. */
+
 import { durationBetween } from '../../../base/time.ts';
 import {
   createRecords,
@@ -10,15 +11,15 @@ import { isFailure, isProbe } from '../../../history/operation-record.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { attribute, child, walk } from '../../../xml/element.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { History } from '../state.ts';
 import { sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { findBurstEnd } from './burst.ts';
-import { nodeStateOf, withLock, withoutRecords, withRecords } from './history.ts';
+import { withLock, withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
 import { acknowledgeOrder, agentOf, SUCCESS } from './orders.ts';
+import { findShutdownTime } from './shutdown.ts';
 
 export function handleResult(turn: Turn, result: ExecutorResult): void {
   const { action, status } = result;
@@ -93,7 +94,7 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   if (lock !== undefined) newHistory = withLock(newHistory, resource, lock);
   updateLocal(turn, { history: newHistory });
   const sendBy = records.some(isFailure) ? undefined : findBurstEnd(turn);
-  writeResourceHistory(turn, resource, [result.result], sendBy);
+  writeResourceHistory(turn, resource, [result.result], { sendBy });
 }
 
 const isSuccess = ({ status, exitStatus }: ExecutorResult): boolean =>
@@ -136,12 +137,7 @@ function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefine
   if (!options.shutdownLock || cib === undefined || operation !== 'stop' || !isSuccess(result))
     return undefined;
   if (agent.standard === 'stonith' || parameters.CRM_meta_clone !== undefined) return undefined;
-  const nodeState = nodeStateOf(cib, turn.env.node.id);
-  const attributes = nodeState === undefined ? undefined : child(nodeState, 'transient_attributes');
-  for (const element of attributes === undefined ? [] : walk(attributes)) {
-    if (attribute(element, 'name') === 'shutdown') return attribute(element, 'value');
-  }
-  return undefined;
+  return findShutdownTime(cib, turn.env.node.id);
 }
 
 function createOperationResult(turn: Turn, result: ExecutorResult): OperationResult {

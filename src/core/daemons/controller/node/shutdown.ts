@@ -1,14 +1,30 @@
 /**
  * Orderly shutdown of a node: it asks the DC, the next transition stops its resources, and the DC orders it to exit.
- * Without a DC it exits as soon as no resource is active, and in any case when `shutdown-escalation` is over.
+ * If it has no DC, or the DC does not expect it, it exits as soon as no resource is active. It exits in any case when
+ * `shutdown-escalation` is over, and is fenced then.
  */
 
-import { addDuration } from '../../../base/time.ts';
+import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
 import { mayBeActive } from '../../../history/operation-record.ts';
-import type { NodeName } from '../../../model/names.ts';
+import type { NodeId, NodeName } from '../../../model/names.ts';
+import { attribute, child, walk, type XmlElement } from '../../../xml/element.ts';
+import { quoteXPath } from '../../../xml/xpath/quote.ts';
+import type { Member } from '../../contract.ts';
 import { hostNow } from '../../host-clock.ts';
-import { log, send, stopController, type Turn, updateState, writeNodeAttribute } from '../turn.ts';
-import { executorStartDeadline } from './join.ts';
+import type { ControllerState, WritePurpose } from '../state.ts';
+import {
+  deleteNodeAttribute,
+  log,
+  send,
+  stopController,
+  type Turn,
+  updateState,
+  writeCib,
+  writeNodeAttribute,
+} from '../turn.ts';
+import { nodeStateOf } from './history.ts';
+
+const EXECUTOR_TIMEOUT = seconds(5);
 
 export function startShutdown(turn: Turn): void {
   if (turn.state.shutdown !== undefined) return;
@@ -28,11 +44,24 @@ export function continueShutdown(turn: Turn): void {
     send(turn, dc, { kind: 'req_shutdown' });
   } else if (dc === undefined && election.kind === 'none' && !isAnyResourceActive(turn)) {
     stopController(turn, 'no active resources and no DC');
+  } else if (isUnexpectedWithoutExecutor(turn)) {
+    stopController(turn, 'this node has no executor and has not joined');
   } else if (shutdown.requestedFrom !== undefined) {
     // The request may be lost, and the same node may become the DC again.
     updateState(turn, { shutdown: { deadline: shutdown.deadline } });
   }
 }
+
+const isUnexpectedWithoutExecutor = (turn: Turn): boolean => {
+  const { cib, cibAgreed, local } = turn.state;
+  const nodeState = cib && nodeStateOf(cib, turn.env.node.id);
+  const isExpected = nodeState !== undefined && attribute(nodeState, 'expected') === 'member';
+  return cibAgreed && !isExpected && local.history === undefined && !isAnyResourceActive(turn);
+};
+
+/** Until when a starting controller expects to find an executor that has kept running. */
+export const executorStartDeadline = ({ startedAt }: ControllerState): Instant =>
+  addDuration(startedAt ?? instant(0), EXECUTOR_TIMEOUT);
 
 /** Also true while it is unknown: before the executor has reported, and before a deleted history is probed. */
 function isAnyResourceActive(turn: Turn): boolean {
@@ -49,4 +78,20 @@ export function handleShutdownRequest(turn: Turn, node: NodeName): void {
   if (turn.state.dcState === undefined) return;
   log(turn, 'notice', `${node} requests its shutdown`);
   writeNodeAttribute(turn, node, 'shutdown', String(Math.floor(hostNow(turn.env) / 1000)));
+}
+
+/** Deletes the request of a `pacemakerd` that has ended. Returns whether the CIB has one. */
+export function deleteShutdownAttribute(turn: Turn, { id, name }: Member, purpose: WritePurpose): boolean {
+  if (turn.state.cib === undefined || findShutdownTime(turn.state.cib, id) === undefined) return false;
+  deleteNodeAttribute(turn, name, 'shutdown');
+  const xpath = `/cib/status/node_state[@id=${quoteXPath(id)}]/transient_attributes//nvpair[@name='shutdown']`;
+  writeCib(turn, { operation: 'delete', xpath }, purpose);
+  return true;
+}
+
+/** When the node has requested its shutdown, in seconds since 1970. */
+export function findShutdownTime(cib: XmlElement, id: NodeId): string | undefined {
+  const attributes = child(nodeStateOf(cib, id) ?? cib, 'transient_attributes');
+  const pair = attributes && [...walk(attributes)].find(pair => attribute(pair, 'name') === 'shutdown');
+  return pair && attribute(pair, 'value');
 }

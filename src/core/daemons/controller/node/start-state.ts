@@ -1,19 +1,23 @@
 /** `PCMK_node_start_state`: the node joins the cluster in standby, or leaves it when it joins. */
+
 import { sectionOf } from '../../../cib/sections.ts';
 import { mayBeActive } from '../../../history/operation-record.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { log, type Turn, updateState, writeCib } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
+import { deleteShutdownAttribute } from './shutdown.ts';
 
 /**
  * Writes the node attribute `standby` before the node joins for the first time. Nothing changes if only `pacemakerd` has
- * restarted, for example for an upgrade, while the services of the node have continued.
+ * restarted, for example for an upgrade, while the services of the node have continued. Deletes the shutdown request of the
+ * previous `pacemakerd`.
  */
 export function applyStartState(turn: Turn): void {
   if (turn.state.hasAppliedStartState === true) return;
   updateState(turn, { hasAppliedStartState: true });
   const { startState } = turn.env.host;
   const { cib, shutdown } = turn.state;
+  if (shutdown === undefined) deleteShutdownAttribute(turn, turn.env.node, { kind: 'start-state' });
   if (startState === undefined || cib === undefined || shutdown !== undefined || isRestart(turn, cib)) return;
   const { id, name } = turn.env.node;
   const nodes = sectionOf(cib, 'nodes');

@@ -1,20 +1,23 @@
 /**
- * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history
- * and, before a live migration, until the target node has recorded the migration.
+ * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
+ * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
  */
 import { addDuration, seconds } from '../../../base/time.ts';
+import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
-import { prepareMigration, withdrawMigration } from '../migration/source.ts';
+import { nodeName } from '../../../model/names.ts';
+import { isRecordedByTarget } from '../migration/protocol.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
-import { acknowledgeOrder, executeOrder, timeoutOf } from './orders.ts';
+import { acknowledgeOrder, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { hasRecord, recordOrder, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
 const EXTRA_WAITING_TIME = seconds(10);
 
 export function acceptOrder(turn: Turn, order: ResourceOrder): void {
   const deadline = addDuration(addDuration(turn.env.now, timeoutOf(order)), EXTRA_WAITING_TIME);
-  const waitingOrder: WaitingOrder = { order, deadline, migration: 'unrecorded' };
+  const waitingOrder: WaitingOrder = { order, deadline, record: undefined };
   updateLocal(turn, { waitingOrders: [...turn.state.local.waitingOrders, waitingOrder] });
   startWaitingOrders(turn);
 }
@@ -27,41 +30,66 @@ export function startWaitingOrders(turn: Turn): void {
   updateLocal(turn, { waitingOrders: [...remaining, ...turn.state.local.waitingOrders] });
 }
 
-const NO_TARGET = 'the target node has not recorded the migration';
-
 /** Returns the order if it has to wait longer. */
 function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | undefined {
-  const { order } = waitingOrder;
-  const migration =
-    order.operation === 'migrate_to' ? prepareMigration(turn, order, waitingOrder.migration) : 'ready';
-  switch (migration) {
-    case 'ready':
-      executeOrder(turn, order);
-      return undefined;
-    case 'impossible':
-      rejectOrder(turn, order, NO_TARGET);
-      return undefined;
-    default:
-      return { ...waitingOrder, migration };
+  const { order, record } = waitingOrder;
+  if (isWrittenAhead(order.operation)) {
+    const target = checkMigrationTarget(turn, order);
+    if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
+    if (record === undefined) return recordOrder(turn, waitingOrder);
+    if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
+    if (!record.isConfirmed || target === 'unrecorded') return waitingOrder;
   }
+  executeOrder(turn, order);
+  return undefined;
+}
+
+function checkMigrationTarget(
+  { state: { view, cib } }: Turn,
+  { operation, attributes, resource, transitionKey }: ResourceOrder,
+): 'offline' | 'unrecorded' | 'ready' {
+  if (operation !== 'migrate_to') return 'ready';
+  const name = nodeName(attributes.CRM_meta_migrate_target ?? '');
+  const target = view.peers.has(name) ? view.members.get(name) : undefined;
+  if (target === undefined || cib === undefined) return 'offline';
+  return isRecordedByTarget(cib, { target, resource: resource.id, transitionKey }) ? 'ready' : 'unrecorded';
+}
+
+/** Handles the reply to the write of an order's pending record. */
+export function handleRecordOutcome(turn: Turn, transitionKey: string, outcome: ClientReply): void {
+  const isOrder = ({ order }: WaitingOrder) => order.transitionKey === transitionKey;
+  if (!outcome.ok) {
+    rejectOrders(turn, isOrder, 'its record could not be written');
+    return;
+  }
+  const waitingOrders = turn.state.local.waitingOrders.map(waiting =>
+    isOrder(waiting) && waiting.record !== undefined
+      ? { ...waiting, record: { ...waiting.record, isConfirmed: true } }
+      : waiting,
+  );
+  updateLocal(turn, { waitingOrders });
 }
 
 /** Called at the end of the DC's term: its orders are void. */
 export function dropWaitingOrders(turn: Turn): void {
-  for (const { order } of turn.state.local.waitingOrders) withdrawMigration(turn, order);
+  for (const waitingOrder of turn.state.local.waitingOrders) withdrawRecord(turn, waitingOrder);
   updateLocal(turn, { waitingOrders: [] });
 }
 
 export function rejectOverdueOrders(turn: Turn): void {
-  const { waitingOrders, executor } = turn.state.local;
-  const overdue = waitingOrders.filter(({ deadline }) => deadline <= turn.env.now);
-  if (overdue.length === 0) return;
-  updateLocal(turn, { waitingOrders: waitingOrders.filter(({ deadline }) => deadline > turn.env.now) });
-  const reason = executor === 'ready' ? NO_TARGET : 'the executor is not connected';
-  for (const { order } of overdue) rejectOrder(turn, order, reason);
+  const reason =
+    turn.state.local.executor === 'ready' ? 'it was not recorded in time' : 'the executor is not connected';
+  rejectOrders(turn, ({ deadline }) => deadline <= turn.env.now, reason);
 }
 
-function rejectOrder(turn: Turn, order: ResourceOrder, reason: string): void {
-  withdrawMigration(turn, order);
-  acknowledgeOrder(turn, order.transitionKey, { kind: 'lost', reason });
+export function rejectOrders(turn: Turn, isRejected: (order: WaitingOrder) => boolean, reason: string): void {
+  const { waitingOrders } = turn.state.local;
+  if (!waitingOrders.some(isRejected)) return;
+  updateLocal(turn, { waitingOrders: waitingOrders.filter(order => !isRejected(order)) });
+  for (const waitingOrder of waitingOrders.filter(isRejected)) rejectOrder(turn, waitingOrder, reason);
+}
+
+function rejectOrder(turn: Turn, waitingOrder: WaitingOrder, reason: string): void {
+  withdrawRecord(turn, waitingOrder);
+  acknowledgeOrder(turn, waitingOrder.order.transitionKey, { kind: 'lost', reason });
 }

@@ -1,0 +1,26 @@
+/**
+ * Saves the history of this node's resources for the next `pacemakerd`. If all nodes restart theirs at once, no CIB has it
+ * any more, and probes would not bring back the failures that block a resource.
+ */
+import type { XmlElement } from '../../../xml/element.ts';
+import { type Turn, updateLocal } from '../turn.ts';
+import { formatResource, readResources } from './history.ts';
+
+export function loadSavedHistory(turn: Turn, status: readonly XmlElement[]): void {
+  updateLocal(turn, { savedHistory: readResources(status) });
+}
+
+/** Saves each changed resource by itself, so that the cost of a result does not grow with the history. */
+export function saveHistory(turn: Turn): void {
+  const { history, savedHistory } = turn.state.local;
+  if (history === undefined || history === savedHistory) return;
+  updateLocal(turn, { savedHistory: history });
+  const save = (id: string, content: XmlElement | undefined) =>
+    turn.effects.push({ kind: 'save-status', name: `history-${id}`, content });
+  for (const [id, resource] of history) {
+    if (resource !== savedHistory.get(id)) save(id, formatResource(id, resource));
+  }
+  for (const id of savedHistory.keys()) {
+    if (!history.has(id)) save(id, undefined);
+  }
+}
