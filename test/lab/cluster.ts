@@ -67,7 +67,7 @@ export class Cluster {
  * By default, the token circles 30 more times after each message. All hosts share the processors of one machine, where
  * this takes more time than everything else.
  */
-const formatCorosyncConfiguration = (hosts: readonly string[]): string => `totem {
+export const formatCorosyncConfiguration = (hosts: readonly string[]): string => `totem {
   version: 2
   cluster_name: lab
   token: 1000
@@ -79,7 +79,7 @@ ${hosts
     (name, index) => `  node {
     name: ${name}
     nodeid: ${index + 1}
-    ring0_addr: 10.77.0.${index + 1}
+    ring0_addr: 10.77.0.${name.slice('node'.length)}
   }
 `,
   )

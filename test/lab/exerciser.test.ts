@@ -4,7 +4,7 @@ import { Random } from '../../src/core/base/random.ts';
 import { Exerciser, FAULT_NAMES } from './exerciser/exerciser.ts';
 import { findObstacle } from './hosts.ts';
 
-test('services survive each fault', { skip: findObstacle() ?? false, timeout: 900_000 }, async context => {
+test('services survive each fault', { skip: findObstacle() ?? false, timeout: 1_800_000 }, async context => {
   const exerciser = await Exerciser.start(3);
   const random = new Random(1);
   try {

@@ -26,11 +26,11 @@ export async function createWebService(cluster: Cluster): Promise<void> {
   await waitUntil('the web server runs', async () => (await cluster.findNodeOf('web')) !== undefined);
 }
 
-/** Returns a function that ends the client and returns the counts. */
-export async function startWebClient(cluster: Cluster): Promise<() => Promise<RequestCounts>> {
+/** Returns a function that ends the client and returns the counts. Default `host`: one without the server. */
+export async function startWebClient(cluster: Cluster, host?: string): Promise<() => Promise<RequestCounts>> {
   const { hosts } = cluster;
   const server = (await cluster.findNodeOf('web')) as string;
-  const client = hosts.names.find(name => name !== server) as string;
+  const client = host ?? (hosts.names.find(name => name !== server) as string);
   const stopFile = join(hosts.sharedFolder, 'stop');
   const url = `http://10.77.0.${server.slice(4)}:${PORT}/`;
   const output = hosts.execute(client, `cd ${hosts.sharedFolder} && ./node web-client.ts ${url} ${stopFile}`);

@@ -8,6 +8,7 @@ import { buildPackage, Hosts, waitUntil } from '../hosts.ts';
 import { CHANGES } from './changes.ts';
 import type { FaultKind, Target } from './fault.ts';
 import { FAULTS } from './faults.ts';
+import { SAFETY_FAULTS } from './safety-faults.ts';
 import {
   AGENT_PATH,
   findMisplaced,
@@ -24,7 +25,12 @@ const POLL_MS = 500;
 const AGENTS = [AGENT_PATH, '/usr/sbin/fence_cord'];
 /** Lines of the log that only a fault in the programs can cause. */
 const INTERNAL_ERROR = 'uncaught|assertion|TypeError|RangeError|ReferenceError';
-const KINDS: Readonly<Record<string, FaultKind>> = { ...FAULTS, ...SYSTEMD_FAULTS, ...CHANGES };
+const KINDS: Readonly<Record<string, FaultKind>> = {
+  ...FAULTS,
+  ...SYSTEMD_FAULTS,
+  ...SAFETY_FAULTS,
+  ...CHANGES,
+};
 export const FAULT_NAMES = Object.keys(KINDS);
 
 export class Exerciser implements Target {

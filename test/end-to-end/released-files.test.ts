@@ -1,0 +1,139 @@
+/** Opens the files in `test/releases/`, which the demo of each released commit has written. They must never be edited. */
+import assert from 'node:assert/strict';
+import { EventEmitter } from 'node:events';
+import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { instant } from '../../src/core/base/time.ts';
+import { FORMAT_VERSIONS } from '../../src/core/model/formats.ts';
+import { pathsOf } from '../../src/core/model/node-paths.ts';
+import { formatXml } from '../../src/core/xml/format.ts';
+import { ProcessRecords } from '../../src/host/agents/process-records.ts';
+import { AttributeStore } from '../../src/host/attribute-store.ts';
+import { readConfigurationFile } from '../../src/host/configuration-file.ts';
+import { CibFolder } from '../../src/host/disk/cib-folder.ts';
+import { ActiveResourceStore } from '../../src/host/executor/active-resource-store.ts';
+import { QUORUM_CONFIGURATION } from '../../src/host/local-bus/hub.ts';
+import { readNodeConfiguration } from '../../src/host/node-configuration.ts';
+import { withTemporaryFolder } from '../../src/system/temporary-folder.ts';
+import { History } from '../../src/web/history.ts';
+
+const SAMPLES = join(import.meta.dirname, '..', 'releases');
+const WITHOUT_PROBLEM = { reportProblem: assert.fail, reportUnreadable: assert.fail };
+
+const withSample = (commit: string, body: (node: string) => void | Promise<void>) => () =>
+  withTemporaryFolder(async folder => {
+    cpSync(join(SAMPLES, commit), folder, { recursive: true });
+    await body(join(folder, 'pannier'));
+  });
+
+const readConfigurationSection = (xml: string) =>
+  /<configuration>.*<\/configuration>/s.exec(xml)?.[0].replace(/>\s+</g, '><');
+
+for (const commit of readdirSync(SAMPLES)) {
+  test(
+    `${commit}: the CIB opens whole`,
+    withSample(commit, node => {
+      const text = readFileSync(join(node, 'cib/cib.xml'), 'utf8');
+      const { cib, problems } = new CibFolder(pathsOf(node).cibFolder).load();
+      assert.deepEqual(problems, []);
+      assert.match(text, /name="precious"/);
+      assert.equal(readConfigurationSection(formatXml(cib as never)), readConfigurationSection(text));
+    }),
+  );
+
+  test(
+    `${commit}: node.json and bus.json open, and a newer version is refused`,
+    withSample(commit, node => {
+      assert.deepEqual(readNodeConfiguration(node).localBus?.node, { id: '1', name: 'pannier' });
+      const { nodes } = readConfigurationFile(
+        join(node, '../bus.json'),
+        'bus configuration',
+        QUORUM_CONFIGURATION,
+      );
+      assert.deepEqual(nodes, [{ name: 'pannier' }]);
+      writeFileSync(join(node, 'node.json'), '{"version": 99}');
+      assert.throws(() => readNodeConfiguration(node), /node.json: version 99 .* is from a newer release/);
+    }),
+  );
+
+  test(
+    `${commit}: the records of the executor open`,
+    withSample(commit, node => {
+      const actions = new ActiveResourceStore({ path: join(node, 'run/begun'), ...WITHOUT_PROBLEM }).read();
+      const files = ['res-Web-IP', 'slow'].map(name => readFileSync(join(node, 'run/begun', name), 'utf8'));
+      assert.deepEqual(
+        actions,
+        files.map(text => JSON.parse(text)),
+      );
+      // The record gets the id of this process, which has another start time: no process of this machine may be killed.
+      const [record = ''] = readdirSync(join(node, 'run/actions'));
+      const folder = join(node, 'run/own-actions');
+      cpSync(join(node, 'run/actions', record), join(folder, String(process.pid)));
+      assert.equal(new ProcessRecords(folder).killLeftovers(assert.fail), 0);
+      assert.deepEqual(readdirSync(folder), []);
+    }),
+  );
+}
+
+test(
+  '97dc9e3: the saved attributes open, and are saved again with a version',
+  withSample('97dc9e3', node => {
+    const path = pathsOf(node).attributeFolder;
+    const readFile = () => JSON.parse(readFileSync(join(path, 'attributes.json'), 'utf8'));
+    const store = new AttributeStore({ path, ...WITHOUT_PROBLEM });
+    const attributes = store.read();
+    assert.equal(attributes.length, 3);
+    assert.deepEqual(attributes, readFile());
+    store.save(attributes);
+    assert.deepEqual(readFile(), { version: FORMAT_VERSIONS['saved attributes'], attributes });
+  }),
+);
+
+/** Opens the journal after adding a line, adds an entry, and saves it. */
+async function continueJournal(node: string, line: string) {
+  const file = join(node, 'web/history/journal.jsonl');
+  appendFileSync(file, line);
+  const before = readFileSync(file, 'utf8');
+  const messages: string[] = [];
+  const history = new History(new EventEmitter() as never, join(file, '..'), text => messages.push(text));
+  const texts = history.journal.entries.map(({ text }) => text);
+  history.journal.add(instant(0), { kind: 'request', text: 'new entry' });
+  await history.save();
+  return { texts, messages, before, after: readFileSync(file, 'utf8') };
+}
+
+const ENTRIES = ['cib-bootstrap-options changed', 'slow added'];
+
+test(
+  '97dc9e3: the journal opens, and is saved again with a version',
+  withSample('97dc9e3', async node => {
+    const { texts, messages, before, after } = await continueJournal(node, '');
+    assert.deepEqual({ texts, messages }, { texts: ENTRIES, messages: [] });
+    assert.ok(after.startsWith(before.replace(/^\{/gm, '{"version":1,')));
+  }),
+);
+
+test(
+  'a damaged line of the journal is reported',
+  withSample('97dc9e3', async node => {
+    const { texts, messages } = await continueJournal(node, '{"id":');
+    assert.deepEqual(texts, ENTRIES);
+    assert.match(messages.join(), /Skipped 1 damaged lines of .*journal.jsonl; the first is line 3/);
+  }),
+);
+
+test(
+  'the journal of a newer release is refused, and stays unchanged',
+  withSample('97dc9e3', async node => {
+    const { texts, messages, before, after } = await continueJournal(node, '{"version":99,"id":3}\n');
+    assert.deepEqual({ texts, after }, { texts: [], after: before });
+    assert.match(messages.join(), /version 99 of the format "journal" is from a newer release/);
+  }),
+);
+
+test('docs/upgrades.md has the version of each format', () => {
+  const manual = readFileSync(join(import.meta.dirname, '../../docs/upgrades.md'), 'utf8');
+  for (const [format, version] of Object.entries(FORMAT_VERSIONS))
+    assert.ok(manual.includes(`\n| ${format} | ${version} |`), `${format} has version ${version}`);
+});

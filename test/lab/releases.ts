@@ -1,0 +1,36 @@
+/** The released commits, taken from git and built by their own scripts. They are kept in `packages/releases/`. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const PROJECT = join(import.meta.dirname, '..', '..');
+
+/** The first has only the local bus. The second is the package 0.1.0. */
+export const RELEASES = { first: 'f0cb519', previous: '97dc9e3' } as const;
+
+/** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
+export function buildRelease(commit: string): string {
+  const folder = join(PROJECT, 'packages', 'releases', commit);
+  const stamp = join(folder, 'dist', 'complete');
+  if (existsSync(stamp)) return folder;
+  rmSync(folder, { recursive: true, force: true });
+  mkdirSync(folder, { recursive: true });
+  const archive = execFileSync('git', ['archive', commit], { cwd: PROJECT, maxBuffer: 1024 ** 3 });
+  execFileSync('tar', ['-x'], { cwd: folder, input: archive });
+  symlinkSync(join(PROJECT, 'node_modules'), join(folder, 'node_modules'));
+  execFileSync('sh', ['scripts/build'], { cwd: folder });
+  writeFileSync(stamp, '');
+  return folder;
+}
+
+/** Returns the path of the Debian package 0.1.0. */
+export function buildPreviousPackage(): string {
+  const folder = buildRelease(RELEASES.previous);
+  const path = join(
+    folder,
+    `packages/pacemaker-ts_0.1.0_${process.arch === 'x64' ? 'amd64' : process.arch}.deb`,
+  );
+  if (!existsSync(path))
+    execFileSync('node_modules/node/bin/node', ['packaging/package.ts', '--fast'], { cwd: folder });
+  return path;
+}

@@ -1,0 +1,128 @@
+/** Upgrades from the package 0.1.0, which is built from git, to the package of this tree. */
+import assert from 'node:assert/strict';
+import { Cluster } from './cluster.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
+import { buildPreviousPackage } from './releases.ts';
+import { ScriptedServices } from './scripted-services.ts';
+import { createWebService, startWebClient } from './web-service.ts';
+
+/** The web server runs on node1, `db` on node2. */
+async function startOldCluster(hosts: Hosts) {
+  const oldPackage = sharePackage(hosts, buildPreviousPackage());
+  const newPackage = buildPresentPackage(hosts);
+  const cluster = new Cluster(hosts);
+  await cluster.start(oldPackage);
+  await cluster.enableFencing();
+  const services = await ScriptedServices.install(hosts);
+  await createWebService(cluster);
+  await hosts.execute(
+    'node1',
+    `cibadmin -C -o constraints -X '<rsc_location id="web-location" rsc="web" node="node1" score="INFINITY"/>' &&
+     crm_attribute -t rsc_defaults -n resource-stickiness -v 1000 && attrd_updater -n pingd -U 100`,
+  );
+  await services.add('db', { host: 'node2' });
+  await services.waitUntilActive('db', { on: 'node2' });
+  await settle(hosts, 'node1');
+  assert.equal(await cluster.findNodeOf('web'), 'node1');
+  return { cluster, services, upgrade: (host: string) => upgradeHost(hosts, host, newPackage) };
+}
+
+const settle = (hosts: Hosts, host: string) => hosts.execute(host, 'crm_resource --wait --timeout 120s');
+
+/** Resolves when both daemons run the installed Node.js: dpkg has deleted the file of the earlier processes. */
+async function upgradeHost(hosts: Hosts, host: string, packageFile: string): Promise<void> {
+  await hosts.execute(host, `dpkg -i ${packageFile}`);
+  const isInstalled = `for unit in pacemaker pacemaker-execd; do
+    [ /proc/$(systemctl show -P MainPID $unit)/exe -ef /usr/lib/pacemaker-ts/node_modules/node/bin/node ] || exit 1
+  done; crmadmin -S ${host} | grep -Eq 'S_IDLE|S_NOT_DC'`;
+  await waitUntil(`the new daemons run on ${host}`, () => hosts.succeeds(host, isInstalled), 120_000);
+  await settle(hosts, host);
+}
+
+/** Without the properties that the DC sets, such as its version. */
+const readConfiguration = async (hosts: Hosts, host: string): Promise<string> =>
+  (await hosts.execute(host, 'cibadmin -Q -o configuration')).replace(/.*name="dc-version".*\n/, '');
+
+for (const count of [3, 2]) {
+  testOnHosts(
+    `${count} hosts are upgraded one after the other, with a failover`,
+    count,
+    async (hosts, context) => {
+      const { cluster, services, upgrade } = await startOldCluster(hosts);
+      const readWebProcess = () => hosts.execute('node1', 'systemctl show -P InvocationID web');
+      const webProcess = await readWebProcess();
+      const stopClient = await startWebClient(cluster, count === 2 ? 'node1' : 'node3');
+      const upgradeUnnoticed = async (host: string) => {
+        const before = [services.readOperations(), await readConfiguration(hosts, host)];
+        await upgrade(host);
+        await cluster.waitUntilOnline();
+        assert.deepEqual([services.readOperations(), await readConfiguration(hosts, host)], before);
+      };
+
+      await upgradeUnnoticed('node1');
+      for (const host of hosts.names) await hosts.execute(host, `crm_attribute -n written-on-${host} -v 1`);
+      await hosts.control('kill', 'node2');
+      await services.waitUntilActive('db', { notOn: 'node2' });
+      await hosts.execute('node1', 'crm_attribute -n written-without-node2 -v 1');
+      await cluster.waitUntilOnline();
+      await settle(hosts, 'node1');
+      if (count === 3) await upgradeUnnoticed('node3');
+
+      await services.add('slow', { host: 'node2', startSeconds: 20 });
+      await services.waitUntilStarting('slow', 'node2');
+      const earlierCount = services.readOperations().length;
+      await upgrade('node2');
+      assert.equal(services.findHost('slow'), 'node2');
+      // The DC may order a pending start again after the node has rejoined.
+      const otherOperations = services
+        .readOperations()
+        .slice(earlierCount)
+        .filter(line => line !== 'slow start node2');
+      assert.deepEqual(otherOperations, []);
+      assert.doesNotMatch(
+        await hosts.execute('node2', 'cat /var/log/pacemaker/pacemaker.log'),
+        /agents left over/,
+      );
+
+      const { requests, failures } = await stopClient();
+      context.diagnostic(`${requests} requests, ${failures} failed`);
+      assert.deepEqual({ failures, webProcess: await readWebProcess() }, { failures: 0, webProcess });
+      assert.ok(requests > 100);
+      assert.deepEqual(hosts.readFencedHosts(), ['node2']);
+      for (const host of hosts.names) {
+        const cib = await hosts.execute(host, 'cat /var/lib/pacemaker/cib/cib.xml');
+        assert.equal(cib.match(/name="written-/g)?.length, count + 1);
+      }
+      assert.match(await hosts.execute('node2', 'attrd_updater -Q -n pingd -N node1'), /value="100"/);
+      assert.doesNotMatch(await cluster.readStatus(), /<failure /);
+      await hosts.execute('node2', 'kill -9 $(cat /run/exclusive-services/slow)');
+      const isRecovered = async () => services.readOperations().includes('slow stop node2');
+      await waitUntil('a monitor of the new executor finds a failure', isRecovered);
+    },
+  );
+}
+
+testOnHosts('the last running node is upgraded: no fencing, and its ticket stays', 2, async hosts => {
+  const { cluster, services, upgrade } = await startOldCluster(hosts);
+  await hosts.execute(
+    'node1',
+    `crm_ticket -t site --grant --force &&
+     cibadmin -C -o constraints -X '<rsc_ticket id="db-site" rsc="db" ticket="site" loss-policy="stop"/>'`,
+  );
+  await hosts.execute('node2', 'systemctl stop pacemaker corosync');
+  await services.waitUntilActive('db', { on: 'node1' });
+  await settle(hosts, 'node1');
+  const operations = services.readOperations();
+  // From 0.1.0, which saves no status, and then from this release.
+  for (let round = 0; round < 2; round += 1) {
+    await upgrade('node1');
+    assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
+    assert.deepEqual(services.readOperations(), operations);
+  }
+  await hosts.execute('node2', 'systemctl start corosync pacemaker');
+  await cluster.waitUntilOnline();
+  await upgrade('node2');
+  assert.equal(services.findHost('db'), 'node1');
+  assert.deepEqual(hosts.readFencedHosts(), []);
+});
