@@ -75,6 +75,8 @@ export class Pacemakerd {
   #sbdLink: SbdLink | undefined;
   readonly #pendingStores: StoreCib[] = [];
   readonly #measureClockOffset = createClockOffsetMeter();
+  #isSbdOverdue = false;
+  #isShuttingDown = false;
   #isStoring = false;
   #isHandingOver = false;
 
@@ -142,7 +144,14 @@ export class Pacemakerd {
       reply: reply => this.#loop.post({ kind: 'executor-reply', reply }),
       log: (level, text) => this.#options.log.write(level, text),
     });
-    if (cluster.infrastructure === 'corosync') await this.#connectToSbd();
+    // Also resolves while the node still waits for `sbd`: otherwise the init system would restart `pacemakerd` again and again.
+    const { promise: overdue, resolve } = Promise.withResolvers<void>();
+    const watched = cluster.infrastructure === 'corosync' ? this.#connectToSbd(resolve) : Promise.resolve();
+    await Promise.race([watched.then(() => this.#joinCluster()), overdue]);
+  }
+
+  #joinCluster(): void {
+    const { cluster } = this.#options;
     this.#clusterLayer = cluster.join({
       membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
       message: (from, payload) => this.#handleMessage(from, payload),
@@ -162,20 +171,28 @@ export class Pacemakerd {
     }, CLOCK_CHECK_INTERVAL_MS).unref();
   }
 
-  async #connectToSbd(): Promise<void> {
+  async #connectToSbd(reportOverdue: () => void): Promise<void> {
     this.#sbdLink = new SbdLink({
       status: this.#sbdStatus,
       log: this.#options.log,
-      environment: process.env,
+      ended: () => this.shutDown(),
+      overdue: () => {
+        this.#isSbdOverdue = true;
+        reportOverdue();
+        if (this.#isShuttingDown) this.shutDown();
+      },
       connect: (name, notify) => this.#clients.connectLocally({ user: 'root', groups: [], name }, notify),
     });
     await this.#sbdLink.start();
+    this.#isSbdOverdue = false;
   }
 
   /** Stops the node's services and leaves the cluster, then ends the process. */
   shutDown(): void {
     this.#executor?.keepExecutor();
-    this.#loop.post({ kind: 'shut-down' });
+    this.#isShuttingDown = true;
+    if (this.#isSbdOverdue) this.#exit('stopped', 'this node has not joined the cluster');
+    else this.#loop.post({ kind: 'shut-down' });
   }
 
   /** Ends only this process, for an upgrade. Services keep running, and the next `pacemakerd` takes over. */

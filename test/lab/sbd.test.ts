@@ -86,5 +86,28 @@ async function testSbd(context: TestContext, cluster: Cluster, withDisk: boolean
     await expectUnhealthy('node2');
   });
 
+  await context.test(
+    'a node leaves when its sbd ends, and does not join while sbd does not watch it',
+    async () => {
+      await hosts.execute('node3', 'touch /run/still-running; kill $(cat /run/sbd.pid)');
+      await waitUntil(
+        'pacemakerd has ended',
+        async () => !(await hosts.succeeds('node3', 'pidof pacemakerd')),
+      );
+      await hosts.execute('node3', 'systemctl stop corosync && systemctl start corosync');
+      await hosts.execute(
+        'node3',
+        `kill -STOP $(pgrep -f '^sbd: watcher: Pacemaker') && systemctl start pacemaker`,
+      );
+      assert.match(await hosts.execute('node3', 'journalctl -b -u pacemaker'), /this node does not join/);
+      assert.match(await cluster.readStatus(), /<node name="node3"[^>]* online="false"/);
+      await hosts.execute(
+        'node3',
+        `kill -CONT $(pgrep -f '^sbd: watcher: Pacemaker') && test -e /run/still-running`,
+      );
+      await cluster.waitUntilOnline();
+    },
+  );
+
   assert.equal(await isReset('node1'), false, 'the healthy node was not reset');
 }

@@ -44,13 +44,33 @@ console.log(read(receive));
 console.log(read(receiveEvent));
 `;
 
+/** The same with the header of Pacemaker 3.0.1. It prints the number of parts, too. */
+const MULTIPART_CLIENT = `${CLIENT.slice(0, CLIENT.indexOf('request.writeUInt32LE(0x200'))}
+request.writeUInt32LE(0x200, 28); request.writeUInt8(1, 32); text.copy(request, 40);
+send(connection, request, request.length);
+const read = from => {
+  const parts = [];
+  for (;;) {
+    const data = Buffer.alloc(128 * 1024);
+    const size = Number(from(connection, data, data.length, 5000));
+    if (size !== 40 + data.readUInt32LE(24) || data[32] !== 1 || data.readUInt16LE(34) !== parts.length) return 'damaged';
+    parts.push(data.subarray(40, size - 1));
+    const flags = data.readUInt32LE(28), whole = Buffer.concat(parts).toString();
+    if (!(flags & 1 << 19) || flags & 1 << 20) return [data.readInt32LE(0), parts.length, whole.length, whole.slice(-8)].join(' ');
+  }
+};
+console.log(read(receive));
+console.log(read(receiveEvent));
+`;
+
 async function exchange(
   request: string,
   handlers: Partial<IpcHandlers> & Pick<IpcHandlers, 'request'>,
+  client = CLIENT,
 ): Promise<string[]> {
   const name = `test-${process.pid}-${request}`;
   const service = new IpcService(name, { isAllowed: () => true, ...handlers });
-  const { stdout } = await promisify(execFile)(process.execPath, ['-e', CLIENT, name, request]);
+  const { stdout } = await promisify(execFile)(process.execPath, ['-e', client, name, request]);
   service.close();
   return stdout.trim().split('\n');
 }
@@ -78,6 +98,17 @@ test('a text that exceeds the buffer is compressed', { skip }, async () => {
     },
   });
   assert.equal(lines[0], '7 true 3000006 <long>xxxxxxxxxxxxxx');
+});
+
+test('a client of Pacemaker 3.0.1 gets its header, and a long text in parts', { skip }, async () => {
+  const request: IpcHandlers['request'] = (client, message) => {
+    void client.respond(message, `${'ä'.repeat(1_000_000)}${message.text}${message.wantsResponse}`);
+    void client.sendEvent('<event/>');
+  };
+  assert.deepEqual(await exchange('part', { request }, MULTIPART_CLIENT), [
+    '7 16 1000008 parttrue',
+    '1 1 8 <event/>',
+  ]);
 });
 
 test('a client without permission is refused', { skip }, async () => {

@@ -2,11 +2,11 @@
 import koffi from 'koffi';
 import { getPollHandlers, guardCallback } from './event-loop.ts';
 import { libqb } from './library.ts';
-import { decodeRequest, encodeAnswer, type Request } from './packet.ts';
+import { type Answer, decodeRequest, encodeAnswer, type HeaderForm, type Request } from './packet.ts';
 
 /** Type of connection: through shared memory. */
 const SHARED_MEMORY = 1;
-/** Size of each of the three buffers of a connection. Longer messages are compressed. */
+/** Size of each of the three buffers of a connection. Longer messages are compressed or split. */
 const BUFFER_SIZE = 512 * 1024;
 /** For a client that does not read its events. Further ones are dropped. */
 const MAX_QUEUED_EVENTS = 500;
@@ -34,7 +34,11 @@ export interface IpcClient {
 class Connection implements IpcClient {
   readonly #connection: unknown;
   readonly #events: string[] = [];
+  /** That of the client's last request. No client gets an event before its first request. */
+  form: HeaderForm = 'compressing';
   #lastEvent = 0;
+  /** The parts of two responses must not be mixed. */
+  #lastResponse: Promise<unknown> = Promise.resolve();
   #isSending = false;
   #isClosed = false;
 
@@ -42,11 +46,10 @@ class Connection implements IpcClient {
     this.#connection = connection;
   }
 
-  async respond({ id }: Request, text: string): Promise<boolean> {
-    const packet = await encodeAnswer({ kind: 'response', id, text }, BUFFER_SIZE);
-    if (packet === undefined) return false;
-    if (!this.#isClosed) libqb().sendResponse(this.#connection, packet, packet.length);
-    return true;
+  respond({ id, form }: Request, text: string): Promise<boolean> {
+    const result = this.#lastResponse.then(() => this.#send({ kind: 'response', id, form, text }));
+    this.#lastResponse = result;
+    return result;
   }
 
   async sendEvent(text: string): Promise<void> {
@@ -55,8 +58,7 @@ class Connection implements IpcClient {
     this.#isSending = true;
     for (let next = this.#events.shift(); next !== undefined; next = this.#events.shift()) {
       this.#lastEvent += 1;
-      const packet = await encodeAnswer({ kind: 'event', id: this.#lastEvent, text: next }, BUFFER_SIZE);
-      if (packet !== undefined) await this.#sendEventPacket(packet);
+      await this.#send({ kind: 'event', id: this.#lastEvent, form: this.form, text: next });
     }
     this.#isSending = false;
   }
@@ -67,12 +69,17 @@ class Connection implements IpcClient {
   }
 
   /** Waits while the client's buffer is full. */
-  async #sendEventPacket(packet: Buffer): Promise<void> {
-    while (!this.#isClosed) {
-      const result = Number(libqb().sendEvent(this.#connection, packet, packet.length));
-      if (result !== -EAGAIN && result !== -ENOBUFS) return;
-      await new Promise(resolve => setTimeout(resolve, RETRY_MS));
+  async #send(answer: Answer): Promise<boolean> {
+    const send = answer.kind === 'event' ? libqb().sendEvent : libqb().sendResponse;
+    const packets = await encodeAnswer(answer, BUFFER_SIZE);
+    for (const packet of packets ?? []) {
+      while (!this.#isClosed) {
+        const result = Number(send(this.#connection, packet, packet.length));
+        if (result !== -EAGAIN && result !== -ENOBUFS) break;
+        await new Promise(resolve => setTimeout(resolve, RETRY_MS));
+      }
     }
+    return packets !== undefined;
   }
 }
 
@@ -92,7 +99,9 @@ export class IpcService {
       const client = this.#clients.get(koffi.address(connection));
       // Copied, because libqb reuses the memory.
       const message = decodeRequest(Buffer.from(new Uint8Array(koffi.view(data, Number(size)))));
-      if (client !== undefined && message !== undefined) request(client, message);
+      if (client === undefined || message === undefined) return 0;
+      client.form = message.form;
+      request(client, message);
       return 0;
     }, 0);
     const close = guardCallback((connection: unknown) => {

@@ -1,49 +1,76 @@
 /**
- * Connects `pacemakerd` with `sbd`. With `SBD_SYNC_RESOURCE_STARTUP`, which is the default, both start and stop in step.
- * `pacemakerd` does not wait for ever, because `sbd` may run without its watcher for Pacemaker.
+ * Connects `pacemakerd` with `sbd`. The other nodes assume that `sbd` resets this node when it is lost. So the node joins
+ * only when `sbd` watches it, and leaves when `sbd` has ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Notification } from '../../core/messages/client.ts';
-import { parseBoolean } from '../../core/model/boolean.ts';
 import { attribute, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import type { LocalClient } from '../ipc/client-listener.ts';
 import type { Log } from '../log.ts';
 import { SbdServices } from './sbd-services.ts';
 import type { SbdStatus } from './sbd-status.ts';
 
-const START_TIMEOUT_MS = 30_000;
+const REPORT_INTERVAL_MS = 30_000;
+/** `sbd` counts as ended if two checks in a row miss it: systemd starts it again after a crash. */
+const CHECK_INTERVAL_MS = 2000;
 const END_TIMEOUT_MS = 10_000;
 /** `sbd` reads the CIB within this time after a notification. */
 const LAST_QUERY_MS = 1500;
 
 export interface SbdLinkOptions {
-  readonly status: SbdStatus;
-  readonly log: Log;
-  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly status: Pick<SbdStatus, 'settings' | 'isRunning'>;
+  readonly log: Pick<Log, 'write'>;
+  /** Called once, when `sbd` does not run any more. */
+  readonly ended: () => void;
+  /** Called at intervals while the node waits for `sbd`. */
+  readonly overdue: () => void;
   readonly connect: (name: string, notify: (notification: Notification) => void) => LocalClient;
 }
 
 export class SbdLink {
   readonly #options: SbdLinkOptions;
-  readonly #isSynchronized: boolean;
   readonly #client: LocalClient;
   #services: SbdServices | undefined;
   #cib: XmlElement | undefined;
   #isQuorate: boolean | undefined;
   #isStopped = false;
+  #isWatched = false;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(options: SbdLinkOptions) {
     this.#options = options;
-    const { SBD_PACEMAKER: isWatcherEnabled, SBD_SYNC_RESOURCE_STARTUP: isSynchronized } =
-      options.environment;
-    this.#isSynchronized = parseBoolean(isWatcherEnabled) !== false && parseBoolean(isSynchronized) !== false;
     this.#client = options.connect('sbd', notification => this.#handleNotification(notification));
   }
 
-  /** Opens the services, and waits until `sbd` watches this node. */
+  /** Opens the services, and resolves when the node may join. That is never if `sbd` runs and cannot watch the node. */
   async start(): Promise<void> {
-    const { log, status } = this.#options;
+    const { log, status, overdue } = this.#options;
     await this.#client.request({ kind: 'subscribe', topics: ['membership'] });
+    const services = await this.#openServices();
+    if (!status.isRunning()) return;
+    const { watchesPacemaker, isSynchronized } = status.settings;
+    if (watchesPacemaker) {
+      log.write('notice', 'waiting for sbd to watch this node');
+      this.#timer = setInterval(() => {
+        log.write(
+          'err',
+          'this node does not join, because sbd runs but does not watch it: see "journalctl -u sbd"',
+        );
+        overdue();
+      }, REPORT_INTERVAL_MS);
+      await (services?.waitForStart({ needsPing: isSynchronized }) ?? new Promise(() => {}));
+      clearInterval(this.#timer);
+      this.#isWatched = true;
+    } else {
+      log.write(
+        'warning',
+        'sbd does not watch pacemakerd (SBD_PACEMAKER=no): only its disks can fence this node',
+      );
+    }
+    this.#watchProcess();
+  }
+
+  async #openServices(): Promise<SbdServices | undefined> {
     try {
       // Loaded only here: the local bus needs no native library.
       const { IpcService } = await import('../libqb/ipc-service.ts');
@@ -54,33 +81,41 @@ export class SbdLink {
       });
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      log.write('err', `sbd cannot watch this node: ${reason}`);
-      return;
+      this.#options.log.write('err', `sbd cannot watch this node: ${reason}`);
     }
-    if (status.readWatchdogTimeout() === undefined || !this.#isSynchronized) return;
-    log.write('notice', 'waiting for sbd to watch this node');
-    if (await isInTime(this.#services.waitForStart(), START_TIMEOUT_MS)) return;
-    log.write(
-      'warning',
-      'sbd does not watch this node: set SBD_SYNC_RESOURCE_STARTUP=no if that is intended',
-    );
+    return this.#services;
+  }
+
+  #watchProcess(): void {
+    const { log, status, ended } = this.#options;
+    let misses = 0;
+    this.#timer = setInterval(() => {
+      misses = status.isRunning() ? 0 : misses + 1;
+      if (misses < 2) return;
+      clearInterval(this.#timer);
+      log.write('crit', 'sbd has ended, and cannot reset this node any more: leaving the cluster');
+      ended();
+    }, CHECK_INTERVAL_MS);
   }
 
   /** The node leaves the cluster in order. Resolves when `sbd` knows it: otherwise it would reset the host. */
   async end(): Promise<void> {
+    const { log, status } = this.#options;
     this.#isStopped = true;
+    clearInterval(this.#timer);
     const services = this.#services;
-    if (services === undefined || this.#options.status.readWatchdogTimeout() === undefined) return;
-    if (!this.#isSynchronized) {
+    if (services === undefined || !this.#isWatched || !status.isRunning()) return;
+    if (!status.settings.isSynchronized) {
       services.reportCibChange();
       await sleep(LAST_QUERY_MS);
     } else if (!(await isInTime(services.waitForEnd(), END_TIMEOUT_MS))) {
-      this.#options.log.write('warning', 'sbd has not asked whether the node has left the cluster');
+      log.write('warning', 'sbd has not asked whether the node has left the cluster');
     }
   }
 
   close(): void {
     this.#isStopped = true;
+    clearInterval(this.#timer);
     this.#services?.close();
   }
 

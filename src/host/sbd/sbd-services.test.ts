@@ -34,7 +34,7 @@ function openServices() {
   });
   const client = new Client();
   const request = async (service: string, text: string) => {
-    handlers.get(service)?.request(client, { id: 1, wantsResponse: true, text });
+    handlers.get(service)?.request(client, { id: 1, form: 'multipart', wantsResponse: true, text });
     await new Promise(resolve => setImmediate(resolve));
   };
   const ping = () => request('pacemakerd', '<m crm_task="ping" crm_sys_from="sbd:pcmk" reference="r1"/>');
@@ -44,14 +44,34 @@ function openServices() {
 const readState = ({ events }: Client): string | undefined =>
   /pacemakerd_state="([^"]*)"/.exec(events.pop() ?? '')?.[1];
 
-test('pacemakerd starts when sbd pings it', async () => {
+const QUERY = `<cib_command cib_op="cib_query" cib_callid="3" cib_callopt="${SYNCHRONOUS}"/>`;
+
+test('sbd watches the node only when it has read the CIB, and has pinged if the start is synchronized', async () => {
+  for (const [needsPing, steps, expected] of [
+    [true, ['ping'], false],
+    [true, ['query'], false],
+    [true, ['query', 'ping'], true],
+    [false, ['ping'], false],
+    [false, ['query'], true],
+  ] as const) {
+    const { services, request, ping } = openServices();
+    let isWatched = false;
+    void services.waitForStart({ needsPing }).then(() => {
+      isWatched = true;
+    });
+    for (const step of steps) await (step === 'ping' ? ping() : request('cib_ro', QUERY));
+    assert.equal(isWatched, expected, `${needsPing} ${steps}`);
+    services.close();
+  }
+});
+
+test('pacemakerd reports that it runs after the first ping of sbd', async () => {
   const { services, client, ping } = openServices();
-  const start = services.waitForStart();
+  void services.waitForStart({ needsPing: true });
   await ping();
   assert.match(client.responses[0] ?? '', /status="112"/);
   assert.match(client.events[0] ?? '', /reference="r1"/);
   assert.equal(readState(client), 'wait_for_ping');
-  await start;
   await ping();
   assert.equal(readState(client), 'running');
   services.close();
@@ -74,7 +94,7 @@ test('pacemakerd ends when sbd has read its state and disconnected', async () =>
 
 test('the CIB needs no schema, and a change of it is reported', async () => {
   const { services, client, request } = openServices();
-  await request('cib_ro', `<cib_command cib_op="cib_query" cib_callid="3" cib_callopt="${SYNCHRONOUS}"/>`);
+  await request('cib_ro', QUERY);
   assert.match(
     client.responses[0] ?? '',
     /cib_callid="3".*cib_rc="0".*validate-with="none".*have-quorum="1"/,

@@ -44,6 +44,7 @@ export class SbdServices {
   #state: State = 'running';
   /** Called when `sbd` has pinged in a state in which `pacemakerd` waits for it. */
   #pinged: ((client: IpcClient) => void) | undefined;
+  #queried: (() => void) | undefined;
   #disconnected: ((client: IpcClient) => void) | undefined;
   #notificationTimer: NodeJS.Timeout | undefined;
   #lastNotificationAt = Number.NEGATIVE_INFINITY;
@@ -64,13 +65,19 @@ export class SbdServices {
     });
   }
 
-  /** Resolves when `sbd` watches this node. */
-  async waitForStart(): Promise<void> {
-    this.#state = 'wait_for_ping';
-    await new Promise<IpcClient>(resolve => {
-      this.#pinged = resolve;
+  /** Resolves when `sbd` watches this node: it has read the CIB, and with `needsPing` it has also pinged. */
+  async waitForStart({ needsPing }: { readonly needsPing: boolean }): Promise<void> {
+    const query = new Promise<void>(resolve => {
+      this.#queried = resolve;
     });
-    this.#state = 'running';
+    if (needsPing) {
+      this.#state = 'wait_for_ping';
+      await new Promise<IpcClient>(resolve => {
+        this.#pinged = resolve;
+      });
+      this.#state = 'running';
+    }
+    await query;
   }
 
   /** Resolves when `sbd` knows that the cluster services of this node have ended. */
@@ -157,6 +164,7 @@ export class SbdServices {
     } else {
       const cib = operation === 'cib_query' ? await this.#options.readCib() : undefined;
       await answerCibRequest(client, message, { request, operation, cib });
+      if (operation === 'cib_query') this.#queried?.();
     }
   }
 }

@@ -1,30 +1,32 @@
 /** Finds the daemon `sbd`, which resets this host by its watchdog when the node is unhealthy. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { type Duration, seconds } from '../../core/base/time.ts';
-import { parseInterval } from '../../core/model/interval.ts';
+import type { Duration } from '../../core/base/time.ts';
+import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
 
 const PID_FILE = '/run/sbd.pid';
-const DEFAULT_WATCHDOG_TIMEOUT = seconds(5);
 /** Without `sbd`, all processes are searched again after this time. */
 const SEARCH_INTERVAL_MS = 10_000;
 
 export class SbdStatus {
-  readonly #timeout: Duration;
+  readonly settings: SbdSettings;
   #process: number | undefined;
   #searchedAt = Number.NEGATIVE_INFINITY;
 
-  constructor({ SBD_WATCHDOG_TIMEOUT: timeout = '' }: Readonly<Record<string, string | undefined>>) {
-    this.#timeout = parseInterval(timeout) ?? DEFAULT_WATCHDOG_TIMEOUT;
+  constructor(environment: Readonly<Record<string, string | undefined>>) {
+    this.settings = readSbdSettings(environment);
   }
 
-  /** Returns the watchdog timeout, or `undefined` if `sbd` does not run. */
+  isRunning(): boolean {
+    this.#searchedAt = performance.now();
+    if (this.#process === undefined || !isSbd(this.#process)) this.#process = findSbdProcess();
+    return this.#process !== undefined;
+  }
+
+  /** `undefined` if `sbd` does not run, or does not watch `pacemakerd`: then nothing resets a node that is lost. */
   readWatchdogTimeout(): Duration | undefined {
-    const now = performance.now();
-    if (now - this.#searchedAt > SEARCH_INTERVAL_MS) {
-      this.#searchedAt = now;
-      if (this.#process === undefined || !isSbd(this.#process)) this.#process = findSbdProcess();
-    }
-    return this.#process === undefined ? undefined : this.#timeout;
+    if (performance.now() - this.#searchedAt > SEARCH_INTERVAL_MS) this.isRunning();
+    const { watchesPacemaker, watchdogTimeout } = this.settings;
+    return this.#process !== undefined && watchesPacemaker ? watchdogTimeout : undefined;
   }
 }
 
@@ -39,7 +41,9 @@ function findSbdProcess(): number | undefined {
     .find(isSbd);
 }
 
-const isSbd = (pid: number): boolean => readText(`/proc/${pid}/comm`).trim() === 'sbd';
+/** The commands with which fence agents write to the disks have the same name. The daemon sets its title. */
+const isSbd = (pid: number): boolean =>
+  readText(`/proc/${pid}/comm`).trim() === 'sbd' && /^sbd: |\0watch\0/.test(readText(`/proc/${pid}/cmdline`));
 
 function readText(path: string): string {
   try {
