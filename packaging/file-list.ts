@@ -52,6 +52,11 @@ export async function listFiles(folders: HostFolders): Promise<readonly PackageF
     ...(await listDocumentation(commands.filter(name => name !== 'crm'))),
     ...listRuntime(),
     ...copyFolder('agents').filter(({ source }) => !DEMO_AGENTS.test(source.slice(ROOT.length + 1))),
+    // pcs and crmsh look for fence agents there.
+    ...['fence_watchdog', 'fence_legacy'].map(name => ({
+      target: `/usr/sbin/${name}`,
+      link: `../lib/pacemaker-ts/agents/fence/${name}`,
+    })),
     ...copyFolder('schema'),
     ...listConfiguration(folders),
     ...listDocuments(),

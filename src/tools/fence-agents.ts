@@ -28,9 +28,10 @@ export const listFencePlugins = (): readonly string[] =>
 export async function readFenceAgentMetadata(
   type: string,
   environment: Invocation['environment'],
+  timeout: number = METADATA_TIMEOUT_MS,
 ): Promise<string | undefined> {
   if (!type.startsWith('fence_')) return runPluginCommand('-m', '-t', type);
   const agent = { standard: 'stonith', type };
-  const outcome = await runAgent({ agent, action: 'metadata', timeout: METADATA_TIMEOUT_MS }, environment);
+  const outcome = await runAgent({ agent, action: 'metadata', timeout }, environment);
   return outcome.kind === 'ended' && outcome.status === 0 ? amendFenceMetadata(outcome.stdout) : undefined;
 }

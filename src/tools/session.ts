@@ -16,7 +16,7 @@ import { type Invocation, operationError, ToolError } from './tool.ts';
 /** The name of the daemon in Pacemaker's message about a failed connection. */
 export type Service = 'CIB' | 'controller' | 'cluster' | 'fencer' | 'attrd';
 
-/** Long enough for every request, even for fencing with retries. */
+/** Long enough for every request except a fencing. */
 const REQUEST_TIMEOUT = seconds(600);
 
 export class Session {
@@ -108,9 +108,11 @@ export async function withCluster<T>(
   { environment, connection }: Invocation,
   service: Service,
   use: (session: Session) => Promise<T>,
+  { hasTimeout = true }: { readonly hasTimeout?: boolean } = {},
 ): Promise<T> {
   if (connection !== undefined) return use(new Session(connection, 'cluster'));
-  return withSession(await connectToCluster({ environment, name, timeout: REQUEST_TIMEOUT }), service, use);
+  const limit = hasTimeout ? { timeout: REQUEST_TIMEOUT } : {};
+  return withSession(await connectToCluster({ environment, name, ...limit }), service, use);
 }
 
 async function withSession<T>(

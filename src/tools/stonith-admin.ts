@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
-import { instant, seconds } from '../core/base/time.ts';
+import { type Duration, instant, seconds } from '../core/base/time.ts';
 import { createAgentParameters, readMetadata } from '../core/daemons/fencer/device.ts';
 import type { FencerRequest, FencingAction } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
@@ -39,7 +39,11 @@ const COMMANDS: Readonly<
   list: context => printDevices(context, nodeName(context.values.list ?? '')),
   'list-targets': printTargets,
   query: context =>
-    performRequest(context, { operation: 'query-device', device: context.values.query ?? '' }),
+    performRequest(context, {
+      operation: 'query-device',
+      device: context.values.query ?? '',
+      ...readTimeout(context),
+    }),
   register: registerDevice,
   deregister: context =>
     performRequest(context, { operation: 'remove-device', device: context.values.deregister ?? '' }),
@@ -91,7 +95,16 @@ const withFencer = <T>(
     invocation,
     'fencer',
     callback,
+    // The fencer ends each request, after the timeouts and delays of the devices.
+    { hasTimeout: false },
   );
+
+function readTimeout({ values }: CommandContext): { readonly timeout?: Duration } {
+  if (values.timeout === undefined) return {};
+  const timeout = parseInterval(values.timeout);
+  if (timeout === undefined) throw new ToolError('usage', `Invalid timeout: ${values.timeout}`);
+  return timeout === 0 ? {} : { timeout };
+}
 
 async function performRequest(context: CommandContext, request: RequestWithoutKind): Promise<ExitCode> {
   await requestOutput(context, request);
@@ -130,7 +143,7 @@ function printInstalledAgents(context: CommandContext): ExitCode {
 async function printDevices(context: CommandContext, target: NodeName | undefined): Promise<ExitCode> {
   const reply = await requestOutput(context, {
     operation: 'devices',
-    ...(target === undefined ? {} : { target }),
+    ...(target === undefined ? {} : { target, ...readTimeout(context) }),
   });
   return printList(
     context,
@@ -156,7 +169,7 @@ function describeDevice(device: XmlElement): string {
 
 async function printTargets(context: CommandContext): Promise<ExitCode> {
   const device = context.values['list-targets'] ?? '';
-  const reply = await requestOutput(context, { operation: 'list-targets', device });
+  const reply = await requestOutput(context, { operation: 'list-targets', device, ...readTimeout(context) });
   return printList(
     context,
     {
@@ -192,9 +205,11 @@ function changeLevel(
   context: CommandContext,
   operation: 'register-level' | 'remove-level',
 ): Promise<ExitCode> {
-  const { index, device } = context.values;
+  const { index = 0, device } = context.values;
   const target = context.values['register-level'] ?? context.values['deregister-level'] ?? '';
-  if (index === undefined || index < 1 || index > 9) throw new ToolError('usage', '--index must be 1 to 9');
+  // Without an index, or with 0, all levels of the target are removed.
+  if (index < (operation === 'remove-level' ? 0 : 1) || index > 9)
+    throw new ToolError('usage', '--index must be 1 to 9');
   if (operation === 'register-level' && device.length === 0) {
     throw new ToolError('usage', '--register-level requires at least one --device');
   }
@@ -211,25 +226,29 @@ function parseTarget(target: string): Readonly<Record<string, string>> {
   return { 'target-attribute': target.slice(0, equals), 'target-value': target.slice(equals + 1) };
 }
 
-async function printMetadata({ values, report, invocation }: CommandContext): Promise<ExitCode> {
-  const metadata = await readFenceAgentMetadata(values.agent ?? '', invocation.environment);
+async function printMetadata(context: CommandContext): Promise<ExitCode> {
+  const { values, report, invocation } = context;
+  const metadata = await readFenceAgentMetadata(
+    values.agent ?? '',
+    invocation.environment,
+    readTimeout(context).timeout,
+  );
   if (metadata === undefined) {
     throw new ToolError('no-such-object', `Could not get metadata of ${values.agent}: No such device`);
   }
   report.text(metadata.endsWith('\n') ? metadata : `${metadata}\n`);
-  report.xml(element('metadata', {}, [], metadata));
+  report.xml({ ...element('metadata', {}, [], metadata), isCdata: true });
   return 'ok';
 }
-
-const AGENT_TIMEOUT = seconds(60);
 
 /** Lets the agent check the parameters that it would get for the fencing of this host. */
 async function validateDevice(context: CommandContext): Promise<ExitCode> {
   const { values, invocation } = context;
   const type = values.agent ?? '';
-  const metadata = parseXml((await readFenceAgentMetadata(type, invocation.environment)) ?? '');
+  const { timeout = DEFAULT_TIMEOUT } = readTimeout(context);
+  const metadata = parseXml((await readFenceAgentMetadata(type, invocation.environment, timeout)) ?? '');
   if (!metadata.ok) {
-    printValidation(context, { valid: false, errors: `Agent ${type} not found` });
+    printValidation(context, { valid: false, output: '', errors: `Agent ${type} not found` });
     return 'no-such-object';
   }
   const device = {
@@ -240,7 +259,7 @@ async function validateDevice(context: CommandContext): Promise<ExitCode> {
   };
   const parameters = selectAgentParameters(createAgentParameters(device, nodeName(hostname())));
   const agent = { standard: 'stonith', type };
-  const call = { agent, action: 'validate-all', parameters, timeout: AGENT_TIMEOUT };
+  const call = { agent, action: 'validate-all', parameters, timeout, resource: values.device[0] ?? type };
   const outcome = await runAgent(call, invocation.environment);
   const valid = outcome.kind === 'ended' && outcome.status === 0;
   const errors =
@@ -249,19 +268,28 @@ async function validateDevice(context: CommandContext): Promise<ExitCode> {
       : outcome.kind === 'timed-out'
         ? 'The agent did not answer in time'
         : outcome.error;
-  printValidation(context, { valid, errors });
+  printValidation(context, { valid, output: outcome.kind === 'ended' ? outcome.stdout : '', errors });
   return valid ? 'ok' : 'error';
 }
 
 function printValidation(
-  { values: { agent }, report }: CommandContext,
-  { valid, errors }: { readonly valid: boolean; readonly errors: string },
+  {
+    values: {
+      agent,
+      device: [device],
+    },
+    report,
+  }: CommandContext,
+  { valid, output, errors }: { readonly valid: boolean; readonly output: string; readonly errors: string },
 ): void {
-  report.line(`Validation of ${agent} ${valid ? 'succeeded' : 'failed'}`);
-  if (errors !== '') report.line(errors);
-  const output = element('output', { source: 'stderr' }, [], errors);
-  const command = element('command', { code: valid ? 0 : FAILED_COMMAND }, [output]);
-  report.xml(element('validate', { agent, valid }, errors === '' ? [] : [command]));
+  report.line(
+    `Validation of ${agent}${device === undefined ? '' : ` on ${device}`} ${valid ? 'succeeded' : 'failed'}`,
+  );
+  const texts = Object.entries({ stdout: output, stderr: errors }).filter(([, text]) => text !== '');
+  for (const [, text] of texts) report.line(text);
+  const outputs = texts.map(([source, text]) => element('output', { source }, [], text));
+  const command = element('command', { code: valid ? 0 : FAILED_COMMAND }, outputs);
+  report.xml(element('validate', { agent, valid, device }, outputs.length === 0 ? [] : [command]));
 }
 
 /** Code of Pacemaker for a failure without a code of its own. */
@@ -273,9 +301,8 @@ async function fenceHost(
   host: string | undefined,
 ): Promise<ExitCode> {
   const { values, report } = context;
-  const timeout = values.timeout === undefined ? DEFAULT_TIMEOUT : parseInterval(values.timeout);
+  const { timeout = DEFAULT_TIMEOUT } = readTimeout(context);
   const tolerance = values.tolerance === undefined ? undefined : parseInterval(values.tolerance);
-  if (timeout === undefined) throw new ToolError('usage', `Invalid timeout: ${values.timeout}`);
   const request = {
     kind: 'fencer',
     operation: 'fence',

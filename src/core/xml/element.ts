@@ -13,6 +13,8 @@ export interface XmlElement {
   readonly children: readonly XmlElement[];
   /** Character data, joined. Absent if it is only white space. */
   readonly text?: string;
+  /** The text is printed as a CDATA section, if it can be. */
+  readonly isCdata?: true;
   /** Line number in the source file, from 1. */
   readonly line?: number;
 }

@@ -1,4 +1,5 @@
 import { lookUp } from '../base/table.ts';
+import { hasForbiddenCharacter } from '../base/text.ts';
 import { COMMENT, type XmlElement } from './element.ts';
 import { escapeComment, escapeName, REPLACEMENT } from './printable.ts';
 
@@ -29,7 +30,7 @@ function appendCompact(before: string, element: XmlElement): string {
   if (name === COMMENT) return `${before}<!--${escapeComment(text ?? '')}-->`;
   let output = appendStart(before, element);
   if (children.length === 0 && text === undefined) return `${output}/>`;
-  output += text === undefined ? '>' : `>${escapeXmlText(text)}`;
+  output += text === undefined ? '>' : `>${element.isCdata ? formatCdata(text) : escapeXmlText(text)}`;
   for (const child of children) output = appendCompact(output, child);
   return `${output}</${escapeName(name)}>`;
 }
@@ -77,3 +78,7 @@ const escapeXmlText = (value: string): string =>
         /["\t\n]/.test(character) ? character : (lookUp(ESCAPES, character) ?? REPLACEMENT),
       )
     : value;
+
+/** A CDATA section has no escapes, so it cannot contain its own end, a carriage return or a forbidden character. */
+const formatCdata = (text: string): string =>
+  /]]>|\r/.test(text) || hasForbiddenCharacter(text) ? escapeXmlText(text) : `<![CDATA[${text}]]>`;

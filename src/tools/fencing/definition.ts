@@ -40,7 +40,7 @@ export const definition = defineCommand({
       takes: 'value',
       valueName: 'TARGET',
       group: 'definition',
-      help: 'Remove a fencing level (requires --index)',
+      help: 'Remove the fencing level --index of the target, or without that option all its levels',
     },
     list: {
       short: 'l',
@@ -174,7 +174,7 @@ export const definition = defineCommand({
       takes: 'values',
       valueName: 'DEVICE',
       group: 'additional',
-      help: 'Device of the fencing level (can be repeated)',
+      help: 'Device of the fencing level (can be repeated); with --validate, the device whose secrets are used',
     },
     index: {
       short: 'i',
@@ -188,7 +188,7 @@ export const definition = defineCommand({
       takes: 'value',
       valueName: 'SECONDS',
       group: 'additional',
-      help: 'Maximum duration of the fencing in seconds (default: 120)',
+      help: 'Maximum duration of each action of a fence agent in seconds, unless its device has a timeout for it (default for fencing: 120)',
     },
     delay: {
       short: 'y',
