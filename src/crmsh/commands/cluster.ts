@@ -20,7 +20,7 @@ export const CLUSTER_LEVEL: Level = {
   commands: {
     init: {
       usage:
-        '[qdevice] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [--qnetd-hostname HOST]',
+        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG]',
       summary: 'create a cluster of this host and others',
       help: `-N, --node HOST            another host for the cluster; several: -N node2 -N node3, or -N node2,node3
 -n, --name NAME            name of the cluster (default: hacluster)
@@ -36,6 +36,11 @@ export const CLUSTER_LEVEL: Level = {
 --qdevice-tie-breaker ID   lowest (default), highest, or the id of the node whose half gets the vote
 --qdevice-tls on           encrypts the connection (default), or off, or required
 --qdevice-port PORT        port of corosync-qnetd (default: 5403)
+
+-S, --enable-sbd           fence with the watchdogs of the nodes. It needs three votes, and the package sbd on each node.
+                           "init sbd" adds it to an existing cluster, which restarts while its services continue.
+-s, --sbd-device DISK      fence with sbd and a disk that all nodes share; up to three. All data on it will be lost
+-w, --watchdog WATCHDOG    a device, or the name of a driver such as softdog (default: /dev/watchdog)
 
 Gives root access over ssh between all nodes, writes corosync.conf with encrypted connections, and starts the
 cluster. At the end, it prints the steps that are still missing.`,

@@ -21,6 +21,9 @@ const INIT_OPTIONS = {
   'qdevice-algo': { type: 'string' },
   'qdevice-tie-breaker': { type: 'string' },
   'qdevice-tls': { type: 'string' },
+  'sbd-device': { type: 'string', short: 's', multiple: true },
+  'enable-sbd': { type: 'boolean', short: 'S' },
+  watchdog: { type: 'string', short: 'w' },
 } as const satisfies ParseArgsOptionsConfig;
 
 const JOIN_OPTIONS = {
@@ -70,8 +73,18 @@ export async function runInit(session: Session, words: readonly string[]): Promi
   if (parsed === undefined) return false;
   const { values, positionals } = parsed;
   const [stage] = positionals;
-  if (stage !== undefined && stage !== 'qdevice') {
+  if (stage !== undefined && stage !== 'qdevice' && stage !== 'sbd') {
     return session.error(`init has no stage "${stage}": it does everything; other hosts are named with -N`);
+  }
+  const disks = (values['sbd-device'] ?? []).flatMap(text => text.split(';')).filter(path => path !== '');
+  const sbd = { disks, watchdog: values.watchdog };
+  const usesSbd =
+    stage === 'sbd' || disks.length > 0 || values['enable-sbd'] === true || values.watchdog !== undefined;
+  if (usesSbd && disks.length > 0 === (values['enable-sbd'] === true))
+    return session.error('sbd needs either shared disks (-s DISK), or -S to use only the watchdogs');
+  if (stage === 'sbd') {
+    const { initializeSbd } = await import('../sbd/changes.ts');
+    return runWithAnswers(session, values.yes, () => initializeSbd(session, sbd));
   }
   const device = readQuorumDevice(session, values);
   if (device === 'invalid') return false;
@@ -93,6 +106,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
       interfaces: values.interface ?? [],
       usesIpv6: values.ipv6 === true,
       ...(device === undefined ? {} : { quorumDevice: device }),
+      ...(usesSbd ? { sbd } : {}),
       ...(values['admin-ip'] === undefined ? {} : { adminAddress: values['admin-ip'] }),
     }),
   );

@@ -6,6 +6,7 @@ import { formatDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
@@ -26,6 +27,7 @@ export interface InitOptions extends LinkOptions {
   /** An address that always belongs to a running node. */
   readonly adminAddress?: string;
   readonly quorumDevice?: QuorumDevice;
+  readonly sbd?: SbdOptions;
 }
 
 /** Corosync's recommended size of the key. */
@@ -62,9 +64,13 @@ export async function initializeCluster(session: Session, options: InitOptions):
     const { addQuorumDevice } = await import('./quorum-device.ts');
     if (!(await addQuorumDevice(session, options.quorumDevice))) return false;
   }
+  if (options.sbd !== undefined && !(await initializeSbd(session, options.sbd)))
+    return session.error(
+      'the cluster runs, but has no fencing yet; "crm cluster init sbd" repeats this step',
+    );
   if (options.adminAddress !== undefined && !(await createAdminAddress(session, options.adminAddress)))
     return false;
-  return printMissingParts(session, hosts);
+  return printMissingParts(session, hosts, { hasFencing: options.sbd !== undefined });
 }
 
 /** This host comes first, also if the administrator has named it. Prints the errors. */

@@ -13,6 +13,7 @@ import { findQuorumDeviceHost } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { copySbdSettings } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
@@ -47,6 +48,7 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
     ownClientAddress: memberHost.facts.connection?.client,
   });
   if (typeof node === 'string') return session.error(node);
+  if (!(await copySbdSettings(session, { from: memberHost, to: own }))) return false;
 
   const nodes = readNodes(document);
   const memberNodes = nodes.filter(entry => !isEntryOf(entry, own));

@@ -12,16 +12,22 @@ const VIRTUAL_MACHINES: Readonly<Record<string, string>> = {
   microsoft: 'fence_azure_arm msi=true subscriptionId=ID resourceGroup=GROUP',
 };
 
-export function printMissingParts(session: Session, hosts: readonly CandidateHost[]): true {
+export function printMissingParts(
+  session: Session,
+  hosts: readonly CandidateHost[],
+  { hasFencing }: { readonly hasFencing: boolean },
+): true {
   const names = hosts.map(({ name }) => name);
-  const lines = [
-    '',
-    'Still missing:',
-    '',
-    'Fencing: a device that switches off a node that does not answer. No service starts without it.',
-    ...suggestFencing(hosts).map(command => `  ${command}`),
-    '  "crm ra list stonith" lists all agents, "crm ra info stonith:AGENT" their parameters.',
-  ];
+  const lines = ['', 'Still missing:'];
+  if (!hasFencing) {
+    lines.push(
+      '',
+      'Fencing: a device that switches off a node that does not answer. No service starts without it.',
+      ...suggestFencing(hosts).map(command => `  ${command}`),
+      '  "crm ra list stonith" lists all agents, "crm ra info stonith:AGENT" their parameters.',
+      '  Without such a device: "crm cluster init sbd" uses watchdogs and shared disks.',
+    );
+  }
   if (names.length === 1) {
     lines.push('', 'More nodes. On each further host:', `  crm cluster join -c ${names[0]}`);
   }

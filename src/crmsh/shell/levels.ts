@@ -69,6 +69,11 @@ export const LEVELS: Readonly<Record<string, LevelEntry>> = {
     aliases: ['rsc'],
     load: async () => (await import('../commands/resource.ts')).RESOURCE_LEVEL,
   },
+  sbd: {
+    summary: 'fencing by watchdogs and shared disks',
+    aliases: [],
+    load: async () => (await import('../commands/sbd.ts')).SBD_LEVEL,
+  },
   script: {
     summary: 'configure common services with a few parameters',
     aliases: [],

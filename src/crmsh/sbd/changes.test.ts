@@ -1,0 +1,255 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createConfiguration } from '../../core/corosync/configuration.ts';
+import { formatDocument } from '../../core/corosync/document.ts';
+import { setQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import type { HostCommand } from '../../system/ssh/host-command.ts';
+import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
+import { createTestSession } from '../hosts/test-session.ts';
+import { Shell } from '../shell/shell.ts';
+import { copySbdSettings } from './hosts.ts';
+import { parseVariables, setVariables } from './settings-file.ts';
+
+const PATH = '/etc/sysconfig/sbd';
+const DISK_DEVICE = '<primitive id="pill" class="stonith" type="fence_sbd"/>';
+
+/** `settings`: sbd runs with them. `fails`: commands that fail, as `HOST: SCRIPT`. */
+function createBench({
+  count = 3,
+  settings = '',
+  options = '',
+  resources = '',
+  fails = /^$/,
+  hasQuorumDevice = false,
+  otherDiskOn = '',
+} = {}) {
+  const names = Array.from({ length: count }, (_, i) => `node${i + 1}`);
+  const answer = (host: string, { script }: HostCommand) => {
+    if (fails.test(`${host}: ${script}`)) return { status: 1, output: '', errors: 'broken' };
+    const text = hosts.files.get(`${host}:${PATH}`);
+    if (script.startsWith('# inspect'))
+      return `${PATH}\n${text ? 'active enabled' : 'inactive disabled'}\nMonday\n${text ?? ''}`;
+    if (script === 'cibadmin --query')
+      return `<cib><configuration><crm_config>${options}</crm_config><resources>${resources}</resources></configuration></cib>`;
+    if (script.endsWith(' dump')) {
+      const timeouts = Object.entries({ watchdog: 10, allocate: 2, loop: 1, msgwait: 25 });
+      return `UUID : ${host === otherDiskOn}\n${timeouts.map(([name, value]) => `Timeout (${name}) : ${value}\n`).join('')}`;
+    }
+    const nodes = names.map(name => `<node name="${name}" online="true"/>`).join('');
+    return script.startsWith('crm_mon')
+      ? `<r><current_dc present="true" with_quorum="true"/><nodes>${nodes}</nodes></r>`
+      : undefined;
+  };
+  const hosts = new SimulatedHosts('node1', answer, { canResolveNames: true });
+  const nodes = names.map((name, i) => ({ id: i + 1, name, addresses: new Map([[0, `10.0.0.${i + 1}`]]) }));
+  const document = createConfiguration({ name: 'c', nodes });
+  const quorumDevice = { host: 'witness', algorithm: 'ffsplit', tls: 'on' };
+  hosts.files.set(
+    `node1:${COROSYNC_CONF}`,
+    formatDocument(hasQuorumDevice ? setQuorumDevice(document, quorumDevice) : document),
+  );
+  if (settings !== '') for (const name of names) hosts.files.set(`${name}:${PATH}`, settings);
+  const { session, takeErrors, takeOutput } = createTestSession(hosts.runCommand);
+  return {
+    ...{ hosts, session, takeErrors, takeOutput },
+    crm: (line: string, { force = true } = {}) => {
+      session.options.force = force;
+      return new Shell(session).executeWords(line.split(' '));
+    },
+    readVariables: (host = 'node2') => parseVariables(hosts.files.get(`${host}:${PATH}`) ?? ''),
+    /** The commands of the local host that change something, in a short form. */
+    listChanges: () =>
+      hosts.commands
+        .filter(command => command.startsWith('node1: '))
+        .flatMap(command => command.slice('node1: '.length).split('\n'))
+        .filter(line =>
+          /^(?:crm_attribute|crm_resource --resource|crm |cibadmin --create|systemctl (?!show)|sbd .* create)/.test(
+            line,
+          ),
+        )
+        .map(line =>
+          line.replace(
+            /crm_attribute --type crm_config --name |crm_resource --resource | --update| --parameter-value| --quiet|'| \|\| exit/g,
+            '',
+          ),
+        ),
+  };
+}
+
+const RESTART = [
+  'systemctl stop pacemaker',
+  'systemctl stop corosync',
+  'systemctl enable sbd',
+  'systemctl start corosync pacemaker',
+];
+
+test('the cluster relies on watchdogs only after all nodes have restarted with sbd', async () => {
+  const { crm, listChanges, readVariables } = createBench();
+  assert.ok(await crm('cluster init sbd -S', { force: false }));
+  assert.deepEqual(listChanges(), [
+    'maintenance-mode true',
+    ...RESTART,
+    'stonith-watchdog-timeout 30s',
+    'stonith-enabled true',
+    'maintenance-mode --delete',
+  ]);
+  assert.deepEqual(readVariables(), {
+    SBD_PACEMAKER: 'yes',
+    SBD_SYNC_RESOURCE_STARTUP: 'yes',
+    SBD_WATCHDOG_DEV: '/dev/watchdog',
+    SBD_WATCHDOG_TIMEOUT: '15',
+  });
+});
+
+test('a longer watchdog timeout replaces the old timeout of the cluster, under its present name', async () => {
+  const options =
+    '<nvpair name="fencing-watchdog-timeout" value="10"/><nvpair name="maintenance-mode" value="true"/>';
+  const { crm, listChanges } = createBench({ settings: 'SBD_WATCHDOG_TIMEOUT=5\n', options });
+  assert.ok(await crm('sbd configure watchdog-timeout=50'));
+  assert.deepEqual(listChanges(), [
+    'maintenance-mode true',
+    'fencing-watchdog-timeout --delete',
+    ...RESTART,
+    'fencing-watchdog-timeout 100s',
+    'stonith-timeout 130s',
+    'stonith-enabled true',
+  ]);
+});
+
+test('two nodes get a disk with a delay, or a watchdog that outlasts the vote of their quorum device', async () => {
+  const withDisk = createBench({ count: 2 });
+  assert.ok(await withDisk.crm('cluster init sbd -s /dev/a;/dev/b'));
+  const changes = withDisk.listChanges();
+  assert.equal(changes[1], 'sbd -d /dev/b -1 15 -2 2 -3 1 -4 30 create');
+  assert.ok(changes.includes('stonith-sbd --set-parameter pcmk_delay_max 30s'));
+  assert.ok(changes.includes('stonith-sbd --set-parameter devices /dev/a,/dev/b'));
+  assert.equal(withDisk.readVariables().SBD_DEVICE, '/dev/a;/dev/b');
+  const withVote = createBench({ count: 2, hasQuorumDevice: true });
+  assert.ok(await withVote.crm('cluster init sbd -S'));
+  assert.equal(withVote.readVariables().SBD_WATCHDOG_TIMEOUT, '35');
+});
+
+const WITH_DISK = { settings: 'SBD_DEVICE="/dev/a"\n', resources: DISK_DEVICE };
+
+test('the header of a disk in use is rewritten only while sbd is stopped', async () => {
+  const { crm, listChanges } = createBench(WITH_DISK);
+  assert.ok(await crm('sbd device add /dev/b'));
+  assert.deepEqual(listChanges().slice(0, 5), [
+    'sbd -d /dev/b -1 10 -2 2 -3 1 -4 25 create',
+    'maintenance-mode true',
+    ...RESTART.slice(0, 2),
+    'sbd -d /dev/a -1 10 -2 2 -3 1 -4 25 create',
+  ]);
+  assert.ok(listChanges().includes('pill --set-parameter devices /dev/a,/dev/b'));
+});
+
+test('a crash dump extends msgwait, and purge crashdump restores the options', async () => {
+  const { crm, listChanges, readVariables } = createBench({
+    ...WITH_DISK,
+    settings: `${WITH_DISK.settings}SBD_OPTS=-v\n`,
+  });
+  assert.ok(await crm('sbd configure crashdump-watchdog-timeout=60'));
+  assert.ok(listChanges().includes('sbd -d /dev/a -1 10 -2 2 -3 1 -4 80 create'));
+  assert.deepEqual(
+    [readVariables().SBD_OPTS, readVariables().SBD_TIMEOUT_ACTION],
+    ['-v -C 60', 'flush,crashdump'],
+  );
+  assert.ok(await crm('sbd purge crashdump'));
+  assert.deepEqual([readVariables().SBD_OPTS, readVariables().SBD_TIMEOUT_ACTION], ['-v', 'flush,reboot']);
+});
+
+test('without disks the device fence_sbd is deleted; purge disables fencing only if no device is left', async () => {
+  for (const [command, other, isDisabled] of [
+    ['cluster init sbd -S', '', false],
+    ['sbd purge', '', true],
+    ['sbd purge', '<primitive id="power" class="stonith" type="fence_apc"/>', false],
+  ] as const) {
+    const { crm, listChanges } = createBench({ ...WITH_DISK, resources: DISK_DEVICE + other });
+    assert.ok(await crm(command));
+    assert.ok(listChanges().includes('crm --force configure delete pill'));
+    assert.equal(listChanges().includes('stonith-enabled false'), isDisabled);
+  }
+});
+
+const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], RegExp])[] = [
+  ['cluster init sbd', {}, /either shared disks/],
+  ['cluster init sbd -S -s /dev/a', {}, /either shared disks/],
+  ['cluster init sbd -S', { count: 2 }, /each of two nodes/],
+  ['cluster init sbd -S', { fails: /^node3: / }, /node3: cannot read the settings/],
+  ['cluster init sbd -S', { fails: /^node2: .*test -c/s }, /node2: cannot use sbd/],
+  ['cluster init sbd -S', { fails: /^node2: .*dlm_controld/ }, /node2: cannot restart/],
+  [
+    'cluster init sbd -S',
+    { resources: '<primitive id="db" class="ocf"/>' },
+    /services continue.*not confirmed/s,
+  ],
+  ['cluster init sbd -S', { settings: 'SBD_OPTS="-1 90"' }, /would override/],
+  ['cluster init sbd -s /dev/a', {}, /data on \/dev\/a will be lost.*not confirmed/s],
+  ['cluster init sbd -s /dev/a', { fails: /blkid/ }, /cannot use \/dev\/a/],
+  ['cluster init sbd -s /dev/a;/dev/b;/dev/c;/dev/d', {}, /at most 3/],
+  ['cluster init sbd -s sda', {}, /absolute path/],
+  ['sbd configure watchdog-timeout=9', {}, /sbd does not run/],
+  ['sbd configure watchdog-timeout=x', WITH_DISK, /number of seconds/],
+  ['sbd configure watchdog-timeout=30 msgwait-timeout=30', WITH_DISK, /longer than 30 s/],
+  ['sbd configure msgwait-timeout=30', { settings: '#' }, /unknown argument/],
+  ['sbd configure watchdog-timeout=30', { settings: '#', hasQuorumDevice: true }, /sync_timeout/],
+  ['sbd device remove /dev/a', WITH_DISK, /last disk/],
+  ['sbd purge', WITH_DISK, /fencing will be disabled.*not confirmed/s],
+];
+
+for (const [command, settings, message] of REFUSALS) {
+  test(`"${command}" changes nothing: ${message.source}`, async () => {
+    const { crm, listChanges, takeErrors } = createBench(settings);
+    assert.equal(await crm(command, { force: false }), false);
+    assert.match(takeErrors(), message);
+    assert.deepEqual(listChanges(), []);
+  });
+}
+
+test('a path that names another disk on one node ends the command before the restart', async () => {
+  const { crm, listChanges, takeErrors } = createBench({ otherDiskOn: 'node3' });
+  assert.equal(await crm('cluster init sbd -s /dev/a'), false);
+  assert.match(takeErrors(), /node3: \/dev\/a is not the disk/);
+  assert.equal(listChanges().length, 1);
+});
+
+test('after a failed start the cluster stays in maintenance mode, and does not rely on watchdogs', async () => {
+  const { crm, listChanges, takeErrors } = createBench({ fails: /^node2: systemctl start/ });
+  assert.equal(await crm('cluster init sbd -S'), false);
+  assert.deepEqual(listChanges(), ['maintenance-mode true', ...RESTART]);
+  assert.match(takeErrors(), /stays in maintenance mode/);
+});
+
+test('a new node gets the settings of a member, if it has the same disks', async () => {
+  for (const otherDiskOn of ['', 'new']) {
+    const { session, hosts, readVariables } = createBench({ ...WITH_DISK, otherDiskOn });
+    const isCopied = await copySbdSettings(session, {
+      from: { name: 'node1' },
+      to: { name: 'new', host: 'new' },
+    });
+    const isEnabled = hosts.commands.includes('new: systemctl --quiet enable sbd');
+    assert.deepEqual(
+      [isCopied, isEnabled, readVariables('new').SBD_DEVICE],
+      otherDiskOn ? [false, false, undefined] : [true, true, '/dev/a'],
+    );
+  }
+});
+
+test('the status warns about a node with other settings', async () => {
+  const { crm, hosts, takeErrors, takeOutput } = createBench(WITH_DISK);
+  hosts.files.delete(`node3:${PATH}`);
+  assert.ok(await crm('sbd status'));
+  assert.match(takeOutput(), /Disk-based SBD configured.*node2 +\|YES +\|YES +\|Monday\nnode3 +\|NO +\|NO/s);
+  assert.match(takeErrors(), /not run with the same settings/);
+});
+
+test('a change of the settings keeps comments and other variables, and replaces the assignment that counts', () => {
+  const text = "# SBD_DEVICE=x\r\nSBD_DEVICE=a\nSBD_OPTS='-v'\n SBD_DEVICE = b";
+  const changed = setVariables(text, { SBD_DEVICE: 'c;d', SBD_OPTS: '-v', SBD_PACEMAKER: 'yes' });
+  assert.equal(
+    changed,
+    `# SBD_DEVICE=x\r\nSBD_DEVICE=a\nSBD_OPTS='-v'\nSBD_DEVICE="c;d"\nSBD_PACEMAKER=yes\n`,
+  );
+  assert.deepEqual(parseVariables(changed), { SBD_DEVICE: 'c;d', SBD_OPTS: '-v', SBD_PACEMAKER: 'yes' });
+});

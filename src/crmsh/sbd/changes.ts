@@ -1,0 +1,222 @@
+/** `crm cluster init sbd`, and the commands of the level `sbd` that change something. */
+import { isTrue } from '../../core/model/boolean.ts';
+import { attribute } from '../../core/xml/element.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { Session } from '../shell/session.ts';
+import { formatOptionCommand, getOptionName, readSbdCluster, type SbdCluster } from './cluster.ts';
+import {
+  checkDevices,
+  checkSharedDisks,
+  checkUnusedDisk,
+  createDisk,
+  DISK_TIMEOUTS,
+  getWatchdog,
+  readDiskHeader,
+  runEverywhere,
+  writeSettings,
+} from './hosts.ts';
+import { confirmRestart, restartCluster } from './restart.ts';
+import { setVariables } from './settings-file.ts';
+import {
+  createCibCommands,
+  createDeletionCommands,
+  createVariables,
+  findProblem,
+  getDefaultTimeouts,
+  readCrashdumpTimeout,
+  type SbdSetup,
+} from './setup.ts';
+
+export interface SbdOptions {
+  readonly disks: readonly string[];
+  /** A device, or the name of a driver. */
+  readonly watchdog: string | undefined;
+}
+
+export async function initializeSbd(session: Session, { disks, watchdog }: SbdOptions): Promise<boolean> {
+  const cluster = await readSbdCluster(session);
+  if (cluster === undefined) return false;
+  const device = await prepareWatchdog(session, cluster, watchdog ?? getWatchdog(cluster.hosts[0]));
+  if (device === undefined) return false;
+  if (disks.length === 0 && cluster.hosts.length === 1)
+    session.warn('without a disk, sbd needs three nodes, or two and a quorum device');
+  return applySetup(session, cluster, {
+    watchdog: device,
+    disks,
+    timeouts: getDefaultTimeouts(cluster, disks),
+    crashdumpTimeout: 0,
+  });
+}
+
+/** Loads the driver, if `name` is one. Returns the device. */
+async function prepareWatchdog(
+  session: Session,
+  { hosts }: SbdCluster,
+  name: string,
+): Promise<string | undefined> {
+  if (!/^\w[\w-]*$/.test(name)) return name;
+  const script = `modprobe ${name} && mkdir -p /etc/modules-load.d && echo ${name} >/etc/modules-load.d/sbd-watchdog.conf`;
+  return (await runEverywhere(session, hosts, script, `load the driver ${name}`))
+    ? '/dev/watchdog'
+    : undefined;
+}
+
+async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup): Promise<boolean> {
+  const { hosts } = cluster;
+  const { watchdog, disks, timeouts } = setup;
+  const problem = findProblem(cluster, setup);
+  if (problem !== undefined) return session.error(problem);
+  if (!(await checkDevices(session, hosts, watchdog, disks))) return false;
+  const isInUse = (disk: string) =>
+    hosts.some(({ isActive, settings }) => isActive && settings.disks.includes(disk));
+  const newDisks = disks.filter(disk => !isInUse(disk));
+  for (const disk of newDisks) if (!(await checkUnusedDisk(session, hosts[0], disk))) return false;
+  if (watchdog === '/dev/null')
+    session.warn('without a watchdog, a node that hangs is not reset: use /dev/null only for tests');
+  if (
+    !(await confirmRestart(
+      session,
+      cluster,
+      newDisks.map(disk => `all data on ${disk} will be lost`),
+    ))
+  )
+    return false;
+  const createDisks = async (paths: readonly string[]) => {
+    for (const disk of paths) if (!(await createDisk(session, hosts[0], disk, timeouts))) return false;
+    return checkSharedDisks(session, hosts, paths);
+  };
+  if (!(await createDisks(newDisks))) return false;
+  const isDone = await restartCluster(session, cluster, {
+    // A running sbd drops a disk whose header changes.
+    changeHosts: async () =>
+      (await createDisks(disks.filter(isInUse))) &&
+      (await writeSettings(session, hosts, ({ text, variables }) =>
+        setVariables(text, createVariables(setup, variables)),
+      )) &&
+      runEverywhere(session, hosts, 'systemctl --quiet enable sbd', 'enable sbd'),
+    commands: createCibCommands(cluster, setup),
+  });
+  const means = disks.length === 0 ? 'the watchdogs' : `the disks ${disks.join(', ')}`;
+  if (isDone) session.writeLine(`sbd fences with ${means}. The watchdog timeout is ${timeouts.watchdog} s.`);
+  return isDone;
+}
+
+/** Applies what `change` makes of the present setup. It returns a text for an error. */
+export async function changeSbd(
+  session: Session,
+  change: (setup: SbdSetup) => SbdSetup | string,
+): Promise<boolean> {
+  const cluster = await readSbdCluster(session);
+  if (cluster === undefined) return false;
+  const [host] = cluster.hosts;
+  if (!host.isActive)
+    return session.error('sbd does not run on this host; "crm cluster init sbd" configures it');
+  const { disks, watchdogTimeout } = host.settings;
+  const header = disks[0] === undefined ? undefined : await readDiskHeader(session, host, disks[0]);
+  const present: SbdSetup = {
+    watchdog: getWatchdog(host),
+    disks,
+    // A disk that has failed can still be removed.
+    timeouts: header?.timeouts ?? {
+      watchdog: watchdogTimeout / 1000,
+      allocate: 2,
+      loop: 1,
+      msgwait: watchdogTimeout / 500,
+    },
+    crashdumpTimeout: readCrashdumpTimeout(host.variables),
+  };
+  const setup = change(present);
+  if (typeof setup === 'string') return session.error(setup);
+  // After an interrupted change the cluster is in maintenance mode, and the command has to be repeated.
+  if (
+    JSON.stringify(setup) === JSON.stringify(present) &&
+    !isTrue(cluster.properties.get('maintenance-mode'))
+  ) {
+    session.info('no change in the configuration of sbd');
+    return true;
+  }
+  const watchdog = await prepareWatchdog(session, cluster, setup.watchdog);
+  return watchdog !== undefined && applySetup(session, cluster, { ...setup, watchdog });
+}
+
+/** Parses the words of `sbd configure`. If only one of the timeouts `watchdog` and `msgwait` is given, the other follows. */
+export function configureSetup(present: SbdSetup, words: readonly string[]): SbdSetup | string {
+  const names = [
+    'crashdump-watchdog',
+    ...(present.disks.length > 0 ? DISK_TIMEOUTS.map(([name]) => name) : ['watchdog']),
+  ];
+  const given = new Map<string, number>();
+  let { watchdog } = present;
+  for (const word of words) {
+    const [, name = '', value = ''] = /^(.*)-timeout=(.*)$/.exec(word) ?? [];
+    if (word.startsWith('watchdog-device=')) watchdog = word.slice(word.indexOf('=') + 1);
+    else if (!names.includes(name))
+      return `unknown argument "${word}"; use watchdog-device=DEVICE, ${names.map(key => `${key}-timeout=SECONDS`).join(', ')}`;
+    else if (!/^[1-9]\d{0,4}$/.test(value))
+      return `${name}-timeout must be a number of seconds, not "${value}"`;
+    else given.set(name, Number(value));
+  }
+  const crashdumpTimeout = given.get('crashdump-watchdog') ?? present.crashdumpTimeout;
+  const { timeouts } = present;
+  const givenWait = given.get('msgwait');
+  const timeout =
+    given.get('watchdog') ??
+    (givenWait === undefined ? timeouts.watchdog : Math.floor((givenWait - crashdumpTimeout) / 2));
+  const isSameWait = timeout === timeouts.watchdog && crashdumpTimeout === present.crashdumpTimeout;
+  const msgwait = givenWait ?? (isSameWait ? timeouts.msgwait : 2 * timeout + crashdumpTimeout);
+  const [allocate, loop] = [given.get('allocate') ?? timeouts.allocate, given.get('loop') ?? timeouts.loop];
+  return {
+    watchdog,
+    disks: present.disks,
+    timeouts: { watchdog: timeout, allocate, loop, msgwait },
+    crashdumpTimeout,
+  };
+}
+
+export function changeDisks(
+  present: SbdSetup,
+  action: 'add' | 'remove',
+  paths: readonly string[],
+): SbdSetup | string {
+  if (present.disks.length === 0) return 'sbd has no disks; "crm cluster init sbd -s DISK" configures them';
+  if (action === 'add') return { ...present, disks: [...new Set([...present.disks, ...paths])] };
+  const unknown = paths.find(path => !present.disks.includes(path));
+  if (unknown !== undefined) return `${unknown} is not a disk of sbd: ${present.disks.join(', ')}`;
+  const disks = present.disks.filter(disk => !paths.includes(disk));
+  return disks.length > 0
+    ? { ...present, disks }
+    : 'the last disk cannot be removed; use "crm cluster init sbd -S" or "crm sbd purge"';
+}
+
+export async function purgeSbd(session: Session): Promise<boolean> {
+  const cluster = await readSbdCluster(session);
+  if (cluster === undefined) return false;
+  const hosts = cluster.hosts.filter(({ path }) => path !== '');
+  const hasDevice = cluster.primitives.some(
+    primitive =>
+      attribute(primitive, 'class') === 'stonith' &&
+      !['fence_sbd', 'fence_watchdog'].includes(attribute(primitive, 'type') ?? ''),
+  );
+  if (
+    !hosts.some(({ isActive, isEnabled }) => isActive || isEnabled) &&
+    !isTrue(cluster.properties.get('maintenance-mode'))
+  )
+    return session.error('sbd is not configured');
+  const warning =
+    'the cluster has no other fence device, so fencing will be disabled: after a failure, a service can run twice';
+  if (!(await confirmRestart(session, cluster, hasDevice ? [] : [warning]))) return false;
+  return restartCluster(session, cluster, {
+    changeHosts: async () => {
+      for (const host of hosts) {
+        const path = quoteForShell(host.path);
+        const script = `systemctl --quiet disable sbd && { [ ! -e ${path} ] || mv ${path} ${path}.bak; }`;
+        if (!(await runEverywhere(session, [host], script, 'disable sbd'))) return false;
+      }
+      return true;
+    },
+    commands: [
+      ...createDeletionCommands(cluster),
+      ...(hasDevice ? [] : [formatOptionCommand(getOptionName(cluster, 'enabled'), 'false')]),
+    ],
+  });
+}

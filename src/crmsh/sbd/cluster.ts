@@ -1,0 +1,82 @@
+/** What the commands for `sbd` read from the running cluster, and how they change its CIB. */
+import { sectionOf } from '../../core/cib/sections.ts';
+import { readNodes } from '../../core/corosync/configuration.ts';
+import { findValue } from '../../core/corosync/document.ts';
+import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
+import { parseXml } from '../../core/xml/parse.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import type { Session } from '../shell/session.ts';
+import { inspectSbdHosts, type SbdHost } from './hosts.ts';
+
+export interface SbdCluster {
+  /** This host is first. */
+  readonly hosts: readonly [SbdHost, ...SbdHost[]];
+  /** Seconds for which the quorum can be undecided while the quorum device is queried. 0 without such a device. */
+  readonly quorumDeviceTimeout: number;
+  readonly properties: ReadonlyMap<string, string>;
+  readonly primitives: readonly XmlElement[];
+}
+
+const DEFAULT_SYNC_TIMEOUT_MS = 30_000;
+
+/** Needs all hosts and the CIB. Prints the errors. */
+export async function readSbdCluster(session: Session): Promise<SbdCluster | undefined> {
+  const document = await readCorosyncConfiguration(session);
+  if (document === undefined) return undefined;
+  const all = await findClusterHosts(session, readNodes(document));
+  const isRemote = ({ host }: { readonly host?: string }) => Number(host !== undefined);
+  const [first, ...others] = await inspectSbdHosts(
+    session,
+    all.toSorted((left, right) => isRemote(left) - isRemote(right)),
+  );
+  if (first === undefined || others.length + 1 < all.length) return undefined;
+  const result = await session.io.runCommand({ script: 'cibadmin --query' });
+  const cib = parseXml(result.output);
+  if (result.status !== 0 || !cib.ok) {
+    session.error(`the cluster must run on this host: ${describeFailure(result)}`);
+    return undefined;
+  }
+  const findAll = (section: 'crm_config' | 'resources', name: string) =>
+    [sectionOf(cib.root, section) ?? []]
+      .flat()
+      .flatMap(root => [...walk(root)])
+      .filter(element => element.name === name);
+  const syncTimeout = Number(findValue(document, 'quorum.device.sync_timeout') ?? DEFAULT_SYNC_TIMEOUT_MS);
+  return {
+    hosts: [first, ...others],
+    quorumDeviceTimeout: hasQuorumDevice(document) ? Math.ceil(syncTimeout / 1000) : 0,
+    properties: new Map(
+      findAll('crm_config', 'nvpair').map(pair => [
+        attribute(pair, 'name') ?? '',
+        attribute(pair, 'value') ?? '',
+      ]),
+    ),
+    primitives: findAll('resources', 'primitive'),
+  };
+}
+
+/** Ids of the fence devices that write to the disks. */
+export const listDiskDevices = ({ primitives }: SbdCluster): readonly string[] =>
+  primitives
+    .filter(primitive => attribute(primitive, 'type') === 'fence_sbd')
+    .map(primitive => attribute(primitive, 'id') ?? '');
+
+/** Options whose name begins with `fencing-` or, as all shells expect, with `stonith-`. */
+type FencingOption = 'enabled' | 'timeout' | 'watchdog-timeout';
+
+/** The name under which the CIB has the option, or should get it. */
+export const getOptionName = ({ properties }: SbdCluster, option: FencingOption): string =>
+  properties.has(`fencing-${option}`) ? `fencing-${option}` : `stonith-${option}`;
+
+/** Without a value, the command deletes the option. */
+export const formatOptionCommand = (name: string, value?: string | number): string =>
+  `crm_attribute --type crm_config --name ${name} ${value === undefined ? '--delete' : `--update ${value}`}`;
+
+export const formatParameterCommand = (device: string, name: string, value?: string): string =>
+  `crm_resource --resource ${quoteForShell(device)} ${
+    value === undefined
+      ? `--delete-parameter ${name}`
+      : `--set-parameter ${name} --parameter-value ${quoteForShell(value)}`
+  }`;

@@ -1,0 +1,208 @@
+/** The state of `sbd` on hosts, and the commands that check and change it. */
+import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { writeHostFile } from '../../system/ssh/host-files.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+import { parseVariables, type Variables } from './settings-file.ts';
+
+export interface SbdHost extends ClusterHost {
+  /** Of the file with the settings; it depends on the distribution. Empty if `sbd` is not installed. */
+  readonly path: string;
+  readonly text: string;
+  readonly variables: Variables;
+  readonly settings: SbdSettings;
+  readonly isActive: boolean;
+  readonly isEnabled: boolean;
+  readonly since: string;
+}
+
+const INSPECT_SCRIPT = `# inspect sbd
+path=$(systemctl show --value -p EnvironmentFiles sbd | sed -n '1s/ .*//p')
+echo "$path"
+echo "$(systemctl is-active sbd) $(systemctl is-enabled sbd 2>/dev/null)"
+systemctl show --value -p StateChangeTimestamp sbd
+[ ! -e "$path" ] || cat "$path"`;
+
+/** Prints the errors of hosts that cannot be reached, and leaves them out. */
+export async function inspectSbdHosts(
+  session: Session,
+  hosts: readonly ClusterHost[],
+): Promise<readonly SbdHost[]> {
+  const results = await runOnHosts(session, hosts, { script: INSPECT_SCRIPT });
+  reportFailures(session, hosts, results, 'read the settings of sbd');
+  return hosts.flatMap((host, i) => {
+    if (results[i]?.status !== 0) return [];
+    const [path = '', states = '', since = '', ...lines] = results[i].output.split('\n');
+    const [active, enabled] = states.split(' ');
+    const text = lines.join('\n');
+    const variables = parseVariables(text);
+    const settings = readSbdSettings(variables);
+    return [
+      {
+        ...host,
+        path,
+        text,
+        variables,
+        settings,
+        since,
+        isActive: active === 'active',
+        isEnabled: enabled === 'enabled',
+      },
+    ];
+  });
+}
+
+/** Prints what failed. `purpose` completes "cannot …". */
+export async function runEverywhere(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  script: string,
+  purpose: string,
+): Promise<boolean> {
+  // Stopping the cluster on a host can take as long as its agents need.
+  return reportFailures(
+    session,
+    hosts,
+    await runOnHosts(session, hosts, { script, timeoutSeconds: 1800 }),
+    purpose,
+  );
+}
+
+export async function writeSettings(
+  session: Session,
+  hosts: readonly SbdHost[],
+  getText: (host: SbdHost) => string,
+): Promise<boolean> {
+  const writes = hosts.map(host =>
+    writeHostFile(session.io.runCommand, { host: host.host, path: host.path, content: getText(host) }),
+  );
+  return reportFailures(session, hosts, await Promise.all(writes), 'write the settings of sbd');
+}
+
+const requireThat = (test: string, problem: string): string =>
+  `${test} || { echo ${quoteForShell(problem)} >&2; exit 1; }`;
+
+/** Checks that `sbd` can start with these devices. It does not open the watchdog, which would start it. */
+export function checkDevices(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  watchdog: string,
+  disks: readonly string[],
+): Promise<boolean> {
+  const words = disks.map(quoteForShell).join(' ');
+  const script = [
+    requireThat('command -v sbd >/dev/null', 'the package sbd is not installed'),
+    requireThat(
+      `test -c ${quoteForShell(watchdog)}`,
+      `there is no watchdog ${watchdog}; -w names a device or a driver, such as softdog`,
+    ),
+    ...disks.map(disk => requireThat(`test -b ${quoteForShell(disk)}`, `${disk} is not a block device`)),
+    ...(disks.length === 0
+      ? []
+      : [
+          requireThat('command -v fence_sbd >/dev/null', 'the agent fence_sbd is not installed'),
+          requireThat(
+            `test -z "$(stat -L -c %t:%T ${words} | sort | uniq -d)"`,
+            'two of the paths are the same disk',
+          ),
+        ]),
+  ];
+  return runEverywhere(session, hosts, script.join('\n'), 'use sbd');
+}
+
+/** The timeouts in the header of a disk, in seconds, with the option of `sbd create` for each. */
+export const DISK_TIMEOUTS = [
+  ['watchdog', '-1'],
+  ['allocate', '-2'],
+  ['loop', '-3'],
+  ['msgwait', '-4'],
+] as const;
+
+export type DiskTimeouts = Readonly<Record<(typeof DISK_TIMEOUTS)[number][0], number>>;
+
+interface DiskHeader {
+  readonly text: string;
+  readonly uuid: string;
+  readonly timeouts: DiskTimeouts;
+}
+
+/** `undefined` if the host cannot read a header on the disk. */
+export async function readDiskHeader(
+  session: Session,
+  host: ClusterHost,
+  disk: string,
+): Promise<DiskHeader | undefined> {
+  const { status, output: text } = await runOnHost(session, host, {
+    script: `sbd -d ${quoteForShell(disk)} dump`,
+  });
+  if (status !== 0) return undefined;
+  const read = (name: string) =>
+    Number(new RegExp(`^Timeout \\(${name}\\)\\s*: (\\d+)`, 'm').exec(text)?.[1]);
+  const timeouts = {
+    watchdog: read('watchdog'),
+    allocate: read('allocate'),
+    loop: read('loop'),
+    msgwait: read('msgwait'),
+  };
+  return { text, uuid: /^UUID\s*: (\S+)/m.exec(text)?.[1] ?? '', timeouts };
+}
+
+/** A path can name another disk on each host. A message on such a disk would not reach its target. */
+export async function checkSharedDisks(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  disks: readonly string[],
+): Promise<boolean> {
+  for (const disk of disks) {
+    const headers = await Promise.all(hosts.map(host => readDiskHeader(session, host, disk)));
+    const other = hosts.find((_, i) => headers[i] === undefined || headers[i].uuid !== headers[0]?.uuid);
+    if (other !== undefined)
+      return session.error(
+        `${other.name}: ${disk} is not the disk with the header of sbd that ${hosts[0]?.name} has`,
+      );
+  }
+  return true;
+}
+
+/** Refuses a disk with a file system or a partition table. */
+export function checkUnusedDisk(session: Session, host: ClusterHost, disk: string): Promise<boolean> {
+  const test = `! blkid -p ${quoteForShell(disk)} | grep -Eq ' (PT)?TYPE='`;
+  const script = requireThat(test, `it contains other data; "wipefs -a ${disk}" deletes them`);
+  return runEverywhere(session, [host], script, `use ${disk}`);
+}
+
+export function createDisk(
+  session: Session,
+  host: ClusterHost,
+  disk: string,
+  timeouts: DiskTimeouts,
+): Promise<boolean> {
+  const options = DISK_TIMEOUTS.map(([name, option]) => `${option} ${timeouts[name]}`).join(' ');
+  return runEverywhere(
+    session,
+    [host],
+    `sbd -d ${quoteForShell(disk)} ${options} create`,
+    `initialize ${disk}`,
+  );
+}
+
+/** A new node gets the settings of a member that uses `sbd`. Without `sbd` it could not be fenced. */
+export async function copySbdSettings(
+  session: Session,
+  { from, to }: { readonly from: ClusterHost; readonly to: ClusterHost },
+): Promise<boolean> {
+  const [member, node] = await inspectSbdHosts(session, [from, to]);
+  if (member === undefined || node === undefined) return false;
+  if (!member.isActive) return true;
+  const { disks } = member.settings;
+  return (
+    (await checkDevices(session, [node], getWatchdog(member), disks)) &&
+    (await checkSharedDisks(session, [member, node], disks)) &&
+    (await writeSettings(session, [node], () => member.text)) &&
+    runEverywhere(session, [node], 'systemctl --quiet enable sbd', 'enable sbd')
+  );
+}
+
+export const getWatchdog = ({ variables }: SbdHost): string => variables.SBD_WATCHDOG_DEV || '/dev/watchdog';

@@ -1,0 +1,136 @@
+/** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
+import { parseInterval } from '../../core/model/interval.ts';
+import {
+  formatOptionCommand,
+  formatParameterCommand,
+  getOptionName,
+  listDiskDevices,
+  type SbdCluster,
+} from './cluster.ts';
+import type { DiskTimeouts } from './hosts.ts';
+import type { Variables } from './settings-file.ts';
+
+/** All times are seconds. */
+export interface SbdSetup {
+  readonly watchdog: string;
+  /** Empty: the nodes rely on their watchdogs alone. */
+  readonly disks: readonly string[];
+  /** Without disks, only `watchdog` counts. */
+  readonly timeouts: DiskTimeouts;
+  /** Above 0: a node writes a crash dump instead of restarting at once, and has this time for it. */
+  readonly crashdumpTimeout: number;
+}
+
+const MAX_DISKS = 3;
+const DEFAULT_WATCHDOG_TIMEOUT = 15;
+const QUORUM_DEVICE_MARGIN = 5;
+const DEFAULT_FENCING_TIMEOUT = 60;
+const CRASHDUMP_OPTIONS = /(?<!\S)-C\s*(\d+)(?:\s+-Z)?/;
+
+/** Without disks, a node must not reset itself while it waits for the vote of the quorum device. */
+export function getDefaultTimeouts(
+  { quorumDeviceTimeout }: SbdCluster,
+  disks: readonly string[],
+): DiskTimeouts {
+  const watchdog = Math.max(
+    DEFAULT_WATCHDOG_TIMEOUT,
+    disks.length === 0 ? quorumDeviceTimeout + QUORUM_DEVICE_MARGIN : 0,
+  );
+  return { watchdog, allocate: 2, loop: 1, msgwait: 2 * watchdog };
+}
+
+export const readCrashdumpTimeout = (variables: Variables): number =>
+  Number(CRASHDUMP_OPTIONS.exec(variables.SBD_OPTS ?? '')?.[1] ?? 0);
+
+const hasTwoVotes = ({ hosts, quorumDeviceTimeout }: SbdCluster): boolean =>
+  hosts.length === 2 && quorumDeviceTimeout === 0;
+
+/** Returns why the setup would not work, or would not be safe. */
+export function findProblem(
+  cluster: SbdCluster,
+  { watchdog, disks, timeouts, crashdumpTimeout }: SbdSetup,
+): string | undefined {
+  const badPath = [watchdog, ...disks].find(path => !/^\/[^\s"'\\$`,;]+$/.test(path));
+  if (badPath !== undefined) return `"${badPath}" is not an absolute path without special characters`;
+  if (disks.length > MAX_DISKS) return `sbd can use at most ${MAX_DISKS} disks`;
+  const override = cluster.hosts.find(({ variables }) =>
+    /(?<!\S)-(?:[1dw]|PP)/.test(variables.SBD_OPTS ?? ''),
+  );
+  if (override !== undefined)
+    return `${override.name}: SBD_OPTS in ${override.path} has -1, -d, -w or -PP, which would override the new settings`;
+  if (timeouts.watchdog <= timeouts.loop)
+    return `watchdog-timeout must be longer than ${timeouts.loop} s, the interval of the checks`;
+  if (disks.length > 0) {
+    const isSafe = timeouts.msgwait > timeouts.watchdog + crashdumpTimeout;
+    return isSafe
+      ? undefined
+      : `msgwait-timeout must be longer than ${timeouts.watchdog + crashdumpTimeout} s: a node can run for that long after its message`;
+  }
+  if (hasTwoVotes(cluster))
+    return 'without a disk, sbd resets each of two nodes when the other one is lost. Use a disk (-s), or a third vote: "crm cluster init qdevice"';
+  if (timeouts.watchdog <= cluster.quorumDeviceTimeout)
+    return `watchdog-timeout must be longer than the sync_timeout of the quorum device (${cluster.quorumDeviceTimeout} s)`;
+  return undefined;
+}
+
+/** The variables to set on a host that has `present`. */
+export function createVariables(
+  { watchdog, disks, timeouts, crashdumpTimeout }: SbdSetup,
+  present: Variables,
+): Variables {
+  const otherOptions = (present.SBD_OPTS ?? '').replace(CRASHDUMP_OPTIONS, '').trim();
+  // With -Z, each reset is a crash dump. With disks, the message selects it.
+  const crashdumpOptions = `-C ${crashdumpTimeout}${disks.length === 0 ? ' -Z' : ''}`;
+  const crashdump =
+    crashdumpTimeout > 0
+      ? { SBD_TIMEOUT_ACTION: 'flush,crashdump', SBD_OPTS: `${otherOptions} ${crashdumpOptions}`.trim() }
+      : { SBD_TIMEOUT_ACTION: 'flush,reboot', SBD_OPTS: otherOptions };
+  return {
+    SBD_DEVICE: disks.join(';'),
+    SBD_PACEMAKER: 'yes',
+    SBD_SYNC_RESOURCE_STARTUP: 'yes',
+    SBD_WATCHDOG_DEV: watchdog,
+    SBD_WATCHDOG_TIMEOUT: String(timeouts.watchdog),
+    ...(crashdumpTimeout > 0 || readCrashdumpTimeout(present) > 0 ? crashdump : {}),
+  };
+}
+
+/** The commands that make the cluster fence with `sbd`. */
+export function createCibCommands(cluster: SbdCluster, setup: SbdSetup): readonly string[] {
+  const { disks, timeouts, crashdumpTimeout } = setup;
+  const duration = disks.length > 0 ? timeouts.msgwait : 2 * timeouts.watchdog + crashdumpTimeout;
+  const timeoutName = getOptionName(cluster, 'timeout');
+  const present =
+    (parseInterval(cluster.properties.get(timeoutName) ?? '') ?? DEFAULT_FENCING_TIMEOUT * 1000) / 1000;
+  const needed = Math.ceil(1.2 * duration) + 10;
+  return [
+    ...(disks.length > 0
+      ? createDeviceCommands(cluster, setup)
+      : [
+          ...createDeletionCommands(cluster),
+          formatOptionCommand(getOptionName(cluster, 'watchdog-timeout'), `${duration}s`),
+        ]),
+    ...(needed > present ? [formatOptionCommand(timeoutName, `${needed}s`)] : []),
+    formatOptionCommand(getOptionName(cluster, 'enabled'), 'true'),
+  ];
+}
+
+const DEVICE_ID = 'stonith-sbd';
+
+function createDeviceCommands(cluster: SbdCluster, { disks, crashdumpTimeout }: SbdSetup): readonly string[] {
+  const existing = listDiskDevices(cluster);
+  const creation = [
+    `cibadmin --create --scope resources --xml-text '<primitive id="${DEVICE_ID}" class="stonith" type="fence_sbd"/>'`,
+    // Otherwise two nodes that lose their connection would reset each other.
+    ...(hasTwoVotes(cluster) ? [formatParameterCommand(DEVICE_ID, 'pcmk_delay_max', '30s')] : []),
+  ];
+  const parameters = (existing.length > 0 ? existing : [DEVICE_ID]).flatMap(id => [
+    formatParameterCommand(id, 'devices', disks.join(',')),
+    formatParameterCommand(id, 'crashdump', crashdumpTimeout > 0 ? '1' : undefined),
+  ]);
+  return [...(existing.length > 0 ? [] : creation), ...parameters];
+}
+
+/** A message on a disk that no node watches would count as a fencing. */
+export const createDeletionCommands = (cluster: SbdCluster): readonly string[] =>
+  listDiskDevices(cluster).map(id => `crm --force configure delete ${id}`);
