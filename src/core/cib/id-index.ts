@@ -1,5 +1,6 @@
 import { memoize } from '../base/memoize.ts';
 import { attribute, child, type XmlElement } from '../xml/element.ts';
+import { definedId } from './validate/references.ts';
 
 /** The elements of the configuration by id, to resolve `id-ref`. */
 export type IdIndex = Pick<ReadonlyMap<string, XmlElement>, 'get'>;
@@ -10,7 +11,7 @@ export const idIndexOf = (cib: XmlElement): IdIndex => ({ get: id => buildIndex(
 const buildIndex = memoize((cib: XmlElement): ReadonlyMap<string, XmlElement> => {
   const index = new Map<string, XmlElement>();
   const collect = (element: XmlElement) => {
-    const id = attribute(element, 'id');
+    const id = definedId(element);
     if (id !== undefined && !index.has(id)) index.set(id, element);
     for (const child of element.children) collect(child);
   };

@@ -1,4 +1,4 @@
-/** Converts outdated terms of crm syntax (`ms`, `Master`, `master-max`), which schemas since 4.0 reject. */
+/** Converts outdated terms of crm syntax (`ms`, `Master`, `master-max`), which Pacemaker 3 has removed or deprecated. */
 import { lookUp } from '../base/table.ts';
 import { attribute, attributePairs, element, withAttribute, type XmlElement } from '../xml/element.ts';
 

@@ -1,7 +1,7 @@
 /** Transient attributes of nodes. The attribute manager has them; a CIB file, a shadow CIB and a plan have them in their status. */
 import { parsePattern } from '../../core/base/pattern.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import { nodeName } from '../../core/model/names.ts';
+import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { Session } from '../shell/session.ts';
 import { runTool } from './tool.ts';
@@ -33,15 +33,17 @@ async function addNodeState(session: Session, name: string): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
   if (findNodeState(cib, name) !== undefined) return true;
-  const node = sectionOf(cib, 'nodes')?.children.find(entry => attribute(entry, 'uname') === name);
+  const node = sectionOf(cib, 'nodes')?.children.find(entry =>
+    isSameNodeName(attribute(entry, 'uname') ?? '', name),
+  );
   if (node === undefined) return session.error(`node ${name} does not exist`);
-  const input = element('node_state', { id: idOf(node), uname: name });
+  const input = element('node_state', { id: idOf(node), uname: attribute(node, 'uname') });
   const reply = await session.request({ kind: 'cib', operation: 'create', section: 'status', input });
   return reply.ok || session.error(reply.message);
 }
 
 const findNodeState = (cib: XmlElement, name: string): XmlElement | undefined =>
-  child(cib, 'status')?.children.find(entry => attribute(entry, 'uname') === name);
+  child(cib, 'status')?.children.find(entry => isSameNodeName(attribute(entry, 'uname') ?? '', name));
 
 /** Deletes the attributes whose names match a regular expression. Returns the reason of a failure. */
 export async function deleteTransientAttributes(

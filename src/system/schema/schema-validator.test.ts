@@ -63,10 +63,10 @@ const INVALID: readonly (readonly [description: string, parts: Parameters<typeof
       /^3 o: /,
     ],
     [
-      'the old role name Master in 4.0',
+      'the role Promoted in 3.6',
       {
-        schema: 'pacemaker-4.0',
-        constraints: '<rsc_location id="l" rsc="a" node="n" score="1" role="Master"/>',
+        schema: 'pacemaker-3.6',
+        constraints: '<rsc_location id="l" rsc="a" node="n" score="1" role="Promoted"/>',
       },
       /^4 l: /,
     ],

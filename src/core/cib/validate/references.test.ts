@@ -42,10 +42,11 @@ const TABLE: readonly (readonly [title: string, inside: string, problems: readon
     [],
   ],
   [
-    'id-ref to an element with another name is an error',
+    'id-ref can refer to an element with another name, as in Pacemaker',
     '<nvpair id="o"/><primitive id="p"><operations id-ref="o"/></primitive>',
-    ['2 p: id-ref of operations refers to a nvpair, "o"'],
+    [],
   ],
+  ['a user can have the name of a resource', '<primitive id="web"/><acl_target id="web"/>', []],
 ];
 
 for (const [title, inside, problems] of TABLE) {

@@ -8,8 +8,8 @@ const REFERENCE_ELEMENTS: ReadonlySet<string> = new Set(['resource_ref', 'obj_re
 /** References in a tag can also be names of nodes or of deleted elements, so they are not checked. */
 const OPTIONAL_REFERENCE = 'obj_ref';
 
-/** Elements whose `id` is defined by the cluster layer. It can be the same as the id of a resource. */
-const ELEMENTS_WITH_FOREIGN_ID: ReadonlySet<string> = new Set(['node']);
+/** Elements whose `id` is defined by the cluster layer, or is the name of a user. It can be the same as the id of a resource. */
+const ELEMENTS_WITH_FOREIGN_ID: ReadonlySet<string> = new Set(['node', 'acl_target']);
 
 /** Attributes that refer to another element, by element name. */
 const REFERENCE_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
@@ -22,8 +22,8 @@ const REFERENCE_ATTRIBUTES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Checks the rules that a schema cannot express: ids are unique in the configuration, references refer to existing
- * elements, and `id-ref` refers to an element of the same name.
+ * Checks the rules that a schema cannot express: ids are unique in the configuration, and references refer to
+ * existing elements.
  */
 export function checkReferences(cib: XmlElement): readonly Problem[] {
   const configuration = child(cib, 'configuration');
@@ -44,7 +44,8 @@ function collectIds(element: XmlElement, byId: Map<string, XmlElement>, problems
   for (const child of element.children) collectIds(child, byId, problems);
 }
 
-const definedId = (element: XmlElement): string | undefined =>
+/** Nothing for an element whose `id` is a reference or a name. */
+export const definedId = (element: XmlElement): string | undefined =>
   element.name === COMMENT ||
   REFERENCE_ELEMENTS.has(element.name) ||
   ELEMENTS_WITH_FOREIGN_ID.has(element.name)
@@ -60,16 +61,10 @@ function checkReferencesIn(
   const nearestId = definedId(element) ?? ancestorId;
   for (const [name, value] of attributePairs(element)) {
     if (!isReference(element.name, name)) continue;
-    const target = byId.get(value);
-    if (target === undefined) {
+    if (!byId.has(value))
       problems.push(
         createProblem(element, nearestId, `IDREF attribute ${name} references an unknown ID "${value}"`),
       );
-    } else if (name === 'id-ref' && target.name !== element.name) {
-      problems.push(
-        createProblem(element, nearestId, `id-ref of ${element.name} refers to a ${target.name}, "${value}"`),
-      );
-    }
   }
   for (const child of element.children) checkReferencesIn(child, byId, problems, nearestId);
 }

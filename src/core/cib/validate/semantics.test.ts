@@ -59,3 +59,23 @@ test('a constraint on an element that is not a resource or tag is reported', () 
   const sets = '<rsc_order id="x"><resource_set id="y"><resource_ref id="o"/></resource_set></rsc_order>';
   assert.equal(remarks({ options: OFF, constraints: sets }).length, 1);
 });
+
+test('an id-ref to another kind of element and an unreadable interval are reported', () => {
+  const resources = `<primitive id="a" ${DUMMY}><meta_attributes id-ref="o"/><operations><op id="m" name="monitor" interval="ten"/></operations></primitive>`;
+  assert.match(
+    remarks({ options: OFF, resources }).join('\n'),
+    /interval="ten" is not a duration.*\n.*refers to a nvpair/,
+  );
+});
+
+test('a user with the name of a resource does not hide that resource', () => {
+  const options = `${OFF}<acl_target id="a"/>`;
+  assert.deepEqual(
+    remarks({
+      options,
+      resources: `<primitive id="a" class="lsb" type="x"/>`,
+      constraints: '<rsc_location id="l" rsc="a"/>',
+    }),
+    [],
+  );
+});

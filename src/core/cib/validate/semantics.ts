@@ -25,6 +25,7 @@ export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkTargetRoles(cib),
   ...checkConstraints(cib),
   ...checkValues(cib),
+  ...checkIdReferences(cib),
 ];
 
 const createFinding = (element: XmlElement, message: string): Finding => {
@@ -59,6 +60,16 @@ const checkValues = (cib: XmlElement): readonly Finding[] =>
       level: 'warning',
     })),
   );
+
+function checkIdReferences(cib: XmlElement): readonly Finding[] {
+  const ids = idIndexOf(cib);
+  return [...walk(sectionOf(cib, 'configuration') ?? cib)].flatMap(element => {
+    const reference = attribute(element, 'id-ref');
+    const target = reference === undefined ? undefined : ids.get(reference);
+    if (target === undefined || target.name === element.name) return [];
+    return createFinding(element, `id-ref of ${element.name} refers to a ${target.name}, "${reference}"`);
+  });
+}
 
 const RESOURCE_ELEMENTS: ReadonlySet<string> = new Set(['primitive', 'group', 'clone', 'master', 'bundle']);
 
