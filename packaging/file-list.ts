@@ -106,6 +106,7 @@ const PACEMAKER_DAEMON = /^pacemaker-(?:attrd|based|controld|execd|fenced|schedu
 /** The bundles, and the commands that start them. */
 function listPrograms(commands: readonly string[], daemonFolders: readonly string[]): readonly PackageFile[] {
   const isInstalled = ({ source }: CopiedFile): boolean =>
+    !source.startsWith(join(ROOT, 'dist/bin/')) &&
     !DEMO_PROGRAMS.some(program => source.includes(`/${program}.cjs`));
   return [
     ...copyFolder('dist').filter(isInstalled),

@@ -20,10 +20,13 @@
 enum { EXIT_NOT_INSTALLED = 72, EXIT_DISCONNECTED = 102, EXIT_TIMEOUT = 124 };
 enum { TIMEOUT_SECONDS = 600 };
 
-/* Each of them selects another CIB than that of this host's pacemakerd. */
-static const char *const CIB_VARIABLES[] = {"CIB_file", "CIB_shadow", "CIB_port", "PCMK_node_folder", NULL};
+/* Each of them selects another CIB, user or schema than that of this host's pacemakerd. */
+static const char *const CIB_VARIABLES[] = {
+    "CIB_file", "CIB_shadow", "CIB_port", "CIB_user", "PCMK_node_folder", "PCMK_schema_directory", NULL};
 /* pacemaker-execd sets them for agents. */
-static const char *const AGENT_VARIABLES[] = {"OCF_RESKEY_CRM_meta_on_node", "OCF_RESOURCE_INSTANCE", NULL};
+static const char *const AGENT_VARIABLES[] = {
+    "OCF_RESKEY_CRM_meta_on_node", "OCF_RESKEY_CRM_meta_container_attribute_target",
+    "OCF_RESKEY_CRM_meta_physical_host", "OCF_RESOURCE_INSTANCE", "OCF_ROOT", NULL};
 
 static const char *command;
 

@@ -6,6 +6,7 @@
  * - `dist/program/NAME.cjs`: the program
  * - `dist/program/NAME.cjs.code`: the compiled code
  * - `dist/bundled-packages.json`: the folders of the npm packages in the bundles, for their licences
+ * - `dist/bin/NAME`: a script in the place of the link `bin/NAME`, for the package of npm
  * - `dist/output/NAME.ARGUMENT`: the output of a call that always prints the same
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -198,6 +199,15 @@ function saveConstantOutput(): void {
   }
 }
 
+function writeCommandScripts(): void {
+  mkdirSync(join(DIST, 'bin'));
+  for (const name of readdirSync(join(ROOT, 'bin')).filter(name => name !== 'launch')) {
+    const script = `#!/bin/sh\nexec "\${0%/*}/../../bin/launch" ${name} "$@"\n`;
+    writeFileSync(join(DIST, 'bin', name), script, { mode: 0o755 });
+  }
+}
+
+writeCommandScripts();
 saveCompiledCode();
 compileRecoveryCode();
 saveConstantOutput();

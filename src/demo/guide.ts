@@ -1,6 +1,6 @@
 import { relative } from 'node:path';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
-import { findProjectFolder } from '../system/project-folder.ts';
+import { findCommandFolder } from '../system/project-folder.ts';
 import type { Endpoint, Layout } from './layout.ts';
 
 /** Instructions for using the running demo from another terminal. */
@@ -15,7 +15,7 @@ export function formatGuide({
   readonly page: string | undefined;
 }): string {
   const folder = relative(process.cwd(), layout.folder) || '.';
-  const bin = relative(process.cwd(), findProjectFolder()) || '.';
+  const bin = relative(process.cwd(), findCommandFolder());
   const examples = listExamples(layout, endpoint, folder);
   const width = Math.max(...examples.map(([description]) => description.length)) + 2;
   return [
@@ -24,7 +24,7 @@ export function formatGuide({
     '',
     'For the command line, open another terminal in this folder and type:',
     '',
-    `  export PATH="$PWD/${bin === '.' ? '' : `${bin}/`}bin:$PATH" ${NODE_FOLDER_VARIABLE}=${layout.folder}`,
+    `  export PATH="$PWD/${bin}:$PATH" ${NODE_FOLDER_VARIABLE}=${layout.folder}`,
     '',
     'Then try:',
     '',

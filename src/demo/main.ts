@@ -10,7 +10,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
-import { findProjectFolder } from '../system/project-folder.ts';
+import { findCommandFolder } from '../system/project-folder.ts';
 import { DemoCluster, DemoError } from './cluster.ts';
 import { formatConfiguration, WEB_PAGE } from './configuration.ts';
 import { sendControlRequest } from './control.ts';
@@ -32,7 +32,7 @@ import { findDc, listPendingConditions } from './readiness.ts';
 import { startWebPages } from './web-page.ts';
 
 const runProgram = promisify(execFile);
-const programFolder = join(findProjectFolder(), 'bin');
+const programFolder = findCommandFolder();
 
 /** Maximum time until all resources run. */
 const START_TIMEOUT_MS = 60_000;

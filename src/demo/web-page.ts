@@ -13,15 +13,20 @@ import { type Layout, nodeFolder } from './layout.ts';
 const POLL_MS = 50;
 const START_TIMEOUT_MS = 120_000;
 
+/** Returns the folder of the page. The package of npm has no source, but a page that is already built. */
+async function buildPage(layout: Layout): Promise<string> {
+  const script = join(findProjectFolder(), 'scripts/build-page.ts');
+  if (!existsSync(script)) return join(findProjectFolder(), 'dist/page');
+  const folder = join(layout.folder, 'page');
+  await promisify(execFile)(process.execPath, [script, folder]);
+  return folder;
+}
+
 /** Returns the address of the first node's page, with its key. */
 export async function startWebPages(cluster: DemoCluster, layout: Layout, port: number): Promise<string> {
-  const pageFolder = join(layout.folder, 'page');
+  const pageFolder = await buildPage(layout);
   const secret = randomBytes(32);
   const paths = layout.nodes.map(node => pathsOf(nodeFolder(layout, node)));
-  await promisify(execFile)(process.execPath, [
-    join(findProjectFolder(), 'scripts/build-page.ts'),
-    pageFolder,
-  ]);
   for (const { webSecretFile } of paths) writeFileSync(webSecretFile, secret, { mode: 0o600 });
   for (const [index, machine] of cluster.machines.entries())
     machine.enable('pacemaker-web', [

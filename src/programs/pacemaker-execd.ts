@@ -7,7 +7,7 @@ import { defaultAgentFolders } from '../host/agents/resolve.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { PacemakerExecd } from '../host/pacemaker-execd.ts';
 import { startService } from '../host/service/daemon-service.ts';
-import { findProjectFolder } from '../system/project-folder.ts';
+import { findCommandFolder, findProjectFolder } from '../system/project-folder.ts';
 import { defineCommand } from '../tools/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
 
@@ -49,7 +49,7 @@ async function runExecutor(folder: string | undefined): Promise<never> {
   const { ocfRoot } = folders;
   const stateFolder = configuration.paths.agentStateFolder;
   const settings = {
-    commandFolder: join(projectFolder, 'bin'),
+    commandFolder: findCommandFolder(),
     stateFolder,
     usesHostLog: system !== undefined,
     spawner: new PosixSpawner(),

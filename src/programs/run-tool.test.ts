@@ -41,3 +41,12 @@ test('of crm_resource, only short commands run in pacemakerd', async () => {
   for (const option of ['--force-start', '--why', '--restart', '--wait'])
     assert.equal(run('crm_resource', '--locate', option, '-r', 'web').result, undefined);
 });
+
+test('a tool does not run in pacemakerd for another user', () => {
+  assert.equal(run('cibadmin', '--user', 'alice', '-Q').result, undefined);
+});
+
+test('pacemakerd lists the providers of agents', async () => {
+  const result = await run('crm_resource', '--list-ocf-alternatives', 'Stateful').result;
+  assert.ok(result?.output.some(({ text }) => text === 'pacemaker\n'));
+});

@@ -15,16 +15,22 @@ import { type COMMON_OPTIONS, executeTool, type Tool } from '../tools/tool.ts';
 
 type Run = (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
 
-/** Options with which a tool uses files or the standard input of its caller. */
-const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe']);
+/** Options with which a tool uses files or the standard input of its caller, or connects as another user. */
+const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'xml-pipe', 'user']);
 
-type Condition = (options: readonly string[]) => boolean;
+type Condition = (options: readonly string[], environment: Command['environment']) => boolean;
 
 /** Other commands of `crm_resource` can run agents or the scheduler, or wait for the cluster. */
 const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set(['fail', 'locate', 'resource', 'node', 'quiet']);
 
 const isShortResourceCommand: Condition = options =>
   options.includes('resource') && options.every(option => SHORT_RESOURCE_OPTIONS.has(option));
+
+/** crmsh requests the providers of each agent by a command of its own: 300 commands to list the agents of one provider. */
+const isProviderQuery: Condition = ([option = '', ...others], { OCF_ROOT = '/usr/lib/ocf' }) =>
+  ['list-ocf-providers', 'list-ocf-alternatives'].includes(option) &&
+  others.length === 0 &&
+  OCF_ROOT === '/usr/lib/ocf';
 
 const createRun =
   <Options extends typeof COMMON_OPTIONS & OptionDefinitions>(
@@ -33,7 +39,11 @@ const createRun =
   ): Run =>
   ({ args, environment }, client) => {
     const options = parseOptions(tool, args);
-    if (options === undefined || options.some(option => CALLER_OPTIONS.has(option)) || !accepts(options))
+    if (
+      options === undefined ||
+      options.some(option => CALLER_OPTIONS.has(option)) ||
+      !accepts(options, environment)
+    )
       return undefined;
     const output: CommandOutput[] = [];
     const invocation = {
@@ -72,7 +82,10 @@ const RUNS: ReadonlyMap<string, Run> = new Map([
   ['crm_failcount', createRun(crmFailcount)],
   ['crm_master', createRun(crmMaster)],
   ['crm_node', createRun(crmNode)],
-  ['crm_resource', createRun(crmResource, isShortResourceCommand)],
+  [
+    'crm_resource',
+    createRun(crmResource, (...call) => isShortResourceCommand(...call) || isProviderQuery(...call)),
+  ],
   ['crm_standby', createRun(crmStandby)],
 ]);
 

@@ -12,3 +12,9 @@ export function findProjectFolder(): string {
   }
   return folder;
 }
+
+/** The folder with all commands. npm packs no links, so its package has scripts in `dist/bin` instead of the links in `bin`. */
+export function findCommandFolder(): string {
+  const project = findProjectFolder();
+  return join(project, existsSync(join(project, 'bin', 'crm')) ? 'bin' : 'dist/bin');
+}

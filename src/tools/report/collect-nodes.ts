@@ -5,7 +5,7 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
-import { findProjectFolder } from '../../system/project-folder.ts';
+import { findCommandFolder } from '../../system/project-folder.ts';
 import { type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
@@ -103,6 +103,6 @@ function runOnNode(
   }
   const variable =
     folder === undefined ? '' : `export ${NODE_FOLDER_VARIABLE}=${quoteForShell(resolve(folder))}\n`;
-  const search = `PATH=${quoteForShell(join(findProjectFolder(), 'bin'))}:$PATH\n`;
+  const search = `PATH=${quoteForShell(findCommandFolder())}:$PATH\n`;
   return runCommand({ script: `${search}${variable}${script}`, timeoutSeconds });
 }

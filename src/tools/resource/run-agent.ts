@@ -1,12 +1,11 @@
 /** Runs an agent on this host like the executor, but without the cluster. */
 
-import { join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import type { AgentReference, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import type { Spawner } from '../../host/agents/agent-process.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
-import { findProjectFolder } from '../../system/project-folder.ts';
+import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
 import { findNodeFolders } from '../node-folders.ts';
 
 export interface AgentCall {
@@ -42,7 +41,7 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
     };
     const agents = new AgentRunner({
       folders: defaultAgentFolders(root, environment),
-      commandFolder: join(root, 'bin'),
+      commandFolder: findCommandFolder(),
       stateFolder: environment.HA_RSCTMP ?? pathsOf(folder).agentStateFolder,
       secretFolder: findLocalStores(environment)[0].folder,
       // A service that the agent starts belongs to the node.

@@ -10,7 +10,7 @@ import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
 import { hostTime } from '../../../system/clock.ts';
-import { findProjectFolder } from '../../../system/project-folder.ts';
+import { findCommandFolder } from '../../../system/project-folder.ts';
 import { type HostResult, quoteForShell } from '../../../system/ssh/host-command.ts';
 import { getConfiguredId, getPrimitives } from '../../../tools/resource/context.ts';
 import { getName } from '../../agents/installed.ts';
@@ -132,7 +132,7 @@ const formatOutput = ({ output, errors }: HostResult): string => `${output}${err
 
 /** The draft is the standard input, so that no password appears in a list of processes. */
 function runAction({ session, cib, host }: Trial, primitive: Primitive, action: Action): Promise<HostResult> {
-  const program = host.host === undefined ? join(findProjectFolder(), 'bin/crm_resource') : 'crm_resource';
+  const program = host.host === undefined ? join(findCommandFolder(), 'crm_resource') : 'crm_resource';
   const timeout = getTimeout(
     primitive,
     primitive.operations.find(operation => getName(operation) === action),
