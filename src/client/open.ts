@@ -6,6 +6,7 @@ import type { User } from '../core/messages/client.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
 import type { Connection } from './connection.ts';
 import { FileConnection, readCibFile, type WriteContextLoader } from './file-connection.ts';
+import { findOtherUser, lookUpUser } from './other-user.ts';
 import { connectSocket } from './socket-connection.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -52,13 +53,26 @@ const NO_REMOTE_ACCESS: OpenResult = {
 export async function openConnection(options: OpenOptions): Promise<OpenResult> {
   const { environment, loadWriteContext } = options;
   const path = cibFilePath(environment);
-  if (path === undefined) return environment.CIB_port ? NO_REMOTE_ACCESS : connectToCluster(options);
+  if (path === undefined) return environment.CIB_port ? NO_REMOTE_ACCESS : connectAsCibUser(options);
   const reading = readCibFile(path);
   if (!reading.ok) return { ...reading, target: 'file' };
   const { CIB_user: name } = environment;
-  const user = name === undefined ? {} : { user: { name } };
+  const user = name ? { user: { name, groups: lookUpUser(name).groups } } : {};
   const connection = new FileConnection(reading.cib, { path, loadWriteContext, ...user });
   return { ok: true, connection, target: 'file' };
+}
+
+async function connectAsCibUser(options: OpenOptions): Promise<OpenResult> {
+  const user = findOtherUser(options.environment.CIB_user);
+  if (user === undefined) return connectToCluster(options);
+  const opened = await connectToCluster({ ...options, user });
+  if (!opened.ok) return opened;
+  // pacemakerd closes the connection of an account that may not name another user.
+  const reply = await opened.connection.request({ kind: 'controller', operation: 'who-am-i' });
+  if (reply.ok || reply.refusal !== 'not-connected') return opened;
+  opened.connection.close();
+  const message = `only root and hacluster can act as the user ${user.user}`;
+  return { ok: false, error: 'EACCES', target: 'cluster', message };
 }
 
 /** Connects to the first reachable node on this host. Ignores `CIB_file` and `CIB_shadow`. */

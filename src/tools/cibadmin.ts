@@ -1,3 +1,4 @@
+import { lookUpUser } from '../client/other-user.ts';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
 import { type AccessStyle, formatAccess, mapAccess } from '../core/cib/access/format-access.ts';
 import type { CibOperation } from '../core/cib/call.ts';
@@ -8,14 +9,23 @@ import { isSectionName } from '../core/cib/sections.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { FEATURE_SET, formatBuildInfo } from '../core/model/version.ts';
-import { attribute, COMMENT, idOf, type XmlElement } from '../core/xml/element.ts';
+import { attribute, COMMENT, element, idOf, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { select, type TreePath } from '../core/xml/select.ts';
 import { systemTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
 import { ConnectionError, formatProblem, type Session, withCib } from './session.ts';
-import { COMMON_OPTIONS, type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
+import {
+  COMMON_OPTIONS,
+  type Invocation,
+  main,
+  OUTPUT_GROUP,
+  type Report,
+  type Tool,
+  ToolError,
+} from './tool.ts';
 import { formatParseError, readInput } from './xml-input.ts';
+import { resolveAttributes } from './xpath-attributes.ts';
 
 function commandOption(short: string, help: string) {
   return { short, takes: 'nothing', group: 'commands', help } as const;
@@ -23,8 +33,10 @@ function commandOption(short: string, help: string) {
 
 const definition = defineCommand({
   name: 'cibadmin',
+  checksOperands: true,
   summary: 'cibadmin - query and edit the Pacemaker configuration',
   groups: {
+    ...OUTPUT_GROUP,
     commands: { title: 'Commands', helpTopic: 'command help' },
     data: { title: 'Data', helpTopic: 'data help' },
     additional: { title: 'Additional Options', helpTopic: 'additional options' },
@@ -161,7 +173,6 @@ const COMMANDS_WITH_INPUT: ReadonlySet<string> = new Set(['create', 'modify', 'p
 
 export const tool: Tool<typeof definition.options> = {
   definition,
-  formats: ['text'],
   perform: ({ values, givenOptions, operands }, report, invocation) => {
     if (operands.length > 0) throw new ToolError('usage', `non-option ARGV-elements: ${operands.join(' ')}`);
     const command = findLastOption(givenOptions, COMMANDS);
@@ -237,7 +248,8 @@ async function printAccess(
   values: Values,
   style: AccessStyle,
 ): Promise<ExitCode> {
-  const user = { name: values.user ?? '' };
+  const { user: name, groups } = lookUpUser(values.user ?? '');
+  const user = { name, groups };
   const cib = await session.queryCib();
   const accessByElement = hasAclTargets(cib) ? mapAccess(cib, user, systemTime()) : undefined;
   if (accessByElement === undefined) {
@@ -249,7 +261,9 @@ async function printAccess(
   }
   const selection = performCall(cib, createRequest(values, 'query'), { validate: () => [] });
   if (!selection.ok) return printRefusal(report, selection);
-  report.text(formatAccess(selection.output ?? cib, accessByElement, { style, user }));
+  const text = formatAccess(selection.output ?? cib, accessByElement, { style, user });
+  report.text(text);
+  report.xml(element('output', {}, [], text));
   return 'ok';
 }
 
@@ -258,8 +272,14 @@ function printEmpty(report: Report, schema: string | true | undefined): ExitCode
   return printDocument(report, cib);
 }
 
+/** The first output schema that describes `cibadmin`. It has the document as a text. */
+const SCHEMA_WITH_CIBADMIN = 41;
+
 function printDocument(report: Report, document: XmlElement): ExitCode {
-  report.text(formatXml(document, { pretty: true }));
+  const text = formatXml(document, { pretty: true });
+  report.text(text);
+  if (report.format !== 'xml') return 'ok';
+  report.xml((report.hostSchema ?? 0) < SCHEMA_WITH_CIBADMIN ? document : element('output', {}, [], text));
   return 'ok';
 }
 
@@ -268,13 +288,10 @@ function printDigest(report: Report, values: Values, type: 'md5-sum' | 'md5-sum-
   if (input === undefined) {
     throw new ToolError('usage', 'Please supply XML to process with -X, -x or -p', { bare: true });
   }
-  if (type === 'md5-sum') {
-    report.error('Digest: ', { bare: true });
-    report.line(digestOnDisk(input));
-  } else {
-    report.error(`Versioned (${FEATURE_SET}) digest: `, { bare: true });
-    report.line(digestOnWire(input));
-  }
+  const digest = type === 'md5-sum' ? digestOnDisk(input) : digestOnWire(input);
+  report.note(type === 'md5-sum' ? 'Digest: ' : `Versioned (${FEATURE_SET}) digest: `);
+  report.line(digest);
+  report.xml(element('md5-sum', { digest }));
   return 'ok';
 }
 
@@ -297,7 +314,9 @@ async function performRequest(
   if (operation === 'query' && values['node-path'] && xpath !== undefined) {
     return printPaths(report, await session.queryCib(), xpath);
   }
-  const reply = await session.request(createRequest(values, operation));
+  const request = await resolveAttributes(session, createRequest(values, operation));
+  if (request === undefined) return 'ok';
+  const reply = await session.request(request);
   if (!reply.ok) return printRefusal(report, reply);
   if (reply.output !== undefined) printDocument(report, reply.output);
   return 'ok';
@@ -339,18 +358,21 @@ function printPaths(report: Report, cib: XmlElement, xpath: string): ExitCode {
     report.error('Call failed: No such device or address', { bare: true });
     return 'no-such-object';
   }
-  for (const { path } of selection.matches) report.line(formatPath(cib, path));
+  const paths = selection.matches.map(({ path }) => formatPath(cib, path));
+  const results = paths.map(id => element('xpath-query-path', { id }));
+  if (report.format === 'xml') return printDocument(report, element('xpath-query', {}, results));
+  for (const path of paths) report.line(path);
   return 'ok';
 }
 
 function formatPath(cib: XmlElement, path: TreePath): string {
   let text = `/${cib.name}`;
-  let element = cib;
+  let step = cib;
   for (const index of path) {
-    element = element.children[index] as XmlElement;
-    const id = idOf(element);
+    step = step.children[index] as XmlElement;
+    const id = idOf(step);
     const idTest = id === undefined ? '' : `[@id='${id}']`;
-    text += element.name === COMMENT ? '/comment()' : `/${element.name}${idTest}`;
+    text += step.name === COMMENT ? '/comment()' : `/${step.name}${idTest}`;
   }
   return text;
 }

@@ -77,7 +77,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
 
 export const tool: Tool<typeof definition.options> = {
   definition,
-  formats: ['text'],
+  lacksOutputOptions: true,
   perform: async ({ values, operands }, report, invocation) => {
     const [name = '', resource = '', parameter = '', value] = operands;
     const command = lookUp(COMMANDS, name);

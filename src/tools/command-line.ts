@@ -31,6 +31,8 @@ export interface CommandDefinition<Options extends OptionDefinitions = OptionDef
   readonly name: string;
   readonly summary: string;
   readonly operands?: string;
+  /** The tool uses or refuses operands itself, although its usage line shows none. */
+  readonly checksOperands?: true;
   readonly groups: Readonly<Record<string, GroupDefinition>>;
   /** Options by long name. */
   readonly options: Options;
@@ -59,11 +61,18 @@ export type OptionValues<Options extends OptionDefinitions> = {
   readonly [Name in keyof Options]: ValueOf<Options[Name]['takes']>;
 };
 
+interface WordAfterValue {
+  readonly word: string;
+  readonly option: string;
+}
+
 export interface CommandLine<Options extends OptionDefinitions> {
   readonly values: OptionValues<Options>;
   /** Long names of the options on the command line, in their order. */
   readonly givenOptions: readonly (keyof Options & string)[];
   readonly operands: readonly string[];
+  /** The first operand that directly follows the value of an option. */
+  readonly wordAfterValue?: WordAfterValue;
   /** Requested help text: `main` (`--help`), `all` (`--help-all`) or the key of a group (`--help-GROUP`). */
   readonly help?: string;
 }
@@ -115,6 +124,7 @@ class CommandLineParser<Options extends OptionDefinitions> {
   /** Index of the next argument. */
   #next = 0;
   #help: string | undefined;
+  #wordAfterValue: WordAfterValue | undefined;
 
   constructor(command: CommandDefinition<Options>, args: readonly string[]) {
     this.#command = command;
@@ -132,14 +142,22 @@ class CommandLineParser<Options extends OptionDefinitions> {
       }
       if (arg.startsWith('--')) this.#parseLongOption(arg);
       else if (arg.startsWith('-') && arg.length > 1) this.#parseShortOptions(arg);
-      else this.#operands.push(arg);
+      else this.#addOperand(arg);
     }
     return {
       values: this.#values as OptionValues<Options>,
       givenOptions: this.#givenOptions as (keyof Options & string)[],
       operands: this.#operands,
+      ...(this.#wordAfterValue === undefined ? {} : { wordAfterValue: this.#wordAfterValue }),
       ...(this.#help === undefined ? {} : { help: this.#help }),
     };
+  }
+
+  #addOperand(word: string): void {
+    const option = this.#givenOptions.at(-1);
+    const hasValue = option !== undefined && !['nothing', 'count'].includes(this.#takes(option));
+    if (hasValue && word !== '') this.#wordAfterValue ??= { word, option };
+    this.#operands.push(word);
   }
 
   #parseLongOption(arg: string): void {

@@ -79,7 +79,7 @@ const definition = defineCommand({
       takes: 'value',
       valueName: 'PATTERN',
       group: 'selections',
-      help: 'Use all attributes whose names match this regular expression (with -G; with -v or -D only for lifetime reboot)',
+      help: 'Use all attributes whose names match this regular expression (with -G; with -v or -D only for attributes of nodes)',
     },
     promotion: {
       short: 'p',
@@ -208,8 +208,9 @@ export const tool: Tool<typeof definition.options> = {
 
 /** The name of the promotion score of the resource that `--promotion` names, or for which an agent calls the tool. */
 function getPromotionName({ promotion }: Values, { environment }: Invocation): string {
-  const resource = typeof promotion === 'string' ? promotion : environment.OCF_RESOURCE_INSTANCE;
-  if (resource !== undefined) return `master-${resource}`;
+  const resource =
+    typeof promotion === 'string' && promotion !== '' ? promotion : environment.OCF_RESOURCE_INSTANCE;
+  if (resource) return `master-${resource}`;
   throw new ToolError(
     'usage',
     '-p/--promotion must be called from an OCF resource agent or with a resource ID specified',
@@ -220,7 +221,7 @@ function getPromotionName({ promotion }: Values, { environment }: Invocation): s
 function getAttributeName(values: Values): string | undefined {
   const { pattern, name, update } = values;
   const isChange = update !== undefined || values.delete;
-  if (pattern !== undefined && isChange && getScope(values) !== 'status') {
+  if (pattern !== undefined && isChange && !['status', 'nodes'].includes(getScope(values))) {
     throw new ToolError(
       'usage',
       'Error: pattern can only be used with query, or with till-reboot update or delete',
@@ -253,7 +254,7 @@ async function getLocation(
   invocation: Invocation,
 ): Promise<AttributeLocation> {
   if (scope !== 'nodes' && scope !== 'status') return { scope };
-  const name = values.node ?? (await session.findLocalNode(invocation));
+  const name = await session.findAttributeNode(values.node, invocation);
   const node = findNode(cib, name);
   if (node === undefined) throw new ToolError('no-such-object', `Could not map name=${name} to a UUID`);
   return { scope, node, utilization: values.utilization };

@@ -7,6 +7,7 @@ import {
   describeStandardCode,
   type ResultCode,
 } from '../core/model/result-codes.ts';
+import { OUTPUT_SCHEMAS } from '../core/report/schema-versions.ts';
 import { element } from '../core/xml/element.ts';
 import { defineCommand, findLastOption, UsageError } from './command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from './tool.ts';
@@ -40,6 +41,9 @@ const CODES: Readonly<
   legacy: { all: ALL_LEGACY_CODES, describe: describeLegacyCode },
 };
 
+/** Only a host with the schemas of Pacemaker 3.0.2 lists the codes that are new there. */
+const NEWEST_CODES = /^(?:CRM_EX_NO_DC|pcmk_rc_(?:no_dc|ipc_more|cs_internal|digest_mismatch))$/;
+
 function parseCode(text: string): number {
   const code = parseInteger(text);
   if (code === undefined) throw new UsageError(`Invalid code: ${text}`);
@@ -51,7 +55,10 @@ export const tool: Tool<typeof definition.options> = {
   perform: ({ values, givenOptions, operands }, report) => {
     const { all, describe } = CODES[findLastOption(givenOptions, ['exit', 'rc']) ?? 'legacy'];
     const isList = values.list || operands.length === 0;
-    const codes = isList ? all : operands.map(operand => describe(parseCode(operand)));
+    const listed = report.hasSchema(OUTPUT_SCHEMAS['pacemaker-3.0.2'])
+      ? all
+      : all.filter(({ name = '' }) => !NEWEST_CODES.test(name));
+    const codes = isList ? listed : operands.map(operand => describe(parseCode(operand)));
     for (const code of codes) {
       report.line(
         isList || values.verbose > 0 ? formatRow(code, values.name) : formatPhrase(code, values.name),

@@ -78,7 +78,7 @@ export const tool: Tool<typeof definition.options> = {
       throw new ToolError('usage', 'error: must specify a command', { bare: true });
     }
     return withCib('crm_failcount', invocation, async session => {
-      const node = values.node ?? (await session.findLocalNode(invocation));
+      const node = await session.findAttributeNode(values.node, invocation);
       const selection = {
         resource,
         node,

@@ -73,7 +73,7 @@ type Options = typeof definition.options;
 
 export const tool: Tool<Options> = {
   definition,
-  formats: ['text'],
+  lacksOutputOptions: true,
   perform: (commandLine, _report, invocation) => {
     const resource = commandLine.values.resource ?? invocation.environment.OCF_RESOURCE_INSTANCE ?? '';
     if (resource === '') throw new ToolError('error', 'error: No resource specified', { bare: true });

@@ -5,6 +5,7 @@ import { parseInterval } from '../core/model/interval.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { reduceFencingHistory } from '../core/report/fencing-history.ts';
 import type { PageOptions } from '../core/report/outline-html.ts';
+import { restrictToSchema } from '../core/report/schema-versions.ts';
 import { simpleStatus } from '../core/report/simple-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
@@ -32,6 +33,8 @@ export const tool: Tool<typeof definition.options> = {
     const settings = getSettings(commandLine, isXml ? 'xml' : 'text');
     const interval = parseUpdateInterval(values.interval);
     const pageOptions = getPageOptions(values, report, interval);
+    // A web server reads the page, but agents such as ClusterMon run with a stricter umask.
+    if (pageOptions !== undefined) process.umask(0o022);
     const agent = createExternalAgent(values, invocation);
     if (values.daemonize) {
       const path = values['as-html'] ?? values['output-to'];
@@ -119,7 +122,7 @@ async function printStatus(
   const options = getStatusOptions(await readSnapshot(values['xml-file'], report, invocation), settings);
   if (values['as-xml']) {
     const document = element('crm_mon', { version: PACEMAKER_VERSION }, statusElements(options));
-    report.raw(formatXml(document, { pretty: true }));
+    report.raw(formatXml(restrictToSchema(document, report.hostSchema ?? Infinity), { pretty: true }));
   } else if (pageOptions !== undefined) {
     const text = formatStatusPage(options, pageOptions);
     if (values['as-html'] !== undefined) createFileScreen(values['as-html']).draw(text);

@@ -17,7 +17,7 @@ const failure = (message: string): ToolError => new ToolError('error', `ERROR: $
 
 export const tool: Tool<typeof definition.options> = {
   definition,
-  formats: ['text'],
+  lacksOutputOptions: true,
   perform: async ({ values, operands }, report, invocation) => {
     if (values.features) {
       report.text(formatBuildInfo());
@@ -33,6 +33,9 @@ export const tool: Tool<typeof definition.options> = {
       ...(values.user === undefined ? {} : { user: values.user }),
     });
     if (nodes.length === 0) throw failure('Cannot determine nodes; specify --nodes or --single-node');
+    const [extra] = operands.slice(values.dest === undefined ? 1 : 0);
+    if (extra !== undefined)
+      throw new ToolError('usage', `extra word "${extra}"; put a value with blanks in quotes`);
     const folder = chooseFolder(values.dest ?? operands[0], invocation, now);
     report.line(`Collecting data from ${nodes.map(({ name }) => name).join(' ')}`);
     createReportFolder(folder);

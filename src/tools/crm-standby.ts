@@ -58,7 +58,8 @@ type Lifetime = 'reboot' | 'forever';
 export const tool: Tool<typeof definition.options> = {
   definition,
   formats: ['text'],
-  perform: ({ values }, _, invocation) => {
+  perform: ({ values }, report, caller) => {
+    const invocation = { ...caller, writeOutput: (text: string) => report.raw(text) };
     const { lifetime } = values;
     if (lifetime !== undefined && lifetime !== 'reboot' && lifetime !== 'forever') {
       throw new ToolError('usage', `Invalid lifetime: ${lifetime}`);

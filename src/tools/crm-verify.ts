@@ -135,9 +135,14 @@ async function verifyCib(checked: CheckedCib, report: Report, values: Values): P
   const print = (text: string): void => {
     if (!quiet) report.log(text);
   };
+  // pcs shows the errors in the XML document.
+  const printError = (text: string): void => {
+    print(text);
+    if (report.format === 'xml') report.error(text, { bare: true });
+  };
   const isVerbose = verbose > 0 || report.format === 'xml';
   const problems = await findProblems(checked);
-  for (const problem of problems) print(formatProblem(problem, checked));
+  for (const problem of problems) printError(formatProblem(problem, checked));
   // Pacemaker's clients do not open an invalid CIB file.
   if (problems.length > 0 && checked.source === undefined) throw unavailableError();
   const messages =
@@ -145,7 +150,7 @@ async function verifyCib(checked: CheckedCib, report: Report, values: Values): P
       ? ['error: CIB did not pass schema validation']
       : listMessages(translateToNewestSchema(checked.cib));
   if (messages.length === 0) return 'ok';
-  if (isVerbose) for (const message of messages) print(message);
+  if (isVerbose) for (const message of messages) printError(message);
   const hasErrors = messages.some(message => message.startsWith('error: '));
   const summary = hasErrors
     ? 'Errors found during check: config not valid'

@@ -186,7 +186,7 @@ async function printControllerState(session: Session, report: Report, values: Va
   if (state === undefined) {
     throw new ToolError('timeout', 'error: Command failed: Timer expired', { bare: true });
   }
-  report.line(`Controller on ${node} in state ${state}: ok`);
+  report.line(values.quiet ? state : `Controller on ${node} in state ${state}: ok`);
   report.xml(element('crmd', { node_name: node, state, result: 'ok' }));
   return 'ok';
 }

@@ -31,3 +31,12 @@ test('an unknown type is refused with the known ones', async () => {
   assert.equal(exit, 'usage');
   assert.equal(err, "crm_attribute: Invalid --list-options value 'node'. Allowed values: cluster\n");
 });
+
+test('the lists have the older names and the options of guest nodes, which pcs and crmsh would refuse otherwise', async () => {
+  const { out } = await runTool(crmAttribute, ['--list-options=cluster', '--output-as=xml']);
+  assert.match(
+    out,
+    /<parameter name="stonith-enabled"[^>]*>\s*<deprecated>\s*<replaced-with name="fencing-enabled"\/>/,
+  );
+  assert.match((await runTool(crmResource, ['--list-options=primitive'])).out, /\* remote-node: /);
+});

@@ -14,6 +14,7 @@ import {
   UsageError,
 } from './command-line.ts';
 import { formatHelp, versionElement } from './help.ts';
+import { findOutputSchema } from './output-schema.ts';
 
 /** One call of a tool: its arguments, its environment and its output streams. */
 export interface Invocation {
@@ -53,6 +54,7 @@ export const OUTPUT_GROUP = { output: { title: 'Output Options', helpTopic: 'out
 /** Output of a tool in the selected format. Text is written at once, XML as one document when the tool ends. */
 export class Report {
   readonly format: OutputFormat;
+  readonly #environment: Invocation['environment'];
   readonly #command: string;
   readonly #writeOutput: (text: string) => void;
   readonly #writeError: (text: string) => void;
@@ -62,13 +64,25 @@ export class Report {
   constructor(options: {
     readonly format: OutputFormat;
     readonly command: string;
+    readonly environment: Invocation['environment'];
     readonly writeOutput: (text: string) => void;
     readonly writeError: (text: string) => void;
   }) {
     this.format = options.format;
     this.#command = options.command;
+    this.#environment = options.environment;
     this.#writeOutput = options.writeOutput;
     this.#writeError = options.writeError;
+  }
+
+  /** The version of the output schema that is installed on this host, if any. */
+  get hostSchema(): number | undefined {
+    return findOutputSchema(this.#environment);
+  }
+
+  /** Whether the host's schema has a version's additions. Without a schema, nothing forbids them. */
+  hasSchema(version: number): boolean {
+    return (this.hostSchema ?? version) >= version;
   }
 
   /** Prints text, without adding a newline. Other formats ignore it. */
@@ -109,7 +123,9 @@ export class Report {
 
   finish(request: string, exit: ExitCode): void {
     if (this.format !== 'xml') return;
-    this.#writeOutput(formatResult({ request, body: this.#body, exit, errors: this.#errors }));
+    this.#writeOutput(
+      formatResult({ request, body: this.#body, exit, errors: this.#errors, schema: this.hostSchema }),
+    );
   }
 }
 
@@ -147,8 +163,10 @@ type CommonOptions = typeof COMMON_OPTIONS;
 
 export interface Tool<Options extends OptionDefinitions> {
   readonly definition: CommandDefinition<Options>;
-  /** Supported formats. The first one is the default. With a single format, the tool has no options for the output. */
+  /** Supported formats. The first one is the default. */
   readonly formats?: readonly OutputFormat[];
+  /** The tool refuses `--output-as` and `--output-to`. */
+  readonly lacksOutputOptions?: true;
   readonly perform: (
     commandLine: CommandLine<Options>,
     report: Report,
@@ -177,7 +195,7 @@ export async function executeTool<Options extends CommonOptions & OptionDefiniti
   }
   const values: CommandLine<CommonOptions>['values'] = commandLine.values;
   const { 'output-as': formatName = formats[0], 'output-to': path } = values;
-  if (formats.length === 1 && (values['output-as'] ?? path) !== undefined) {
+  if (tool.lacksOutputOptions && (values['output-as'] ?? path) !== undefined) {
     writeError(`${definition.name}: Unknown option ${path === undefined ? '--output-as' : '--output-to'}\n`);
     return 'usage';
   }
@@ -191,22 +209,52 @@ export async function executeTool<Options extends CommonOptions & OptionDefiniti
   const report = new Report({
     format,
     command: definition.name,
+    environment: invocation.environment,
     writeOutput: isFile ? text => void fileContent.push(text) : writeOutput,
     writeError,
   });
   const exit = values.version
     ? printVersion(report)
     : await performAndReportErrors(tool, commandLine, report, invocation);
-  report.finish([definition.name, ...args].join(' '), exit);
+  report.finish([definition.name, ...args.map(quoteArgument)].join(' '), exit);
   // No output: a crm_mon in the background writes the file.
-  if (isFile && fileContent.length > 0) writeFileSync(path, fileContent.join(''));
-  return exit;
+  if (!isFile || fileContent.length === 0) return exit;
+  try {
+    writeFileSync(path, fileContent.join(''));
+    return exit;
+  } catch (error) {
+    writeError(`${definition.name}: ${(error as Error).message}\n`);
+    return 'cannot-create';
+  }
 }
+
+/** As in Pacemaker, only an empty argument and one of several words get quotes. */
+const quoteArgument = (word: string): string =>
+  word === '' || /\s/.test(word) ? `'${word.replaceAll("'", "'\\''")}'` : word;
 
 function printVersion(report: Report): ExitCode {
   report.text(formatVersion());
   report.xml(versionElement());
   return 'ok';
+}
+
+/**
+ * A word after a value is probably the rest of that value, which lacks its quotes: the tool must not use a part of it.
+ * Pacemaker ignores all extra words, so other ones, and those of an agent, only get a warning.
+ */
+function checkExtraWords<Options extends OptionDefinitions>(
+  { name, operands: usage, checksOperands }: CommandDefinition<Options>,
+  { operands, wordAfterValue }: CommandLine<Options>,
+  { report, invocation }: { readonly report: Report; readonly invocation: Invocation },
+): void {
+  if (usage !== undefined || checksOperands || operands.every(word => word === '')) return;
+  if (wordAfterValue !== undefined && invocation.environment.OCF_RESOURCE_INSTANCE === undefined) {
+    const { word, option } = wordAfterValue;
+    throw new UsageError(
+      `extra word "${word}" after the value of --${option}; put a value with blanks in quotes`,
+    );
+  }
+  report.log(`${name}: warning: extra words are ignored: ${operands.join(' ')}`);
 }
 
 async function performAndReportErrors<Options extends OptionDefinitions>(
@@ -216,6 +264,7 @@ async function performAndReportErrors<Options extends OptionDefinitions>(
   invocation: Invocation,
 ): Promise<ExitCode> {
   try {
+    checkExtraWords(tool.definition, commandLine, { report, invocation });
     return await tool.perform(commandLine, report, invocation);
   } catch (error) {
     if (error instanceof UsageError) report.error(error.message);

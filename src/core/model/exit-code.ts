@@ -41,6 +41,7 @@ const EXIT_CODE_TABLE = {
   'not-yet-in-effect': [111, 'CRM_EX_NOT_YET_IN_EFFECT', 'Requested item is not yet in effect'],
   indeterminate: [112, 'CRM_EX_INDETERMINATE', 'Could not determine status'],
   unsatisfied: [113, 'CRM_EX_UNSATISFIED', 'Not applicable under current conditions'],
+  'no-dc': [114, 'CRM_EX_NO_DC', 'DC is not yet elected'],
   timeout: [124, 'CRM_EX_TIMEOUT', 'Timeout occurred'],
   degraded: [190, 'CRM_EX_DEGRADED', 'Service is active but might fail soon'],
   'degraded-promoted': [191, 'CRM_EX_DEGRADED_PROMOTED', 'Service is promoted but might fail soon'],

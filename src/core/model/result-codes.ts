@@ -150,8 +150,12 @@ const SYSTEM_ERRORS = createTable([
   [133, '', 'Memory page has hardware error'],
 ]);
 
-/** The return codes of functions since Pacemaker 2.0.4, as of version 3.0.0. */
+/** The return codes of functions since Pacemaker 2.0.4, as of version 3.0.2. */
 const STANDARD_CODES = createTable([
+  [-1043, 'pcmk_rc_digest_mismatch', 'Digest does not match expected value'],
+  [-1042, 'pcmk_rc_cs_internal', 'Internal corosync error'],
+  [-1041, 'pcmk_rc_ipc_more', 'More IPC message fragments to send'],
+  [-1040, 'pcmk_rc_no_dc', 'DC is not yet elected'],
   [-1039, 'pcmk_rc_compression', 'Compression/decompression error'],
   [-1038, 'pcmk_rc_ns_resolution', 'Nameserver resolution error'],
   [-1037, 'pcmk_rc_no_transaction', 'No active transaction found'],

@@ -208,10 +208,11 @@ function resourceHistoryElement(
 ): XmlElement {
   const attributes =
     resource === undefined
-      ? { id, orphan: true }
+      ? { id, orphan: true, removed: true }
       : {
           id,
           orphan: false,
+          removed: false,
           'migration-threshold': getThreshold(resource),
           'fail-count': failures > 0 ? formatScore(score(failures)) : undefined,
           'last-failure': lastFailure > 0 ? formatTime(instant(lastFailure * 1000), timeZone) : undefined,

@@ -1,21 +1,38 @@
 /** The output of `--list-options`: options of one kind with their types, defaults and explanations. */
 import type { OptionDefinition } from '../model/options/definition.ts';
 import { OPTIONS } from '../model/options/registry.ts';
-import { PRIMITIVE_OPTIONS } from '../model/options/resource-options.ts';
+import { GUEST_OPTIONS, PRIMITIVE_OPTIONS } from '../model/options/resource-options.ts';
 import { element, type XmlElement } from '../xml/element.ts';
+
+interface ListedOption extends OptionDefinition {
+  /** Of an older name: today's name. */
+  readonly replacement?: string;
+}
+
+/** pcs and crmsh accept only listed names. Names with `crmd-` are from before Pacemaker 2. */
+const withOlderNames = (options: readonly OptionDefinition[]): readonly ListedOption[] =>
+  options.flatMap(option => {
+    const { name: replacement, aliases = [], help: _, ...rest } = option;
+    const summary = `Older name of ${replacement}`;
+    const names = aliases.filter(name => !name.startsWith('crmd-'));
+    return [
+      option,
+      ...names.map(name => ({ ...rest, name, summary, replacement, category: 'deprecated' as const })),
+    ];
+  });
 
 const LISTS = {
   cluster: {
     id: 'cluster-options',
     title: 'Cluster options',
     description: 'They apply to the whole cluster, and are in the section crm_config of the CIB.',
-    options: OPTIONS.cluster,
+    options: withOlderNames(OPTIONS.cluster),
   },
   primitive: {
     id: 'primitive-meta',
     title: 'Meta-attributes of resources',
     description: 'The cluster uses them for every primitive, whatever its agent.',
-    options: PRIMITIVE_OPTIONS,
+    options: [...PRIMITIVE_OPTIONS, ...GUEST_OPTIONS],
   },
   fencing: {
     id: 'fence-attributes',
@@ -94,16 +111,25 @@ function optionElement({
   values = [],
   summary,
   help,
+  replacement,
   ...option
-}: OptionDefinition): XmlElement {
+}: ListedOption): XmlElement {
   const flag = (isSet: boolean) => (isSet ? 1 : 0);
   const attributes = {
     name,
-    advanced: flag(category === 'advanced'),
+    advanced: flag(category === 'advanced' || replacement !== undefined),
     generated: flag(category === 'generated'),
   };
   return element('parameter', attributes, [
-    ...(category === 'deprecated' ? [element('deprecated')] : []),
+    ...(category === 'deprecated'
+      ? [
+          element(
+            'deprecated',
+            {},
+            replacement === undefined ? [] : [element('replaced-with', { name: replacement })],
+          ),
+        ]
+      : []),
     element('longdesc', { lang: 'en' }, [], help ?? summary),
     element('shortdesc', { lang: 'en' }, [], summary),
     element(

@@ -1,5 +1,5 @@
 import type { NodeStatus, ReplicaStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { element, type XmlElement } from '../xml/element.ts';
+import { attribute, element, type XmlElement } from '../xml/element.ts';
 import {
   formatAgent,
   formatPendingTask,
@@ -57,13 +57,16 @@ function primitiveElement(resource: ResourceStatus, { pending }: ResourceView): 
       target_role: meta.get('target-role'),
       active: isActive(resource, 'all'),
       orphaned: flags.removed,
+      removed: flags.removed,
       blocked: flags.blocked,
+      maintenance: flags.maintenance,
       managed: flags.managed,
       failed: flags.failed,
       failure_ignored: flags.failureIgnored,
       nodes_running_on: activeOn.length,
       pending: pending ? formatPendingTask(resource) : undefined,
       locked_to: shutdownLock?.node.name,
+      description: attribute(resource.xml, 'description'),
     },
     activeOn.map(activeNodeElement),
   );
@@ -78,8 +81,10 @@ const groupElement = (group: ResourceStatus, view: ResourceView): XmlElement =>
     {
       id: group.id,
       number_resources: group.children.length,
+      maintenance: group.flags.maintenance,
       managed: group.flags.managed,
       disabled: isDisabled(group),
+      description: attribute(group.xml, 'description'),
     },
     partElements(group.children, view),
   );
@@ -92,6 +97,7 @@ function cloneElement(clone: ResourceStatus, view: ResourceView): XmlElement {
       id: clone.id,
       multi_state: promotable,
       unique,
+      maintenance: clone.flags.maintenance,
       managed,
       disabled: isDisabled(clone),
       failed,
@@ -99,6 +105,7 @@ function cloneElement(clone: ResourceStatus, view: ResourceView): XmlElement {
       target_role: (clone.meta.get('target-role') === undefined ? clone.children[0] : clone)?.meta.get(
         'target-role',
       ),
+      description: attribute(clone.xml, 'description'),
     },
     partElements(clone.children, view),
   );
@@ -115,8 +122,10 @@ function bundleElement(bundle: ResourceStatus, view: ResourceView): XmlElement {
       type: bundle.xml.children.find(({ name }) => CONTAINER_ENGINES.includes(name))?.name,
       image: bundle.bundle?.image,
       unique,
+      maintenance: bundle.flags.maintenance,
       managed,
       failed,
+      description: attribute(bundle.xml, 'description'),
     },
     (bundle.bundle?.replicas ?? []).flatMap(replica => replicaElement(replica, view)),
   );

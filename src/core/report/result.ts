@@ -2,9 +2,7 @@
 import { type ExitCode, exitMessage, exitNumber } from '../model/exit-code.ts';
 import { element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
-
-/** Version of Pacemaker's output schema. */
-const API_VERSION = '2.25';
+import { OUTPUT_SCHEMAS, restrictToSchema } from './schema-versions.ts';
 
 export interface Result {
   /** The command line. */
@@ -15,16 +13,34 @@ export interface Result {
   readonly errors?: readonly string[];
   /** Default: the description of the exit code. */
   readonly message?: string;
+  /** The version of the output schema. Default: the newest. */
+  readonly schema?: number | undefined;
 }
 
-function resultElement({ request, body, exit, errors = [], message }: Result): XmlElement {
+function resultElement({ request, body, exit, errors = [], message, schema }: Result): XmlElement {
+  const version = Math.min(schema ?? Infinity, OUTPUT_SCHEMAS['pacemaker-3.0.2']);
   const errorElements = errors.map(text => element('error', {}, [], text));
   const status = element(
     'status',
     { code: exitNumber(exit), message: message ?? exitMessage(exit) },
     errorElements.length === 0 ? [] : [element('errors', {}, errorElements)],
   );
-  return element('pacemaker-result', { 'api-version': API_VERSION, request }, [...body, status]);
+  return element('pacemaker-result', { 'api-version': `2.${version}`, request }, [
+    ...body.map(part => restrictToSchema(part, version)),
+    status,
+  ]);
 }
 
-export const formatResult = (result: Result): string => formatXml(resultElement(result), { pretty: true });
+/** Elements whose text is an XML document. Scripts search it as it is, so it is written as CDATA. */
+const DOCUMENT = /<(output|xml|content|xml-patchset|patchset|updated)>([^<]+)<\/\1>/g;
+
+export const formatResult = (result: Result): string =>
+  formatXml(resultElement(result), { pretty: true }).replace(
+    DOCUMENT,
+    (whole, name: string, escaped: string) => {
+      const text = escaped.replaceAll('&lt;', '<').replaceAll('&gt;', '>').replaceAll('&amp;', '&');
+      return text.includes(']]>') || escaped.includes('&#')
+        ? whole
+        : `<${name}><![CDATA[${text}]]></${name}>`;
+    },
+  );

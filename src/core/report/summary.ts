@@ -142,7 +142,12 @@ export function summaryElements(status: ClusterStatus, options: SummaryOptions):
   const { parts, now, quiet } = options;
   const children: XmlElement[] = [];
   if (parts.has('stack')) {
-    children.push(element('stack', { type: getClusterStack(status) }));
+    children.push(
+      element('stack', {
+        type: getClusterStack(status),
+        'pacemakerd-state': options.daemonState && 'running',
+      }),
+    );
   }
   if (parts.has('dc') || status.dc === undefined) children.push(dcElement(status));
   if (parts.has('times') && !quiet) {
@@ -185,12 +190,14 @@ function optionsElement({ options }: ClusterStatus): XmlElement {
   const length = (name: 'fencing-timeout' | 'priority-fencing-delay') =>
     parseInterval(readClusterOption(name, options.values) ?? '0') ?? 0;
   return element('cluster_options', {
-    'stonith-enabled': options.fencingEnabled,
+    'fencing-enabled': options.fencingEnabled,
+    'fencing-timeout-ms': length('fencing-timeout'),
     'symmetric-cluster': options.symmetric,
     'no-quorum-policy': options.noQuorumPolicy === 'fence' ? 'suicide' : options.noQuorumPolicy,
     'maintenance-mode': options.maintenanceMode,
     'stop-all-resources': options.stopAll,
-    'stonith-timeout-ms': length('fencing-timeout'),
     'priority-fencing-delay-ms': length('priority-fencing-delay'),
+    'stonith-enabled': options.fencingEnabled,
+    'stonith-timeout-ms': length('fencing-timeout'),
   });
 }

@@ -14,6 +14,7 @@ export interface Match {
   readonly element: XmlElement;
   readonly path: TreePath;
   readonly attribute?: { readonly name: string; readonly value: string };
+  readonly isText?: true;
 }
 
 export type Selection =
@@ -66,7 +67,7 @@ function toMatch(node: Node): readonly Match[] {
     case 'element':
       return [{ element: node.element, path: pathOf(node) }];
     case 'text':
-      return [{ element: node.parent.element, path: pathOf(node.parent) }];
+      return [{ element: node.parent.element, path: pathOf(node.parent), isText: true }];
     default: {
       const { name, value, parent } = node;
       return [{ element: parent.element, path: pathOf(parent), attribute: { name, value } }];

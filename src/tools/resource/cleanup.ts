@@ -67,10 +67,15 @@ export async function reportFailure(context: CommandContext): Promise<ExitCode> 
   if (node === undefined) throw new ToolError('usage', 'Must supply a node name with -N');
   if (session.target === 'file') throw operationError('disconnected');
   const resource = getSelectedResource(context);
+  if (resource.kind !== 'primitive') {
+    context.report.error(`We can only process primitive resources, not ${values.resource}`, { bare: true });
+    throw operationError('software');
+  }
   await session.requestOutput({
     kind: 'controller',
     operation: 'fail',
-    resource: resourceId(getConfiguredId(resource)),
+    // The history has the instances of a unique clone with their numbers.
+    resource: resourceId(resource.flags.unique ? resource.id : getConfiguredId(resource)),
     node: nodeName(node.name),
   });
   return 'ok';

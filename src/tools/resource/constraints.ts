@@ -7,6 +7,7 @@ import {
   type LocationScore,
   lastConstraintFirst,
 } from '../../core/report/location-scores.ts';
+import { OUTPUT_SCHEMAS } from '../../core/report/schema-versions.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type CommandContext, getConfiguredId, getRootResource, getSelectedResource } from './context.ts';
 
@@ -81,7 +82,7 @@ function printColocations(
     const isLoop = visited.has(otherId);
     const details = isLoop ? `id=${idOf(colocation)} - loop` : formatColocation(colocation, dependents);
     context.report.line(`${formatBullet(depth + 1)}${otherId} (${details})`);
-    search.elements.push(colocationElement(colocation));
+    search.elements.push(colocationElement(colocation, search.context));
     if (isLoop) continue;
     visited.add(otherId);
     printLocations(search, otherId, depth + 2);
@@ -105,8 +106,9 @@ const ATTRIBUTE_NAMES = [
   'with-rsc-role',
 ] as const;
 
-const colocationElement = (colocation: XmlElement): XmlElement =>
-  element(
-    'rsc_colocation',
-    Object.fromEntries(ATTRIBUTE_NAMES.map(name => [name, attribute(colocation, name)])),
-  );
+function colocationElement(colocation: XmlElement, { report }: CommandContext): XmlElement {
+  const hasDefault = report.hasSchema(OUTPUT_SCHEMAS['pacemaker-3.0.2']);
+  const read = (name: string) =>
+    attribute(colocation, name) ?? (hasDefault && name === 'node-attribute' ? '#uname' : undefined);
+  return element('rsc_colocation', Object.fromEntries(ATTRIBUTE_NAMES.map(name => [name, read(name)])));
+}

@@ -7,6 +7,7 @@ const flag = <const Group extends string>(group: Group, help: string) =>
 
 export const definition = defineCommand({
   name: 'crm_resource',
+  checksOperands: true,
   summary: 'crm_resource - query and manage cluster resources',
   groups: {
     ...OUTPUT_GROUP,

@@ -110,6 +110,8 @@ function getOnlyPair(pairs: readonly Nvpair[], name: string, context: CommandCon
   throw operationError('multiple-matches');
 }
 
+const SCHEMA_WITH_SETTINGS = 37;
+
 export async function setParameter(context: CommandContext): Promise<ExitCode> {
   const name = context.values['set-parameter'] ?? '';
   const value = context.values['parameter-value'];
@@ -117,10 +119,12 @@ export async function setParameter(context: CommandContext): Promise<ExitCode> {
   if (context.values.element) return changeElement(context, name, value);
   rejectMetaAttribute(context, name);
   printSimilarPairs(context, name);
-  const changedIds = new Set<string>();
+  const changes = new Map<string, XmlElement>();
   for (const resource of getAffectedResources(context, name, 'update')) {
-    await saveWithDependents(context, resource, { name, value }, changedIds);
+    await saveWithDependents(context, resource, { name, value }, changes);
   }
+  if (context.report.format === 'xml' && context.report.hasSchema(SCHEMA_WITH_SETTINGS))
+    context.report.xml(element('resource-settings', {}, [...changes.values()]));
   return 'ok';
 }
 
@@ -173,15 +177,14 @@ async function saveWithDependents(
   context: CommandContext,
   resource: ResourceStatus,
   newValue: NewValue,
-  changedIds: Set<string>,
+  changes: Map<string, XmlElement>,
 ): Promise<void> {
   const id = getConfiguredId(resource);
-  if (changedIds.has(id)) return;
-  changedIds.add(id);
-  await saveNvpair(context, id, newValue);
+  if (changes.has(id)) return;
+  changes.set(id, await saveNvpair(context, id, newValue));
   if (!context.values.recursive || !context.values.meta) return;
   for (const dependent of findDependents(context, id)) {
-    await saveWithDependents(context, dependent, newValue, changedIds);
+    await saveWithDependents(context, dependent, newValue, changes);
   }
 }
 
@@ -194,7 +197,12 @@ function findDependents({ cib, status }: CommandContext, id: string): readonly R
     .flatMap(constraint => status.resourceById.get(attribute(constraint, 'rsc') ?? '') ?? []);
 }
 
-async function saveNvpair(context: CommandContext, id: string, { name, value }: NewValue): Promise<void> {
+/** Returns the change as the XML output shows it. */
+async function saveNvpair(
+  context: CommandContext,
+  id: string,
+  { name, value }: NewValue,
+): Promise<XmlElement> {
   const { values, cib, session, report } = context;
   const resource = findResourceElement(cib, id);
   if (resource === undefined) throw operationError('no-such-object');
@@ -208,6 +216,10 @@ async function saveNvpair(context: CommandContext, id: string, { name, value }: 
   const isSetShown = pair === undefined || values['set-name'] !== undefined;
   const setText = isSetShown ? ` set=${setId}` : '';
   report.line(`Set '${id}' option: id=${pairId}${setText} name=${name} value=${value}`);
+  const shownPair = element('nvpair', { id: pairId, value, name });
+  return element(resource.name === 'master' ? 'clone' : resource.name, { id }, [
+    element(getSetTag(values), { id: setId }, [shownPair]),
+  ]);
 }
 
 export async function deleteParameter(context: CommandContext): Promise<ExitCode> {

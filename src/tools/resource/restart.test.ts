@@ -22,6 +22,8 @@ primitive web ocf:pacemaker:Dummy
 group site ip fs web
 primitive ping ocf:pacemaker:Dummy
 clone pings ping
+primitive worker ocf:pacemaker:Dummy op monitor interval=10s
+clone workers worker meta globally-unique=true clone-node-max=1
 primitive idle ocf:pacemaker:Dummy meta target-role=Stopped
 primitive ranked ocf:pacemaker:Dummy meta 5: target-role=Started
 location site-home site 100: n2
@@ -192,4 +194,12 @@ test('after the timeout the request is withdrawn, and the resource starts again'
   bench.cluster.run(30_000);
   assert.deepEqual(bench.findNodes('web'), ['n2']);
   assert.doesNotMatch(bench.resources, /cli-restart/);
+});
+
+test('--fail restarts the named instance of a unique clone', async () => {
+  const bench = new Bench();
+  const [node] = bench.findNodes('worker:1');
+  assert.equal((await bench.run(`--fail -r worker:1 -N ${node}`)).exit, 'ok');
+  bench.cluster.run(30_000);
+  assert.deepEqual(bench.actions, [`stop worker:1 ${node}`, `start worker:1 ${node}`]);
 });

@@ -15,6 +15,7 @@ function option(short: string, help: string) {
 
 export const definition = defineCommand({
   name: 'crm_shadow',
+  checksOperands: true,
   summary: 'crm_shadow - change a copy of the configuration before the cluster uses it',
   groups: {
     ...OUTPUT_GROUP,

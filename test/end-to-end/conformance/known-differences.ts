@@ -30,6 +30,7 @@ const RECORDS_BY_SUBJECT = {
   '`--save-input` with failed operations': ['crm_simulate-7cb0981f'],
   '`--show-utilization` with bundles or changed private parameters': ['crm_simulate-f42c51a2'],
   '`crm_standby` with a CIB file and without `--node`': ['crm_standby-4c5fc37c', 'crm_standby-c466777c'],
+  '`cibadmin --output-as` (2.1 only)': ['cibadmin-b361d018', 'cibadmin-dc399a03'],
   '`stonith_admin --output-as=html`': ['stonith_admin-a8dcbc64'],
 };
 
