@@ -1,14 +1,20 @@
-/** Everyday commands of Debian's crmsh and pcs, and their effects on the cluster. */
+/** Everyday commands of crmsh and pcs, and their effects on the cluster. */
 
 export interface ClientCommand {
   readonly command: string;
+  /** The same command for crmsh 5 or pcs 0.12, if they have dropped its syntax. */
+  readonly newer?: string;
   /** A shell command that succeeds once the cluster shows the effect. */
   readonly effect: string;
 }
 
 const createClient =
   (program: string) =>
-  (words: string, effect: string): ClientCommand => ({ command: `${program} ${words}`, effect });
+  (words: string, effect: string, newerWords?: string): ClientCommand => ({
+    command: `${program} ${words}`,
+    effect,
+    ...(newerWords && { newer: `${program} ${newerWords}` }),
+  });
 
 const crm = createClient('/usr/sbin/crm');
 const pcs = createClient('/usr/sbin/pcs');
@@ -43,7 +49,11 @@ export const CRMSH_COMMANDS: readonly ClientCommand[] = [
   crm('configure primitive c ocf:pacemaker:Dummy', runsOn('c', 'node.')),
   crm('configure clone cc c meta interleave=true', runsOn('cc', 'node3')),
   crm('configure primitive s ocf:pacemaker:Stateful op monitor interval=10s', runsOn('s', 'node.')),
-  crm('configure ms m s meta promoted-max=1', "crm_mon -1 | grep 'Promoted: \\[ node. \\]'"),
+  crm(
+    'configure ms m s meta promoted-max=1',
+    "crm_mon -1 | grep 'Promoted: \\[ node. \\]'",
+    'configure clone m s meta promotable=true promoted-max=1',
+  ),
   crm('configure location g-on-1 g 50: node1', runsOn('g', 'node1')),
   crm('configure order c-before-g Optional: cc g', exists("//rsc_order[@id='c-before-g']")),
   crm('configure show', prints('^group g a b')),

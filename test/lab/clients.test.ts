@@ -2,11 +2,15 @@
  * Debian's crmsh and pcs, unmodified, and the resource agents of Debian manage services on this project's cluster.
  * Every command has to succeed and to have its effect on the cluster. With `PACEMAKER_REFERENCE=1`, the hosts run Debian's
  * Pacemaker instead, which shows that the expected effects are Pacemaker's.
+ *
+ * crmsh 5 and pcs 0.12 run the same commands with the schemas of Pacemaker 3.0.2. Variables name their folders, which must
+ * not be below /tmp: `PACEMAKER_NEW_CRMSH` has the program `crm`, `PACEMAKER_NEW_PCS` has `pcs`, and
+ * `PACEMAKER_NEW_SCHEMAS` has what Pacemaker installs in /usr/share/pacemaker.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { type ClientCommand, CRMSH_COMMANDS, OUTPUT_FILE, PCS_COMMANDS } from './client-commands.ts';
 import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
@@ -64,16 +68,44 @@ async function performCommand(hosts: Hosts, { command, effect }: ClientCommand):
   await waitUntil(`${effect}\nThe command printed:\n${output}`, hasEffect, EFFECT_TIMEOUT_MS);
 }
 
+async function performCommands(
+  context: TestContext,
+  hosts: Hosts,
+  commands: readonly ClientCommand[],
+): Promise<void> {
+  await hosts.allowSsh();
+  await hosts.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\n');
+  for (const command of commands) await context.test(command.command, () => performCommand(hosts, command));
+}
+
 for (const [client, commands] of Object.entries({ crmsh: CRMSH_COMMANDS, pcs: PCS_COMMANDS })) {
   test(`everyday commands of ${client}`, { skip: skipWithout(CLIENTS), timeout: 3_600_000 }, context =>
     withCluster(3, async ({ hosts }) => {
       // Hosts start without crmsh, so that `crm` is this project's shell.
       await hosts.writeFile(CRMSH, readFileSync(CRMSH, 'utf8'));
       await hosts.executeOnAll(`chmod +x ${CRMSH} && grep 'from crmsh import' ${CRMSH}`);
-      await hosts.allowSsh();
-      await hosts.writeFile('/root/.ssh/config', 'StrictHostKeyChecking no\n');
-      for (const command of commands)
-        await context.test(command.command, () => performCommand(hosts, command));
+      await performCommands(context, hosts, commands);
+    }),
+  );
+}
+
+const NEWER_CLIENTS = [
+  { title: 'crmsh 5', program: 'crm', variable: 'PACEMAKER_NEW_CRMSH', commands: CRMSH_COMMANDS },
+  { title: 'pcs 0.12', program: 'pcs', variable: 'PACEMAKER_NEW_PCS', commands: PCS_COMMANDS },
+];
+
+for (const { title, program, variable, commands } of NEWER_CLIENTS) {
+  const unset = [variable, 'PACEMAKER_NEW_SCHEMAS'].find(name => !process.env[name]);
+  const skip = findObstacle() ?? (unset === undefined ? false : `${unset} names no folder`);
+  test(`everyday commands of ${title}`, { skip, timeout: 3_600_000 }, context =>
+    withCluster(3, async ({ hosts }) => {
+      await hosts.executeOnAll(`rm -rf /usr/share/pacemaker && cp -r ${process.env.PACEMAKER_NEW_SCHEMAS} /usr/share/pacemaker &&
+        ln -sf ${process.env[variable]}/${program} /usr/sbin/${program} && mkdir -p /var/log/crmsh`);
+      await performCommands(
+        context,
+        hosts,
+        commands.map(({ command, newer = command, effect }) => ({ command: newer, effect })),
+      );
     }),
   );
 }
