@@ -76,3 +76,9 @@ test('an invalid configuration is not committed, and the message names its error
   assert.equal(exit, 'config');
   assert.match(err, /foo/);
 });
+
+test('another shadow CIB can be created while one is active, and --force resets one whose file is missing', async () => {
+  assert.equal((await runTool('-b -e second', { CIB_shadow: 'first' })).exit, 'ok');
+  assert.equal((await runTool('-b --reset lost')).exit, 'no-such-object');
+  assert.equal((await runTool('-b --reset lost --force')).exit, 'ok');
+});

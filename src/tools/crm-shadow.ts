@@ -120,7 +120,7 @@ async function createFromCluster(shadow: Shadow): Promise<ExitCode> {
   if (shadow.values.reset === undefined) requireNoFile(shadow);
   else {
     requireActive(shadow);
-    requireFile(shadow);
+    if (!shadow.values.force) requireFile(shadow);
   }
   const cib = await withRealCib(shadow, session => session.queryCib());
   // A file without a status is a complete configuration, too.
@@ -131,7 +131,6 @@ async function createFromCluster(shadow: Shadow): Promise<ExitCode> {
 const CREATED = 'A new shadow instance was created.  To begin using it';
 
 function createEmpty(shadow: Shadow): ExitCode {
-  requireActive(shadow);
   requireNoFile(shadow);
   const { 'validate-with': schema } = shadow.values;
   const cib = emptyCib(schema === undefined ? {} : { schema });

@@ -4,6 +4,7 @@ import { NEWEST_SCHEMA } from '../core/cib/schema/versions.ts';
 import { translateToNewestSchema } from '../core/cib/upgrade/upgrade.ts';
 import { checkSemantics } from '../core/cib/validate/semantics.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
+import { OUTPUT_SCHEMAS } from '../core/report/schema-versions.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { attribute, child, withAttribute, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
@@ -150,8 +151,10 @@ async function verifyCib(checked: CheckedCib, report: Report, values: Values): P
       ? ['error: CIB did not pass schema validation']
       : listMessages(translateToNewestSchema(checked.cib));
   if (messages.length === 0) return 'ok';
-  if (isVerbose) for (const message of messages) printError(message);
   const hasErrors = messages.some(message => message.startsWith('error: '));
+  // Before version 3, the XML of Pacemaker does not list mere warnings.
+  const isListed = hasErrors || report.hasSchema(OUTPUT_SCHEMAS['pacemaker-3.0.2']);
+  if (isVerbose) for (const message of messages) (isListed ? printError : print)(message);
   const summary = hasErrors
     ? 'Errors found during check: config not valid'
     : 'Warnings found during check: config may not be valid';
