@@ -8,7 +8,7 @@ import type {
 } from '../core/daemons/contract.ts';
 import type { ExecutorAction, ExecutorRequest, ExecutorResult } from '../core/messages/executor.ts';
 import { EXECUTION } from '../core/model/operation-status.ts';
-import { withChildren, type XmlElement } from '../core/xml/element.ts';
+import { attribute, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 import type { Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 
@@ -269,7 +269,38 @@ export const BUGS: readonly Bug[] = [
     supervisorEffect: effect =>
       effect.kind === 'compute-transition' ? [{ ...effect, cib: removeOrderings(effect.cib) }] : [effect],
   },
+  {
+    name: 'peer-taken-for-lost',
+    description: 'the scheduler sometimes gets another node as lost',
+    supervisorEffect: (effect, { world, random, member }) => {
+      if (effect.kind !== 'compute-transition' || !random.chance(0.1)) return [effect];
+      const { name } = random.pick(world.nodes).member;
+      const isTarget = (xml: XmlElement) => xml.name === 'node_state' && attribute(xml, 'uname') === name;
+      const markAsLost = (xml: XmlElement) => withAttribute(xml, 'in_ccm', 'false');
+      return name === member.name ? [effect] : [{ ...effect, cib: change(effect.cib, isTarget, markAsLost) }];
+    },
+  },
+  {
+    name: 'parameters-taken-for-changed',
+    description: 'the scheduler sometimes gets other parameters of a resource, and restarts it',
+    supervisorEffect: (effect, { world, random }) => {
+      if (effect.kind !== 'compute-transition' || !random.chance(0.1)) return [effect];
+      const { id } = random.pick(world.settings.resources);
+      const isTarget = (xml: XmlElement) => attribute(xml, 'id') === `${id}-params-setting`;
+      return [{ ...effect, cib: change(effect.cib, isTarget, xml => withAttribute(xml, 'value', 'other')) }];
+    },
+  },
 ];
+
+function change(
+  xml: XmlElement,
+  isTarget: (xml: XmlElement) => boolean,
+  replace: (xml: XmlElement) => XmlElement,
+): XmlElement {
+  if (isTarget(xml)) return replace(xml);
+  const children = xml.children.map(child => change(child, isTarget, replace));
+  return withChildren(xml, children);
+}
 
 const removeOrderings = (xml: XmlElement): XmlElement =>
   xml.name === 'status'

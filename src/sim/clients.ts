@@ -1,6 +1,5 @@
 /** Simulated clients: administrators and scripts that change the configuration while faults are injected. */
 import type { Random } from '../core/base/random.ts';
-import { hasMajority } from '../core/cluster/votes.ts';
 import type { CibRequest, ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { type NodeName, resourceId } from '../core/model/names.ts';
 import { element, type XmlElement } from '../core/xml/element.ts';
@@ -23,7 +22,7 @@ export interface AcknowledgementListener {
 
 const RETRY_MS = 2000;
 
-const NO_MEMBERSHIP = { quorate: false, peers: [], configuredNodes: [] } as const;
+const NO_MEMBERSHIP = { quorate: false, peers: [] } as const;
 
 export class Clients {
   /** Last value that a client has sent for each counter. */
@@ -54,6 +53,11 @@ export class Clients {
   /** After the repair: ends maintenance mode and standby, and starts all resources. */
   restoreConfiguration(): void {
     for (const request of restoreRequests(this.#world.settings)) this.#sendUntilAccepted(request);
+  }
+
+  /** While a lasting fault keeps a node out of the cluster. */
+  endMaintenance(): void {
+    this.send(setMaintenance(false), () => {});
   }
 
   cleanUpFailures(): void {
@@ -109,11 +113,11 @@ export class Clients {
       this.#pendingCounters.delete(counter);
       if (reply === 'lost' || !reply.ok) return;
       // A deletion also succeeds in a CIB without the counters, which clients have configured on an empty disk.
-      if (counter === 'delete' && readCounter(from?.supervisor?.process.state.cib.cib, counter) === 0) return;
-      const membership = from?.supervisor?.membership ?? NO_MEMBERSHIP;
-      const { peers, configuredNodes } = membership;
-      const isOnOneDisk = configuredNodes.length === 2 && hasFailingDisk(this.#world);
-      const quorate = membership.quorate && hasMajority(peers, configuredNodes) && !isOnOneDisk;
+      if (counter === 'delete' && readCounter(from?.supervisor?.process.state.cib.cib, counter) === 0) {
+        this.#world.verdicts.excuse('empty-cib');
+        return;
+      }
+      const { quorate, peers } = from?.supervisor?.membership ?? NO_MEMBERSHIP;
       this.#listener.acknowledged(counter, value, { quorate, peers });
       this.#world.note(`counter ${counter} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
     });
@@ -157,9 +161,6 @@ export class Clients {
     }
   }
 }
-
-const hasFailingDisk = ({ nodes }: World): boolean =>
-  nodes.some(({ supervisor }) => supervisor?.process.state.cib.storageProblem !== undefined);
 
 export function sendToNode(
   node: SimNode,

@@ -6,6 +6,9 @@ import type { CopyLimit } from './world/ground-truth.ts';
 
 export const nodeNameAt = (number: number): string => `n${number}`;
 
+/** The name of the host that replaces a node. */
+export const replacementOf = (name: string): string => `${name}b`;
+
 export function buildCib(settings: Settings): XmlElement {
   const nodes = [...Array(settings.nodes).keys()].map(index => index + 1);
   return element('cib', { 'validate-with': 'pacemaker-3.9', admin_epoch: 0, epoch: 1, num_updates: 0 }, [
@@ -36,14 +39,20 @@ export function buildCib(settings: Settings): XmlElement {
 const nvpair = (set: string, name: string, value: string | number | boolean): XmlElement =>
   element('nvpair', { id: `${set}-${name}`, name, value });
 
-function propertySet({ noQuorumPolicy, fencingAction, watchdogs, features }: Settings): XmlElement {
+function propertySet({
+  noQuorumPolicy,
+  fencingAction,
+  watchdogs,
+  features,
+  fabricFencing,
+  unfencing,
+}: Settings): XmlElement {
   const set = 'cib-bootstrap-options';
   return element('cluster_property_set', { id: set }, [
     nvpair(set, 'no-quorum-policy', noQuorumPolicy === 'fence' ? 'suicide' : noQuorumPolicy),
     nvpair(set, 'stonith-enabled', true),
     nvpair(set, 'stonith-action', fencingAction),
-    // The checkers expect that a fenced node runs nothing.
-    nvpair(set, 'fence-reaction', 'panic'),
+    nvpair(set, 'fence-reaction', fabricFencing && unfencing ? 'stop' : 'panic'),
     ...(features.placement === 'default' ? [] : [nvpair(set, 'placement-strategy', features.placement)]),
     ...(features.shutdownLock ? [nvpair(set, 'shutdown-lock', true)] : []),
     ...(watchdogs ? [nvpair(set, 'stonith-watchdog-timeout', -1)] : []),
@@ -128,6 +137,7 @@ function resourceElement(spec: ResourceSpec, { clonesGroup, isCloneUnique }: Fea
     case 'clone': {
       const meta = cloneMeta(spec.id, spec.max, spec.notify, [
         ['interleave', spec.interleave],
+        // The excuse `unique-instances`: clone-node-max stays 1.
         ['globally-unique', isCloneUnique],
       ]);
       return element('clone', { id: spec.id }, [meta, primitiveElement(spec.child, [])]);
@@ -161,7 +171,7 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
   const { id } = spec;
   const meta = `${id}-meta`;
   const monitors = roles.length === 0 ? [undefined] : roles;
-  // By default, demote has the on-fail of the promoted monitor. Ignoring a failed demotion could lead to two promoted copies.
+  // The excuse `ignored-demotion`: by default, demote has the on-fail of the promoted monitor.
   const demote = element('op', { id: `${id}-demote`, name: 'demote', interval: '0', 'on-fail': 'restart' });
   return element('primitive', { id, class: 'ocf', provider: 'sim', type: 'Service' }, [
     element('instance_attributes', { id: `${id}-params` }, [nvpair(`${id}-params`, 'setting', 'a')]),
@@ -189,13 +199,14 @@ export function primitiveElement(spec: PrimitiveSpec, roles: readonly string[]):
 function fenceDeviceElement(
   id: string,
   targets: readonly string[],
-  { unfencing }: Pick<Settings, 'unfencing'>,
+  { unfencing, faults }: Settings,
 ): XmlElement {
+  const replacements = faults['replace-host'] === undefined ? [] : targets.map(replacementOf);
   const set = `${id}-params`;
   const meta = `${id}-meta`;
   return element('primitive', { id, class: 'stonith', type: 'fence_sim' }, [
     element('instance_attributes', { id: set }, [
-      nvpair(set, 'pcmk_host_list', targets.join(' ')),
+      nvpair(set, 'pcmk_host_list', [...targets, ...replacements].join(' ')),
       nvpair(set, 'pcmk_host_check', 'static-list'),
     ]),
     element('meta_attributes', { id: meta }, [

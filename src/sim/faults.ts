@@ -1,12 +1,12 @@
 /** Injects random faults into a simulated cluster, and repairs it. */
 
 import type { Random } from '../core/base/random.ts';
-import { sectionOf } from '../core/cib/sections.ts';
 import { hasMajority } from '../core/cluster/votes.ts';
-import { attribute, type XmlElement } from '../core/xml/element.ts';
+import { addHost, exchangeHost, replaceDisk, restoreSnapshotLater, type Successor } from './host-changes.ts';
 import { ALL_FAULTS, type FaultKind } from './settings.ts';
+import { Checker } from './world/checker.ts';
 import { DISK_ERRORS } from './world/disk.ts';
-import { RELEASED_PROTOCOL, type SimNode } from './world/node.ts';
+import { type LastingFault, RELEASED_PROTOCOL, type SimNode } from './world/node.ts';
 import type { World } from './world/world.ts';
 
 /** Exponentially distributed delay, at most ten times the mean. */
@@ -37,12 +37,14 @@ export function injectFaults(world: World, random: Random): void {
       world.note(`fault ${kind}`);
       world.notifyCheckers(checker => checker.faultInjected(kind));
       INJECTORS[kind](world, random);
+      world.notifyCheckers(checker => checker.hostChanged());
     }
     injectFaults(world, random);
   });
 }
 
 const MAX_UPGRADE_DELAY_MS = 500;
+const HOUR_MS = 3_600_000;
 
 type Injector = (world: World, random: Random) => void;
 
@@ -82,7 +84,9 @@ const HOST_INJECTORS = {
   'hang-disk': (world, random) =>
     pickNode(world, random, () => true)?.disk.hang(world.now + random.pick([1000, 10_000, 60_000])),
   'hang-executor': (world, random) => {
-    const process = pickNode(world, random, isUp)?.executor?.process;
+    const node = pickNode(world, random, isUp);
+    const process = node?.executor?.process;
+    node?.reportInterruption();
     process?.suspend();
     world.queue.schedule(random.pick([1000, 15_000, 60_000]), () => process?.resume());
   },
@@ -93,6 +97,44 @@ const HOST_INJECTORS = {
   'cut-power': (world, random) => {
     for (const node of world.nodes)
       if (!world.keptPoweredOff.has(node.index)) node.reset(random.within(3000, 30_000));
+  },
+} satisfies Readonly<Partial<Record<FaultKind, Injector>>>;
+
+const LASTING_INJECTORS = {
+  'crash-loop': (world, random) => beginLastingFault(world, random, 'crash-loop')?.endSupervisor(false),
+  'lose-executor': (world, random) => beginLastingFault(world, random, 'no-executor')?.endExecutor(),
+  // Always the same disk: without a majority of working disks, no change is acknowledged.
+  'break-disk': (world, random) => {
+    const { nodes, network, settings } = world;
+    const node = world.node(settings.seed % nodes.length);
+    const others = nodes.filter(other => other !== node).map(({ member }) => member.name);
+    if (nodes.length === 2 || hasMajority(others, network.configuredNodes))
+      node.disk.failForEver(random.pick(DISK_ERRORS));
+  },
+} satisfies Readonly<Partial<Record<FaultKind, Injector>>>;
+
+const exchangeHostWith =
+  (successor: Successor): Injector =>
+  (world, random) => {
+    const node = pickNode(world, random, node => isUp(node) && node.lastingFault === undefined);
+    if (node !== undefined) exchangeHost(node, successor, random);
+  };
+
+const RARE_INJECTORS = {
+  'remove-host': exchangeHostWith('empty'),
+  'replace-host': exchangeHostWith('renamed'),
+  'add-foreign-host': exchangeHostWith('foreign'),
+  'restore-snapshot': (world, random) => restoreSnapshotLater(random.pick(world.nodes), random),
+  'step-clock-by-hours': (world, random) => random.pick(world.nodes).setClock(random.within(-6, 6) * HOUR_MS),
+  'orphan-agents': orphanNextStart,
+  // A paused `pacemakerd` loses its unread messages with its connection to Corosync.
+  'lose-messages': (world, random) => {
+    const node = pickNode(world, random, isUp);
+    const process = node?.supervisor;
+    const pause = random.pick([500, 3000, 8000]);
+    process?.suspend();
+    node?.schedule(pause, () => world.isRepaired || node.restartCorosync('killed', 100));
+    world.queue.schedule(pause + random.within(1, 3000), () => process?.resume());
   },
 } satisfies Readonly<Partial<Record<FaultKind, Injector>>>;
 
@@ -145,16 +187,7 @@ const INJECTORS: Readonly<Record<FaultKind, Injector>> = {
   },
   'lose-disk': (world, random) => {
     const node = pickNode(world, random, isUp);
-    if (node === undefined) return;
-    // A majority keeps its disks. Otherwise acknowledged changes could be lost.
-    const remaining = world.nodes.filter(
-      other => other !== node && hasConfiguration(world, other.disk.durable),
-    );
-    const names = remaining.map(({ member }) => member.name);
-    if (!hasMajority(names, world.network.configuredNodes)) return;
-    world.notifyCheckers(watcher => watcher.diskLost(node.index));
-    node.reset();
-    node.disk.erase();
+    if (node !== undefined) replaceDisk(node, undefined);
   },
   'step-clock': (world, random) => {
     const node = pickNode(world, random, () => true);
@@ -176,13 +209,40 @@ const INJECTORS: Readonly<Record<FaultKind, Injector>> = {
   },
   ...COROSYNC_INJECTORS,
   ...HOST_INJECTORS,
+  ...LASTING_INJECTORS,
+  ...RARE_INJECTORS,
 };
 
-/** Whether the CIB has the configured resources. A node with an empty disk may have stored a CIB without them. */
-function hasConfiguration({ settings }: World, cib: XmlElement | undefined): boolean {
-  const resources = cib === undefined ? undefined : sectionOf(cib, 'resources');
-  const ids = new Set((resources?.children ?? []).map(child => attribute(child, 'id')));
-  return settings.resources.every(({ id }) => ids.has(id));
+/** One node at most, and only one without which the others have quorum. */
+function beginLastingFault(world: World, random: Random, fault: LastingFault): SimNode | undefined {
+  if (world.nodes.some(({ lastingFault }) => lastingFault !== undefined)) return undefined;
+  const { configuredNodes } = world.network;
+  const isDispensable = ({ member }: SimNode) =>
+    world.settings.quorum.option === 'device' ||
+    hasMajority(
+      configuredNodes.map(({ name }) => name).filter(name => name !== member.name),
+      configuredNodes,
+    ) ||
+    world.settings.quorum.option === 'two-node';
+  const node = pickNode(world, random, node => isUp(node) && isDispensable(node));
+  if (node === undefined) return undefined;
+  node.note(`has the lasting fault ${fault}`);
+  node.lastingFault = fault;
+  return node;
+}
+
+/** Ends the executor during the next start of a service. Its agents continue. */
+function orphanNextStart(world: World, random: Random): void {
+  const trap = new Checker();
+  trap.actionStarted = ({ node: name, action }) => {
+    if (action !== 'start') return;
+    world.removeChecker(trap);
+    const node = world.findNode(name);
+    node?.schedule(random.below(world.settings.agents.start >> 1), () => {
+      if (!world.isRepaired) node.endExecutor({ leavesAgents: true });
+    });
+  };
+  world.addChecker(trap);
 }
 
 function keepPoweredOff(world: World, random: Random, node: SimNode): void {
@@ -194,13 +254,15 @@ function keepPoweredOff(world: World, random: Random, node: SimNode): void {
   });
 }
 
-/** Ends all faults: connects the network, and starts all nodes and daemons. The cluster must then recover by itself. */
+/** Ends all but the lasting faults: connects the network, and starts all nodes and daemons. The cluster must then recover by itself. */
 export function repairAll(world: World): void {
   world.note('repair');
   world.stopFaults();
   world.keptPoweredOff.clear();
   world.network.heal();
   for (const node of world.nodes) {
+    addHost(node);
+    if (Math.abs(node.clockOffset) >= HOUR_MS) correctClock(node);
     node.thaw();
     node.supervisor?.resume();
     node.executor?.process.resume();
@@ -212,13 +274,29 @@ export function repairAll(world: World): void {
   }
 }
 
-/** Switches nodes on again that fencing has switched off. */
+function correctClock(node: SimNode): void {
+  node.world.notifyCheckers(checker => checker.faultInjected('step-clock-by-hours'));
+  node.setClock(0);
+}
+
+/** An administrator repairs the daemons of the node. */
+export function endLastingFault(node: SimNode): void {
+  node.note('is repaired');
+  node.lastingFault = undefined;
+  node.world.keptPoweredOff.delete(node.index);
+  node.powerOn();
+  node.startExecutor();
+  node.startSupervisor();
+}
+
+/** Switches nodes on again that fencing has switched off, and reboots those that it has cut off. */
 export function repairPeriodically(world: World, random: Random): void {
   world.queue.schedule(random.within(30_000, 90_000), () => {
     for (const index of world.keptPoweredOff) world.node(index).powerOn();
     world.keptPoweredOff.clear();
     for (const node of world.nodes) {
-      node.powerOn();
+      if (node.isPowered && node.isFenced) node.reset();
+      else node.powerOn();
       if (world.isRepaired) node.startSupervisor();
     }
     repairPeriodically(world, random);

@@ -7,6 +7,7 @@ import { CODE_BUGS } from './code-bugs/code-bugs.ts';
 import { isCodeBugApplied, runSeedsWith, runTestWith, runWithCodeBug } from './code-bugs/run.ts';
 import { runInParallel } from './parallel.ts';
 import { type Outcome, run } from './run.ts';
+import { formatVerdicts } from './world/verdicts.ts';
 
 const HELP = `Simulates clusters with random faults and checks that services and data stay safe.
 
@@ -50,7 +51,8 @@ const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
 
-function printOutcome({ seed, digest, lines, duration, violation }: Outcome): void {
+function printOutcome({ seed, digest, lines, duration, verdicts, violation }: Outcome): void {
+  for (const line of formatVerdicts(verdicts)) print(line);
   print(`seed ${seed}: ${lines} lines, ${Math.round(duration / 1000)} s of virtual time, history ${digest}`);
   if (violation === undefined) print('no violation found');
   else print(`FAILED ${violation.checker}: ${violation.text}`);

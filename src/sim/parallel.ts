@@ -2,6 +2,7 @@
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { BUGS, type Bug } from './bugs.ts';
 import { type Outcome, run } from './run.ts';
+import { addVerdicts, formatVerdicts, type VerdictCounts } from './world/verdicts.ts';
 
 interface ParallelOptions {
   readonly first: number;
@@ -36,6 +37,7 @@ const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 96 };
 export async function runInParallel({ jobs, bug, print, ...range }: ParallelOptions): Promise<boolean> {
   const startedAt = Date.now();
   const totals: Totals = { seeds: 0, duration: 0, lines: 0 };
+  const verdicts: VerdictCounts = {};
   let failure: Outcome | undefined;
   const workers = [...Array(jobs).keys()].map(index => {
     const workerSeeds: WorkerSeeds = {
@@ -53,6 +55,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
           totals.seeds += 1;
           totals.duration += outcome.duration;
           totals.lines += outcome.lines;
+          addVerdicts(verdicts, outcome.verdicts);
           if (totals.seeds % 100 === 0) print(formatProgress(totals, startedAt));
           if (outcome.violation === undefined) return;
           if (failure === undefined || outcome.seed < failure.seed) failure = outcome;
@@ -63,6 +66,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
       }),
   );
   await Promise.all(exits);
+  for (const line of formatVerdicts(verdicts)) print(line);
   print(formatProgress(totals, startedAt));
   if (failure?.violation === undefined) return true;
   print(`FAILED seed ${failure.seed}: ${failure.violation.checker}: ${failure.violation.text}`);

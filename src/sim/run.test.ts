@@ -5,6 +5,7 @@ import { BUGS } from './bugs.ts';
 import { run } from './run.ts';
 import { type FaultKind, HARMLESS_FAULTS, type ResourceSpec, type Settings } from './settings.ts';
 import { NO_FAILURES } from './world/agents.ts';
+import { addVerdicts, computeJudgedShare, type VerdictCounts } from './world/verdicts.ts';
 
 const regressionSeeds = readFileSync(new URL('seeds.txt', import.meta.url), 'utf8')
   .split('\n')
@@ -24,20 +25,26 @@ const SEEDS_BY_BUG: Readonly<Record<string, number>> = {
   'failure-not-counted': 60,
   'attributes-not-saved': 60,
   'orderings-ignored': 60,
+  'peer-taken-for-lost': 20,
+  'parameters-taken-for-changed': 40,
 };
 
-function expectNoViolation(seed: number): void {
-  const { violation } = run({ seed });
+function expectNoViolation(seed: number): VerdictCounts {
+  const { violation, verdicts } = run({ seed });
   assert.equal(violation, undefined, `seed ${seed}: ${violation?.checker}: ${violation?.text}`);
+  return verdicts;
 }
 
 test('seeds that failed once do not fail again', () => {
   for (const seed of regressionSeeds) expectNoViolation(seed);
 });
 
-test('new seeds do not fail', () => {
+test('new seeds do not fail, and nine of ten fencings and stops are judged', () => {
+  const verdicts: VerdictCounts = {};
   for (let seed = NEW_SEEDS.first; seed < NEW_SEEDS.first + NEW_SEEDS.count; seed += 1)
-    expectNoViolation(seed);
+    addVerdicts(verdicts, expectNoViolation(seed));
+  for (const checker of ['unjustified-fencing', 'unjustified-stop'])
+    assert.ok(computeJudgedShare(verdicts[checker] ?? {}) >= 0.9, JSON.stringify(verdicts[checker]));
 });
 
 /** Without failures of agents and requests of clients, nothing requires fencing. */

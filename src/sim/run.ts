@@ -10,14 +10,19 @@ import { ExclusivityChecker } from './checkers/exclusivity.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
 import { watchJoins } from './checkers/joins.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/operations.ts';
+import { Outages } from './checkers/outages.ts';
+import { Plans } from './checkers/plans.ts';
+import { findRecoveryProblems } from './checkers/recovery.ts';
 import { SettledChecker } from './checkers/settled.ts';
 import { DcChecker } from './checkers/single-dc.ts';
 import { UnjustifiedFencingChecker } from './checkers/unjustified-fencing.ts';
 import { UnjustifiedStopChecker } from './checkers/unjustified-stop.ts';
 import { Clients } from './clients.ts';
 import { copyLimitsOf } from './configuration.ts';
-import { injectFaults, repairAll, repairPeriodically } from './faults.ts';
+import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
+import type { SimNode } from './world/node.ts';
+import type { VerdictCounts } from './world/verdicts.ts';
 import { Watchdog } from './world/watchdog.ts';
 import { CheckFailure, World } from './world/world.ts';
 
@@ -38,6 +43,7 @@ export interface Outcome {
   readonly lines: number;
   /** Virtual time in milliseconds. */
   readonly duration: number;
+  readonly verdicts: VerdictCounts;
   readonly violation?: { readonly checker: string; readonly text: string };
 }
 
@@ -46,6 +52,8 @@ const REJOIN_MS = 30_000;
 const CLEAN_UP_AFTER_MS = 90_000;
 /** Shorter than `cluster-recheck-interval`, which would hide a missing transition. */
 const MAX_SETTLE_MS = 12 * 60_000;
+/** From the end of all other faults until the recovery from a lasting one. */
+const MAX_RECOVERY_MS = 8 * 60_000;
 const QUERY_INTERVAL_MS = 5000;
 /** The cluster must stay unchanged for this time. */
 const STABLE_MS = 60_000;
@@ -69,11 +77,12 @@ export function run({ seed, nodes, bug, adjust = settings => settings, print }: 
   return toOutcome(world);
 }
 
-const toOutcome = ({ settings, history, now }: World): Outcome => ({
+const toOutcome = ({ settings, history, now, verdicts }: World): Outcome => ({
   seed: settings.seed,
   digest: history.digest(),
   lines: history.lines,
   duration: now,
+  verdicts: verdicts.counts,
 });
 
 class Simulation {
@@ -99,18 +108,21 @@ class Simulation {
     this.#attributeChecker = new AttributeChecker(world);
     this.#monitorChecker = new MonitorChecker(world);
     this.#settledChecker = new SettledChecker(world);
+    const facts = { outages: new Outages(world), plans: new Plans(world) };
+    world.addChecker(facts.outages);
+    world.addChecker(facts.plans);
     // Before ExclusivityChecker, because it needs the possibly active nodes before the action.
     world.addChecker(this.#failCountChecker);
     world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
-    world.addChecker(new ConstraintOrderChecker(world));
+    world.addChecker(new ConstraintOrderChecker(world, facts.plans));
     world.addChecker(this.#attributeChecker);
     world.addChecker(this.#exactFailCountChecker);
     world.addChecker(new DcChecker(world));
     world.addChecker(new DispatchChecker(world));
     world.addChecker(new GroupOrderChecker(world, settings.resources));
     world.addChecker(new AgentInputChecker(world));
-    world.addChecker(new UnjustifiedFencingChecker(world));
-    world.addChecker(new UnjustifiedStopChecker(world));
+    world.addChecker(new UnjustifiedFencingChecker(world, facts));
+    world.addChecker(new UnjustifiedStopChecker(world, facts));
     world.addChecker(this.#durabilityChecker);
     world.addChecker(this.#monitorChecker);
   }
@@ -125,8 +137,9 @@ class Simulation {
       this.#clients.start();
     });
     repairPeriodically(world, this.#random.fork());
-    this.#runUntil(() => world.now >= faultFreeTime + this.#settings.faultDuration);
+    this.#runFor(faultFreeTime + this.#settings.faultDuration);
     repairAll(world);
+    for (const node of world.nodes) if (node.lastingFault !== undefined) this.#waitUntilRecovered(node);
     watchJoins(world);
     world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
@@ -134,6 +147,21 @@ class Simulation {
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
+  }
+
+  /** Runs until the other nodes have taken over from the broken one, and then repairs it. */
+  #waitUntilRecovered(brokenNode: SimNode): void {
+    const world = this.#world;
+    const deadline = world.now + MAX_RECOVERY_MS;
+    for (;;) {
+      this.#clients.endMaintenance();
+      this.#runFor(QUERY_INTERVAL_MS);
+      const problems = findRecoveryProblems(world, brokenNode);
+      if (problems.length === 0) break;
+      if (world.now > deadline) this.#expectNone('recovery', problems);
+    }
+    world.verdicts.judge('recovery');
+    endLastingFault(brokenNode);
   }
 
   /** Runs until the cluster has been stable for `STABLE_MS`. */
@@ -176,16 +204,17 @@ class Simulation {
       }
       this.#runFor(QUERY_INTERVAL_MS);
     }
+    if (isCleanUpRepeated) world.verdicts.excuse('late-failure');
+    else world.verdicts.judge('settling');
     this.#expectNone('monitors', this.#monitorChecker.findUnmonitored(monitorIntervals(this.#settings)));
   }
 
   /** Runs before the clients delete the failures and their counts. */
   #inspectFailures(): void {
-    for (const { supervisor } of this.#world.nodes) {
-      const cib = supervisor?.process.state.cib.cib;
-      if (cib === undefined) continue;
+    const cibs = this.#world.nodes.flatMap(({ supervisor }) => supervisor?.process.state.cib.cib ?? []);
+    this.#expectNone('fail-counts', this.#exactFailCountChecker.findWrongCounts(cibs));
+    for (const cib of cibs) {
       this.#expectNone('fail-counts', this.#failCountChecker.findExcessiveCounts(cib));
-      this.#expectNone('fail-counts', this.#exactFailCountChecker.findWrongCounts(cib));
       this.#settledChecker.noteFailures(cib);
     }
   }
@@ -195,16 +224,7 @@ class Simulation {
   }
 
   #runFor(duration: number): void {
-    let isOver = false;
-    this.#world.queue.schedule(duration, () => {
-      isOver = true;
-    });
-    this.#runUntil(() => isOver);
-  }
-
-  #runUntil(isDone: () => boolean): void {
-    const { queue } = this.#world;
-    while (!isDone() && queue.runNext());
+    this.#world.queue.runFor(duration);
   }
 }
 

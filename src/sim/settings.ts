@@ -35,10 +35,29 @@ const COROSYNC_FAULTS = [
 const UPGRADE_FAULTS = ['replace-pacemakerds', 'upgrade-corosync'] as const;
 /** Faults of disks and processes, and a power cut of all nodes at once: only the disks have the CIB then. */
 const HOST_FAULTS = ['fail-disk', 'hang-disk', 'hang-executor', 'cut-power', 'fail-fork'] as const;
-export const ALL_FAULTS = [...FAULTS, ...COROSYNC_FAULTS, ...UPGRADE_FAULTS, ...HOST_FAULTS] as const;
+/** Faults that the repair does not end. */
+const LASTING_FAULTS = ['crash-loop', 'lose-executor', 'break-disk'] as const;
+/** Other hosts, other disks, and faults that need a certain moment. */
+const RARE_FAULTS = [
+  'remove-host',
+  'replace-host',
+  'add-foreign-host',
+  'restore-snapshot',
+  'step-clock-by-hours',
+  'orphan-agents',
+  'lose-messages',
+] as const;
+export const ALL_FAULTS = [
+  ...FAULTS,
+  ...COROSYNC_FAULTS,
+  ...UPGRADE_FAULTS,
+  ...HOST_FAULTS,
+  ...LASTING_FAULTS,
+  ...RARE_FAULTS,
+] as const;
 export type FaultKind = (typeof ALL_FAULTS)[number];
 
-/** Faults after which every node still runs, reaches the others, and has its `pacemakerd` back within seconds. */
+/** Faults after which every node has left in order, or reaches the others and has its `pacemakerd` back within seconds. */
 export const HARMLESS_FAULTS: readonly FaultKind[] = [
   'crash-pacemakerd',
   'replace-pacemakerds',
@@ -48,6 +67,11 @@ export const HARMLESS_FAULTS: readonly FaultKind[] = [
   'stop-node',
   'fail-disk',
   'hang-disk',
+  'break-disk',
+  'step-clock-by-hours',
+  'remove-host',
+  'replace-host',
+  'add-foreign-host',
 ];
 
 export const CLIENT_ACTIONS = [
@@ -149,6 +173,8 @@ export interface Settings {
   readonly fenceDevices: 'one' | 'per-node' | 'two-levels';
   /** The fence devices have to unfence a node before it runs resources (`provides=unfencing`). */
   readonly unfencing: boolean;
+  /** The fence devices cut a node off from its storage, and leave it running. Requires `unfencing`. */
+  readonly fabricFencing?: boolean;
   /** The nodes have watchdogs instead of fence devices. */
   readonly watchdogs: boolean;
   readonly noQuorumPolicy: 'stop' | 'freeze' | 'ignore' | 'demote' | 'fence';
@@ -209,10 +235,19 @@ export function drawSettings(seed: number, nodes?: number): Settings {
     faults: { ...faults, ...upgradeFaults, ...hostFaults },
   };
   const complete = random.chance(0.1) ? addBundle(drawn, random) : drawn;
-  return random.chance(0.15) ? keepNodesTogether(complete) : complete;
+  const extended = addRareFaults(complete, new Random(seed ^ 0x7a7e));
+  return random.chance(0.15) ? keepNodesTogether(extended) : extended;
 }
 
-/** With a placement strategy, a promoted copy and a primitive without stickiness can move for ever, as in Pacemaker. */
+function addRareFaults(settings: Settings, random: Random): Settings {
+  const lasting = random.chance(0.2) ? { [random.pick(LASTING_FAULTS)]: 5 } : {};
+  const rare = random.chance(0.35) ? drawWeights(random, RARE_FAULTS) : {};
+  const faults = { ...settings.faults, ...lasting, ...rare };
+  const hasFabric = settings.unfencing && !settings.watchdogs && random.chance(0.5);
+  return { ...settings, faults, ...(hasFabric ? { fabricFencing: true, fencingAction: 'off' } : {}) };
+}
+
+/** The excuse `oscillating-placement`: a promoted copy and a primitive without stickiness can move for ever. */
 function avoidOscillation({
   resources,
   constraints,
@@ -235,7 +270,7 @@ const addBundle = (settings: Settings, random: Random): Settings => ({
   resources: [...settings.resources, { kind: 'bundle', id: 'bundle', replicas: random.within(1, 2) }],
 });
 
-/** The strictest checks apply only until the first node is lost, which otherwise happens within seconds. */
+/** Otherwise a node is lost within seconds, which is a cause for fencings and stops that would hide needless ones. */
 function keepNodesTogether(settings: Settings): Settings {
   const { fence: _, ...clients } = settings.clients;
   const kinds: readonly string[] = [...HARMLESS_FAULTS, 'end-service'];
@@ -363,7 +398,7 @@ function drawResources(random: Random, nodes: number): readonly ResourceSpec[] {
   return drawn;
 }
 
-/** Avoids `on-fail=block`: the scheduler, like Pacemaker's, starts another copy next to a blocked one and loses track of it. */
+/** The excuse `blocked-promotable`: the scheduler starts another copy next to a blocked one and loses track of it. */
 const withoutBlocking = (spec: PrimitiveSpec): PrimitiveSpec =>
   spec.onFail === 'block' ? { ...spec, onFail: 'stop' } : spec;
 

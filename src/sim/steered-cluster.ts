@@ -85,6 +85,7 @@ function createSettings(seed: number, nodes: number | undefined): Settings {
     },
     faultInterval: 20_000,
     watchdogs: false,
+    fabricFencing: false,
     encodeMessages: false,
   };
 }

@@ -34,6 +34,10 @@ export class AgentInputChecker extends Checker {
       if (meta(ownRole) !== node) this.#fail(`${action} of ${service} on ${node} is for ${meta(ownRole)}`);
     }
     const started = this.#settings.get(this.#keyOf(service, node));
+    const isActive = this.#world.truth.roleOn(service, node) !== undefined;
+    if (action === 'stop' && started === undefined && isActive && parameters.setting !== undefined)
+      this.#world.verdicts.excuse('unknown-parameters');
+    else this.#world.verdicts.judge('agent-input');
     if (action === 'stop' && started !== undefined && started !== parameters.setting)
       this.#fail(
         `${service} on ${node} was started with ${started} and is stopped with ${parameters.setting}`,

@@ -8,7 +8,7 @@ import type { NodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { ATTRIBUTE_COUNTER } from '../counters.ts';
-import { type FaultKind, primitivesOf } from '../settings.ts';
+import { primitivesOf } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 
@@ -22,7 +22,6 @@ function readAttribute(cib: XmlElement, node: NodeName, name: string): number {
 export class AttributeChecker extends Checker {
   readonly #world: World;
   readonly #requiredValues = new Map<NodeName, number>();
-  #wasNodeStopped = false;
 
   constructor(world: World) {
     super();
@@ -31,22 +30,27 @@ export class AttributeChecker extends Checker {
 
   override clientReplied(index: number, request: ClientRequest, reply: ClientReply): void {
     if (request.kind !== 'attribute' || request.name !== ATTRIBUTE_COUNTER || !reply.ok) return;
-    if (this.#world.isComplete)
+    const { isComplete, verdicts } = this.#world;
+    if (!isComplete) verdicts.excuse('incomplete-cluster');
+    else {
+      verdicts.judge('attributes');
       this.#requiredValues.set(this.#world.node(index).member.name, Number(request.value));
+    }
   }
 
-  override faultInjected(kind: FaultKind): void {
-    this.#wasNodeStopped ||= kind === 'stop-node';
+  override daemonInterrupted(index: number): void {
+    const { supervisor, member } = this.#world.node(index);
+    // A `pacemakerd` that crashes at the end of its shutdown has left the cluster, too.
+    if (supervisor?.process.state.controller.shutdown !== undefined) this.nodeLeft(member.name);
   }
 
-  /** A `pacemakerd` that crashes at the end of its shutdown has left the cluster, too. */
-  override membershipReported({ members, peers }: EventOf<'membership'>): void {
-    const present = this.#wasNodeStopped ? peers : members.map(({ name }) => name);
+  override membershipReported({ members }: EventOf<'membership'>): void {
+    const present = members.map(({ name }) => name);
     for (const node of this.#requiredValues.keys()) if (!present.includes(node)) this.nodeLeft(node);
   }
 
   override nodeLeft(node: NodeName): void {
-    this.#requiredValues.delete(node);
+    if (this.#requiredValues.delete(node)) this.#world.verdicts.revoke('departed-node');
   }
 
   findLostValues(cib: XmlElement): readonly string[] {
@@ -57,42 +61,58 @@ export class AttributeChecker extends Checker {
   }
 }
 
+/** A cleanup may reach a node this late. */
+const CLEANUP_MS = 30_000;
+
+interface FailCount {
+  readonly node: NodeName;
+  readonly name: string;
+  /** Numbers of the failed results. */
+  readonly results: Set<number>;
+  isExact: boolean;
+}
+
 /**
  * The fail count of a monitor equals the number of failures that the executor has reported. This holds until an event that
- * deletes fail counts, or that leaves the cluster without a DC: the history has only the last failure for the next one.
+ * deletes this count, or that leaves the cluster without a DC: the history has only the last failure for the next one.
  */
 export class ExactFailCountChecker extends Checker {
   readonly #world: World;
   readonly #countedResources: ReadonlySet<string>;
-  /** Numbers of the failed results, by node and name of the attribute. */
-  readonly #failures = new Map<NodeName, Map<string, Set<number>>>();
-  #isExact: boolean;
+  /** By node and name of the attribute. */
+  readonly #counts = new Map<string, FailCount>();
+  #lastCleanup = Number.NEGATIVE_INFINITY;
 
   constructor(world: World) {
     super();
     this.#world = world;
-    const { resources, features } = world.settings;
-    const counted = resources.flatMap(primitivesOf).filter(({ onFail }) => onFail !== 'ignore');
+    const counted = world.settings.resources
+      .flatMap(primitivesOf)
+      .filter(({ onFail }) => onFail !== 'ignore');
     this.#countedResources = new Set(counted.map(({ id }) => id));
-    this.#isExact = features.failureTimeout === 0;
   }
 
   override resultReported(node: NodeName, { action, status, exitStatus, result }: ExecutorResult): void {
     const { resource, operation, interval, userData } = action;
     if (interval === 0 || status === EXECUTION.cancelled || !this.#countedResources.has(resource)) return;
     if (exitStatus === parseTransitionKey(userData ?? '')?.expectedExitStatus) return;
+    const { settings, isComplete, now, verdicts } = this.#world;
     const name = `fail-count-${resource}#${operation}_${interval}`;
-    const failures = this.#failures.get(node) ?? new Map<string, Set<number>>();
-    this.#failures.set(node, failures.set(name, (failures.get(name) ?? new Set<number>()).add(result)));
-    this.#isExact &&= this.#world.isComplete;
+    const key = `${node} ${name}`;
+    const count = this.#counts.get(key) ?? { node, name, results: new Set(), isExact: true };
+    if (!this.#counts.has(key)) verdicts.judge('fail-counts');
+    this.#counts.set(key, count);
+    count.results.add(result);
+    if (!isComplete || settings.features.failureTimeout > 0 || now - this.#lastCleanup < CLEANUP_MS)
+      this.#excuse(other => other === count);
   }
 
   override membershipReported(): void {
-    this.#isExact &&= this.#failures.size === 0;
+    this.#excuse(() => true);
   }
 
-  override faultInjected(kind: FaultKind): void {
-    this.#isExact &&= kind !== 'crash-executor' && kind !== 'hang-executor';
+  override daemonInterrupted(index: number): void {
+    this.#excuse(({ node }) => node === this.#world.node(index).member.name);
   }
 
   /** A cleanup deletes fail counts, and so does a change of parameters. */
@@ -101,16 +121,28 @@ export class ExactFailCountChecker extends Checker {
     const input = request.kind === 'cib' && request.section === 'resources' ? request.input : undefined;
     const setsParameters =
       input !== undefined && [...walk(input)].some(({ name }) => name === 'instance_attributes');
-    this.#isExact &&= !isCleanup && !setsParameters;
+    if (!isCleanup && !setsParameters) return;
+    this.#lastCleanup = this.#world.now;
+    this.#excuse(() => true);
   }
 
-  findWrongCounts(cib: XmlElement): readonly string[] {
-    if (!this.#isExact) return [];
-    return [...this.#failures].flatMap(([node, failures]) =>
-      [...failures].flatMap(([name, { size }]) => {
-        const count = readAttribute(cib, node, name);
-        return count === size ? [] : [`${name} of ${node} is ${count} after ${size} failures`];
-      }),
+  #excuse(isDisturbed: (count: FailCount) => boolean): void {
+    for (const count of this.#counts.values()) {
+      if (!count.isExact || !isDisturbed(count)) continue;
+      count.isExact = false;
+      this.#world.verdicts.revoke('disturbed-count');
+    }
+  }
+
+  /** Checks each count once: later, clients clean up the failures. */
+  findWrongCounts(cibs: readonly XmlElement[]): readonly string[] {
+    const counts = [...this.#counts.values()].filter(({ isExact }) => isExact);
+    for (const count of counts) count.isExact = false;
+    return counts.flatMap(({ node, name, results: { size } }) =>
+      cibs
+        .map(cib => readAttribute(cib, node, name))
+        .filter(count => count !== size)
+        .map(count => `${name} of ${node} is ${count} after ${size} failures`),
     );
   }
 }

@@ -14,7 +14,6 @@ import { DurabilityChecker } from './durability.ts';
 import { ExclusivityChecker } from './exclusivity.ts';
 import { GroupOrderChecker } from './group-order.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './operations.ts';
-import { UnjustifiedFencingChecker } from './unjustified-fencing.ts';
 
 const [n1, n2, n3] = ['n1', 'n2', 'n3'].map(nodeName) as [never, never, never];
 const createWorld = () => new World({ settings: { ...drawSettings(1, 3), noQuorumPolicy: 'stop' } });
@@ -193,21 +192,17 @@ test('a change may be lost with a disk that had stored it before the reply', () 
       world.node(index).disk.finishWrite(1);
     }
     checker.diskLost(1);
-    world.node(1).disk.erase();
+    world.node(1).disk.replace(undefined);
     checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n2, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, 3 - valueOnLostDisk);
   }
 });
 
 test('with changed clocks, a change may be lost if its majority needed a node with a lost disk', () => {
-  const settings = drawSettings(1, 3);
   const counters = new Map(COUNTERS.map(counter => [counter, 6]));
   for (const clocksAgree of [true, false]) {
-    const { 'step-clock': _, ...faults } = settings.faults;
-    const world = new World({
-      settings: { ...settings, faults: { ...faults, ...(clocksAgree ? {} : { 'step-clock': 1 }) } },
-    });
-    const checker = new DurabilityChecker(world);
+    const checker = new DurabilityChecker(createWorld());
+    if (!clocksAgree) checker.faultInjected('step-clock');
     checker.diskLost(2);
     checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, clocksAgree ? 1 : 0);
@@ -266,26 +261,29 @@ test('an agent must get its own node, a valid notification, and the parameters w
   checker.actionStarted(createRun('stop', { setting: 'b' }));
 });
 
-test('a requested fencing may be repeated only if its result was lost', () => {
-  for (const lostResults of [0, 1]) {
-    const settings = drawSettings(1, 3);
-    const fencing = { ...settings.fencing, failureShare: 0, hangShare: 0, lostReplyShare: 0 };
-    const world = new World({
-      settings: {
-        ...settings,
-        fencing,
-        fenceDevices: 'one',
-        fencingAction: 'reboot',
-        noQuorumPolicy: 'stop',
-        watchdogs: false,
-      },
-    });
-    const checker = new UnjustifiedFencingChecker(world);
-    for (const node of world.nodes) node.powerOn();
-    const timeout = milliseconds(60_000);
-    checker.clientRequested({ kind: 'fencer', operation: 'fence', target: n2, action: 'reboot', timeout });
-    for (let i = 0; i < lostResults; i += 1) checker.fencingResultLost(n2);
-    for (let i = 0; i <= lostResults; i += 1) checker.powerSwitchedOff(n2);
-    assert.throws(() => checker.powerSwitchedOff(n2), CheckFailure);
-  }
+test('after an interrupted start, only a stop proves that the service is stopped', () => {
+  const { world, checker } = createExclusivityChecker();
+  world.node(0).powerOn();
+  checker.actionStarted(agentRun(n1, 'start'));
+  checker.actionInterrupted(agentRun(n1, 'start'));
+  checker.actionEnded(agentRun(n1, 'monitor'), OCF.notRunning);
+  assert.throws(() => checker.actionStarted(agentRun(n2, 'start')), CheckFailure);
+  checker.actionEnded(agentRun(n1, 'stop'), OCF.ok);
+  checker.actionStarted(agentRun(n2, 'start'));
+});
+
+test('a change on the survivor of two nodes must be kept, unless the other node gets quorum without it', () => {
+  const world = new World({ settings: drawSettings(1, 2) });
+  const checker = new DurabilityChecker(world);
+  const findLosses = () =>
+    checker.findWrongCounters(cibWithCounter(2), new Map(COUNTERS.map(counter => [counter, 5])));
+  const report = (peers: readonly (typeof n1)[], quorate: boolean) =>
+    checker.membershipReported({ kind: 'membership', members: [], configuredNodes: [], peers, quorate });
+  world.node(0).disk.replace({ cib: cibWithCounter(3) });
+  checker.acknowledged('modify', 3, { quorate: true, peers: [n1] });
+  report([n2], false);
+  report([n1, n2], true);
+  assert.equal(findLosses().length, 1);
+  report([n2], true);
+  assert.deepEqual(findLosses(), []);
 });

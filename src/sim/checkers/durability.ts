@@ -1,28 +1,34 @@
 import { hasMajority } from '../../core/cluster/votes.ts';
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { WriteAcknowledgement } from '../clients.ts';
 import { COUNTERS, type Counter, readCounter } from '../counters.ts';
+import type { FaultKind } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
+import type { SimNode } from '../world/node.ts';
+import type { Excuse } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 
-/**
- * No acknowledged change of the CIB is lost. Changes are counters that clients increment. Exceptions:
- *
- * 1. Changes that were acknowledged without quorum.
- * 2. Changes that are no longer on the disks of a majority, because disks were lost. That can happen between a node's report
- *    of its disk and the reply to the client.
- * 3. In simulations that change the clocks: changes that were not acknowledged by a majority of nodes which have never lost
- *    a disk. Otherwise two majorities may have no node that knows both CIBs, and only the clocks show which is newer.
- */
+interface Change {
+  readonly counter: Counter;
+  readonly value: number;
+  /** Half of the nodes have acknowledged it, or one of two disks has failed. */
+  readonly lacksMajority: boolean;
+  /** Its majority needed a node that has lost a disk: two majorities may then have no node that knows both CIBs. */
+  readonly needsClocks: boolean;
+}
+
+/** No change of the CIB that was acknowledged with quorum is lost. Changes are counters that clients increment. */
 export class DurabilityChecker extends Checker {
   readonly #world: World;
-  /** The minimum value of each counter at the end. */
-  readonly #requiredValues = new Map<Counter, number>();
+  /** The changes that must be in the last CIB. */
+  #changes: readonly Change[] = [];
   /** Nodes that lost their disk at least once. */
   readonly #nodesWithLostDisk = new Set<NodeName>();
   /** The highest value of each counter that a lost disk had. */
   readonly #lostValues = new Map<Counter, number>();
+  #wasClockSet = false;
 
   constructor(world: World) {
     super();
@@ -30,59 +36,73 @@ export class DurabilityChecker extends Checker {
   }
 
   acknowledged(counter: Counter, value: number, { quorate, peers }: WriteAcknowledgement): void {
-    if (!quorate || !this.#canRecognizeNewest(peers)) return;
-    this.#requiredValues.set(counter, value);
-    if (value <= (this.#lostValues.get(counter) ?? 0)) this.#limitToMajority(counter, this.#world.nodes);
+    const { verdicts, network, nodes } = this.#world;
+    if (!quorate) {
+      verdicts.excuse('no-quorum');
+      return;
+    }
+    verdicts.judge('durability');
+    const { configuredNodes } = network;
+    const isOnOneDisk = configuredNodes.length === 2 && nodes.some(hasFailingDisk);
+    const intactPeers = peers.filter(name => !this.#nodesWithLostDisk.has(name));
+    const lacksMajority = isOnOneDisk || !hasMajority(peers, configuredNodes);
+    const needsClocks = intactPeers.length < peers.length && !hasMajority(intactPeers, configuredNodes);
+    const change = { counter, value, lacksMajority, needsClocks };
+    this.#changes = [...this.#changes, change];
+    if (needsClocks && this.#wasClockSet) this.#drop('lost-disk-and-clocks', other => other === change);
+    // A disk can be lost between its node's report and the reply to the client.
+    if (value <= (this.#lostValues.get(counter) ?? 0))
+      this.#drop('lost-disks', other => other === change && !this.#isOnMajority(change, nodes));
   }
 
-  /** Whether these peers can recognize the newest CIB: see exception 3. */
-  #canRecognizeNewest(peers: readonly NodeName[]): boolean {
-    const { settings, network } = this.#world;
-    if (settings.faults['step-clock'] === undefined) return true;
-    return hasMajority(
-      peers.filter(name => !this.#nodesWithLostDisk.has(name)),
-      network.configuredNodes,
-    );
+  override faultInjected(kind: FaultKind): void {
+    if (!kind.startsWith('step-clock')) return;
+    this.#wasClockSet = true;
+    this.#drop('lost-disk-and-clocks', ({ needsClocks }) => needsClocks);
+  }
+
+  override membershipReported({ quorate, peers }: EventOf<'membership'>): void {
+    if (!quorate) return;
+    const nodes = this.#world.nodes.filter(({ member }) => peers.includes(member.name));
+    this.#drop('quorum-passed', change => change.lacksMajority && findHolders(change, nodes).length === 0);
   }
 
   override diskLost(lost: number): void {
     const { member, disk } = this.#world.node(lost);
     this.#nodesWithLostDisk.add(member.name);
-    const remaining = this.#world.nodes.filter(({ index }) => index !== lost);
     for (const counter of COUNTERS) {
-      this.#lostValues.set(
-        counter,
-        Math.max(this.#lostValues.get(counter) ?? 0, readCounter(disk.durable, counter)),
-      );
-      this.#limitToMajority(counter, remaining);
+      const value = Math.max(this.#lostValues.get(counter) ?? 0, readCounter(disk.durable, counter));
+      this.#lostValues.set(counter, value);
     }
+    const remaining = this.#world.nodes.filter(({ index }) => index !== lost);
+    this.#drop('lost-disks', change => !this.#isOnMajority(change, remaining));
   }
 
-  /** Requires no more than the disks of a majority have: see exception 2. */
-  #limitToMajority(counter: Counter, nodes: World['nodes']): void {
-    const stored = nodes.map(({ disk, member }) => ({
-      name: member.name,
-      value: readCounter(disk.durable, counter),
-    }));
-    const isOnMajority = (minimum: number) =>
-      hasMajority(
-        stored.filter(({ value }) => value >= minimum).map(({ name }) => name),
-        this.#world.network.configuredNodes,
-      );
-    const values = stored.map(({ value }) => value).filter(isOnMajority);
-    this.#requiredValues.set(
-      counter,
-      Math.min(this.#requiredValues.get(counter) ?? 0, Math.max(0, ...values)),
-    );
+  #isOnMajority(change: Change, nodes: readonly SimNode[]): boolean {
+    return hasMajority(findHolders(change, nodes), this.#world.network.configuredNodes);
+  }
+
+  #drop(excuse: Excuse, isExcused: (change: Change) => boolean): void {
+    const excused = this.#changes.filter(isExcused);
+    for (const _ of excused) this.#world.verdicts.revoke(excuse);
+    this.#changes = this.#changes.filter(change => !excused.includes(change));
   }
 
   /** Returns a message for each counter with a lost change or with a value that no client has sent. */
   findWrongCounters(cib: XmlElement, lastSent: ReadonlyMap<Counter, number>): readonly string[] {
     return COUNTERS.flatMap(counter => {
       const value = readCounter(cib, counter);
-      const [minimum, maximum] = [this.#requiredValues.get(counter) ?? 0, lastSent.get(counter) ?? 0];
+      const minimum = this.#changes.findLast(change => change.counter === counter)?.value ?? 0;
+      const maximum = lastSent.get(counter) ?? 0;
       if (value < minimum) return [`counter ${counter} is ${value}, but ${minimum} was acknowledged`];
       return value > maximum ? [`counter ${counter} is ${value}, but the last value sent is ${maximum}`] : [];
     });
   }
 }
+
+const hasFailingDisk = ({ supervisor }: SimNode): boolean =>
+  supervisor?.process.state.cib.storageProblem !== undefined;
+
+/** The nodes that have the change on their disks. */
+const findHolders = ({ counter, value }: Change, nodes: readonly SimNode[]): readonly NodeName[] =>
+  nodes.filter(({ disk }) => readCounter(disk.durable, counter) >= value).map(({ member }) => member.name);

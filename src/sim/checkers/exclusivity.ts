@@ -1,3 +1,4 @@
+import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
 import type { AgentRun } from '../world/agents.ts';
@@ -15,14 +16,15 @@ const SINGLE_COPY: CopyLimit = { copies: 1, promoted: 1 };
  * 2. No node starts or promotes a service while too many other nodes are possibly active: nodes that have started it, and
  *    for which no successful stop, no probe and no fencing proves that it is stopped.
  *
- * With `no-quorum-policy=ignore`, each side of a partition may start a service. The copies must be stopped soon after the
- * sides have merged.
+ * A probe proves nothing after a start whose executor has ended: the start may still take effect.
  */
 export class ExclusivityChecker extends Checker {
   readonly #world: World;
   readonly #copyLimits: ReadonlyMap<string, CopyLimit>;
-  #wasPartitioned = false;
-  #mergeEnd = 0;
+  /** When each node was last without quorum. */
+  readonly #timesWithoutQuorum = new Map<NodeName, number>();
+  /** By service, node and boot, until a stop succeeds. */
+  readonly #interruptedStarts = new Set<string>();
 
   constructor(world: World, copyLimits: ReadonlyMap<string, CopyLimit>) {
     super();
@@ -32,6 +34,7 @@ export class ExclusivityChecker extends Checker {
 
   override actionStarted({ node, service, action, parameters }: AgentRun): void {
     const { truth } = this.#world;
+    if (this.#world.findNode(node)?.isCutOff) return;
     switch (action) {
       case 'start':
         this.#checkOtherNodes(service, node, 'started');
@@ -52,6 +55,9 @@ export class ExclusivityChecker extends Checker {
 
   override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
     const { truth } = this.#world;
+    const key = this.#keyOf(service, node);
+    if (action === 'stop' && status === OCF.ok) this.#interruptedStarts.delete(key);
+    if (status === OCF.notRunning && this.#interruptedStarts.has(key)) return;
     if (action === 'stop' && status === OCF.ok) truth.setPossiblyActive(service, node, undefined);
     else if (action === 'demote' && status === OCF.ok) truth.setPossiblyActive(service, node, 'started');
     // The agent has checked the service, so the result is as reliable as that of a probe.
@@ -64,19 +70,30 @@ export class ExclusivityChecker extends Checker {
     }
   }
 
-  override membershipReported(): void {
-    const { isPartitioned, now } = this.#world;
-    if (this.#wasPartitioned) this.#mergeEnd = now + MERGE_MS;
-    this.#wasPartitioned = isPartitioned;
+  override actionInterrupted({ node, service, action }: AgentRun): void {
+    if (action === 'start' && this.#world.findNode(node)?.isPowered)
+      this.#interruptedStarts.add(this.#keyOf(service, node));
+  }
+
+  readonly #keyOf = (service: string, node: NodeName): string =>
+    `${service} ${node} ${this.#world.findNode(node)?.boots}`;
+
+  override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
+    if (!quorate) this.#timesWithoutQuorum.set(node, Number.POSITIVE_INFINITY);
+    else if (this.#timesWithoutQuorum.get(node) === Number.POSITIVE_INFINITY)
+      this.#timesWithoutQuorum.set(node, this.#world.now);
   }
 
   override serviceChanged(service: string): void {
     const active = this.#world.truth.activeOn(service);
     const { copies, promoted } = this.#limitOf(service);
-    if (active.size > copies) this.#fail(`${service} is active on ${names(active)}`);
+    if (active.size > copies) this.#fail(`${service} is active on ${names(active)}`, [...active.keys()]);
     const promotedNodes = [...active].filter(([, role]) => role === 'promoted');
     if (promotedNodes.length > promoted && promoted > 0) {
-      this.#fail(`${service} is promoted on ${names(new Map(promotedNodes))}`);
+      this.#fail(
+        `${service} is promoted on ${names(new Map(promotedNodes))}`,
+        promotedNodes.map(([node]) => node),
+      );
     }
   }
 
@@ -86,19 +103,28 @@ export class ExclusivityChecker extends Checker {
     const otherNodes = [...nodes].filter(
       ([otherNode, role]) => otherNode !== node && (newRole === 'started' || role === 'promoted'),
     );
-    if (otherNodes.length < (newRole === 'started' ? copies : promoted)) return;
+    if (otherNodes.length < (newRole === 'started' ? copies : promoted)) {
+      this.#world.verdicts.judge('exclusivity');
+      return;
+    }
     const verb = newRole === 'started' ? 'started' : 'promoted';
-    this.#fail(`${service} is ${verb} on ${node}, but may still be active on ${names(new Map(otherNodes))}`);
+    this.#fail(`${service} is ${verb} on ${node}, but may still be active on ${names(new Map(otherNodes))}`, [
+      node,
+      ...nodes.keys(),
+    ]);
   }
 
   #limitOf(service: string): CopyLimit {
     return this.#copyLimits.get(service) ?? SINGLE_COPY;
   }
 
-  #fail(text: string): void {
-    const { settings, isPartitioned, now } = this.#world;
-    if (settings.noQuorumPolicy === 'ignore' && (isPartitioned || now < this.#mergeEnd)) return;
-    this.#world.fail('exclusivity', text);
+  #fail(text: string, nodes: readonly NodeName[]): void {
+    const { settings, now, verdicts } = this.#world;
+    const hadNoQuorum = nodes.some(
+      node => (this.#timesWithoutQuorum.get(node) ?? -MERGE_MS) + MERGE_MS > now,
+    );
+    if (settings.noQuorumPolicy === 'ignore' && hadNoQuorum) verdicts.excuse('quorum-ignored');
+    else this.#world.fail('exclusivity', text);
   }
 }
 

@@ -33,16 +33,19 @@ export class GroupOrderChecker extends Checker {
   }
 
   override actionStarted({ node, service, action }: AgentRun): void {
-    if (action === 'start') {
-      const previous = this.#previous.get(service);
-      if (previous !== undefined && this.#read(previous, node) === 'inactive')
-        this.#world.fail('group-order', `${service} is started on ${node} before ${previous}`);
-    } else if (action === 'stop') {
-      const next = this.#next.get(service);
-      if (next !== undefined && this.#read(next, node) === 'active')
-        this.#world.fail('group-order', `${service} is stopped on ${node} before ${next}`);
-      // A stop that a former DC ordered may still run when a new DC continues.
-      this.#write(service, node, 'unknown');
+    if (action !== 'start' && action !== 'stop') return;
+    const { verdicts } = this.#world;
+    const neighbour = (action === 'start' ? this.#previous : this.#next).get(service);
+    const activity = neighbour === undefined ? undefined : this.#read(neighbour, node);
+    // A stop that a former DC ordered may still run when a new DC continues.
+    if (action === 'stop') this.#write(service, node, 'unknown');
+    if (activity === undefined) return;
+    if (activity === 'unknown') verdicts.excuse('uncertain-member');
+    else if ((activity === 'active') === (action === 'start')) verdicts.judge('group-order');
+    else if (action === 'stop' && this.#world.findNode(node)?.isFenced) verdicts.excuse('cut-off-node');
+    else {
+      const verb = action === 'start' ? 'started' : 'stopped';
+      this.#world.fail('group-order', `${service} is ${verb} on ${node} before ${neighbour}`);
     }
   }
 

@@ -16,6 +16,8 @@ export function watchJoins(world: World): void {
       const { name } = member;
       const isWaiting =
         supervisor !== undefined && supervisor.process.state.controller.join?.phase !== 'joined';
+      if (isWaiting && isFencing) world.verdicts.excuse('pending-fencing');
+      else world.verdicts.judge('joins');
       const since = (isWaiting && !isFencing ? waitingSince.get(name) : undefined) ?? world.now;
       waitingSince.set(name, since);
       if (world.now - since > MAX_JOIN_MS)

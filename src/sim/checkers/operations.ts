@@ -1,12 +1,22 @@
 /** Checkers of the operations that the cluster runs: duplicate actions, wrong fail counts, missing monitors. */
 import { NO_DC, parseTransitionKey } from '../../core/history/transition-key.ts';
-import type { ExecutorRequest } from '../../core/messages/executor.ts';
+import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import { OCF } from '../../core/model/operation-status.ts';
+import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
+
+const PROBE_RESULTS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
+
+/** Whether an operation of a resource has another result than its transition expects. A probe may find any state. */
+export function isFailedResult({ action, status, exitStatus }: ExecutorResult): boolean {
+  if (action.asker !== 'controller' || status === EXECUTION.cancelled) return false;
+  if (status !== EXECUTION.done) return true;
+  if (action.operation === 'monitor' && action.interval === 0) return !PROBE_RESULTS.includes(exitStatus);
+  return exitStatus !== (parseTransitionKey(action.userData ?? '')?.expectedExitStatus ?? OCF.ok);
+}
 
 /** No action of a transition is sent to an executor twice. */
 export class DispatchChecker extends Checker {
@@ -21,12 +31,13 @@ export class DispatchChecker extends Checker {
   override executorRequested(node: number, request: ExecutorRequest): void {
     if (request.kind !== 'execute') return;
     const { asker, resource, operation, interval, userData } = request.action;
-    // A restarted controller requests recurring operations again. The executor then continues them.
-    if (asker !== 'controller' || userData === undefined || interval > 0) return;
-    // Probes that a node requests on its own do not belong to a transition, so their keys are not unique.
-    if (parseTransitionKey(userData)?.run === NO_DC) return;
+    // Operations that a node requests on its own do not belong to a transition.
+    if (asker !== 'controller' || userData === undefined || parseTransitionKey(userData)?.run === NO_DC)
+      return;
     const key = `${node} ${resource} ${operation} ${userData}`;
-    if (this.#requests.has(key)) {
+    if (!this.#requests.has(key)) this.#world.verdicts.judge('single-dispatch');
+    else if (interval > 0) this.#world.verdicts.excuse('repeated-monitor');
+    else {
       this.#world.fail(
         'single-dispatch',
         `${resource} ${operation} with the key ${userData} was requested twice on n${node + 1}`,
@@ -105,6 +116,7 @@ export class MonitorChecker extends Checker {
     return this.#world.truth.services().flatMap(service =>
       [...this.#world.truth.activeOn(service).keys()].flatMap(node => {
         const interval = intervals.get(stripInstanceNumber(service)) ?? IMPLICIT_INTERVAL_MS;
+        this.#world.verdicts.judge('monitors');
         const age = this.#world.now - (this.#lastMonitors.get(`${service} ${node}`) ?? 0);
         return age > interval + MAX_DELAY_MS
           ? [`the last monitor of ${service} on ${node} was ${age} ms ago`]

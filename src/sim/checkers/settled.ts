@@ -4,6 +4,7 @@ import { instant } from '../../core/base/time.ts';
 import type { ClientReply } from '../../core/messages/client.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, FailedOperation, ResourceStatus } from '../../core/status/cluster-status.ts';
+import type { TransitionGraph } from '../../core/transition/graph.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { sendToNode } from '../clients.ts';
@@ -80,23 +81,22 @@ export class SettledChecker {
     if (this.#lastResult?.text === text) return this.#lastResult;
     const now = instant(Math.max(...this.#world.nodes.map(node => node.clock())));
     const { graph, status } = schedule({ cib, now });
-    // As in Pacemaker, a graph can have pseudo events although there is nothing to do, such as `load_stopped_NODE`.
-    const actions = graph.synapses
-      .flatMap(synapse => synapse.actions)
-      .filter(({ kind }) => kind !== 'pseudo_event')
-      .map(({ operationKey, node }) =>
-        node === undefined ? operationKey : `${operationKey} on ${node.name}`,
-      );
     const offline = status.nodes
       .filter(({ online, unclean }) => !online || unclean)
       .map(({ name }) => `${name} is not online`);
-    const problems = [
-      ...offline,
-      ...(actions.length === 0 ? [] : [`the scheduler plans more actions: ${actions.join(', ')}`]),
-    ];
+    const problems = [...offline, ...findPlannedActions(graph)];
     this.#lastResult = { text, status, problems };
     return this.#lastResult;
   }
+}
+
+export function findPlannedActions({ synapses }: TransitionGraph): readonly string[] {
+  // As in Pacemaker, a graph can have pseudo events although there is nothing to do, such as `load_stopped_NODE`.
+  const actions = synapses
+    .flatMap(synapse => synapse.actions)
+    .filter(({ kind }) => kind !== 'pseudo_event')
+    .map(({ operationKey, node }) => (node === undefined ? operationKey : `${operationKey} on ${node.name}`));
+  return actions.length === 0 ? [] : [`the scheduler plans more actions: ${actions.join(', ')}`];
 }
 
 const keyOf = ({ node, record }: FailedOperation): string =>

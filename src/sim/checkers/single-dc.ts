@@ -23,6 +23,7 @@ export class DcChecker extends Checker {
     const key = `${layer.view} ${membership.peers.join()}`;
     const dcs = this.#dcs.get(key) ?? [];
     this.#dcs.set(key, dcs);
+    this.#world.verdicts.judge('single-dc');
     if (dcs.at(-1) === node) return;
     if (dcs.includes(node)) {
       this.#world.fail(

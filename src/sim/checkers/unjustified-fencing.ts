@@ -1,122 +1,183 @@
+import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
-import type { ClientRequest } from '../../core/messages/client.ts';
+import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
+import type { ExecutorResult } from '../../core/messages/executor.ts';
+import type { FenceRequest, FenceRun } from '../../core/messages/fencer.ts';
+import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
-import { type FaultKind, HARMLESS_FAULTS } from '../settings.ts';
+import { attribute } from '../../core/xml/element.ts';
+import { primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
+import type { SimNode } from '../world/node.ts';
+import type { Cause } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
+import { isFailedResult } from './operations.ts';
+import { AFTERMATH_MS, DISCONNECTIONS, type Outages } from './outages.ts';
+import { isMember, type Plans } from './plans.ts';
 
-/** A target with a new `pacemakerd` may have been fenced already, so that its loss afterwards needs another fencing. */
-const RESTARTS: readonly FaultKind[] = [
-  'crash-pacemakerd',
-  'replace-pacemakerds',
-  'upgrade-corosync',
-  'stop-node',
-];
+/** From the order to use a device until it switches: the agent may wait for others, and for a hanging executor. */
+const MAX_RUN_MS = 5 * 60_000;
 
-const RING_CHANGE_MS = 100;
+/** Outages of the target that are causes by themselves. */
+const OUTAGES = [
+  'frozen',
+  'corosync-lost',
+  'corosync-away',
+  'pacemakerd-hangs',
+  'executor-missing',
+  'repeated-restarts',
+  'other-release',
+  'power-loss',
+] as const;
 
 /**
- * No node is fenced before the first event that can require it: a harmful fault, a failed agent, or a client's request.
- * Each request fences the node once, and once more for each `pacemakerd` that ends before it has the agent's result.
+ * 1. Each request of a DC to fence a node has a cause that concerns this node.
+ * 2. A DC that has recorded a node as down does not fence it, unless that node has started its `pacemakerd` since.
+ * 3. A request of a DC for a node that is being fenced already does not run another agent.
+ * 4. A device switches only nodes off whose fencing was requested.
  */
 export class UnjustifiedFencingChecker extends Checker {
   readonly #world: World;
-  #isJustified = false;
-  #wasAlone = false;
-  #lastCorosyncStop = Number.NEGATIVE_INFINITY;
-  readonly #faults = new Set<FaultKind>();
-  /** For each node, the number of requests by clients and of their repetitions that were not carried out yet. */
-  readonly #allowed = new Map<NodeName, number>();
-  /** Targets of a fencing whose result was lost. */
-  readonly #unconfirmed = new Set<NodeName>();
+  readonly #outages: Outages;
+  readonly #plans: Plans;
+  /** For each node, the nodes that its CIB has recorded as down, since it last got quorum. */
+  readonly #downNodes = new Map<SimNode, Set<SimNode>>();
+  /** Nodes with a failure that requires fencing: until when it counts. */
+  readonly #fatalFailures = new Map<NodeName, number>();
+  /** For each node, the ids of the requests to fence it since it last became a member or a peer. */
+  readonly #currentRequests = new Map<NodeName, Set<string>>();
+  readonly #duplicateRequests = new Set<string>();
+  readonly #lastRuns = new Map<NodeName, number>();
+  readonly #memberships = new Map<NodeName, EventOf<'membership'>>();
 
-  constructor(world: World) {
+  constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
     super();
     this.#world = world;
-    const { noQuorumPolicy, watchdogs } = world.settings;
-    // A clean stop of some nodes can end the quorum of the others; and a node that ignores quorum fences nodes that it
-    // cannot reach for a moment.
-    this.#isJustified = noQuorumPolicy === 'fence' || noQuorumPolicy === 'ignore' || watchdogs;
+    this.#outages = outages;
+    this.#plans = plans;
+    outages.observers.add(() => this.#recordDownNodes());
   }
 
-  override faultInjected(kind: FaultKind): void {
-    this.#faults.add(kind);
-    if (RESTARTS.includes(kind))
-      for (const [target, count] of this.#allowed) if (count > 0) this.#allowFencing(target);
-    if (kind === 'upgrade-corosync') this.#recordCorosyncStop();
-    // A node that stops while its Corosync restarts cannot tell the others.
-    const isStopUnheard = this.#faults.has('stop-node') && this.#faults.has('upgrade-corosync');
-    this.#isJustified ||= isStopUnheard || !HARMLESS_FAULTS.includes(kind);
+  override messageSent(from: NodeName, { to, body }: PeerMessage): void {
+    if (to !== 'fencer') return;
+    if (body.kind === 'request' && body.action !== 'on') this.#checkRequest(from, body);
+    else if (body.kind === 'run' && body.action !== 'on') this.#checkRun(body);
   }
 
-  #recordCorosyncStop(): void {
-    const { nodes, queue } = this.#world;
-    // While a ring is formed, Corosync cannot announce its stop. The other nodes get the same reports as for a crash.
-    const isUnannounced = queue.now - this.#lastCorosyncStop < RING_CHANGE_MS;
-    this.#lastCorosyncStop = queue.now;
-    // See `membershipReported`: `pacemakerd` is also absent while its Corosync restarts.
-    if (isUnannounced || this.#wasAlone) for (const { member } of nodes) this.#allowFencing(member.name);
-  }
-
-  override membershipReported({ members }: EventOf<'membership'>): void {
-    // The DC has no proof for the loss of such a node. Its request is not merged with one whose target has rejoined.
-    for (const target of this.#unconfirmed) {
-      if (members.some(({ name }) => name === target)) continue;
-      this.#unconfirmed.delete(target);
-      this.#allowFencing(target);
+  #checkRequest(from: NodeName, { id, target: name, action, client }: FenceRequest): void {
+    const { verdicts } = this.#world;
+    const [dc, target] = [this.#world.findNode(from), this.#world.findNode(name)];
+    if (dc === undefined || target === undefined) return;
+    const event = `${from} requests the fencing of ${name}`;
+    const requests = this.#currentRequests.get(name) ?? new Set();
+    const pending = [...(dc.supervisor?.process.state.fencer.operations.values() ?? [])];
+    const isPending = pending.some(other => requests.has(other.id) && other.action === action);
+    this.#currentRequests.set(name, requests.add(id));
+    if (client !== CONTROLLER_CLIENT) {
+      verdicts.justify('client-request', event);
+      return;
     }
-    // After a long restart of its Corosync, a node has all others as lost, and does not wait for their `pacemakerd`.
-    this.#wasAlone ||= members.length === 1 && this.#faults.has('upgrade-corosync');
-    this.#isJustified ||=
-      this.#wasAlone && (this.#faults.has('crash-pacemakerd') || this.#faults.has('replace-pacemakerds'));
+    if (this.#downNodes.get(dc)?.has(target)) this.#fail(`${event}, which it has recorded as down`);
+    const cause = this.#findCause(dc, target);
+    if (cause === 'unconfirmed-fencing' && isPending) this.#duplicateRequests.add(id);
+    if (cause !== undefined) verdicts.justify(cause, event);
+    else if (this.#isRestartAfterSeparation(dc, target)) verdicts.excuse('restart-after-separation');
+    else this.#fail(`${event} without a cause`);
   }
 
-  override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
-    const isActive = this.#world.truth.possiblyActiveOn(service).has(node);
-    const isExpected =
-      status === OCF.ok || status === OCF.runningPromoted || (status === OCF.notRunning && !isActive);
-    if (!isExpected && action !== 'meta-data') this.#isJustified = true;
+  #findCause(dc: SimNode, target: SimNode): Cause | undefined {
+    const { name } = target.member;
+    const { settings, now } = this.#world;
+    const outages = this.#outages;
+    const membership = this.#plans.findLastOf(dc.member.name)?.membership;
+    if (membership === undefined) return undefined;
+    if ((this.#fatalFailures.get(name) ?? -1) >= now) return 'fatal-failure';
+    if (settings.noQuorumPolicy === 'fence' && !membership.quorate && this.#wasQuorumEndangered())
+      return 'quorum-policy';
+    const outage = outages.find(target, OUTAGES);
+    if (outage !== undefined) return outage === 'corosync-away' ? 'corosync-lost' : outage;
+    if (outages.find(target, ['switched-off'])) return 'unconfirmed-fencing';
+    if (outages.find(target, ['stopped'])) return 'unrecorded-leave';
+    const isSeparated = outages.wereSeparated(dc, target) || outages.find(dc, DISCONNECTIONS) !== undefined;
+    return isSeparated && !isMember(membership, name) ? 'separated' : undefined;
   }
 
-  override clientRequested(request: ClientRequest): void {
-    if (request.kind !== 'fencer' || request.operation !== 'fence') return;
-    const { failureShare, hangShare, lostReplyShare } = this.#world.settings.fencing;
-    // A fencing that seems to have failed is repeated.
-    if (failureShare + hangShare + lostReplyShare > 0) this.#isJustified = true;
-    // A repair can switch the target on between two devices. The second one, and the DC, then switch it off again.
-    const { fenceDevices, features, fencingAction } = this.#world.settings;
-    if (fenceDevices === 'two-levels' && features.needsBothDevices)
-      this.#allowed.set(request.target, Number.POSITIVE_INFINITY);
-    this.#allowFencing(request.target);
-    // A reboot is not enough for a DC that has to switch lost nodes off.
-    if (request.action === 'reboot' && fencingAction === 'off') this.#allowFencing(request.target);
-    if (!this.#world.isComplete && RESTARTS.some(kind => this.#faults.has(kind)))
-      this.#allowFencing(request.target);
+  #wasQuorumEndangered(): boolean {
+    return this.#world.nodes.some(node => this.#outages.wasDisconnected(node));
   }
 
-  override fencingResultLost(target: NodeName): void {
-    // Another peer repeats the fencing, and the running agent switches the target off, too.
-    this.#allowFencing(target);
-    this.#unconfirmed.add(target);
+  #isRestartAfterSeparation(dc: SimNode, target: SimNode): boolean {
+    const membership = this.#plans.findLastOf(dc.member.name)?.membership;
+    const isRestarting = membership?.peers.includes(target.member.name) === false;
+    return isRestarting && (this.#outages.wasDisconnected(dc) || this.#outages.wasDisconnected(target));
   }
 
-  #allowFencing(target: NodeName): void {
-    this.#allowed.set(target, (this.#allowed.get(target) ?? 0) + 1);
+  #checkRun({ id, target }: FenceRun): void {
+    if (this.#duplicateRequests.has(id)) this.#fail(`${target} is fenced twice for one loss`);
+    this.#lastRuns.set(target, this.#world.now);
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    // Several devices may fence the node together.
-    if (this.#world.findNode(target)?.isPowered !== true) return;
-    const allowed = this.#allowed.get(target) ?? 0;
-    this.#allowed.set(target, allowed - 1);
-    if (!this.#isJustified && allowed <= 0)
-      this.#world.fail('unjustified-fencing', `${target} is fenced although nothing has failed`);
-    // Clients have fenced the quorum away. The DC requests its fencing only when the targets are back.
+    const lastRun = this.#lastRuns.get(target) ?? Number.NEGATIVE_INFINITY;
+    if (this.#world.now - lastRun > MAX_RUN_MS) this.#fail(`${target} is switched off without a request`);
+  }
+
+  override membershipReported(membership: EventOf<'membership'>, name: NodeName): void {
+    const previous = this.#memberships.get(name);
+    this.#memberships.set(name, membership);
+    for (const { name: member } of membership.members) {
+      const isNewPeer = membership.peers.includes(member) && previous?.peers.includes(member) !== true;
+      if (isNewPeer || previous === undefined || !isMember(previous, member))
+        this.#currentRequests.delete(member);
+    }
+    const node = this.#world.findNode(name);
+    if (node !== undefined && !membership.quorate && this.#wasQuorumEndangered())
+      this.#downNodes.delete(node);
+  }
+
+  #recordDownNodes(): void {
     const { nodes } = this.#world;
-    const absent = nodes.filter(({ member, isPowered }) => !isPowered || member.name === target);
-    if (nodes.length > 2 && 2 * absent.length >= nodes.length)
-      for (const { member } of absent) this.#allowFencing(member.name);
+    const isDown = (node: SimNode) => !node.isPowered || node.isStopped;
+    for (const node of nodes) {
+      const downNodes = this.#downNodes.get(node) ?? new Set();
+      this.#downNodes.set(node, downNodes);
+      const { cib, cibAgreed, view } = node.supervisor?.process.state.controller ?? {};
+      for (const other of nodes) {
+        if (!isDown(other)) downNodes.delete(other);
+        else if (cib !== undefined && cibAgreed && view?.quorate && !downNodes.has(other)) {
+          const state = nodeStateOf(cib, other.member.id);
+          if (state !== undefined && attribute(state, 'expected') === 'down') downNodes.add(other);
+        }
+      }
+    }
+  }
+
+  override nodeLeft(name: NodeName): void {
+    const node = this.#world.findNode(name);
+    if (node !== undefined) this.#downNodes.delete(node);
+    if (node?.isPowered === false && this.#fatalFailures.get(name) === Number.POSITIVE_INFINITY)
+      this.#fatalFailures.set(name, this.#world.now + AFTERMATH_MS);
+  }
+
+  override resultReported(node: NodeName, result: ExecutorResult): void {
+    const { resource, operation } = result.action;
+    if (isFailedResult(result)) this.#recordFailure(node, this.#world.serviceOf(resource), operation);
+  }
+
+  override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
+    if (action === 'stop' && status !== OCF.ok) this.#recordFailure(node, service, action);
+  }
+
+  #recordFailure(node: NodeName, service: string, operation: string): void {
+    const hasOnFailFence = this.#world.settings.resources
+      .flatMap(primitivesOf)
+      .some(({ id, onFail }) => onFail === 'fence' && id === service.split(':')[0]);
+    if (operation === 'stop' || hasOnFailFence) this.#fatalFailures.set(node, Number.POSITIVE_INFINITY);
+  }
+
+  #fail(text: string): never {
+    return this.#world.fail('unjustified-fencing', text);
   }
 }

@@ -1,53 +1,239 @@
+import { sectionOf } from '../../core/cib/sections.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
-import { OCF } from '../../core/model/operation-status.ts';
-import { ATTRIBUTE_COUNTER } from '../counters.ts';
-import { type FaultKind, HARMLESS_FAULTS, primitivesOf, type ResourceSpec } from '../settings.ts';
+import type { ExecutorResult } from '../../core/messages/executor.ts';
+import type { NodeName } from '../../core/model/names.ts';
+import { attribute, element, walk, type XmlElement } from '../../core/xml/element.ts';
+import { copyLimitsOf } from '../configuration.ts';
+import { type FaultKind, primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
+import type { CopyLimit } from '../world/ground-truth.ts';
+import type { SimNode } from '../world/node.ts';
+import type { Cause } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
+import { Families, type Family } from './families.ts';
+import { isFailedResult } from './operations.ts';
+import { isWorking, type Outage, type Outages } from './outages.ts';
+import type { Plans } from './plans.ts';
 
-/** Without stickiness, the scheduler may choose another node whenever it runs. */
-const isSticky = (resource: ResourceSpec): boolean =>
-  resource.kind !== 'bundle' && primitivesOf(resource).every(({ stickiness }) => stickiness > 0);
+/** A cause ends when the cluster has been idle for this time. Until then, the cluster may have been unable to act on it. */
+const IDLE_MS = 10_000;
 
-/** Before that, nodes that have just joined may take over services. */
-const START_MS = 60_000;
+const FAMILY_CAUSES = ['failed-operation', 'changed-resource', 'surplus-copy'] as const;
+const NODE_CAUSES = ['evacuated-node', 'lost-quorum', 'lost-node'] as const;
+
+const LOSSES: readonly Outage[] = [
+  'power-loss',
+  'switched-off',
+  'frozen',
+  'corosync-lost',
+  'corosync-away',
+  'pacemakerd-hangs',
+  'executor-missing',
+  'repeated-restarts',
+  'other-release',
+];
 
 /**
- * No service is stopped before the first event that can require it: a fault that ends more than `pacemakerd`, a failed
- * agent, or a change by a client.
+ * Each stop has a cause that concerns the family of the service (`families.ts`), or a node on which that family runs.
+ * Restarts of `pacemakerd`, failing disks and changed clocks are no causes.
  */
 export class UnjustifiedStopChecker extends Checker {
   readonly #world: World;
-  #isJustified = false;
+  readonly #outages: Outages;
+  readonly #plans: Plans;
+  readonly #families: Families;
+  readonly #copyLimits: ReadonlyMap<string, CopyLimit>;
+  /** The sum of the times in which the cluster was idle. All other times here are values of it. */
+  #idleTime = 0;
+  /** The end of each cause, by its target. */
+  readonly #causes = new Map<Family | NodeName, Map<Cause, number>>();
+  /** Until when a family counts as running on a node. */
+  readonly #locations = new Map<Family, Map<NodeName, number>>();
+  readonly #failedFamilies = new Set<Family>();
 
-  constructor(world: World) {
+  constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
     super();
     this.#world = world;
-    const { unfencing, features, resources } = world.settings;
-    const canMove = features.placement !== 'default' || resources.some(resource => !isSticky(resource));
-    // If all `pacemakerd` restart, no node is known to be unfenced: services stop before the next unfencing.
-    this.#isJustified = unfencing || canMove;
+    this.#outages = outages;
+    this.#plans = plans;
+    this.#families = new Families(world.settings);
+    this.#copyLimits = copyLimitsOf(world.settings);
+    outages.observers.add(elapsedMs => this.#sample(elapsedMs));
   }
 
-  override faultInjected(kind: FaultKind): void {
-    // A node without Corosync has no quorum after the token time.
-    this.#isJustified ||=
-      kind === 'upgrade-corosync' || kind === 'stop-node' || !HARMLESS_FAULTS.includes(kind);
+  override actionStarted(run: AgentRun): void {
+    const { node, service, action } = run;
+    if (action === 'start') this.#recordLocation(service, node);
+    if (action !== 'stop') return;
+    const { verdicts } = this.#world;
+    this.#sample(0);
+    const event = `${service} is stopped on ${node}`;
+    const cause = this.#findCause(run);
+    if (cause !== undefined) verdicts.justify(cause, event);
+    else if (this.#isRebalancing(run)) verdicts.excuse('rebalancing');
+    else this.#world.fail('unjustified-stop', `${event} without a cause`);
   }
+
+  #findCause(run: AgentRun): Cause | undefined {
+    const { node, service } = run;
+    if (this.#world.truth.roleOn(service, node) === undefined) return 'inactive-service';
+    const family = this.#families.of(service);
+    const nodes = [...(this.#locations.get(family) ?? [])].filter(([, end]) => end >= this.#idleTime);
+    return (
+      FAMILY_CAUSES.find(cause => this.#has(family, cause)) ??
+      NODE_CAUSES.find(cause => nodes.some(([name]) => this.#has(name, cause))) ??
+      (this.#findDestinations(run).some(name => this.#has(name, 'new-node')) ? 'new-node' : undefined)
+    );
+  }
+
+  /** The nodes to which the transition of the stop moves services of the family, if that is not pinned. */
+  #findDestinations(run: AgentRun): readonly NodeName[] {
+    const family = this.#families.of(run.service);
+    if (family.isPinned) return [];
+    return (this.#plans.findFor(run)?.actions ?? []).flatMap(({ operation, resource, node }) => {
+      const isArrival = operation === 'start' || operation === 'migrate_from';
+      const isMove = isArrival && resource !== undefined && this.#families.of(resource.id) === family;
+      return isMove && node !== undefined && node.name !== run.node ? [node.name as NodeName] : [];
+    });
+  }
+
+  #isRebalancing({ service }: AgentRun): boolean {
+    if (this.#families.of(service).isPinned) return false;
+    return [...this.#causes.values()].some(causes => [...causes.values()].some(end => end >= this.#idleTime));
+  }
+
+  #has(target: Family | NodeName, cause: Cause): boolean {
+    return (this.#causes.get(target)?.get(cause) ?? -1) >= this.#idleTime;
+  }
+
+  #add(target: Family | NodeName, cause: Cause, extraMs = 0): void {
+    const causes = this.#causes.get(target) ?? new Map<Cause, number>();
+    const end = Math.max(causes.get(cause) ?? 0, this.#idleTime + IDLE_MS + extraMs);
+    this.#causes.set(target, causes.set(cause, end));
+  }
+
+  // States of the cluster
+
+  #sample(elapsedMs: number): void {
+    const { nodes, truth } = this.#world;
+    if (this.#world.isComplete && nodes.every(isIdle)) this.#idleTime += elapsedMs;
+    for (const node of nodes) this.#sampleNode(node);
+    for (const service of truth.services()) {
+      const active = truth.activeOn(service);
+      for (const nodes of [active, truth.possiblyActiveOn(service)])
+        for (const node of nodes.keys()) this.#recordLocation(service, node);
+      if (active.size > (this.#copyLimits.get(service)?.copies ?? 1))
+        this.#add(this.#families.of(service), 'surplus-copy');
+    }
+  }
+
+  #sampleNode(node: SimNode): void {
+    const { nodes, network } = this.#world;
+    const { name } = node.member;
+    const { shutdown } = node.supervisor?.process.state.controller ?? {};
+    const isLost =
+      this.#outages.find(node, LOSSES) !== undefined ||
+      nodes.some(other => this.#outages.wereSeparated(node, other) && this.#actsWithout(other, name));
+    if (isLost) this.#add(name, 'lost-node');
+    if (shutdown !== undefined || node.isStopped) this.#add(name, 'evacuated-node');
+    if (isLost || node.isStopped) this.#add(name, 'new-node');
+    if (node.supervisor?.membership?.quorate !== false) return;
+    if (!network.isQuorumDeviceAvailable || nodes.some(other => this.#outages.wasDisconnected(other)))
+      this.#add(name, 'lost-quorum');
+  }
+
+  /** Whether the partition of the node may recover the services of the absent node. */
+  #actsWithout({ supervisor }: SimNode, absent: NodeName): boolean {
+    const membership = supervisor?.membership;
+    if (membership === undefined || membership.peers.includes(absent)) return false;
+    return membership.quorate || this.#world.settings.noQuorumPolicy === 'ignore';
+  }
+
+  #recordLocation(service: string, node: NodeName): void {
+    const family = this.#families.of(service);
+    const nodes = this.#locations.get(family) ?? new Map<NodeName, number>();
+    this.#locations.set(family, nodes.set(node, this.#idleTime + IDLE_MS));
+  }
+
+  // Failures
+
+  override resultReported(node: NodeName, result: ExecutorResult): void {
+    if (isFailedResult(result)) this.#recordFailure(node, result.action.resource, result.action.operation);
+  }
+
+  override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
+    if (status === undefined && action !== 'meta-data') this.#recordFailure(node, service, action);
+  }
+
+  /** The expiry of a failure lets the resource return to the node. */
+  #recordFailure(node: NodeName, resource: string, operation: string): void {
+    const { features, resources } = this.#world.settings;
+    const family = this.#families.of(resource);
+    const expiryMs = features.failureTimeout * 1000;
+    this.#failedFamilies.add(family);
+    this.#add(family, 'failed-operation', expiryMs);
+    const spec = resources.flatMap(primitivesOf).find(({ id }) => id === resource.split(':')[0]);
+    if (operation !== 'stop' && spec?.onFail !== 'fence' && features.onFail !== 'standby') return;
+    this.#add(node, 'evacuated-node');
+    this.#add(node, 'new-node', expiryMs);
+  }
+
+  /** Failures expire by the clock of the DC. */
+  override faultInjected(kind: FaultKind): void {
+    if (kind.startsWith('step-clock') && this.#world.settings.features.failureTimeout > 0)
+      this.#recordCleanUp();
+  }
+
+  #recordCleanUp(): void {
+    for (const family of this.#failedFamilies) this.#add(family, 'failed-operation');
+  }
+
+  // Requests of clients
 
   override clientRequested(request: ClientRequest): void {
-    if (request.kind === 'attribute' && request.name === ATTRIBUTE_COUNTER) return;
-    this.#isJustified ||= request.kind !== 'cib' || request.section !== 'crm_config';
+    const { resources, features } = this.#world.settings;
+    const first = resources[0]?.id ?? '';
+    if (request.kind === 'attribute' && request.name === 'load' && features.avoidsLoad) this.#change(first);
+    else if (request.kind === 'fencer' && request.operation === 'fence')
+      this.#add(request.target, 'evacuated-node');
+    else if (request.kind === 'controller' && request.operation === 'refresh') {
+      if (request.resource === undefined) this.#recordCleanUp();
+      else this.#change(request.resource);
+    } else if (request.kind === 'cib' && request.input !== undefined) {
+      if (request.section === 'status') this.#change(first);
+      else for (const object of walk(request.input)) this.#recordObject(object);
+    }
   }
 
-  override actionEnded({ action }: AgentRun, status: number | undefined): void {
-    const isExpected = status === OCF.ok || status === OCF.runningPromoted || status === OCF.notRunning;
-    this.#isJustified ||= !isExpected && action !== 'meta-data';
+  #recordObject(object: XmlElement): void {
+    const id = attribute(object, 'id') ?? '';
+    if (['primitive', 'group', 'clone', 'bundle'].includes(object.name)) this.#change(id);
+    else if (object.name === 'rsc_location') {
+      const resource = id.replace('cli-prefer-', '');
+      this.#families.of(resource).isPinned = false;
+      this.#change(resource);
+    } else if (object.name === 'node') {
+      const node = this.#world.nodes.find(({ member }) => member.id === id);
+      // The request may be lost again when partitions merge, so that both of its values take effect.
+      for (const cause of ['evacuated-node', 'new-node'] as const)
+        if (node) this.#add(node.member.name, cause);
+    }
   }
 
-  override actionStarted({ node, service, action }: AgentRun): void {
-    if (action !== 'stop' || this.#isJustified || this.#world.now < START_MS) return;
-    this.#world.fail('unjustified-stop', `${service} is stopped on ${node} although nothing requires it`);
+  #change(resource: string): void {
+    this.#add(this.#families.of(resource), 'changed-resource');
   }
 }
+
+/** The node takes part in a cluster that manages its resources, and runs nothing but monitors. */
+function isIdle(node: SimNode): boolean {
+  const { view, dcState, cib } = node.supervisor?.process.state.controller ?? {};
+  if (!isWorking(node) || !view?.quorate || !node.executor?.isOnlyMonitoring) return false;
+  return dcState === undefined || (dcState.activeTransition === undefined && !isInMaintenance(cib));
+}
+
+const isInMaintenance = (cib: XmlElement | undefined): boolean =>
+  [...walk((cib && sectionOf(cib, 'crm_config')) ?? element('crm_config'))].some(
+    pair => attribute(pair, 'name') === 'maintenance-mode' && attribute(pair, 'value') === 'true',
+  );

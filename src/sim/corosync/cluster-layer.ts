@@ -49,11 +49,18 @@ export class ClusterLayer {
     const { node, random, boot, protocol, network, clock, schedule, note, fail } = parts;
     // On a real network, connected rings merge within the detection time.
     const reconnectTime = milliseconds(network.times.detectionTime + network.times.mergeTime);
-    const { configuredNodes } = network;
     this.#process = new Process<State<PeerMessage>, Event<PeerMessage>, Effect<PeerMessage>, Env>(
       { initial: createInitial(), step: processGroup.step, deadline: processGroup.deadline },
       {
-        env: () => ({ now: clock(), random, node, boot, protocol, configuredNodes, reconnectTime }),
+        env: () => ({
+          now: clock(),
+          random,
+          node,
+          boot,
+          protocol,
+          configuredNodes: network.configuredNodes,
+          reconnectTime,
+        }),
         tick: { kind: 'tick' },
         perform: effect => this.#perform(effect),
         schedule,
@@ -94,6 +101,9 @@ export class ClusterLayer {
       handleQuorum: report => this.#process.handle({ kind: 'quorum', ...report }),
       handleReady: () => this.#resend(),
       handleLoss: () => {
+        // The events that a paused process has not read are lost with its connection.
+        if (this.#process.isSuspended)
+          this.#process.dropWaiting(({ kind }) => ['frame', 'processes', 'ring', 'quorum'].includes(kind));
         this.#process.handle({ kind: 'disconnected' });
         schedule(RECONNECT_INTERVAL_MS, () => this.connect());
       },

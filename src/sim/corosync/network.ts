@@ -59,7 +59,7 @@ interface Delivery {
 /** A node in the network. */
 interface Station {
   readonly index: number;
-  readonly node: Node;
+  node: Node;
   side: number;
   frozen: boolean;
   corosync: Corosync | undefined;
@@ -144,12 +144,17 @@ export class Network {
 
   /**
    * Ends the Corosync of a node. If it is stopped, the other nodes form a new ring at once, otherwise after a while and
-   * without its unsent messages.
+   * without its unsent messages. Returns whether the stop was announced, which needs a ring and a process in the group.
    */
-  endCorosync(node: number, end: CorosyncEnd): void {
+  endCorosync(node: number, end: CorosyncEnd): boolean {
     const station = this.#station(node);
     const { corosync, ring } = station;
-    if (corosync === undefined) return;
+    if (corosync === undefined) return false;
+    const isAnnounced =
+      end === 'stopped' &&
+      ring?.phase === 'ready' &&
+      ring.stalledAt === undefined &&
+      station.process !== undefined;
     if (end === 'stopped' && ring !== undefined) {
       if (station.process !== undefined) station.outgoing.push({ kind: 'leave', key: station.process });
       this.#order(station);
@@ -166,6 +171,7 @@ export class Network {
     station.outgoing = [];
     this.#updateRings();
     corosync.client?.handleLoss();
+    return isAnnounced;
   }
 
   /** The whole node stops for a while. */
@@ -195,6 +201,22 @@ export class Network {
   setQuorumDevice(isAvailable: boolean): void {
     this.#quorum.isDeviceAvailable = isAvailable;
     this.#scheduleQuorumUpdate();
+  }
+
+  get isQuorumDeviceAvailable(): boolean {
+    return this.#quorum.isDeviceAvailable;
+  }
+
+  /** Changes the list of nodes on all nodes, as a reload of corosync.conf does. Without a node, removes the entry. */
+  configureNode(index: number, node: Node | undefined): void {
+    if (node !== undefined) this.#station(index).node = node;
+    this.#quorum.configureNode(index, node?.name);
+    this.#updateQuorums();
+  }
+
+  /** Whether no partition separates the nodes. */
+  areConnected(left: number, right: number): boolean {
+    return this.#station(left).side === this.#station(right).side;
   }
 
   isCorosyncRunning(node: number): boolean {
@@ -390,11 +412,15 @@ export class Network {
   /** The quorum device may vote for another partition. */
   #scheduleQuorumUpdate(): void {
     if (this.#parts.quorum.option !== 'device') return;
-    this.#parts.queue.schedule(this.#parts.random.within(0, MAX_DEVICE_DELAY_MS), () => {
-      for (const ring of new Set(this.#stations.map(station => station.ring))) {
-        if (ring?.phase === 'ready' && ring.stalledAt === undefined) this.#updateQuorum(ring);
-      }
-    });
+    this.#parts.queue.schedule(this.#parts.random.within(0, MAX_DEVICE_DELAY_MS), () =>
+      this.#updateQuorums(),
+    );
+  }
+
+  #updateQuorums(): void {
+    for (const ring of new Set(this.#stations.map(station => station.ring))) {
+      if (ring?.phase === 'ready' && ring.stalledAt === undefined) this.#updateQuorum(ring);
+    }
   }
 
   #updateQuorum(ring: Ring): void {

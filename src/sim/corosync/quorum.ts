@@ -20,13 +20,27 @@ export interface Partition {
 
 /** Decides like Corosync's `votequorum`. */
 export class Quorum {
-  readonly configuredNodes: readonly ConfiguredNode[];
+  /** By index of the node. Undefined for a node that was removed. */
+  readonly #nodes: (ConfiguredNode | undefined)[] = [];
+  #configuredNodes: readonly ConfiguredNode[] = [];
+  readonly #votes: readonly number[];
   readonly #option: QuorumSettings['option'];
   isDeviceAvailable = true;
 
   constructor({ votes, option }: QuorumSettings, names: readonly NodeName[]) {
-    this.configuredNodes = names.map((name, index) => ({ name, votes: votes[index] ?? 1 }));
+    this.#votes = votes;
     this.#option = option;
+    for (const [index, name] of names.entries()) this.configureNode(index, name);
+  }
+
+  get configuredNodes(): readonly ConfiguredNode[] {
+    return this.#configuredNodes;
+  }
+
+  /** Without a name, removes the node. */
+  configureNode(index: number, name: NodeName | undefined): void {
+    this.#nodes[index] = name === undefined ? undefined : { name, votes: this.#votes[index] ?? 1 };
+    this.#configuredNodes = this.#nodes.filter(node => node !== undefined);
   }
 
   isQuorate(partition: Partition, allPartitions: readonly Partition[]): boolean {

@@ -19,6 +19,8 @@ export interface AgentBehaviour {
   readonly promoteFailureShare: number;
   readonly monitorFailureShare: number;
   readonly migrateFailureShare: number;
+  /** False on a node that is cut off from its storage: no run has an effect. */
+  readonly hasStorage?: boolean;
 }
 
 export const NO_FAILURES = {
@@ -140,7 +142,8 @@ function drawPlan(random: Random, behaviour: AgentBehaviour, draft: PlanTemplate
   const slow = random.chance(behaviour.slowShare) ? random.within(5, 40) : 1;
   const duration = (random.within(typicalDuration >> 1, typicalDuration * 2) + 1) * slow;
   const fails = random.chance(draft.failureShare);
-  const takesEffect = (!fails && !hangs) || (!requiresSuccess && random.chance(0.5));
+  const takesEffect =
+    behaviour.hasStorage !== false && ((!fails && !hangs) || (!requiresSuccess && random.chance(0.5)));
   return {
     ...(hangs ? {} : { exitsAfter: duration }),
     ...(effect !== undefined && takesEffect ? { takesEffectAfter: random.below(duration), effect } : {}),

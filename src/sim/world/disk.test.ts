@@ -41,7 +41,7 @@ test('a torn file is reported once, and the last durable CIB is used', () => {
 
 test('an erased disk has no CIB', () => {
   const disk = new Disk(storedCib(1).cib);
-  disk.erase();
+  disk.replace(undefined);
   assert.equal(disk.read().cib, undefined);
 });
 

@@ -2,7 +2,7 @@ import type { Random } from '../../core/base/random.ts';
 import type { Lineage } from '../../core/cib/lineage.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 
-interface StoredCib {
+export interface StoredCib {
   readonly cib: XmlElement;
   readonly lineage?: Lineage;
 }
@@ -29,6 +29,7 @@ export class Disk {
   #pendingWrites: PendingWrite[] = [];
   #isTorn = false;
   #error: DiskError | undefined;
+  #isBroken = false;
   #hangsUntil = 0;
 
   constructor(initialCib: XmlElement | undefined) {
@@ -37,6 +38,10 @@ export class Disk {
 
   get durable(): XmlElement | undefined {
     return this.#durable?.cib;
+  }
+
+  get stored(): StoredCib | undefined {
+    return this.#durable;
   }
 
   /** From now on, all writes fail. */
@@ -49,8 +54,14 @@ export class Disk {
     this.#hangsUntil = until;
   }
 
+  /** From now on, all writes fail, also after `repair`. */
+  failForEver(error: DiskError): void {
+    this.#error = error;
+    this.#isBroken = true;
+  }
+
   repair(): void {
-    this.#error = undefined;
+    if (!this.#isBroken) this.#error = undefined;
     this.#hangsUntil = 0;
   }
 
@@ -84,8 +95,9 @@ export class Disk {
     this.#pendingWrites = [];
   }
 
-  erase(): void {
-    this.#durable = undefined;
+  /** Without contents, the disk is empty afterwards. */
+  replace(contents: StoredCib | undefined): void {
+    this.#durable = contents;
     this.#pendingWrites = [];
     this.#isTorn = false;
   }

@@ -42,6 +42,15 @@ export class EventQueue {
     }
   }
 
+  /** Runs the events of this duration, at most until the condition holds. */
+  runFor(duration: number, isDone: () => boolean = () => false): void {
+    let isOver = false;
+    this.schedule(duration, () => {
+      isOver = true;
+    });
+    while (!isOver && !isDone() && this.runNext());
+  }
+
   #take(): ScheduledEvent | undefined {
     const heap = this.#heap;
     const first = heap[0];

@@ -4,7 +4,7 @@ import { EXECUTION } from '../../core/model/operation-status.ts';
 import type { RunPlan } from './agents.ts';
 import { type AgentRun, planAgentRun } from './agents.ts';
 import { describeExecutorEffect, describeExecutorEvent } from './describe.ts';
-import { planFencing, readFencingTarget, switchesOff } from './fence-devices.ts';
+import { planFencing, switchesOff } from './fence-devices.ts';
 import type { SimNode } from './node.ts';
 import { Process } from './process.ts';
 import type { SupervisorProcess } from './supervisor-process.ts';
@@ -18,6 +18,8 @@ interface AgentChild {
   readonly run: AgentRun;
   readonly fencing: boolean;
   readonly action: string;
+  /** Virtual time. Undefined if the run has no effect. */
+  readonly takesEffectAt: number | undefined;
 }
 
 /** A process `pacemaker-execd` of a simulated node, with its running agents. */
@@ -50,6 +52,10 @@ export class ExecutorProcess {
     return this.#client !== undefined;
   }
 
+  get isOnlyMonitoring(): boolean {
+    return [...this.#children.values()].every(({ action }) => action === 'monitor');
+  }
+
   /** Running agents as `RESOURCE ACTION`. */
   get running(): readonly string[] {
     return [...this.#children.values()].map(({ run, action }) => `${run.service} ${action}`);
@@ -68,25 +74,19 @@ export class ExecutorProcess {
   disconnect(): void {
     if (this.#client === undefined) return;
     this.#client = undefined;
-    this.#reportLostFencings();
     this.handle({ kind: 'disconnected' });
   }
 
-  #reportLostFencings(): void {
-    for (const child of this.#children.values()) this.#reportLostFencing(child);
-  }
-
-  #reportLostFencing({ fencing, action, run }: AgentChild): void {
-    if (!fencing || !switchesOff(action)) return;
-    const target = readFencingTarget(run.parameters);
-    this.#node.world.notifyCheckers(checker => checker.fencingResultLost(target));
-  }
-
-  /** The process ends, and its running agents with it. */
-  end(): void {
+  /** The process ends. Its agents end with it, unless `leavesAgents` is set. */
+  end({ leavesAgents = false } = {}): void {
+    const { world, orphans } = this.#node;
     this.process.end();
-    this.#reportLostFencings();
-    for (const child of this.#children.values()) this.#reportEnd(child, undefined);
+    for (const child of this.#children.values()) {
+      if (!child.fencing) world.notifyCheckers(checker => checker.actionInterrupted(child.run));
+      this.#reportEnd(child, undefined);
+      const delay = (child.takesEffectAt ?? 0) - world.now;
+      if (leavesAgents && delay > 0) orphans.adopt(child.run, delay, () => this.#applyEffect(child));
+    }
     this.#children.clear();
   }
 
@@ -132,7 +132,7 @@ export class ExecutorProcess {
       return;
     }
     const plan = fencing
-      ? planFencing({ action, parameters }, world.fencingBehaviour(), {
+      ? planFencing({ action, parameters }, world.fencingBehaviour(run), {
           random,
           powerSwitches: world.powerSwitches,
         })
@@ -141,17 +141,22 @@ export class ExecutorProcess {
           truth: world.truth,
           canMigrate: world.canMigrate,
         });
-    const child: AgentChild = { effect: effect.effect, plan, run, fencing, action };
+    const takesEffectAt = plan.takesEffectAfter === undefined ? undefined : world.now + plan.takesEffectAfter;
+    const child: AgentChild = { effect: effect.effect, plan, run, fencing, action, takesEffectAt };
+    if (action === 'stop') this.#node.orphans.cancelStart(run.service);
     this.#children.set(effect.effect, child);
     if (!fencing) world.notifyCheckers(watcher => watcher.actionStarted(run));
-    if (plan.effect !== undefined && plan.takesEffectAfter !== undefined) {
-      this.#scheduleForChild(child, plan.takesEffectAfter, () => {
-        plan.effect?.();
-        if (!fencing) world.notifyCheckers(watcher => watcher.serviceChanged(run.service));
-      });
-    }
+    if (plan.takesEffectAfter !== undefined)
+      this.#scheduleForChild(child, plan.takesEffectAfter, () => this.#applyEffect(child));
     if (plan.exitsAfter !== undefined)
       this.#scheduleForChild(child, plan.exitsAfter, () => this.#handleExit(child));
+  }
+
+  #applyEffect({ plan, run, fencing }: AgentChild): void {
+    const { world, isCutOff } = this.#node;
+    if (isCutOff && !fencing) return;
+    plan.effect?.();
+    if (!fencing) world.notifyCheckers(checker => checker.serviceChanged(run.service));
   }
 
   kill({ effect, signal }: Of<'kill-group'>): void {
@@ -159,7 +164,6 @@ export class ExecutorProcess {
     if (child === undefined || (signal === 'TERM' && child.plan.ignoresTerm)) return;
     this.#scheduleForChild(child, this.#node.random.within(1, 30), () => {
       this.#children.delete(effect);
-      this.#reportLostFencing(child);
       this.#reportEnd(child, undefined);
       this.handle({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
     });

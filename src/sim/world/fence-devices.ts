@@ -16,7 +16,6 @@ export interface FencingBehaviour {
 
 export interface PowerSwitches {
   readonly hasNode: (node: NodeName) => boolean;
-  readonly isOn: (node: NodeName) => boolean;
   readonly off: (node: NodeName) => void;
   readonly on: (node: NodeName) => void;
   /** Switches off, and on again after a while. */

@@ -63,11 +63,12 @@ export class GroundTruth {
   /**
    * The node leaves the cluster after a clean shutdown. Services from before its last power loss ended then. If they
    * were not probed since, they are no longer configured, and the cluster has no record of them.
+   * Returns their number.
    */
-  handleCleanLeave(node: NodeName): void {
-    for (const service of this.#beforePowerLoss.get(node) ?? [])
-      this.#possiblyActive.get(service)?.delete(node);
+  handleCleanLeave(node: NodeName): number {
+    const services = [...(this.#beforePowerLoss.get(node) ?? [])];
     this.#beforePowerLoss.delete(node);
+    return services.filter(service => this.#possiblyActive.get(service)?.delete(node)).length;
   }
 
   /** Removes the node for all services, after it was fenced. */

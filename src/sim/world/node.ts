@@ -9,6 +9,7 @@ import type { CorosyncEnd } from '../corosync/network.ts';
 import type { Disk } from './disk.ts';
 import type { EventQueue, ScheduledEvent } from './event-queue.ts';
 import { ExecutorProcess } from './executor-process.ts';
+import { Orphans } from './orphans.ts';
 import { SupervisorProcess } from './supervisor-process.ts';
 import type { World } from './world.ts';
 
@@ -17,6 +18,9 @@ const START_OF_TIME = Date.UTC(2026, 0, 1);
 const FIRST_PID = 500;
 const CLOCK_CHECK_DELAY = 1000;
 export const RELEASED_PROTOCOL: Protocol = { version: 1, oldest: 1 };
+
+/** `crash-loop`: each `pacemakerd` ends when it has entered the membership. `no-executor`: no executor can start. */
+export type LastingFault = 'crash-loop' | 'no-executor';
 
 export interface NodeParts {
   readonly world: World;
@@ -31,9 +35,19 @@ export interface NodeParts {
 export class SimNode {
   readonly world: World;
   readonly index: number;
-  readonly member: Member;
+  /** Changes when another host takes the place of this one. */
+  member: Member;
   readonly disk: Disk;
   readonly random: Random;
+  readonly orphans = new Orphans(this);
+  /** False while the host is removed from the cluster. It cannot be switched on then. */
+  isInstalled = true;
+  /** A reboot does not end it. */
+  lastingFault: LastingFault | undefined;
+  /** A fence device has switched the power off, or has cut off this run of the operating system. */
+  #isFenced = false;
+  #isCutOff = false;
+  #corosyncEnd: 'announced' | 'unannounced' | undefined;
   readonly #queue: EventQueue;
   #isPowered = false;
   #isFrozen = false;
@@ -71,6 +85,17 @@ export class SimNode {
   }
   get isFrozen(): boolean {
     return this.#isFrozen;
+  }
+  get isFenced(): boolean {
+    return this.#isFenced;
+  }
+  /** The node has no access to its storage, so that no service can run on it. */
+  get isCutOff(): boolean {
+    return this.#isCutOff;
+  }
+  /** How Corosync has ended, while it is not running on a running host. */
+  get corosyncEnd(): 'announced' | 'unannounced' | undefined {
+    return this.#corosyncEnd;
   }
   /** Differs between any two runs of the operating system. */
   get boots(): number {
@@ -123,6 +148,10 @@ export class SimNode {
     return () => instant(origin + this.#queue.now);
   }
 
+  get clockOffset(): number {
+    return this.#clockOffset;
+  }
+
   /** Sets the system clock to `offset` milliseconds after the virtual time. */
   setClock(offset: number): void {
     this.#clockOffset = offset;
@@ -148,8 +177,9 @@ export class SimNode {
   }
 
   powerOn(): void {
-    if (this.#isPowered) return;
+    if (this.#isPowered || !this.isInstalled) return;
     this.note('power on');
+    this.#isFenced = false;
     this.#isPowered = true;
     this.#lastPid = FIRST_PID;
     this.world.network.startCorosync(this.index);
@@ -158,15 +188,42 @@ export class SimNode {
     this.schedule(this.random.within(100, 1500), () => this.startSupervisor());
   }
 
+  /** Records that the next loss of power is the work of a fence device. */
+  markAsFenced(): void {
+    this.#isFenced ||= this.#isPowered;
+  }
+
+  /** Fabric fencing: the services end, while the host and its daemons continue. */
+  cutOff(): void {
+    this.note('is cut off from its storage');
+    this.markAsFenced();
+    this.#isCutOff = true;
+    this.world.truth.handlePowerLoss(this.member.name);
+    this.world.notifyCheckers(checker => checker.hostChanged());
+  }
+
+  unfence(): void {
+    this.#isCutOff = false;
+  }
+
+  /** Reports that a daemon or Corosync ends or begins to hang. */
+  reportInterruption(): void {
+    this.world.notifyCheckers(checker => checker.daemonInterrupted(this.index));
+  }
+
   powerOff(): void {
     if (!this.#isPowered) return;
     this.note('power off');
+    this.#corosyncEnd = undefined;
     this.#isPowered = false;
     this.#isFrozen = false;
     this.#postponed = [];
     this.#powerCycles += 1;
     // The node had left the cluster, so it will not be fenced. But its services have ended, and a probe would show it.
-    if (this.hasUnmanagedServices) this.world.truth.confirmAllStopped(this.member.name);
+    if (this.hasUnmanagedServices) {
+      this.world.truth.confirmAllStopped(this.member.name);
+      this.world.verdicts.excuse('leave-after-power-loss');
+    }
     this.#leftServicesRunning = false;
     this.#supervisor?.end();
     this.#executor?.end();
@@ -179,6 +236,7 @@ export class SimNode {
     this.disk.interrupt(this.random);
     this.world.truth.handlePowerLoss(this.member.name);
     this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
+    this.world.notifyCheckers(checker => checker.hostChanged());
   }
 
   freeze(): void {
@@ -215,8 +273,9 @@ export class SimNode {
   }
 
   startExecutor(): void {
-    if (!this.#isPowered || this.#executor !== undefined) return;
+    if (!this.#isPowered || this.#executor !== undefined || this.lastingFault === 'no-executor') return;
     this.note('pacemaker-execd starts');
+    this.orphans.killAgents();
     this.#executor = new ExecutorProcess(this);
     this.#executor.handle({ kind: 'started', activeResources: [...this.activeResources.values()] });
     this.#connect();
@@ -224,9 +283,19 @@ export class SimNode {
 
   /** Ends `pacemakerd`. The init system restarts it after a while, unless an administrator has stopped it. */
   endSupervisor(staysStopped: boolean): void {
+    if (this.#supervisor === undefined) return;
+    this.endSupervisorForGood();
+    this.#staysStopped = staysStopped;
+    if (staysStopped) this.#handleCleanLeave();
+    else this.schedule(this.random.within(200, 3000), () => this.#staysStopped || this.startSupervisor());
+  }
+
+  /** Ends `pacemakerd` without an orderly leave. The init system does not restart it. */
+  endSupervisorForGood(): void {
     const process = this.#supervisor;
     if (process === undefined) return;
     this.note('pacemakerd ends');
+    this.reportInterruption();
     process.end();
     this.#supervisor = undefined;
     this.disk.interrupt(this.random);
@@ -237,17 +306,13 @@ export class SimNode {
         this.#connect();
       });
     }
-    this.#staysStopped = staysStopped;
-    if (staysStopped) this.#handleCleanLeave();
-    if (!staysStopped)
-      this.schedule(this.random.within(200, 3000), () => this.#staysStopped || this.startSupervisor());
   }
 
   #handleCleanLeave(): void {
     this.attributes = [];
     this.status.clear();
     const { truth } = this.world;
-    truth.handleCleanLeave(this.member.name);
+    if (truth.handleCleanLeave(this.member.name) > 0) this.world.verdicts.excuse('leave-after-power-loss');
     this.world.notifyCheckers(checker => checker.nodeLeft(this.member.name));
     this.#leftServicesRunning = truth.isAnythingActiveOn(this.member.name);
   }
@@ -264,16 +329,22 @@ export class SimNode {
   restartCorosync(end: CorosyncEnd, duration: number): void {
     const { network } = this.world;
     this.note(`corosync is ${end}`);
-    network.endCorosync(this.index, end);
-    this.schedule(duration, () => network.startCorosync(this.index));
+    this.reportInterruption();
+    if (network.isCorosyncRunning(this.index))
+      this.#corosyncEnd = network.endCorosync(this.index, end) ? 'announced' : 'unannounced';
+    this.schedule(duration, () => {
+      this.#corosyncEnd = undefined;
+      network.startCorosync(this.index);
+    });
   }
 
-  /** Ends `pacemaker-execd` and its running agents. Services continue. The init system restarts the executor. */
-  endExecutor(): void {
+  /** Ends `pacemaker-execd`. Services continue. The init system restarts the executor. */
+  endExecutor(options?: { readonly leavesAgents: boolean }): void {
     const process = this.#executor;
     if (process === undefined) return;
     this.note('pacemaker-execd ends');
-    process.end();
+    this.reportInterruption();
+    process.end(options);
     this.#executor = undefined;
     const supervisor = this.#supervisor;
     this.schedule(1, () => {

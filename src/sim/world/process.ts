@@ -54,6 +54,11 @@ export class Process<State, Event, Effect, Env> {
     this.#isSuspended = true;
   }
 
+  /** Deletes the events that wait for the suspended process. */
+  dropWaiting(isLost: (event: Event) => boolean): void {
+    this.#waiting.splice(0, this.#waiting.length, ...this.#waiting.filter(event => !isLost(event)));
+  }
+
   resume(): void {
     this.#isSuspended = false;
     this.#handleWaiting();

@@ -66,7 +66,7 @@ export class SupervisorProcess {
           node: node.member,
           random,
           host: { ...host, clockOffset: durationBetween(clock(), node.clock()) },
-          validate: findIncompleteResources,
+          validate: findIncompleteObjects,
         }),
         tick: { kind: 'tick' },
         perform: effect => {
@@ -124,7 +124,10 @@ export class SupervisorProcess {
     for (const supervisorEvent of this.#node.world.bug?.supervisorEvent?.(event, this.#node) ?? [event]) {
       if (supervisorEvent.kind === 'membership') {
         this.#membership = supervisorEvent;
-        this.#node.world.notifyCheckers(checker => checker.membershipReported(supervisorEvent));
+        this.#node.world.notifyCheckers(checker =>
+          checker.membershipReported(supervisorEvent, this.#node.member.name),
+        );
+        if (this.#node.lastingFault === 'crash-loop') this.schedule(1, () => this.#node.endSupervisor(false));
       }
       this.process.handle(supervisorEvent);
     }
@@ -143,6 +146,7 @@ export class SupervisorProcess {
 
   /** The process hangs: it is alive but does nothing. */
   suspend(): void {
+    this.#node.reportInterruption();
     this.process.suspend();
     this.layer.suspend();
   }
@@ -215,15 +219,16 @@ export class SupervisorProcess {
   }
 }
 
-/** The only possible schema violation here: modifying a deleted resource creates it again without its content. */
-function findIncompleteResources(cib: XmlElement): readonly Problem[] {
-  const resources = sectionOf(cib, 'resources')?.children ?? [];
-  return resources
-    .filter(resource => !isComplete(resource))
-    .map(resource => ({ message: `${attribute(resource, 'id')} is incomplete` }));
+/** The only possible schema violation here: modifying a deleted resource or node creates it again without its content. */
+function findIncompleteObjects(cib: XmlElement): readonly Problem[] {
+  return (['resources', 'nodes'] as const)
+    .flatMap(section => sectionOf(cib, section)?.children ?? [])
+    .filter(object => !isComplete(object))
+    .map(object => ({ message: `${attribute(object, 'id')} is incomplete` }));
 }
 
 function isComplete(resource: XmlElement): boolean {
+  if (resource.name === 'node') return attribute(resource, 'uname') !== undefined;
   if (resource.name === 'primitive') return attribute(resource, 'type') !== undefined;
   if (resource.name === 'bundle') return resource.children.some(({ name }) => name === 'podman');
   const members = resource.children.filter(({ name }) => name === 'primitive' || name === 'group');
@@ -239,7 +244,10 @@ type Performers = {
 };
 
 const PERFORMERS: Performers = {
-  multicast: ({ layer }, _node, { message }) => layer.multicast(message),
+  multicast: ({ layer }, { world, member }, { message }) => {
+    world.notifyCheckers(checker => checker.messageSent(member.name, message));
+    layer.multicast(message);
+  },
   send: ({ layer }, _node, { to, message }) => layer.send(to, message),
   'send-to-executor': (process, _node, effect) => process.sendToExecutor(effect),
   'kill-executor': (_process, node) => node.endExecutor(),
@@ -264,8 +272,11 @@ const PERFORMERS: Performers = {
   },
   'compute-transition': (process, node, { effect, cib, now, transition }) => {
     node.world.notifyCheckers(watcher => watcher.transitionRequested(node.member.name, node.index));
+    const { membership } = process;
     process.schedule(node.random.within(5, 80), () => {
       const { graph, problems } = node.world.schedule({ cib, now, transition });
+      const plan = membership && { dc: node.member.name, cib, membership, graph };
+      if (plan !== undefined) node.world.notifyCheckers(checker => checker.transitionComputed(plan));
       process.handle({ kind: 'transition-computed', effect, result: { graph, problems } });
     });
   },
@@ -279,7 +290,8 @@ const PERFORMERS: Performers = {
   exit: (process, node, { outcome }) => {
     assert(node.supervisor === process, 'an ended process cannot exit');
     if (outcome === 'stopped') process.layer.leave();
-    node.endSupervisor(outcome === 'stopped');
+    if (outcome === 'fatal') node.endSupervisorForGood();
+    else node.endSupervisor(outcome === 'stopped');
   },
   panic: (_process, node) => node.reset(),
 };

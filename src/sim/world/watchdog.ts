@@ -1,6 +1,6 @@
 /**
  * Simulated `sbd` with a watchdog: resets a node that has been unhealthy for some time. Unhealthy are a frozen node, one
- * without quorum, and one whose `pacemakerd` hangs or is missing, unless it was stopped in order.
+ * without quorum, and one whose `pacemakerd` hangs, crashes in a loop, or is missing without an orderly stop.
  */
 import { type Duration, seconds } from '../../core/base/time.ts';
 import type { SimNode } from './node.ts';
@@ -44,7 +44,7 @@ export class Watchdog {
 
   #isHealthy(): boolean {
     const { isPowered, isFrozen, isStopped, supervisor } = this.#node;
-    if (!isPowered || isFrozen) return false;
+    if (!isPowered || isFrozen || this.#node.lastingFault === 'crash-loop') return false;
     if (supervisor === undefined) return isStopped;
     if (supervisor.process.isSuspended) return false;
     const { membership } = supervisor;

@@ -20,10 +20,16 @@ import { type AgentBehaviour, type AgentRun, NO_FAILURES } from './agents.ts';
 import type { Checker } from './checker.ts';
 import { Disk } from './disk.ts';
 import { EventQueue } from './event-queue.ts';
-import { type FencingBehaviour, type PowerSwitches, readFencingTarget } from './fence-devices.ts';
+import {
+  type FencingBehaviour,
+  type PowerSwitches,
+  readFencingTarget,
+  switchesOff,
+} from './fence-devices.ts';
 import { GroundTruth } from './ground-truth.ts';
 import { History } from './history.ts';
 import { SimNode } from './node.ts';
+import { Verdicts } from './verdicts.ts';
 
 /** A checker found a violation. The simulation ends. */
 export class CheckFailure extends Error {
@@ -50,12 +56,13 @@ export class World {
   readonly history: History;
   readonly queue = new EventQueue();
   readonly truth = new GroundTruth();
+  readonly verdicts = new Verdicts(line => this.note(line));
   readonly network: Network;
   readonly nodes: readonly SimNode[];
   readonly powerSwitches: PowerSwitches;
   /** Indexes of nodes that stay off until they are repaired. */
   readonly keptPoweredOff = new Set<number>();
-  readonly #checkers: Checker[] = [];
+  #checkers: readonly Checker[] = [];
   readonly #placements = new WeakMap<XmlElement, (node: NodeName) => DevicePlacement>();
   /** Encodes a message as XML and decodes it again. The result is shared by all receivers. */
   readonly #encodeAndDecode = memoize((sent: PeerMessage): PeerMessage => {
@@ -117,18 +124,6 @@ export class World {
     return this.nodes.every(({ supervisor }) => supervisor?.membership?.peers.length === this.nodes.length);
   }
 
-  /** Some `pacemakerd` has a membership without a node that has power. */
-  get isPartitioned(): boolean {
-    const powered = this.nodes.filter(({ isPowered }) => isPowered);
-    return powered.some(({ supervisor }) => {
-      const members = supervisor?.membership?.members;
-      return (
-        members !== undefined &&
-        powered.some(({ member }) => !members.some(({ name }) => name === member.name))
-      );
-    });
-  }
-
   node(index: number): SimNode {
     return expectDefined(this.nodes[index], `node ${index}`);
   }
@@ -146,24 +141,33 @@ export class World {
   }
 
   addChecker(checker: Checker): void {
-    this.#checkers.push(checker);
+    this.#checkers = [...this.#checkers, checker];
   }
 
   notifyCheckers(notify: (checker: Checker) => void): void {
     for (const checker of this.#checkers) notify(checker);
   }
 
+  removeChecker(checker: Checker): void {
+    this.#checkers = this.#checkers.filter(other => other !== checker);
+  }
+
   stopFaults(): void {
     this.#isRepaired = true;
   }
 
-  agentBehaviour(_run: AgentRun): AgentBehaviour {
+  agentBehaviour({ node }: AgentRun): AgentBehaviour {
     const { agents } = this.settings;
+    if (this.findNode(node)?.isCutOff)
+      return { ...agents, ...NO_FAILURES, startFailureShare: 1, hasStorage: false };
     return this.#isRepaired ? { ...agents, ...NO_FAILURES } : agents;
   }
 
-  fencingBehaviour(): FencingBehaviour {
+  fencingBehaviour({ node, action }: AgentRun): FencingBehaviour {
     const { fencing } = this.settings;
+    // As with SCSI reservations, a node without access to the storage cannot cut off others.
+    if (switchesOff(action) && this.findNode(node)?.isCutOff)
+      return { ...fencing, hangShare: 0, failureShare: 1 };
     return this.#isRepaired
       ? { ...fencing, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 }
       : fencing;
@@ -182,6 +186,7 @@ export class World {
     const source = this.findNode(from);
     const target = this.findNode(to);
     if (source === undefined || target === undefined || !target.isPowered || target.isFrozen) return false;
+    if (target.isCutOff) return false;
     return this.network.ringOf(source.index).includes(target.index);
   };
 
@@ -214,22 +219,27 @@ export class World {
 }
 
 function createPowerSwitches(world: World): PowerSwitches {
+  const hasFabric = world.settings.fabricFencing === true && world.settings.unfencing;
   const findNode = (name: NodeName) => world.findNode(name);
+  const fence = (name: NodeName, switchOff: (node: SimNode) => void) => {
+    const node = findNode(name);
+    if (node === undefined) return;
+    world.notifyCheckers(checker => checker.powerSwitchedOff(name));
+    node.markAsFenced();
+    if (hasFabric) node.cutOff();
+    else switchOff(node);
+  };
+  const originalNames = world.nodes.map(({ member }) => member.name);
   return {
-    hasNode: name => findNode(name) !== undefined,
-    isOn: name => findNode(name)?.isPowered ?? false,
+    // The switch of a host that was replaced stays in its place.
+    hasNode: name => findNode(name) !== undefined || originalNames.includes(name),
     names: () => world.nodes.map(({ member }) => member.name),
-    on: name => findNode(name)?.powerOn(),
-    cycle: name => {
-      world.notifyCheckers(checker => checker.powerSwitchedOff(name));
-      findNode(name)?.reset();
-    },
-    off: name => {
-      const node = findNode(name);
-      if (node === undefined) return;
-      world.notifyCheckers(checker => checker.powerSwitchedOff(name));
-      world.keptPoweredOff.add(node.index);
-      node.powerOff();
-    },
+    on: name => (hasFabric ? findNode(name)?.unfence() : findNode(name)?.powerOn()),
+    cycle: name => fence(name, node => node.reset()),
+    off: name =>
+      fence(name, node => {
+        world.keptPoweredOff.add(node.index);
+        node.powerOff();
+      }),
   };
 }

@@ -1,0 +1,35 @@
+import { findNodeState } from '../../core/daemons/incarnations.ts';
+import { schedule } from '../../core/scheduler/schedule.ts';
+import { attribute, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import type { SimNode } from '../world/node.ts';
+import type { World } from '../world/world.ts';
+import { findPlannedActions } from './settled.ts';
+
+/**
+ * Returns the reasons why the cluster has not yet recovered from a node whose daemons do not work. It has recovered when
+ * that node runs nothing, and the other nodes run all that they would run if it were switched off.
+ */
+export function findRecoveryProblems(world: World, brokenNode: SimNode): readonly string[] {
+  const { name } = brokenNode.member;
+  if (world.truth.isAnythingActiveOn(name)) return [`services are still active on ${name}`];
+  const dc = world.nodes.find(
+    node => node !== brokenNode && node.supervisor?.process.state.controller.dcState !== undefined,
+  );
+  const cib = dc?.supervisor?.process.state.cib.cib;
+  if (dc === undefined || cib === undefined) return ['no other node is the DC'];
+  const state = findNodeState(cib, name);
+  if (state === undefined || attribute(state, 'expected') !== 'down')
+    return [`${name} is not recorded as down`];
+  // A node that has just booted blocks all starts, so that the graph would be empty.
+  const switchedOff = withAttribute(withAttribute(state, 'in_ccm', 'false'), 'crmd', 'offline');
+  const replaceState = (section: XmlElement) =>
+    section.children.includes(state)
+      ? withChildren(section, section.children.with(section.children.indexOf(state), switchedOff))
+      : section;
+  const { graph, status } = schedule({
+    cib: withChildren(cib, cib.children.map(replaceState)),
+    now: dc.clock(),
+  });
+  const offline = status.nodes.filter(node => node.name !== name && (!node.online || node.unclean));
+  return [...offline.map(node => `${node.name} is not online`), ...findPlannedActions(graph)];
+}

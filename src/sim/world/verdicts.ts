@@ -1,0 +1,132 @@
+/**
+ * What the checkers have done with the events of a simulation. An event is either judged or excused:
+ *
+ * - A judged event fails the simulation unless it meets the requirement. A fencing or a stop meets it if it has a cause.
+ * - An excused event is accepted although it may not meet the requirement.
+ *
+ * docs/simulation.md describes each cause and each excuse, and a test compares its tables with these.
+ */
+
+/** The checker of each cause. */
+export const CAUSES = {
+  'client-request': 'unjustified-fencing',
+  'power-loss': 'unjustified-fencing',
+  frozen: 'unjustified-fencing',
+  'corosync-lost': 'unjustified-fencing',
+  'pacemakerd-hangs': 'unjustified-fencing',
+  'executor-missing': 'unjustified-fencing',
+  'repeated-restarts': 'unjustified-fencing',
+  'other-release': 'unjustified-fencing',
+  'fatal-failure': 'unjustified-fencing',
+  separated: 'unjustified-fencing',
+  'unrecorded-leave': 'unjustified-fencing',
+  'unconfirmed-fencing': 'unjustified-fencing',
+  'quorum-policy': 'unjustified-fencing',
+  'inactive-service': 'unjustified-stop',
+  'failed-operation': 'unjustified-stop',
+  'changed-resource': 'unjustified-stop',
+  'surplus-copy': 'unjustified-stop',
+  'evacuated-node': 'unjustified-stop',
+  'lost-node': 'unjustified-stop',
+  'lost-quorum': 'unjustified-stop',
+  'new-node': 'unjustified-stop',
+} as const;
+
+/** The checker of each excuse. `settings`: the simulator does not draw such a configuration. */
+export const EXCUSES = {
+  'restart-after-separation': 'unjustified-fencing',
+  rebalancing: 'unjustified-stop',
+  'quorum-ignored': 'exclusivity',
+  'leave-after-power-loss': 'exclusivity',
+  'no-quorum': 'durability',
+  'quorum-passed': 'durability',
+  'lost-disks': 'durability',
+  'lost-disk-and-clocks': 'durability',
+  'empty-cib': 'durability',
+  'several-copies': 'constraint-order',
+  'optional-ordering': 'constraint-order',
+  'unreachable-service': 'constraint-order',
+  'unrecorded-service': 'constraint-order',
+  'blocked-group': 'constraint-order',
+  'uncertain-member': 'group-order',
+  'cut-off-node': 'group-order',
+  'incomplete-cluster': 'attributes',
+  'departed-node': 'attributes',
+  'disturbed-count': 'fail-counts',
+  'repeated-monitor': 'single-dispatch',
+  'unknown-parameters': 'agent-input',
+  'pending-fencing': 'joins',
+  'late-failure': 'settling',
+  'unique-instances': 'settings',
+  'oscillating-placement': 'settings',
+  'blocked-promotable': 'settings',
+  'ignored-demotion': 'settings',
+} as const;
+
+export type Cause = keyof typeof CAUSES;
+export type Excuse = keyof typeof EXCUSES;
+export type CheckerName = (typeof EXCUSES)[Excuse] | 'single-dc' | 'monitors' | 'recovery';
+
+/** Numbers of events by checker, then by `judged` or the name of an excuse. */
+export type VerdictCounts = Record<string, Record<string, number>>;
+
+export class Verdicts {
+  readonly counts: VerdictCounts = {};
+  readonly #note: (line: string) => void;
+
+  constructor(note: (line: string) => void) {
+    this.#note = note;
+  }
+
+  judge(checker: CheckerName): void {
+    add(this.counts, checker, 'judged', 1);
+  }
+
+  justify(cause: Cause, event: string): void {
+    this.#note(`${event}: the cause is ${cause}`);
+    this.judge(CAUSES[cause]);
+  }
+
+  excuse(excuse: Excuse): void {
+    add(this.counts, EXCUSES[excuse], excuse, 1);
+  }
+
+  /** Excuses an event that was counted as judged. */
+  revoke(excuse: Excuse): void {
+    add(this.counts, EXCUSES[excuse], 'judged', -1);
+    this.excuse(excuse);
+  }
+}
+
+function add(counts: VerdictCounts, checker: string, verdict: string, count: number): void {
+  const verdicts = counts[checker] ?? {};
+  counts[checker] = verdicts;
+  verdicts[verdict] = (verdicts[verdict] ?? 0) + count;
+}
+
+export function addVerdicts(total: VerdictCounts, counts: VerdictCounts): void {
+  for (const [checker, verdicts] of Object.entries(counts))
+    for (const [verdict, count] of Object.entries(verdicts)) add(total, checker, verdict, count);
+}
+
+const countEvents = (verdicts: Readonly<Record<string, number>>): number =>
+  Object.values(verdicts).reduce((sum, count) => sum + count, 0);
+
+/** From 0 to 1. */
+export const computeJudgedShare = (verdicts: Readonly<Record<string, number>>): number =>
+  (verdicts.judged ?? 0) / countEvents(verdicts);
+
+/** A table with a line for each checker. */
+export function formatVerdicts(counts: VerdictCounts): readonly string[] {
+  const formatLine = (checker: string, events: string, share: string, excuses: string) =>
+    `${checker.padEnd(20)}${events.padStart(9)}${share.padStart(9)}  ${excuses}`.trimEnd();
+  const lines = Object.entries(counts).map(([checker, verdicts]) => {
+    const excuses = Object.entries(verdicts)
+      .filter(([verdict]) => verdict !== 'judged')
+      .sort(([, left], [, right]) => right - left)
+      .map(([excuse, count]) => `${excuse} ${count}`);
+    const share = `${(Math.floor(1000 * computeJudgedShare(verdicts)) / 10).toFixed(1)} %`;
+    return formatLine(checker, String(countEvents(verdicts)), share, excuses.join(', '));
+  });
+  return [formatLine('checker', 'events', 'judged', 'excused'), ...lines.sort()];
+}
