@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
+import type { FencingAction } from '../../messages/client.ts';
 import { nodeName } from '../../model/names.ts';
 
 const listIncarnations = ({ nodes, lastResults }: FencerCluster) =>
@@ -74,4 +75,38 @@ test('the targets of a device are listed when a node is lost, and its fencing us
   assert.deepEqual(cluster.listRunningAgents(), lists);
   for (const _ of lists) cluster.finishAgent(0, 'n3');
   assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
+});
+
+/** The result of a fencing of n3 is in flight when n2 sends these requests. */
+function crossResult(first: FencingAction, requests: readonly FencingAction[]): FencerCluster {
+  const cluster = new FencerCluster();
+  const [n1, n2, target] = [nodeName('n1'), nodeName('n2'), nodeName('n3')];
+  cluster.requestFencing('n1', 'n3', { action: first });
+  const [id = ''] = cluster.states.get(n1)?.operations.keys() ?? [];
+  cluster.runningAgents.shift();
+  const entry = { id, target, action: first, origin: n1, client: 'a', ok: true, completedAt: cluster.now };
+  cluster.queue.push({ from: n1, message: { kind: 'result', entry } });
+  for (const [i, action] of requests.entries())
+    cluster.feed(n2, { kind: 'fence', request: 7 + i, target, action, timeout: seconds(60) });
+  cluster.settle();
+  return cluster;
+}
+
+test('requests of the controller that cross a sufficient result do not fence the node again', () => {
+  const cluster = crossResult('off', ['reboot', 'off']);
+  assert.deepEqual(cluster.listRunningAgents(), []);
+  const outcomes = cluster.takeLog().filter(line => line.startsWith('n2 outcome'));
+  assert.deepEqual(outcomes, ['n2 outcome 7 ok', 'n2 outcome 8 ok']);
+  for (const state of cluster.states.values()) assert.equal(state.operations.size, 0);
+  assert.equal(crossResult('reboot', ['off']).states.get(nodeName('n2'))?.coordinated.size, 1);
+});
+
+test('a request that was merged into a merged request gets the result', () => {
+  const cluster = new FencerCluster();
+  const [n2, target] = [nodeName('n2'), nodeName('n3')];
+  cluster.requestFencing('n1', 'n3', { action: 'off' });
+  cluster.feed(n2, { kind: 'fence', request: 7, target, action: 'reboot', timeout: seconds(60) });
+  cluster.sendRequest('n2', { kind: 'fencer', operation: 'fence', target, action: 'reboot' });
+  cluster.finishAllAgents();
+  assert.equal(cluster.states.get(n2)?.pendingRequests.size, 0);
 });

@@ -48,8 +48,12 @@ export function handleFenceRequest(
   setOperation(turn, operation);
   log(turn, 'notice', `${action} of ${target} was requested by ${client} on ${from}`);
   const query = { target, action, timeout, requester: { kind: 'operation', id, coordinator: from } } as const;
+  const crossed = turn.state.pendingRequests.get(id)?.crossedResult;
   if (from !== localNode) {
     startDeviceQuery(turn, query);
+  } else if (crossed?.incarnation === findIncarnation(turn, target) && isSufficient(crossed.action)) {
+    multicast(turn, { kind: 'merge', id, into: crossed.id });
+    replyToRequester(turn, id, target, { ok: true });
   } else if (duplicate !== undefined) {
     setOperation(turn, { ...duplicate, mergedRequests: [...duplicate.mergedRequests, id] });
     multicast(turn, { kind: 'merge', id, into: duplicate.id });
@@ -66,9 +70,34 @@ const findIncarnation = ({ state, env }: Turn, target: NodeName): string =>
 const isForPresentTarget = (turn: Turn, { run, target, targetIncarnation }: FencingOperation): boolean =>
   run === undefined || targetIncarnation === findIncarnation(turn, target);
 
+/** Requests of this node that were merged into `id` meanwhile get the result of `into`, too. */
 export function handleMerge(turn: Turn, id: string, into: string): void {
-  updateState(turn, { operations: withoutKey(turn.state.operations, id) });
+  const { operations, history } = turn.state;
+  const [merged, remaining] = [operations.get(id), operations.get(into)];
+  updateState(turn, { operations: withoutKey(operations, id) });
   log(turn, 'info', `merged fencing request ${id} into ${into}`);
+  if (merged === undefined) return;
+  if (remaining !== undefined) {
+    setOperation(turn, {
+      ...remaining,
+      mergedRequests: [...remaining.mergedRequests, ...merged.mergedRequests],
+    });
+    return;
+  }
+  const outcome = toOutcome(history.find(entry => entry.id === into) ?? { ok: false });
+  for (const request of merged.mergedRequests) replyToRequester(turn, request, merged.target, outcome);
+}
+
+const toOutcome = ({ ok, refusal, reason }: Pick<FencingEntry, 'ok' | 'refusal' | 'reason'>): Outcome =>
+  ok ? { ok } : { ok, refusal: refusal ?? 'failed', message: reason ?? 'fencing failed' };
+
+/** A request of the controller may be in flight when the success arrives that it needs. It must not fence the node again. */
+function recordCrossedResult(turn: Turn, { id, target, action }: FencingEntry, incarnation: string): void {
+  for (const [requestId, request] of turn.state.pendingRequests) {
+    if (request.requester.kind !== 'controller' || !isSameNodeName(request.target, target)) continue;
+    const crossed = { ...request, crossedResult: { id, action, incarnation } };
+    updateState(turn, { pendingRequests: new Map(turn.state.pendingRequests).set(requestId, crossed) });
+  }
 }
 
 export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRun): void {
@@ -178,11 +207,10 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   };
   turn.effects.push({ kind: 'announce', body });
   turn.effects.push({ kind: 'publish', topic: 'fencing', body: createEventElement(entry) });
-  const outcome: Outcome = ok
-    ? { ok: true }
-    : { ok: false, refusal, message: entry.reason ?? 'fencing failed' };
   for (const requestId of [id, ...(operation?.mergedRequests ?? [])])
-    replyToRequester(turn, requestId, target, outcome);
+    replyToRequester(turn, requestId, target, toOutcome(entry));
+  if (ok && action !== 'on' && targetIncarnation !== undefined)
+    recordCrossedResult(turn, entry, targetIncarnation);
   if (ok && isManual) completeFencingsOf(turn, target);
 }
 

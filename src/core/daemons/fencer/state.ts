@@ -175,6 +175,12 @@ export interface PendingRequest {
   readonly target: NodeName;
   readonly timeout: Duration;
   readonly delay: number;
+  /** A successful fencing of the target that has ended since this request was sent. */
+  readonly crossedResult?: {
+    readonly id: string;
+    readonly action: FencingAction;
+    readonly incarnation: string;
+  };
 }
 
 export const INITIAL_STATE: FencerState = {
