@@ -129,14 +129,14 @@ test('a suspended process is excluded and rejoins when it continues', () => {
   for (const host of cluster.hosts) assert.deepEqual(host.membership, ALL);
 });
 
-test('a process with an incompatible protocol version is refused, with the reason on all nodes', () => {
+test('a process with an incompatible protocol version is refused and alone, with the reason on all nodes', () => {
   const cluster = new FakeCorosync();
   cluster.protocols.set('c', { version: 3, oldest: 2 });
   startAll(cluster);
   const [first, , third] = cluster.hosts;
   assert.deepEqual(first?.membership?.peers, ['a', 'b']);
   assert.deepEqual(third?.membership, {
-    members: NODES,
+    members: [third?.node],
     peers: ['c'],
     quorate: false,
     configuredNodes,

@@ -294,7 +294,8 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
   const compatible = selectUniqueNames(selectCompatible(greetings));
   logRefused(turn, greetings, compatible);
   if (!compatible.has(self)) {
-    isolate(turn, turn.state.ringMembers);
+    // A DC fences members without `pacemakerd` even without quorum. These are the nodes of the working cluster.
+    isolate(turn, [turn.env.node]);
     return;
   }
   const quorate = [...compatible.values()].every(greeting => greeting.quorate);

@@ -42,7 +42,7 @@ export type Outage = keyof typeof CONDITIONS;
 const OUTAGES = Object.entries(CONDITIONS) as readonly (readonly [Outage, Condition])[];
 
 /** Outages that remove a node from the memberships of the others, and the others from its own. */
-export const DISCONNECTIONS: readonly Outage[] = [
+const DISCONNECTIONS: readonly Outage[] = [
   'power-loss',
   'switched-off',
   'frozen',
@@ -95,6 +95,20 @@ export class Outages extends Checker {
   /** Whether a partition separates the nodes now, or did within `AFTERMATH_MS`. */
   wereSeparated(left: SimNode, right: SimNode): boolean {
     return this.#isRecent(this.#separations[left.index]?.[right.index]);
+  }
+
+  /** Whether a fault explains that the target is no peer of the observer, although the target itself may work. */
+  explainsAbsence(observer: SimNode, target: SimNode): boolean {
+    return (
+      this.wereSeparated(observer, target) ||
+      this.find(observer, DISCONNECTIONS) !== undefined ||
+      this.hadMixedReleases
+    );
+  }
+
+  /** After a restart of all `pacemakerd`, the first of them decides which release forms the cluster. */
+  get hadMixedReleases(): boolean {
+    return this.#world.nodes.some(node => this.find(node, ['other-release']));
   }
 
   /** Whether the node could not reach some other node, because of a partition or an outage of its own. */

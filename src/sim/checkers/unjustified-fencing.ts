@@ -14,7 +14,7 @@ import type { SimNode } from '../world/node.ts';
 import type { Cause } from '../world/verdicts.ts';
 import type { World } from '../world/world.ts';
 import { isFailedResult } from './operations.ts';
-import { AFTERMATH_MS, DISCONNECTIONS, type Outages } from './outages.ts';
+import { AFTERMATH_MS, type Outages } from './outages.ts';
 import { isMember, type Plans } from './plans.ts';
 
 /** From the order to use a device until it switches: the agent may wait for others, and for a hanging executor. */
@@ -100,8 +100,9 @@ export class UnjustifiedFencingChecker extends Checker {
     if (outage !== undefined) return outage === 'corosync-away' ? 'corosync-lost' : outage;
     if (outages.find(target, ['switched-off'])) return 'unconfirmed-fencing';
     if (outages.find(target, ['stopped'])) return 'unrecorded-leave';
-    const isSeparated = outages.wereSeparated(dc, target) || outages.find(dc, DISCONNECTIONS) !== undefined;
-    return isSeparated && !isMember(membership, name) ? 'separated' : undefined;
+    const isRefused = outages.hadMixedReleases && membership.quorate && !membership.peers.includes(name);
+    const isAbsent = isRefused || !isMember(membership, name);
+    return isAbsent && outages.explainsAbsence(dc, target) ? 'separated' : undefined;
   }
 
   #wasQuorumEndangered(): boolean {

@@ -134,7 +134,7 @@ export class UnjustifiedStopChecker extends Checker {
     const { shutdown } = node.supervisor?.process.state.controller ?? {};
     const isLost =
       this.#outages.find(node, LOSSES) !== undefined ||
-      nodes.some(other => this.#outages.wereSeparated(node, other) && this.#actsWithout(other, name));
+      nodes.some(other => this.#actsWithout(other, name) && this.#outages.explainsAbsence(other, node));
     if (isLost) this.#add(name, 'lost-node');
     if (shutdown !== undefined || node.isStopped) this.#add(name, 'evacuated-node');
     if (isLost || node.isStopped) this.#add(name, 'new-node');
