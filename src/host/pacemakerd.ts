@@ -25,6 +25,7 @@ import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import type { RecordFolderOptions } from './record-folder.ts';
+import { ReloadCopy } from './reload-copy.ts';
 import { SbdLink } from './sbd/sbd-link.ts';
 import { SbdStatus } from './sbd/sbd-status.ts';
 import { SchedulerThread } from './scheduler/scheduler-thread.ts';
@@ -69,6 +70,7 @@ export class Pacemakerd {
   readonly #scheduler: SchedulerThread;
   readonly #attributes: AttributeStore;
   readonly #status: StatusStore;
+  readonly #reloadCopy: ReloadCopy;
   #executor: ExecutorConnection | undefined;
   #clusterLayer: ClusterLayer | undefined;
   readonly #sbdStatus = new SbdStatus(process.env);
@@ -109,6 +111,7 @@ export class Pacemakerd {
     const { attributeFolder, statusFolder } = configuration.paths;
     this.#attributes = new AttributeStore(describeFolder(attributeFolder, 'the transient attributes', log));
     this.#status = new StatusStore(describeFolder(statusFolder, 'the parts of the status', log));
+    this.#reloadCopy = new ReloadCopy(configuration.paths.reloadFile, log);
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener(command => this.#runCommand(command));
     this.#scheduler = new SchedulerThread({
@@ -129,6 +132,7 @@ export class Pacemakerd {
   async start(): Promise<void> {
     const { configuration, cluster, disk } = this.#options;
     const { paths } = configuration;
+    this.#reloadCopy.moveTo(this.#status, cluster.node.id);
     this.#loop.post({
       kind: 'started',
       ...loadCib(disk),
@@ -198,6 +202,7 @@ export class Pacemakerd {
   /** Ends only this process, for an upgrade. Services keep running, and the next `pacemakerd` takes over. */
   handOver(): void {
     this.#isHandingOver = true;
+    this.#reloadCopy.delete();
     if (!this.#isStoring) this.#exit('restart', 'another pacemakerd process takes over');
   }
 

@@ -20,13 +20,7 @@ const PENDING = { in_ccm: 'true', crmd: 'online', join: 'down', expected: 'membe
 export function saveStatus(turn: Turn): void {
   const { cib, view, lineage, savedStatus: saved } = turn.state;
   if (cib === undefined || (saved?.cib === cib && saved.view === view && saved.lineage === lineage)) return;
-  const peers: readonly string[] = view.peers;
-  const parts = (sectionOf(cib, 'status')?.children ?? []).flatMap(part => selectPart(part, peers));
-  const content = element(
-    NAME,
-    { base: formatBase(cib, lineage), 'have-quorum': attribute(cib, 'have-quorum') },
-    parts,
-  );
+  const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
   turn.set({ savedStatus: { cib, view, lineage, content } });
   // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
   if (saved === undefined || isEqualTree(saved.content, content)) return;
@@ -35,6 +29,11 @@ export function saveStatus(turn: Turn): void {
     name: NAME,
     content: withAttribute(content, 'writes', String(lineage.writes)),
   });
+}
+
+export function selectSavedStatus(cib: XmlElement, peers: readonly string[]): XmlElement {
+  const parts = (sectionOf(cib, 'status')?.children ?? []).flatMap(part => selectPart(part, peers));
+  return element(NAME, { 'have-quorum': attribute(cib, 'have-quorum') }, parts);
 }
 
 /** Identifies a configuration on disk. */
