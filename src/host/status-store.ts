@@ -1,11 +1,13 @@
 /** Saves parts of the CIB's status for the next `pacemakerd`, in files that are deleted when the host restarts. */
-import { record, TEXT, type TypeOf } from '../core/base/shape.ts';
+import { record, type Shape, type TypeOf } from '../core/base/shape.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { RecordFolder, type RecordFolderOptions } from './record-folder.ts';
 
-const SAVED_PART = record({ xml: TEXT }, { isOpen: true });
+/** Without the limit for texts in messages: a part has the histories of all stopped nodes. */
+const XML: Shape<string> = { check: value => (typeof value === 'string' ? undefined : ' is not a text') };
+const SAVED_PART = record({ xml: XML }, { isOpen: true });
 
 export class StatusStore {
   readonly #options: RecordFolderOptions;

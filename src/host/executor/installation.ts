@@ -5,10 +5,10 @@ import { BUILD } from '../../core/model/version.ts';
 import { readProcessFile } from '../../system/process-table.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 
-/** A text that changes when another executor is installed. */
+/** A text that changes with each installation, also if a package has only a new Node.js, or fixed times of its files. */
 export function identifyInstalledExecutor(): string {
   const bundle = statSync(join(findProjectFolder(), 'dist/pacemaker-execd.cjs'), { throwIfNoEntry: false });
-  return bundle === undefined ? BUILD : `${BUILD} ${bundle.size} ${bundle.mtimeMs}`;
+  return bundle === undefined ? BUILD : `${BUILD} ${bundle.ctimeMs}`;
 }
 
 /** The program on the command line that `bin/launch` of any release creates. */
