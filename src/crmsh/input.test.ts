@@ -84,3 +84,12 @@ test('a name or a value that XML cannot store is refused', async context => {
   assert.match(takeErrors(), /control character/);
   assert.equal(readFileSync(file, 'utf8'), before);
 });
+
+test('an empty file does not replace the configuration', async context => {
+  const { file, crm, takeErrors } = createBench(context);
+  assert.ok(await crm('configure', ...WEB.split(' ')));
+  writeFileSync(`${file}.crm`, '');
+  assert.equal(await crm('configure', 'load', 'replace', `${file}.crm`), false);
+  assert.match(takeErrors(), /is empty/);
+  assert.match(readFileSync(file, 'utf8'), /id="web"/);
+});

@@ -114,6 +114,7 @@ async function readLiveCib(invocation: Invocation): Promise<XmlElement> {
     return await withCib('crm_verify', invocation, session => session.queryCib());
   } catch (error) {
     if (!(error instanceof ToolError)) throw error;
+    if (invocation.environment.CIB_file) invocation.writeError(`${error.message}\n`);
     throw unavailableError();
   }
 }

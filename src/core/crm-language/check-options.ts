@@ -15,6 +15,7 @@ export function checkOptions(objects: readonly CrmObject[]): readonly Finding[] 
       ...parts.filter(({ name }) => name === 'op').flatMap(checkOperationSets),
       ...parts.flatMap(findUnreadableValues),
       ...parts.flatMap(findTypographicQuotes),
+      ...parts.flatMap(findMissingValue),
     ];
     return messages.map(message => ({ severity: 'warning', object: object.id, message }));
   });
@@ -90,3 +91,9 @@ const findTypographicQuotes = (element: XmlElement): readonly string[] =>
       const shownName = name === 'value' ? (attribute(element, 'name') ?? name) : name;
       return `the value of ${shownName} begins with the typographic quote ${value[0]}, which is a part of it; write "`;
     });
+
+/** crm syntax allows a name alone, so the second word of a value without quotes becomes a name. */
+function findMissingValue(element: XmlElement): readonly string[] {
+  const isMissing = element.name === 'nvpair' && (attribute(element, 'value') ?? attribute(element, 'id-ref')) === undefined;
+  return isMissing ? [`${attribute(element, 'name')} has no value; a value with blanks needs quotes`] : [];
+}

@@ -34,6 +34,7 @@ test('a value that the cluster cannot read gets a message', () => {
     [`${operation} intervall=10`, 'did you mean interval?'],
     [`${operation} on_fail=stop`, 'did you mean on-fail?'],
     [`${operation} Timeout=5`, 'did you mean timeout?'],
+    ['node n attributes rack=left side', 'side has no value'],
     ['op_defaults timout=5', 'unknown attribute of operations timout'],
     ['op_defaults timeout=1d', 'invalid value timeout="1d"'],
     ['rsc_defaults resource-stickiness=1,000', 'invalid value'],

@@ -69,6 +69,10 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   const name = source === '-' ? 'standard input' : source;
   const text = draft && requireText(session, name, await readSource(session, source));
   if (draft === undefined || text === undefined) return false;
+  // A failed export leaves an empty file.
+  const deletesAll = text.trim() === '' && (method === 'replace' || method === 'push');
+  if (deletesAll && !(await session.confirm(`${name} is empty. Delete all objects`)))
+    return session.error(`${name} is empty; "configure erase" deletes the configuration`);
   const problems = await loadText(session, draft, { text, isXml, method: method ?? 'update' });
   return reportProblems(session, problems, name);
 }
