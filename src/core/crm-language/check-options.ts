@@ -94,6 +94,7 @@ const findTypographicQuotes = (element: XmlElement): readonly string[] =>
 
 /** crm syntax allows a name alone, so the second word of a value without quotes becomes a name. */
 function findMissingValue(element: XmlElement): readonly string[] {
-  const isMissing = element.name === 'nvpair' && (attribute(element, 'value') ?? attribute(element, 'id-ref')) === undefined;
+  const isMissing =
+    element.name === 'nvpair' && (attribute(element, 'value') ?? attribute(element, 'id-ref')) === undefined;
   return isMissing ? [`${attribute(element, 'name')} has no value; a value with blanks needs quotes`] : [];
 }

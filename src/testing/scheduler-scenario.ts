@@ -1,0 +1,80 @@
+/** For tests of the scheduler: a cluster of the nodes n1 and n2 that runs a configuration in crm syntax, and then has an event. */
+import assert from 'node:assert/strict';
+import { instant } from '../core/base/time.ts';
+import { emptyCib } from '../core/cib/empty.ts';
+import { Draft } from '../core/crm-language/draft.ts';
+import { type Injections, NO_INJECTIONS } from '../core/injection/inject.ts';
+import { executeOnPaper } from '../core/rehearsal/settle.ts';
+import { injectChanges } from '../core/rehearsal/simulate.ts';
+import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+
+export interface Scenario {
+  /** Statements, separated by `;`. */
+  readonly running: string;
+  /** Granted from the beginning. */
+  readonly tickets?: readonly string[];
+  /** Statements that are loaded when the cluster is idle. */
+  readonly change?: string;
+  readonly event?: Partial<Injections>;
+}
+
+const now = instant(Date.UTC(2026, 0, 1));
+const BASE =
+  'node 1: n1; node 2: n2; primitive fence stonith:fence_x; location no-fence fence rule -inf: defined #uname';
+const TRANSITIONS = 3;
+
+function load(cib: XmlElement, text: string): XmlElement {
+  const draft = new Draft(cib);
+  assert.deepEqual(draft.load(text.replaceAll(';', '\n'), 'update'), []);
+  return draft.cib;
+}
+
+const inject = (cib: XmlElement, injections: Partial<Injections>): XmlElement =>
+  injectChanges(readClusterStatus({ cib, now }), {
+    cib,
+    injections: { ...NO_INJECTIONS, ...injections },
+    currentTime: now,
+  }).cib;
+
+/** Returns the schedule after the change and the event. */
+export function runScenario({ running, tickets = [], change = '', event = {} }: Scenario): Schedule {
+  let cib = inject(load(load(emptyCib(), BASE), running), {
+    nodesUp: ['n1', 'n2'],
+    quorum: true,
+    ticketsGranted: tickets,
+  });
+  for (let i = 0; i < TRANSITIONS; i += 1) cib = executeOnPaper(schedule({ cib, now }));
+  return schedule({ cib: inject(load(cib, change), event), now });
+}
+
+/** Such as `Move web n1 n2`, sorted and separated by `; `. */
+export const listChanges = ({ changes }: Schedule): string =>
+  changes
+    .filter(({ kind }) => kind !== 'Leave')
+    .map(({ kind, subject, from, to, blocked }) =>
+      [kind, subject, ...new Set([from, to]), blocked && 'blocked'].filter(Boolean).join(' '),
+    )
+    .sort()
+    .join('; ');
+
+/** Asserts that the graph has these actions, written `web_stop@n1 < web_start@n2`, and that each waits for the one before it. */
+export function assertSequence({ graph }: Schedule, sequence: string): void {
+  const inputs = new Map(
+    graph.synapses.flatMap(({ actions, inputs }) => actions.map(({ id }) => [id, inputs] as const)),
+  );
+  const actions = graph.synapses.flatMap(synapse => synapse.actions);
+  const names = actions.map(
+    ({ operationKey, operation, node }) =>
+      `${operation === 'stonith' ? operation : operationKey.replace(/_0$/, '')}@${node?.name ?? ''}`,
+  );
+  const ids = sequence
+    .split(' < ')
+    .map(name => actions[names.indexOf(name)]?.id ?? assert.fail(`no ${name} in ${names.join(' ')}`));
+  for (const [index, id] of ids.slice(1).entries()) {
+    const earlier = new Set([id]);
+    for (const later of earlier) for (const input of inputs.get(later) ?? []) earlier.add(input.id);
+    assert.ok(earlier.has(ids[index] as number), `step ${index + 1} of ${sequence}`);
+  }
+}
