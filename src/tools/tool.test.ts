@@ -33,7 +33,11 @@ function createHost(schema?: number) {
 
 test('the status has the attributes of the schema that the host has', async () => {
   const listAttributes = async (schema?: number) => {
-    const { out } = await runTool(crmMon, ['-r', '--output-as=xml'], createHost(schema));
+    const { out } = await runTool(
+      crmMon,
+      ['-r', '--show-description', '--output-as=xml'],
+      createHost(schema),
+    );
     const resource = /<resource .*/.exec(out)?.[0] ?? '';
     const names = ['maintenance', 'description', 'removed'].filter(name => resource.includes(` ${name}=`));
     return [/api-version="(.*?)"/.exec(out)?.[1], ...names, ...(out.match(/fencing-enabled/) ?? [])].join(

@@ -13,9 +13,13 @@ import {
 interface ResourceView {
   /** Whether pending operations are shown. */
   readonly pending: boolean;
+  readonly description?: boolean;
   /** Default: all parts. */
   readonly isShown?: (part: ResourceStatus) => boolean;
 }
+
+const getDescription = ({ xml }: ResourceStatus, { description }: ResourceView): string | undefined =>
+  description ? attribute(xml, 'description') : undefined;
 
 const partElements = (parts: readonly ResourceStatus[], view: ResourceView): readonly XmlElement[] =>
   parts.filter(view.isShown ?? (() => true)).map(part => resourceElement(part, view));
@@ -23,7 +27,7 @@ const partElements = (parts: readonly ResourceStatus[], view: ResourceView): rea
 /** A resource with its parts, in the format of Pacemaker's output schema. */
 export function resourceElement(
   resource: ResourceStatus,
-  view: ResourceView = { pending: true },
+  view: ResourceView = { pending: true, description: true },
 ): XmlElement {
   switch (resource.kind) {
     case 'primitive':
@@ -46,7 +50,8 @@ export const resourceElements = (
     .filter(resource => !resource.flags.removed || isActive(resource, 'all'))
     .map(resource => resourceElement(resource, view));
 
-function primitiveElement(resource: ResourceStatus, { pending }: ResourceView): XmlElement {
+function primitiveElement(resource: ResourceStatus, view: ResourceView): XmlElement {
+  const { pending } = view;
   const { flags, activeOn, meta, shutdownLock } = resource;
   return element(
     'resource',
@@ -66,7 +71,7 @@ function primitiveElement(resource: ResourceStatus, { pending }: ResourceView): 
       nodes_running_on: activeOn.length,
       pending: pending ? formatPendingTask(resource) : undefined,
       locked_to: shutdownLock?.node.name,
-      description: attribute(resource.xml, 'description'),
+      description: getDescription(resource, view),
     },
     activeOn.map(activeNodeElement),
   );
@@ -84,7 +89,7 @@ const groupElement = (group: ResourceStatus, view: ResourceView): XmlElement =>
       maintenance: group.flags.maintenance,
       managed: group.flags.managed,
       disabled: isDisabled(group),
-      description: attribute(group.xml, 'description'),
+      description: getDescription(group, view),
     },
     partElements(group.children, view),
   );
@@ -105,7 +110,7 @@ function cloneElement(clone: ResourceStatus, view: ResourceView): XmlElement {
       target_role: (clone.meta.get('target-role') === undefined ? clone.children[0] : clone)?.meta.get(
         'target-role',
       ),
-      description: attribute(clone.xml, 'description'),
+      description: getDescription(clone, view),
     },
     partElements(clone.children, view),
   );
@@ -125,7 +130,7 @@ function bundleElement(bundle: ResourceStatus, view: ResourceView): XmlElement {
       maintenance: bundle.flags.maintenance,
       managed,
       failed,
-      description: attribute(bundle.xml, 'description'),
+      description: getDescription(bundle, view),
     },
     (bundle.bundle?.replicas ?? []).flatMap(replica => replicaElement(replica, view)),
   );

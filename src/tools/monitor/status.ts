@@ -158,7 +158,11 @@ function resourcesElements(status: ClusterStatus, view: View): readonly XmlEleme
           'resources',
           {},
           resources.map(resource =>
-            resourceElement(resource, { pending: true, isShown: part => isPartShown(status, part, view) }),
+            resourceElement(resource, {
+              pending: true,
+              description: view.description,
+              isShown: part => isPartShown(status, part, view),
+            }),
           ),
         ),
       ];
