@@ -1,5 +1,7 @@
 /** Warns about names and values that the cluster cannot read, and would ignore in silence. */
+
 import { findSimilarName } from '../base/similar-name.ts';
+import { findIgnoredDemotion } from '../cib/validate/ignored-demotion.ts';
 import { checkDuration, findUnreadableValues } from '../cib/validate/values.ts';
 import type { OptionDefinition } from '../model/options/definition.ts';
 import { findOption, isValidOptionValue, OPTIONS } from '../model/options/registry.ts';
@@ -14,6 +16,7 @@ export function checkOptions(objects: readonly CrmObject[]): readonly Finding[] 
       ...checkObjectOptions(object),
       ...parts.filter(({ name }) => name === 'op').flatMap(checkOperationSets),
       ...parts.flatMap(findUnreadableValues),
+      ...parts.flatMap(findIgnoredDemotion),
       ...parts.flatMap(findTypographicQuotes),
       ...parts.flatMap(findMissingValue),
     ];

@@ -4,6 +4,7 @@ import { findOption, isValidOptionValue } from '../../model/options/registry.ts'
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { type IdIndex, idIndexOf } from '../id-index.ts';
 import { sectionOf } from '../sections.ts';
+import { findIgnoredDemotion } from './ignored-demotion.ts';
 import { findUnreadableValues } from './values.ts';
 
 /** A mistake in a configuration that is valid according to the schema. */
@@ -55,7 +56,10 @@ function checkOptions(cib: XmlElement): readonly Finding[] {
 
 const checkValues = (cib: XmlElement): readonly Finding[] =>
   [...walk(sectionOf(cib, 'configuration') ?? cib)].flatMap(element =>
-    findUnreadableValues(element).map(problem => ({
+    [
+      ...findUnreadableValues(element),
+      ...childrenNamed(element, 'operations').flatMap(findIgnoredDemotion),
+    ].map(problem => ({
       ...createFinding(element, `${element.name} ${idOf(element)}: ${problem}`),
       level: 'warning',
     })),

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { b, createDcTurn } from '../../../testing/dc-turn.ts';
+import { a, b, createDcTurn, NOW } from '../../../testing/dc-turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
-import { handleJoinOffer, startElection } from './dc-election.ts';
+import { FEATURE_SET } from '../../model/version.ts';
+import { handleJoinOffer, handleVote, startElection, startElectionIfDue } from './dc-election.ts';
 import { updateState } from './turn.ts';
 
 test('a candidate that receives the offer of a former DC stays a candidate, and votes again', () => {
@@ -13,4 +14,32 @@ test('a candidate that receives the offer of a former DC stays a candidate, and 
   assert.deepEqual([turn.state.dc, turn.state.election.kind], [undefined, 'voting']);
   const sent = turn.effects.flatMap(effect => (effect.kind === 'multicast' ? effect.message.body.kind : []));
   assert.deepEqual(sent, ['vote', 'vote']);
+});
+
+test('a vote, or the offer of a second DC, ends the term of the DC', () => {
+  const vote = { kind: 'vote', round: 1, featureSet: FEATURE_SET, uptime: 0 };
+  for (const end of [turn => handleVote(turn, b, vote), turn => handleJoinOffer(turn, b, 1)]) {
+    const turn = createDcTurn();
+    updateState(turn, { cib: emptyCib() });
+    end(turn);
+    assert.deepEqual(
+      [turn.state.dc, turn.state.dcState, turn.state.election.kind],
+      [undefined, undefined, 'voting'],
+    );
+  }
+});
+
+test('a starting node votes after dc-deadtime, or when all configured nodes have announced that they have no DC', () => {
+  const votes = ({ announced = [a, b], configured = [a, b], dcDeadline = NOW + 1 }) => {
+    const turn = createDcTurn();
+    const configuredNodes = configured.map(name => ({ name, votes: 1 }));
+    updateState(turn, { cib: emptyCib(), dc: undefined, dcState: undefined, dcDeadline, configuredNodes });
+    updateState(turn, { peersWithoutDc: new Set(announced) });
+    startElectionIfDue(turn);
+    return turn.state.election.kind === 'voting';
+  };
+  assert.equal(votes({}), true);
+  assert.equal(votes({ announced: [a] }), false);
+  assert.equal(votes({ configured: [a, b, 'c'] }), false);
+  assert.equal(votes({ announced: [a], dcDeadline: NOW }), true);
 });

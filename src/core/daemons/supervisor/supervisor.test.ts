@@ -6,7 +6,7 @@ import { instant } from '../../base/time.ts';
 import { nodeId, nodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
 import type { SupervisorEnv } from '../contract.ts';
-import { routeEffect } from './route.ts';
+import { routeEffect, routeEvent } from './route.ts';
 import { initial, step } from './supervisor.ts';
 
 const env: SupervisorEnv = {
@@ -51,4 +51,16 @@ test('an announcement reaches all daemons except the sender', () => {
     deliveries.map(({ to }) => to),
     ['attributes', 'fencer', 'controller'],
   );
+});
+
+test('an event goes to the daemons in a fixed order', () => {
+  const daemons = routeEvent({ kind: 'tick' }, initial).map(({ to }) => to);
+  assert.deepEqual(daemons, ['cib', 'attributes', 'fencer', 'controller']);
+});
+
+test('messages between daemons are delivered within the step, and effects keep their order', () => {
+  const [state, effects] = step(initial, { kind: 'started', problems: ['first', 'second'] }, env);
+  assert.equal(state.controller.cib, state.cib.cib);
+  const steps = effects.map(effect => effect.text ?? effect.message?.body.kind ?? effect.kind);
+  assert.deepEqual(steps, ['first', 'second', 'compute-device-placement', 'join_announce']);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { reuseEqualBranches } from '../../../xml/edit.ts';
-import { withChildren, type XmlElement } from '../../../xml/element.ts';
+import { element, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import { type CibChange, findCibChanges } from './cib-changes.ts';
 
@@ -107,4 +107,27 @@ test('without a previous document everything is a change', () => {
     ['configuration', 'result'],
   );
   assert.deepEqual(findCibChanges(after, withChildren(after, after.children)), []);
+});
+
+test('a result is found once: not twice for a failure, and not again when its entry is rewritten', () => {
+  const createCib = (...entries: (readonly [id: string, origin: string])[]) => {
+    const records = entries.map(([id, origin]) =>
+      element('lrm_rsc_op', {
+        id,
+        'transition-magic': '0:1;1:1:0:x',
+        'call-id': 4,
+        'crm-debug-origin': origin,
+      }),
+    );
+    const lrm = element('lrm', {}, [
+      element('lrm_resources', {}, [element('lrm_resource', { id: 'r' }, records)]),
+    ]);
+    return element('cib', {}, [element('status', {}, [element('node_state', { id: 1, uname: 'a' }, [lrm])])]);
+  };
+  const failed = createCib(['r_last_0', 'first'], ['r_last_failure_0', 'first']);
+  const rewritten = createCib(['r_last_0', 'second'], ['r_last_failure_0', 'second']);
+  assert.deepEqual(
+    [findCibChanges(createCib(), failed).length, findCibChanges(failed, rewritten).length],
+    [1, 0],
+  );
 });

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createEvent } from '../../../../testing/controller-bench.ts';
+import {
+  Bench,
+  createAction,
+  createEvent,
+  createRunningBench,
+} from '../../../../testing/controller-bench.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { element } from '../../../xml/element.ts';
+import type { ControllerState } from '../state.ts';
 import { updateDcState } from '../turn.ts';
-import { startTransition } from './transitions.ts';
+import { continueDcWork, startTransition } from './transitions.ts';
 
 test('a transition is dropped if another one was requested while it was computed', () => {
   const result = { graph: { id: 1, settings: {}, synapses: [] }, problems: [] };
@@ -66,4 +72,87 @@ test('of the actions that are due, recurring monitors start last', () => {
     turn.state.dcState?.activeTransition?.index.synapses.map(({ synapse }) => synapse.id),
     [2, 3, 1],
   );
+});
+
+/** Returns the scheduler runs that the DC requests with these changes of its state. */
+function listSchedulerRuns(bench: Bench, change: (state: ControllerState) => Partial<ControllerState>) {
+  const turn = createDcTurn();
+  const state = bench.controller('a');
+  turn.state = { ...state, ...change(state) };
+  updateDcState(turn, { transitionRequest: 'test', notBefore: 0 });
+  continueDcWork(turn);
+  return turn.effects.filter(({ kind }) => kind === 'compute-transition');
+}
+
+test('the scheduler runs only on an agreed CIB with the present quorum and node states, while no peer is joining', () => {
+  const bench = new Bench();
+  const count = change => listSchedulerRuns(bench, change).length;
+  assert.equal(
+    count(() => ({})),
+    1,
+  );
+  assert.equal(
+    count(() => ({ cibAgreed: false })),
+    0,
+  );
+  assert.equal(
+    count(({ view }) => ({ view: { ...view, quorate: false } })),
+    0,
+  );
+  assert.equal(
+    count(({ view }) => ({ view: { ...view, peers: new Set(['a', 'b']) } })),
+    0,
+  );
+  assert.equal(
+    count(() => ({ pendingWrites: new Map([[1, { kind: 'cluster-state' }]]) })),
+    0,
+  );
+  const join = { id: 9, phase: 'offered', awaitedUntil: bench.now };
+  assert.equal(
+    count(({ dcState }) => ({ dcState: { ...dcState, joins: new Map(dcState.joins).set('b', join) } })),
+    0,
+  );
+});
+
+test('an aborted transition ends when its running actions have ended, and starts no further one', () => {
+  const bench = new Bench();
+  bench.agent = () => undefined;
+  bench.startTransition(createAction(1, 'b', 'stop'), createAction(2, 'c', 'start'));
+  bench.run(1000);
+  const runs = bench.schedulerRuns;
+  bench.configureResource();
+  assert.equal(bench.schedulerRuns, runs);
+  bench.stepExecutor(bench.node('b'), { kind: 'exited', effect: 1, status: 0, stdout: '', stderr: '' });
+  bench.run(1000);
+  assert.deepEqual([bench.schedulerRuns > runs, bench.node('c').agentRuns], [true, []]);
+});
+
+test('no action starts on a node that has not joined, and none anywhere while a peer is joining', () => {
+  const bench = new Bench();
+  bench.agent = (_node, _resource, action) => (action === 'stop' ? undefined : 0);
+  bench.startTransition(
+    createAction(1, 'a', 'stop'),
+    createAction(2, 'b', 'start'),
+    createAction(3, 'c', 'start'),
+  );
+  bench.run(1000);
+  bench.killExecutor('c');
+  bench.run(100);
+  bench.stepExecutor(bench.node('a'), { kind: 'exited', effect: 1, status: 0, stdout: '', stderr: '' });
+  bench.run(4000);
+  assert.deepEqual(bench.node('b').agentRuns, []);
+  bench.run(3000);
+  assert.deepEqual(
+    [bench.node('b').agentRuns.includes('r start'), bench.controller('c').local.waitingOrders],
+    [true, []],
+  );
+});
+
+test('without quorum, the DC does not start a resource that may be active on a lost node', () => {
+  const { bench } = createRunningBench();
+  for (const name of ['b', 'c']) bench.killNode(name);
+  bench.run(1000);
+  bench.startTransition(createAction(1, 'a', 'start'));
+  bench.run(5000);
+  assert.deepEqual([bench.graphs, bench.node('a').agentRuns], [[], []]);
 });
