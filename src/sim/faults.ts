@@ -213,6 +213,12 @@ const INJECTORS: Readonly<Record<FaultKind, Injector>> = {
   ...RARE_INJECTORS,
 };
 
+/** The node has joined, and does not shut down. One that has left in order is not fenced, even if it has left services running. */
+function isServing(node: SimNode): boolean {
+  const { join, shutdown } = node.supervisor?.process.state.controller ?? {};
+  return isUp(node) && join?.phase === 'joined' && shutdown === undefined;
+}
+
 /** One node at most, and only one without which the others have quorum. */
 function beginLastingFault(world: World, random: Random, fault: LastingFault): SimNode | undefined {
   if (world.nodes.some(({ lastingFault }) => lastingFault !== undefined)) return undefined;
@@ -224,7 +230,7 @@ function beginLastingFault(world: World, random: Random, fault: LastingFault): S
       configuredNodes,
     ) ||
     world.settings.quorum.option === 'two-node';
-  const node = pickNode(world, random, node => isUp(node) && isDispensable(node));
+  const node = pickNode(world, random, node => isServing(node) && isDispensable(node));
   if (node === undefined) return undefined;
   node.note(`has the lasting fault ${fault}`);
   node.lastingFault = fault;

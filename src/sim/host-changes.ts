@@ -5,6 +5,7 @@ import { hasMajority } from '../core/cluster/votes.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { nodeName } from '../core/model/names.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
+import { isWorking } from './checkers/outages.ts';
 import { nodeNameAt, replacementOf } from './configuration.ts';
 import type { StoredCib } from './world/disk.ts';
 import type { SimNode } from './world/node.ts';
@@ -77,10 +78,10 @@ export function exchangeHost(node: SimNode, successor: Successor, random: Random
 /** The other nodes have joined a DC, and have noticed that the node is off. */
 const areOthersTogether = (node: SimNode): boolean =>
   node.world.nodes.every(other => {
-    const { membership, process } = other.supervisor ?? {};
+    const membership = other.supervisor?.membership;
     const count = node.world.nodes.length - 1;
     const isComplete = membership?.peers.length === count && membership.members.length === count;
-    return other === node || (isComplete && process?.state.controller.join?.phase === 'joined');
+    return other === node || (isComplete && isWorking(other));
   });
 
 /** The steps of `crm cluster remove`. */

@@ -6,7 +6,7 @@ import type { FenceRequest, FenceRun } from '../../core/messages/fencer.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
-import { attribute } from '../../core/xml/element.ts';
+import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
@@ -31,6 +31,9 @@ const OUTAGES = [
   'other-release',
   'power-loss',
 ] as const;
+
+const isRecordedAsDown = (state: XmlElement | undefined): boolean =>
+  state !== undefined && attribute(state, 'expected') === 'down' && attribute(state, 'crmd') === 'offline';
 
 /**
  * 1. Each request of a DC to fence a node has a cause that concerns this node.
@@ -145,12 +148,10 @@ export class UnjustifiedFencingChecker extends Checker {
       const downNodes = this.#downNodes.get(node) ?? new Set();
       this.#downNodes.set(node, downNodes);
       const { cib, cibAgreed, view } = node.supervisor?.process.state.controller ?? {};
+      const isCurrent = cib !== undefined && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
       for (const other of nodes) {
-        if (!isDown(other)) downNodes.delete(other);
-        else if (cib !== undefined && cibAgreed && view?.quorate && !downNodes.has(other)) {
-          const state = nodeStateOf(cib, other.member.id);
-          if (state !== undefined && attribute(state, 'expected') === 'down') downNodes.add(other);
-        }
+        if (!isDown(other) || view?.peers.has(other.member.name)) downNodes.delete(other);
+        else if (isCurrent && isRecordedAsDown(nodeStateOf(cib, other.member.id))) downNodes.add(other);
       }
     }
   }

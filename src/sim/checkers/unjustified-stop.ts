@@ -19,6 +19,9 @@ import type { Plans } from './plans.ts';
 /** A cause ends when the cluster has been idle for this time. Until then, the cluster may have been unable to act on it. */
 const IDLE_MS = 10_000;
 
+/** Of two clocks after the fault `step-clock`. */
+const MAX_SKEW_MS = 60_000;
+
 const FAMILY_CAUSES = ['failed-operation', 'changed-resource', 'surplus-copy'] as const;
 const NODE_CAUSES = ['evacuated-node', 'lost-quorum', 'lost-node'] as const;
 
@@ -115,6 +118,10 @@ export class UnjustifiedStopChecker extends Checker {
 
   // States of the cluster
 
+  override transitionRequested(): void {
+    this.#sample(0);
+  }
+
   #sample(elapsedMs: number): void {
     const { nodes, truth } = this.#world;
     if (this.#world.isComplete && nodes.every(isIdle)) this.#idleTime += elapsedMs;
@@ -129,7 +136,7 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   #sampleNode(node: SimNode): void {
-    const { nodes, network } = this.#world;
+    const { nodes } = this.#world;
     const { name } = node.member;
     const { shutdown } = node.supervisor?.process.state.controller ?? {};
     const isLost =
@@ -139,7 +146,7 @@ export class UnjustifiedStopChecker extends Checker {
     if (shutdown !== undefined || node.isStopped) this.#add(name, 'evacuated-node');
     if (isLost || node.isStopped) this.#add(name, 'new-node');
     if (node.supervisor?.membership?.quorate !== false) return;
-    if (!network.isQuorumDeviceAvailable || nodes.some(other => this.#outages.wasDisconnected(other)))
+    if (nodes.some(other => this.#outages.wasDisconnected(other)))
       this.#add(name, 'lost-quorum');
   }
 
@@ -170,7 +177,7 @@ export class UnjustifiedStopChecker extends Checker {
   #recordFailure(node: NodeName, resource: string, operation: string): void {
     const { features, resources } = this.#world.settings;
     const family = this.#families.of(resource);
-    const expiryMs = features.failureTimeout * 1000;
+    const expiryMs = this.#expiryMs;
     this.#failedFamilies.add(family);
     this.#add(family, 'failed-operation', expiryMs);
     const spec = resources.flatMap(primitivesOf).find(({ id }) => id === resource.split(':')[0]);
@@ -179,14 +186,19 @@ export class UnjustifiedStopChecker extends Checker {
     this.#add(node, 'new-node', expiryMs);
   }
 
-  /** Failures expire by the clock of the DC. */
-  override faultInjected(kind: FaultKind): void {
-    if (kind.startsWith('step-clock') && this.#world.settings.features.failureTimeout > 0)
-      this.#recordCleanUp();
+  get #expiryMs(): number {
+    const { features, faults } = this.#world.settings;
+    const skewMs = faults['step-clock'] === undefined ? 0 : MAX_SKEW_MS;
+    return features.failureTimeout === 0 ? 0 : features.failureTimeout * 1000 + skewMs;
   }
 
-  #recordCleanUp(): void {
-    for (const family of this.#failedFamilies) this.#add(family, 'failed-operation');
+  /** Failures expire by the clock of the DC. */
+  override faultInjected(kind: FaultKind): void {
+    if (kind.startsWith('step-clock') && this.#expiryMs > 0) this.#recordCleanUp(this.#expiryMs);
+  }
+
+  #recordCleanUp(extraMs = 0): void {
+    for (const family of this.#failedFamilies) this.#add(family, 'failed-operation', extraMs);
   }
 
   // Requests of clients

@@ -203,10 +203,6 @@ export class Network {
     this.#scheduleQuorumUpdate();
   }
 
-  get isQuorumDeviceAvailable(): boolean {
-    return this.#quorum.isDeviceAvailable;
-  }
-
   /** Changes the list of nodes on all nodes, as a reload of corosync.conf does. Without a node, removes the entry. */
   configureNode(index: number, node: Node | undefined): void {
     if (node !== undefined) this.#station(index).node = node;
