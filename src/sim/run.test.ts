@@ -58,7 +58,7 @@ const injectHarmlessFaults = (settings: Settings): Settings => ({
   watchdogs: false,
 });
 
-test('after harmless faults no node is fenced', () => {
+test('harmless faults lead to no fencing without a cause', () => {
   for (let seed = 10; seed < 18; seed += 1) {
     const { violation } = run({ seed, adjust: injectHarmlessFaults });
     assert.equal(violation, undefined, `seed ${seed}: ${violation?.checker}: ${violation?.text}`);

@@ -9,8 +9,8 @@ const TOLERATED_MS = 7000;
 const SAMPLE_INTERVAL_MS = 500;
 
 interface Condition {
-  /** `interruptions`: how often a daemon or Corosync has ended or hung since the node last worked. */
-  readonly holds: (node: SimNode, interruptions: number) => boolean;
+  /** `restartingMs`: since when the node has not worked, if a daemon or Corosync has ended or hung several times meanwhile. */
+  readonly holds: (node: SimNode, restartingMs: number) => boolean;
   /** Shorter outages do not count. */
   readonly minimumMs?: number;
 }
@@ -32,7 +32,7 @@ const CONDITIONS = {
     minimumMs: TOLERATED_MS,
   },
   'repeated-restarts': {
-    holds: (node, interruptions) => interruptions > 1 || node.lastingFault === 'crash-loop',
+    holds: (node, restartingMs) => restartingMs >= TOLERATED_MS || node.lastingFault === 'crash-loop',
   },
   'other-release': { holds: ({ protocol }) => protocol.version !== RELEASED_PROTOCOL.version },
   stopped: { holds: node => node.isStopped },
@@ -76,7 +76,7 @@ export class Outages extends Checker {
   readonly #periods: readonly Map<Outage, Period>[];
   /** When two nodes were last on different sides of a partition, by their indexes. */
   readonly #separations: readonly number[][];
-  readonly #interruptions = new Map<SimNode, number>();
+  readonly #interruptions = new Map<SimNode, { readonly count: number; readonly since: number }>();
   #lastSample = 0;
 
   constructor(world: World) {
@@ -121,14 +121,20 @@ export class Outages extends Checker {
 
   override daemonInterrupted(index: number): void {
     const node = this.#world.node(index);
-    this.#interruptions.set(node, 1 + (isWorking(node) ? 0 : (this.#interruptions.get(node) ?? 0)));
+    const earlier = isWorking(node) ? undefined : this.#interruptions.get(node);
+    this.#interruptions.set(node, {
+      count: 1 + (earlier?.count ?? 0),
+      since: earlier?.since ?? this.#world.now,
+    });
   }
 
   override hostChanged(): void {
     const { nodes, network, now } = this.#world;
     for (const node of nodes) {
       if (isWorking(node) || !node.isPowered || node.isStopped) this.#interruptions.delete(node);
-      for (const [outage, condition] of OUTAGES) this.#update(node, outage, condition);
+      const { count = 0, since = now } = this.#interruptions.get(node) ?? {};
+      for (const [outage, { holds, minimumMs = 0 }] of OUTAGES)
+        this.#update(node, outage, { isPresent: holds(node, count > 1 ? now - since : 0), minimumMs });
       const separations = this.#separations[node.index] ?? [];
       for (const { index } of nodes) if (!network.areConnected(node.index, index)) separations[index] = now;
     }
@@ -136,10 +142,14 @@ export class Outages extends Checker {
     this.#lastSample = now;
   }
 
-  #update(node: SimNode, outage: Outage, { holds, minimumMs = 0 }: Condition): void {
+  #update(
+    node: SimNode,
+    outage: Outage,
+    { isPresent, minimumMs }: { isPresent: boolean; minimumMs: number },
+  ): void {
     const periods = this.#periods[node.index];
     const previous = periods?.get(outage);
-    if (!holds(node, this.#interruptions.get(node) ?? 0)) {
+    if (!isPresent) {
       if (previous !== undefined) previous.since = undefined;
       return;
     }

@@ -148,7 +148,8 @@ export class UnjustifiedFencingChecker extends Checker {
       const downNodes = this.#downNodes.get(node) ?? new Set();
       this.#downNodes.set(node, downNodes);
       const { cib, cibAgreed, view } = node.supervisor?.process.state.controller ?? {};
-      const isCurrent = cib !== undefined && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
+      const isCurrent =
+        cib !== undefined && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
       for (const other of nodes) {
         if (!isDown(other) || view?.peers.has(other.member.name)) downNodes.delete(other);
         else if (isCurrent && isRecordedAsDown(nodeStateOf(cib, other.member.id))) downNodes.add(other);

@@ -146,8 +146,7 @@ export class UnjustifiedStopChecker extends Checker {
     if (shutdown !== undefined || node.isStopped) this.#add(name, 'evacuated-node');
     if (isLost || node.isStopped) this.#add(name, 'new-node');
     if (node.supervisor?.membership?.quorate !== false) return;
-    if (nodes.some(other => this.#outages.wasDisconnected(other)))
-      this.#add(name, 'lost-quorum');
+    if (nodes.some(other => this.#outages.wasDisconnected(other))) this.#add(name, 'lost-quorum');
   }
 
   /** Whether the partition of the node may recover the services of the absent node. */
