@@ -1,14 +1,16 @@
 /** The checkers that compare decisions with faults, on a running cluster whose DC gets a wrong input. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Random } from '../../core/base/random.ts';
 import { attribute, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import type { Bug } from '../bugs.ts';
+import { exchangeHost } from '../host-changes.ts';
 import { type ConstraintSpec, drawSettings, type PrimitiveSpec, type Settings } from '../settings.ts';
 import { NO_FAILURES } from '../world/agents.ts';
 import type { SimNode } from '../world/node.ts';
 import { World } from '../world/world.ts';
 import { ConstraintOrderChecker } from './constraint-order.ts';
-import { Outages } from './outages.ts';
+import { isWorking, Outages } from './outages.ts';
 import { Plans } from './plans.ts';
 import { findRecoveryProblems } from './recovery.ts';
 import { UnjustifiedFencingChecker } from './unjustified-fencing.ts';
@@ -166,4 +168,21 @@ test('the cluster has recovered from a broken node when the others run its servi
   assert.notDeepEqual(findRecoveryProblems(world, node), []);
   run(30);
   assert.deepEqual(findRecoveryProblems(world, node), []);
+});
+
+test('nodes that could not agree on a CIB for minutes are not fenced for their late join', () => {
+  const { world, others, run } = startCluster();
+  const [added, absent] = others;
+  exchangeHost(added, 'foreign', new Random(1));
+  world.queue.runFor(60_000, () => !added.isInstalled);
+  absent.supervisor?.handle({ kind: 'shut-down' });
+  run(150);
+  const states = () => world.nodes.flatMap(({ supervisor }) => supervisor?.process.state.controller ?? []);
+  assert.ok(states().every(({ cibAgreed }) => !cibAgreed));
+  absent.startSupervisor();
+  world.queue.runFor(30_000, () => {
+    assert.ok(states().every(({ joinLimits }) => ![...joinLimits.values()].includes('overdue')));
+    return false;
+  });
+  assert.ok(world.nodes.every(isWorking));
 });

@@ -32,8 +32,10 @@ const OUTAGES = [
   'power-loss',
 ] as const;
 
-const isRecordedAsDown = (state: XmlElement | undefined): boolean =>
-  state !== undefined && attribute(state, 'expected') === 'down' && attribute(state, 'crmd') === 'offline';
+function isRecordedAsDown(state: XmlElement | undefined): boolean {
+  if (state === undefined) return false;
+  return attribute(state, 'expected') === 'down' && attribute(state, 'crmd') === 'offline';
+}
 
 /**
  * 1. Each request of a DC to fence a node has a cause that concerns this node.

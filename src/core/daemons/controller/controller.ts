@@ -36,7 +36,7 @@ import { ruleTime } from '../host-clock.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
-import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest } from './dc/joins.ts';
+import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest, resumeJoinLimits } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
 import { failActionsOn, handleAcknowledgement, handleCibChanges } from './dc/results.ts';
 import { requestTransition } from './dc/transition-requests.ts';
@@ -192,7 +192,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'cib-agreed':
       updateState(turn, { cibAgreed: event.agreed });
-      if (event.agreed) updateLocal(turn, { rewriteAt: turn.env.now });
+      if (!event.agreed) return;
+      updateLocal(turn, { rewriteAt: turn.env.now });
+      resumeJoinLimits(turn);
       return;
     case 'cib-storage':
       handleStorageChange(turn, event.problem);

@@ -14,6 +14,7 @@ import {
   handleJoinRequest,
   isOverdue,
   offerJoin,
+  resumeJoinLimits,
 } from './joins.ts';
 
 /** The peer `b` has this phase of the join. */
@@ -53,6 +54,7 @@ test('the scheduler waits 5 s for a join, and runs again when the node joins lat
 
 test('a further offer does not renew the join limit, and a confirmed join ends it', () => {
   const turn = createDcTurn({ transitionRequest: undefined });
+  updateState(turn, { cibAgreed: true });
   offerJoin(turn, [b]);
   const restarted = after(turn, 59_999);
   offerJoin(restarted, [b]);
@@ -67,6 +69,21 @@ test('a further offer does not renew the join limit, and a confirmed join ends i
   updateDcState(late, { joins: new Map([[b, { id: 9, phase: 'accepted' }]]) });
   handleJoinConfirm(late, b, { kind: 'join_confirm', join: 9 });
   assert.equal(late.state.joinLimits.size, 0);
+});
+
+test('a join limit that passes without an agreed CIB leaves the time for one join', () => {
+  const turn = createDcTurn({});
+  updateState(turn, { cibAgreed: false });
+  offerJoin(turn, [b]);
+  const agreed = after(turn, 100_000);
+  enforceJoinLimits(agreed);
+  updateState(agreed, { cibAgreed: true });
+  resumeJoinLimits(agreed);
+  enforceJoinLimits(agreed);
+  assert.equal(isOverdue(agreed.state, b), false);
+  const late = after(agreed, 5000);
+  enforceJoinLimits(late);
+  assert.equal(isOverdue(late.state, b), true);
 });
 
 test('a node with an older or another major feature set is refused', () => {

@@ -125,7 +125,17 @@ export function continueJoins(turn: Turn): boolean {
 const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
   [...fencingRequests.values()].some(({ target, action }) => target === name && action !== 'on');
 
+/** No node can join without an agreed CIB. A limit that has passed meanwhile leaves the time for one join. */
+export function resumeJoinLimits(turn: Turn): void {
+  const { now } = turn.env;
+  const joinLimits = new Map(turn.state.joinLimits);
+  for (const [name, limit] of joinLimits)
+    if (limit !== 'overdue' && limit <= now) joinLimits.set(name, addDuration(now, JOIN_WAIT));
+  updateState(turn, { joinLimits });
+}
+
 export function enforceJoinLimits(turn: Turn): void {
+  if (!turn.state.cibAgreed) return;
   for (const [name, limit] of turn.state.joinLimits) {
     if (limit === 'overdue' || limit > turn.env.now) continue;
     const reason = `${name} has not joined within ${formatDuration(turn.state.options.joinLimit)}`;
