@@ -108,13 +108,13 @@ export function fencingElement(events: readonly FencingEvent[], timeZone: TimeZo
     { status: 0 },
     events.map(({ target, action, state, client, origin, delegate, completed, reason }) =>
       element('fence_event', {
-        status: state,
-        'exit-reason': reason,
-        delegate,
         action,
         target,
         client,
         origin,
+        status: state,
+        'exit-reason': reason,
+        delegate,
         completed: completed === undefined ? undefined : formatDateTime(completed, timeZone),
       }),
     ),

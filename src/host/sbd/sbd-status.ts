@@ -41,9 +41,15 @@ function findSbdProcess(): number | undefined {
     .find(isSbd);
 }
 
-/** The commands with which fence agents write to the disks have the same name. The daemon sets its title. */
-const isSbd = (pid: number): boolean =>
-  readText(`/proc/${pid}/comm`).trim() === 'sbd' && /^sbd: |\0watch\0/.test(readText(`/proc/${pid}/cmdline`));
+/** Commands of the same program that only access a disk or the watchdog, for example for a fence agent. */
+const OTHER_COMMAND = /\0(?:create|dump|allocate|list|message|ping|(?:query|test)-watchdog)\0/;
+
+function isSbd(pid: number): boolean {
+  if (readText(`/proc/${pid}/comm`).trim() !== 'sbd') return false;
+  // Empty for a process that has ended.
+  const commandLine = readText(`/proc/${pid}/cmdline`);
+  return commandLine !== '' && !OTHER_COMMAND.test(commandLine);
+}
 
 function readText(path: string): string {
   try {
