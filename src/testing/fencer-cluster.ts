@@ -79,6 +79,9 @@ export class FencerCluster {
   readonly lastResults = new Map<NodeName, FencingEnded>();
   readonly replies: ClientReply[] = [];
   readonly metadata = { ...METADATA_BY_AGENT };
+  /** Selects effects that wait for `release`. */
+  holds: (effect: fencer.Effect) => boolean = () => false;
+  readonly heldEffects: (readonly [NodeName, fencer.Effect])[] = [];
   nodes: NodeName[] = [];
   now: Instant = instant(1000);
   host = TEST_HOST;
@@ -129,7 +132,17 @@ export class FencerCluster {
     };
     const [state, effects] = fencer.step(this.states.get(node) ?? fencer.initial, event, env);
     this.states.set(node, state);
-    for (const effect of effects) this.perform(node, effect);
+    for (const effect of effects) {
+      if (this.holds(effect)) this.heldEffects.push([node, effect]);
+      else this.perform(node, effect);
+    }
+  }
+
+  /** Performs the effects that were held, and holds no further ones. */
+  release(): void {
+    this.holds = () => false;
+    for (const [node, effect] of this.heldEffects.splice(0)) this.perform(node, effect);
+    this.settle();
   }
 
   perform(node: NodeName, effect: fencer.Effect): void {

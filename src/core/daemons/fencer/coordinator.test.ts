@@ -103,6 +103,10 @@ const SCENARIOS: Readonly<Record<string, readonly [Scenario, string]>> = {
     { ...THREE, levels: ['a,bad'], action: 'off' },
     'n1 a off, n1 bad off, n1 a off, n2 bad off, n1 a off, n3 bad off => failed',
   ],
+  'the target does not repeat a level while another peer has a level to try': [
+    { nodes: ['n1', 'n3'], target: 'n3', levels: ['bad', 'bad,a', 'b'], action: 'off' },
+    'n1 bad off, n1 b off => ok',
+  ],
   'the target runs a step of a level that no other peer may run': [
     { ...THREE, levels: ['off_on_target', 'a'], action: 'off' },
     'n3 off_on_target off => ok',
@@ -231,4 +235,29 @@ test('the result is timeout after a timeout, and no-device only if no agent is i
     for (const status of statuses) cluster.finishAgent(1, '', status);
     assert.deepEqual(cluster.takeAnswers(), [answer]);
   }
+});
+
+test('the target waits with its own devices until a slow peer has sent its last offer', () => {
+  for (const levels of [[], ['d']]) {
+    const cluster = new FencerCluster({
+      devices: [{ id: 'd', agent: 'fence_x', parameters: {} }],
+      cib: formatTopology('n2', ...levels),
+      nodes: ['n1', 'n2'],
+    });
+    cluster.requestFencing('n1', 'n2');
+    cluster.runningAgents.reverse();
+    cluster.finishAgent(0, 'n2');
+    cluster.advanceTo(40_000);
+    cluster.finishAgent(0, 'n2');
+    assert.deepEqual(cluster.listRunningAgents(), ['n1 d reboot n2']);
+  }
+});
+
+test('a fencing does not wait for the offer of a peer that has left', () => {
+  const cluster = new FencerCluster();
+  cluster.feed(nodeName('n2'), { kind: 'executor-disconnected' });
+  cluster.requestFencing('n1', 'n3');
+  cluster.join(['n1']);
+  cluster.settle();
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
 });

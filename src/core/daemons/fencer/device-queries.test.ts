@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
-import { nodeName } from '../../model/names.ts';
+import { nodeId, nodeName } from '../../model/names.ts';
 
 const defineDynamic = (parameters: Record<string, string> = {}) => ({
   id: 'd',
@@ -145,4 +145,28 @@ test('missing metadata are requested again for a fencing, and all after a change
   delete cluster.metadata.fence_no_metadata;
   cluster.configure(cluster.devices);
   assert.equal(fence(cluster), 'reboot ok');
+});
+
+test('the list of one device does not count for another, or for the device after a change of its parameters', () => {
+  const devices = [defineDynamic({ prints: 'n2' }), { ...defineDynamic({ prints: 'n3' }), id: 'e' }];
+  const cluster = new FencerCluster({ devices, nodes: ['n1'] });
+  cluster.requestFencing('n1', 'n3');
+  assert.deepEqual(cluster.finishAllAgents(), ['n1 d list', 'n1 e list', 'n1 e reboot n3']);
+  cluster.takeLog();
+  cluster.configure([defineDynamic({ prints: 'n2', ip: 'other' })]);
+  assert.equal(fence(cluster, 'n2'), 'list reboot ok');
+});
+
+test('no list is read for a lost node without quorum, or while the last one is valid', () => {
+  const cluster = new FencerCluster({ devices: [defineDynamic({ prints: 'n2 n3' })] });
+  const [first] = cluster.nodes;
+  assert.ok(first !== undefined);
+  const members = [{ id: nodeId('1'), name: first }];
+  cluster.feed(first, { kind: 'membership', members, peers: [first], quorate: false, configuredNodes: [] });
+  assert.deepEqual(cluster.runningAgents, []);
+  for (const calls of [['n1 d list'], []]) {
+    cluster.join(['n1', 'n2', 'n3']);
+    cluster.join(['n1']);
+    assert.deepEqual(cluster.finishAllAgents(), calls);
+  }
 });

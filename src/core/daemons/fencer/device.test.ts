@@ -15,6 +15,7 @@ import {
   getHostCheck,
   getTimeout,
   type Parameters,
+  staysOff,
 } from './device.ts';
 import { parseTargetList } from './target-list.ts';
 
@@ -86,9 +87,18 @@ test('an agent that cannot reboot switches the target off', () => {
   assert.equal(getAgentAction(createDevice({}, { actions }), 'reboot'), 'off');
   assert.equal(getAgentAction(createDevice({ pcmk_off_action: 'cut' }, { actions }), 'reboot'), 'cut');
   assert.equal(getAgentAction(createDevice({ pcmk_reboot_action: 'off' }), 'reboot'), 'off');
+  assert.equal(
+    getAgentAction(createDevice({ action: 'off', pcmk_reboot_action: 'cycle' }), 'reboot'),
+    'cycle',
+  );
   const timeouts = { pcmk_off_timeout: '2min', pcmk_reboot_timeout: '5' };
   assert.equal(getTimeout(createDevice(timeouts), 'reboot'), 5000);
   assert.equal(getTimeout(createDevice(timeouts, { actions }), 'reboot'), 120_000);
+});
+
+test('a device that switches on only on the target stays off in a reboot; pcmk_on_action replaces a missing on', () => {
+  assert.ok(staysOff(createDevice({}, { actionsOnTarget: ['on'] })));
+  assert.ok(!staysOff(createDevice({ pcmk_on_action: 'enable' }, { actions: ['off'] })));
 });
 
 test('by default, a device runs one action at a time', () => {

@@ -302,3 +302,37 @@ test('a joining node receives the fencing history', () => {
   cluster.settle();
   assert.equal(cluster.states.get(nodeName('n3'))?.history.length, 1);
 });
+
+test('a manual confirmation completes no unfencing, and no fencing of another node', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3', { action: 'on' });
+  cluster.requestFencing('n1', 'n2');
+  cluster.sendRequest('n2', { operation: 'confirm', target: nodeName('n3') });
+  assert.deepEqual(
+    cluster.takeLog().filter(line => line.includes('outcome')),
+    [],
+  );
+});
+
+test('a reboot that an administrator requests is not merged into a pending off, and no off into a reboot', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  cluster.requestFencing('n1', 'n3', { action: 'off' });
+  cluster.sendRequest('n1', { operation: 'fence', target: nodeName('n3'), action: 'reboot' });
+  cluster.requestFencing('n1', 'n3', { action: 'on' });
+  assert.deepEqual(
+    cluster.finishAllAgents(),
+    ['off', 'reboot', 'on'].map(action => `n1 switch ${action} n3`),
+  );
+});
+
+test('a late failure does not replace a success in the history', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3');
+  cluster.finishAgent(0);
+  cluster.takeLog();
+  const [entry] = cluster.states.get(nodeName('n1'))?.history ?? [];
+  assert.ok(entry !== undefined);
+  cluster.queue.push({ from: nodeName('n2'), message: { kind: 'result', entry: { ...entry, ok: false } } });
+  cluster.settle();
+  assert.deepEqual([cluster.takeLog(), cluster.states.get(nodeName('n1'))?.history], [[], [entry]]);
+});

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { nodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
-import { findLevels } from './topology.ts';
+import { findLevels, isVerified } from './topology.ts';
 
 const level = (target: Record<string, string>, index: number, devices?: string) =>
   element('fencing-level', { ...target, index, devices });
@@ -64,4 +64,30 @@ test('a level without a target or devices, or with an index outside of 1 to 9, i
   ];
   for (const level of levels) cluster.sendRequest('n1', { operation: 'register-level', level });
   assert.deepEqual(cluster.takeAnswers(), ['invalid', 'invalid', 'invalid', 'invalid', 'ok']);
+});
+
+test('a device is verified on a node if its last operation there has succeeded, and was no stop', () => {
+  const check = (...records: readonly (readonly [operation: string, exitStatus: number])[]) => {
+    const operations = records.map(([operation, exitStatus], i) =>
+      element('lrm_rsc_op', {
+        id: `d_${i}`,
+        operation,
+        'call-id': i + 1,
+        'rc-code': exitStatus,
+        'op-status': 0,
+        interval: 0,
+      }),
+    );
+    const resources = element('lrm_resources', {}, [element('lrm_resource', { id: 'd' }, operations)]);
+    const cib = element('cib', {}, [
+      element('status', {}, [element('node_state', { uname: 'n1' }, [element('lrm', {}, [resources])])]),
+    ]);
+    assert.ok(!isVerified('d', nodeName('n2'), cib));
+    return isVerified('d', nodeName('n1'), cib);
+  };
+  assert.ok(check(['monitor', 7], ['start', 0]));
+  assert.deepEqual(
+    [check(), check(['start', 0], ['stop', 0]), check(['start', 0], ['monitor', 1])],
+    [false, false, false],
+  );
 });
