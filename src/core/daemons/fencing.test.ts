@@ -128,3 +128,14 @@ test('a node whose watchdog is too slow for fencing-watchdog-timeout leaves the 
     assert.equal(isRunning(cluster, 'b'), isMember);
   }
 });
+
+test('of the nodes without sbd, only those that a device fence_watchdog names leave the cluster', () => {
+  const list =
+    '<instance_attributes id="p"><nvpair id="h" name="pcmk_host_list" value="B"/></instance_attributes>';
+  const cluster = startCluster({
+    properties: { 'fencing-watchdog-timeout': '10s' },
+    resources: `${fenceDevice()}<primitive id="watchdog" class="stonith" type="fence_watchdog">${list}</primitive>`,
+  });
+  cluster.run(60_000);
+  assert.deepEqual([isRunning(cluster, 'a'), isRunning(cluster, 'b')], [true, false]);
+});

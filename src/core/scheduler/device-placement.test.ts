@@ -41,3 +41,9 @@ test('a disabled fence device is available to no node, and an unknown node has n
 test('a cloned fence device is listed once', () => {
   assert.deepEqual(placed(cib(`<clone id="c">${DEVICE}</clone>`), 'a'), ['f']);
 });
+
+test('the placement of a device shows that it provides unfencing', () => {
+  const meta = '<meta_attributes id="m"><nvpair id="p" name="provides" value="unfencing"/></meta_attributes>';
+  const document = cib(DEVICE.replace('</primitive>', `${meta}</primitive>`));
+  assert.equal(placeDevices({ cib: document, now: instant(0), node: 'a' })[0]?.providesUnfencing, true);
+});

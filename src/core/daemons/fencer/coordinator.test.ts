@@ -261,3 +261,20 @@ test('a fencing does not wait for the offer of a peer that has left', () => {
   cluster.settle();
   assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
 });
+
+test('a slow device of another level does not delay the first level by more than 8 s', () => {
+  const devices = [defineDevice('a'), { id: 'slow', agent: 'fence_x', parameters: {} }];
+  const cluster = new FencerCluster({ devices, cib: formatTopology('n3', 'a', 'slow'), nodes: ['n1', 'n2'] });
+  cluster.requestFencing('n1', 'n3');
+  cluster.advanceTo(9000);
+  assert.ok(cluster.listRunningAgents().includes('n1 a reboot n3'));
+});
+
+test('the coordinator sends one result, whatever happens before that arrives', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  cluster.holds = effect => effect.kind === 'multicast' && effect.message.body.kind === 'result';
+  cluster.requestFencing('n1', 'n3');
+  cluster.finishAgent(0);
+  cluster.feed(nodeName('n1'), { kind: 'tick' });
+  assert.equal(cluster.heldEffects.length, 1);
+});

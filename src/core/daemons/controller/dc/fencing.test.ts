@@ -79,9 +79,9 @@ function fencingTurn({ isTargetMember }: { readonly isTargetMember: boolean }): 
 }
 
 /** A transition whose only action, the fencing, is running. */
-function fencingTransition(id: number): ActiveTransition {
+function fencingTransition(id: number, timeout = '60s'): ActiveTransition {
   const synapses = [{ id: 0, priority: 0, actions: [fence], inputs: [] }];
-  const graph = { id, settings: { 'fencing-timeout': '60s' }, synapses };
+  const graph = { id, settings: { 'fencing-timeout': timeout }, synapses };
   return selectActions(beginTransition(graph), { batch: 0, hasRoom: () => true }).activeTransition;
 }
 
@@ -241,4 +241,12 @@ test('a node that receives the report of its own fencing reacts as fencing-react
     handleFencingEvent(turn, { ...fencingEnded, target: a, origin: b, targetIncarnation: 'boot/0' });
     assert.ok(turn.effects.some(({ kind }) => kind === reaction));
   }
+});
+
+test('the fencer gets fencing-timeout in any unit', () => {
+  const turn = fencingTurn({ isTargetMember: false });
+  updateDcState(turn, { activeTransition: fencingTransition(2, '5min') });
+  requestFencing(turn, fence);
+  const order = turn.effects.findLast(effect => effect.kind === 'send-to-fencer')?.body;
+  assert.equal(order?.kind === 'fence' && order.timeout, 300_000);
 });
