@@ -6,6 +6,8 @@ import { Draft } from '../core/crm-language/draft.ts';
 import { type Injections, NO_INJECTIONS } from '../core/injection/inject.ts';
 import { executeOnPaper } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
+import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
+import { explain, type Question } from '../core/scheduler/explain/explain.ts';
 import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
@@ -77,4 +79,18 @@ export function assertSequence({ graph }: Schedule, sequence: string): void {
     for (const later of earlier) for (const input of inputs.get(later) ?? []) earlier.add(input.id);
     assert.ok(earlier.has(ids[index] as number), `step ${index + 1} of ${sequence}`);
   }
+}
+
+/** The answer of `--why` on one line. A subject with `_` is the key of an action, and `@` adds a node. */
+export function explainSubject(result: Schedule, subject: string): string {
+  const [name = '', node] = subject.split('@');
+  const question: Question = name.includes('_')
+    ? { about: 'action', key: name, node }
+    : { about: 'resource', resource: name, node };
+  const explanations = explain(result, question);
+  assert.ok(!('unknown' in explanations), subject);
+  return explanations
+    .flatMap(explanation => answerLines(describeAnswer(explanation), { scores: false }))
+    .map(line => line.trim())
+    .join(' ');
 }

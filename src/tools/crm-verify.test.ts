@@ -31,3 +31,16 @@ test('a schema error is not blamed on the valid resource before it', async () =>
 test('a syntax error has its line', async () => {
   assert.match((await runToolOnCib(tool, '', '-X', '<cib>\n<a></cib>')).err, /^input string, line 2: /);
 });
+
+test('-V names an interval that the cluster cannot read, without an effect on the exit status', async () => {
+  const resources =
+    '<resources><primitive id="a" class="lsb" type="x"><operations><op id="m" name="monitor" interval="1h30m"/></operations></primitive></resources>';
+  const { exit, err } = await runToolOnCib(
+    tool,
+    createCib({}).replace('<resources/>', resources),
+    '-L',
+    '-V',
+  );
+  assert.equal(exit, 'ok');
+  assert.match(err, /^warning: op m: interval="1h30m" is not a duration/);
+});

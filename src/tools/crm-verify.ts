@@ -3,6 +3,7 @@ import type { Problem } from '../core/cib/call.ts';
 import { NEWEST_SCHEMA } from '../core/cib/schema/versions.ts';
 import { translateToNewestSchema } from '../core/cib/upgrade/upgrade.ts';
 import { checkSemantics } from '../core/cib/validate/semantics.ts';
+import { listUnreadableValues } from '../core/cib/validate/values.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { OUTPUT_SCHEMAS } from '../core/report/schema-versions.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
@@ -151,6 +152,10 @@ async function verifyCib(checked: CheckedCib, report: Report, values: Values): P
     problems.length > 0
       ? ['error: CIB did not pass schema validation']
       : listMessages(translateToNewestSchema(checked.cib));
+  // Pacemaker accepts these values, so they do not change the exit status.
+  if (verbose > 0)
+    for (const message of listUnreadableValues(child(checked.cib, 'configuration') ?? checked.cib))
+      print(`warning: ${message}`);
   if (messages.length === 0) return 'ok';
   const hasErrors = messages.some(message => message.startsWith('error: '));
   // Before version 3, the XML of Pacemaker does not list mere warnings.

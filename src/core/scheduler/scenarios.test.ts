@@ -1,7 +1,12 @@
 /** Decisions and their order in everyday situations. Pacemaker's `crm_simulate` plans the same changes. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertSequence, listChanges, runScenario } from '../../testing/scheduler-scenario.ts';
+import {
+  assertSequence,
+  explainSubject,
+  listChanges,
+  runScenario,
+} from '../../testing/scheduler-scenario.ts';
 
 const A = 'primitive a Dummy op monitor interval=10; location on-n1 a 10: n1';
 const AB = `${A}; primitive b Dummy; location b-on-n1 b 10: n1`;
@@ -264,3 +269,68 @@ for (const [title, { changes, sequences = [], ...scenario }] of Object.entries(S
     for (const sequence of sequences) assertSequence(result, sequence);
   });
 }
+
+/** For some of the scenarios: parts of the answers of `--why`, by resource or action. */
+const REASONS = {
+  'a failed resource is recovered on its node': {
+    a_stop_0: /failed and must be recovered.*monitor of a on n1 returned 'error'/,
+    a_monitor_10000: /operation a-monitor-10 requires.*start of a on n1/,
+  },
+  'a resource leaves its node at the migration threshold': { a: /fail count 1, migration-threshold 1/ },
+  'on-fail=block leaves a failed resource alone': { a: /unmanaged/ },
+  'on-fail=standby moves all resources away': { b: /n1 is in standby after a failure/ },
+  'a failed stop fences the node': { a: /n1 is unclean.*stop of a on n1 returned.*n1 cannot be fenced/ },
+  'without quorum, resources stop': { a: /no quorum/ },
+  'resources leave an unhealthy node': { a: /#health-disk=red/, a_start_0: /moves from n1 to n2.*health/ },
+  'a revoked ticket stops its resource': { a: /ticket site, which is not granted/ },
+  'a ticket in standby stops all resources of its set': { b: /ticket site, which is in standby/ },
+  'an ordered set restarts the members after the failed one, in order': {
+    b_stop_0: /start of a on n1 requires it \(order constraint o/,
+    a_stop_0: /after: stop of b on n1/,
+  },
+  'a resource after a set needs all its members': {
+    c: /start of a is not possible \(order constraint o\).*off-a/,
+  },
+  'a colocated set follows the next set': { a: /must run with c.*constraint ban bans c from n1/ },
+  'a switchover demotes before it promotes, and moves the service': {
+    'db:1': /promotion score of 5000 on n2/,
+    ip: /must run with m in role Promoted/,
+    db_promote_0: /promot.* on n2 is planned/,
+  },
+  'a resource stops below the clone-min of its clone': { a: /enough resources.*bans cp from n2/ },
+  'a remote connection moves, and its resources stay': {
+    far_migrate_to_0: /live migration.*bans far from n1/,
+  },
+  'a remote node with a failed connection is fenced': { a_start_0: /remote connection to far is not active/ },
+  'the resources of a guest node restart with its failed machine': {
+    guest_start_0: /start of vm on n1 requires it/,
+  },
+  'a bundle starts its container, its connection and then its primitive': {
+    'box-docker-0_monitor_0': /state of box-docker-0 on n1 is unknown/,
+    'app:0_start_0': /from Stopped to Started/,
+  },
+};
+
+test('the explanations name the causes', () => {
+  for (const [title, reasons] of Object.entries(REASONS)) {
+    const result = runScenario(SCENARIOS[title]);
+    for (const [subject, reason] of Object.entries(reasons))
+      assert.match(explainSubject(result, subject), reason, title);
+  }
+});
+
+test('the drawing shows actions that run in green, and blocked ones dashed in red', () => {
+  const { drawing } = runScenario({ running: `${A}; property stonith-enabled=false`, change: STANDBY });
+  assert.deepEqual(
+    drawing.actions.find(({ name }) => name === 'a_start_0 n2'),
+    { name: 'a_start_0 n2', style: 'bold', color: 'green', font: 'black' },
+  );
+  assert.ok(
+    drawing.edges.some(
+      ({ from, to, style }) => `${from}, ${to}, ${style}` === 'a_stop_0 n1, a_start_0 n2, bold',
+    ),
+  );
+  const blocked = runScenario({ running: A, event: { nodesFailed: ['n1'], quorum: false } }).drawing;
+  const stop = blocked.actions.find(({ name }) => name === 'a_stop_0 n1');
+  assert.deepEqual([stop?.style, stop?.color], ['dashed', 'red']);
+});

@@ -60,12 +60,9 @@ test('a constraint on an element that is not a resource or tag is reported', () 
   assert.equal(remarks({ options: OFF, constraints: sets }).length, 1);
 });
 
-test('an id-ref to another kind of element and an unreadable interval are reported', () => {
-  const resources = `<primitive id="a" ${DUMMY}><meta_attributes id-ref="o"/><operations><op id="m" name="monitor" interval="ten"/></operations></primitive>`;
-  assert.match(
-    remarks({ options: OFF, resources }).join('\n'),
-    /interval="ten" is not a duration.*\n.*refers to a nvpair/,
-  );
+test('an id-ref to another kind of element is reported', () => {
+  const resources = `<primitive id="a" ${DUMMY}><meta_attributes id-ref="o"/></primitive>`;
+  assert.match(remarks({ options: OFF, resources }).join('\n'), /refers to a nvpair/);
 });
 
 test('a user with the name of a resource does not hide that resource', () => {

@@ -5,7 +5,6 @@ import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml
 import { type IdIndex, idIndexOf } from '../id-index.ts';
 import { sectionOf } from '../sections.ts';
 import { findIgnoredDemotion } from './ignored-demotion.ts';
-import { findUnreadableValues } from './values.ts';
 
 /** A mistake in a configuration that is valid according to the schema. */
 export interface Finding {
@@ -17,7 +16,7 @@ export interface Finding {
 }
 
 /**
- * Checks for invalid option values, roles, dates and durations, constraints on missing resources, and missing fence devices. Only
+ * Checks for invalid option values and roles, constraints on missing resources, and missing fence devices. Only
  * `crm_verify` reports the findings; the cluster accepts such a configuration.
  */
 export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
@@ -25,7 +24,7 @@ export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkFencing(cib),
   ...checkTargetRoles(cib),
   ...checkConstraints(cib),
-  ...checkValues(cib),
+  ...checkDemotions(cib),
   ...checkIdReferences(cib),
 ];
 
@@ -54,15 +53,14 @@ function checkOptions(cib: XmlElement): readonly Finding[] {
   });
 }
 
-const checkValues = (cib: XmlElement): readonly Finding[] =>
+const checkDemotions = (cib: XmlElement): readonly Finding[] =>
   [...walk(sectionOf(cib, 'configuration') ?? cib)].flatMap(element =>
-    [
-      ...findUnreadableValues(element),
-      ...childrenNamed(element, 'operations').flatMap(findIgnoredDemotion),
-    ].map(problem => ({
-      ...createFinding(element, `${element.name} ${idOf(element)}: ${problem}`),
-      level: 'warning',
-    })),
+    childrenNamed(element, 'operations')
+      .flatMap(findIgnoredDemotion)
+      .map(problem => ({
+        ...createFinding(element, `${element.name} ${idOf(element)}: ${problem}`),
+        level: 'warning',
+      })),
   );
 
 function checkIdReferences(cib: XmlElement): readonly Finding[] {

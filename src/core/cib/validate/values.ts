@@ -2,7 +2,7 @@
 import { lookUp } from '../../base/table.ts';
 import { parseDuration, parseInterval } from '../../model/interval.ts';
 import { parseDate } from '../../model/iso8601.ts';
-import { attributePairs, type XmlElement } from '../../xml/element.ts';
+import { attributePairs, idOf, walk, type XmlElement } from '../../xml/element.ts';
 
 /** Returns a message for each such attribute of the element itself. */
 export function findUnreadableValues(element: XmlElement): readonly string[] {
@@ -13,6 +13,12 @@ export function findUnreadableValues(element: XmlElement): readonly string[] {
     return problem === undefined ? [] : [`${name}="${value}" ${problem}`];
   });
 }
+
+/** The same for a whole configuration, each message with its element. */
+export const listUnreadableValues = (configuration: XmlElement): readonly string[] =>
+  [...walk(configuration)].flatMap(element =>
+    findUnreadableValues(element).map(problem => `${element.name} ${idOf(element)}: ${problem}`),
+  );
 
 type Check = (name: string, value: string) => string | undefined;
 
