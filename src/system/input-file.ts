@@ -13,7 +13,7 @@ import { parseXml } from '../core/xml/parse.ts';
 
 export const STANDARD_INPUT = 0;
 
-export interface InputFailure extends InputProblem {
+interface InputFailure extends InputProblem {
   readonly ok: false;
   /** The system's error, such as ENOENT, if the file could not be opened or read. */
   readonly code?: string;

@@ -34,7 +34,7 @@ export function decodeBytes(bytes: Uint8Array): DecodedText {
 const REMEDY = 'save the text as UTF-8';
 const LATIN_1 = /^(?:iso[-_]?8859-1|latin-?1|l1)$/i;
 
-export const startsWithBytes = (bytes: Uint8Array, start: readonly number[]): boolean =>
+const startsWithBytes = (bytes: Uint8Array, start: readonly number[]): boolean =>
   start.every((byte, index) => bytes[index] === byte);
 
 /** Without a byte order mark, UTF-16 and UTF-32 have zero bytes in the first character, which is ASCII in every format here. */

@@ -295,7 +295,7 @@ const REASONS = {
   'a switchover demotes before it promotes, and moves the service': {
     'db:1': /promotion score of 5000 on n2/,
     ip: /must run with m in role Promoted/,
-    db_promote_0: /promot.* on n2 is planned/,
+    'db:1_promote_0': /promot.* on n2 is planned/,
   },
   'a resource stops below the clone-min of its clone': { a: /enough resources.*bans cp from n2/ },
   'a remote connection moves, and its resources stay': {
