@@ -10,7 +10,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  writeFileSync,
+  symlinkSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -87,7 +87,7 @@ function checkCommands(bin: string, name: string): void {
   call(['crm', 'configure', 'primitive', 'web', 'ocf:pacemaker:Dummy'], cib);
   assert.match(
     call(['crm_simulate', '-x', 'cib.xml', '--quorum=true', '--node-up=n1', '--run']),
-    /Start +web +\( n1 \)/,
+    /Start +web +\( +n1 \)/,
   );
   assert.match(call(['pacemaker-demo', '--check']), /res-Web.*Started/);
 }
@@ -106,17 +106,17 @@ test('package.json names each command in bin/', () => {
 
 test('the commands work after an installation with npm', { skip, timeout: 900_000 }, async context => {
   const repository = createRepository();
-  await context.test('from git, in an empty folder', () => {
+  await context.test('from the tarball of npm pack, in an empty folder', () => {
+    // This saves the installation of the dependencies, which the other test covers.
+    symlinkSync(join(PROJECT, 'node_modules'), join(repository, 'node_modules'));
+    const tarball = run(repository, ['npm', 'pack', '--silent']).trim().split('\n').at(-1) ?? '';
     const folder = createFolder('local');
-    writeFileSync(join(folder, 'package.json'), '{}');
-    install(folder, `git+file://${repository}`);
+    install(folder, '--prefix', folder, join(repository, tarball));
     checkCommands(join(folder, 'node_modules/.bin'), 'local-use');
   });
-  await context.test('from the tarball of npm pack, with -g', () => {
+  await context.test('from git, with -g', () => {
     const prefix = createFolder('global');
-    const tarball =
-      run(repository, ['npm', 'pack', '--prefer-offline', '--silent']).trim().split('\n').at(-1) ?? '';
-    install(prefix, '-g', '--prefix', prefix, join(repository, tarball));
+    install(prefix, '-g', '--prefix', prefix, `git+file://${repository}`);
     checkCommands(join(prefix, 'bin'), 'global-use');
   });
 });
