@@ -153,8 +153,11 @@ export type Announcement =
       readonly before?: XmlElement;
       readonly after: XmlElement;
     }
-  /** Whether all peers have agreed on the node's CIB. Without an agreement it must not be used for decisions. */
-  | { readonly kind: 'cib-agreed'; readonly agreed: boolean }
+  /**
+   * Whether all peers have agreed on the node's CIB. Without an agreement it must not be used for decisions. `isRefused`:
+   * the peers have the CIBs of different clusters, which can last until an administrator acts.
+   */
+  | { readonly kind: 'cib-agreed'; readonly agreed: boolean; readonly isRefused?: boolean }
   /** The disk of this node cannot store the CIB, or (without `problem`) it works again. */
   | { readonly kind: 'cib-storage'; readonly problem?: string }
   | FencingEnded;

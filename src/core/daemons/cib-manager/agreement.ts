@@ -172,6 +172,7 @@ function refuseAgreement(turn: Turn, reason: string): void {
   dropDeferredWrites(turn);
   refuseAppliedWrites(turn, reason);
   turn.set({ agreement: { kind: 'refused', reason } });
+  turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: false, isRefused: true } });
 }
 
 /** Ends each step: survivors start their term by a new round, and an administrator's choice ends a refusal. */

@@ -9,6 +9,7 @@
  */
 import { md5Of } from '../../cib/digest.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { isNamed } from '../../cluster/node-identity.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import type { Position } from '../../messages/cib.ts';
 import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
@@ -69,8 +70,11 @@ export function selectIdentity(
   { round, view }: { readonly round: string; readonly view: View },
 ): string | undefined {
   const names = view.configuredNodes.map(({ name }) => name);
-  const remaining = voters.filter(voter => names.some(name => isSameNodeName(name, voter)));
-  const isSplit = voters.length > 0 && 2 * remaining.length <= voters.length;
+  const matches = voters.filter(voter => names.some(name => isSameNodeName(name, voter)));
+  // A placeholder can stand for any node.
+  const placeholders = [...voters, ...names].filter(name => !isNamed({ name }));
+  const remaining = Math.min(matches.length + placeholders.length, names.length);
+  const isSplit = voters.length > 0 && 2 * remaining <= voters.length;
   // Survivors start a first term only for a change, and an absent node can have any CIB.
   if (isSplit || (term === 0 && !view.hasMajority)) return createIdentity(round);
   return cluster ?? (names.every(name => view.peers.includes(name)) ? createIdentity(round) : undefined);

@@ -191,7 +191,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleCibChange(turn, event);
       return;
     case 'cib-agreed':
-      updateState(turn, { cibAgreed: event.agreed });
+      updateState(turn, { cibAgreed: event.agreed, isCibRefused: event.isRefused === true });
       if (!event.agreed) return;
       updateLocal(turn, { rewriteAt: turn.env.now });
       resumeJoinLimits(turn);

@@ -31,6 +31,8 @@ export interface ControllerState {
   readonly options: Options;
   /** Whether all peers have agreed on `cib`. */
   readonly cibAgreed: boolean;
+  /** Since the last agreement, the peers have refused one: no node can join. */
+  readonly isCibRefused: boolean;
   /** Why the disk of this node cannot store the CIB. */
   readonly storageProblem: string | undefined;
   readonly election: election.State;
@@ -298,6 +300,7 @@ export const INITIAL_STATE: ControllerState = {
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,
   cibAgreed: false,
+  isCibRefused: false,
   election: election.initial,
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,

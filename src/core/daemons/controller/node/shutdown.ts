@@ -38,6 +38,8 @@ export function continueShutdown(turn: Turn): void {
   if (shutdown === undefined || turn.state.stopped) return;
   if (shutdown.deadline <= turn.env.now) {
     stopController(turn, 'shutdown-escalation is over');
+  } else if (turn.state.isCibRefused && isIdle(turn)) {
+    stopController(turn, 'no active resources, and the nodes have the CIBs of different clusters');
   } else if (dc !== undefined && join?.phase === 'joined') {
     if (shutdown.requestedFrom === dc) return;
     updateState(turn, { shutdown: { deadline: shutdown.deadline, requestedFrom: dc } });
@@ -58,6 +60,13 @@ const isUnexpectedWithoutExecutor = (turn: Turn): boolean => {
   const isExpected = nodeState !== undefined && attribute(nodeState, 'expected') === 'member';
   return cibAgreed && !isExpected && local.history === undefined && !isAnyResourceActive(turn);
 };
+
+/** Without an agreed CIB, the executor's list is not turned into a history. */
+function isIdle(turn: Turn): boolean {
+  const { listing } = turn.state.local;
+  if (listing === undefined) return !isAnyResourceActive(turn);
+  return listing.running.length + listing.recurring.length + listing.begun.length === 0;
+}
 
 /** Until when a starting controller expects to find an executor that has kept running. */
 export const executorStartDeadline = ({ startedAt }: ControllerState): Instant =>
