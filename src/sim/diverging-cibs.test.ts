@@ -15,7 +15,12 @@ location device power 100: a
 `;
 
 const addOptions = (id: string) =>
-  ({ kind: 'cib', operation: 'create', section: 'crm_config', input: element('cluster_property_set', { id }) }) as const;
+  ({
+    kind: 'cib',
+    operation: 'create',
+    section: 'crm_config',
+    input: element('cluster_property_set', { id }),
+  }) as const;
 
 function startCluster(text = '') {
   const cluster = new SteeredCluster(1, createCib(CONFIGURATION + text));
@@ -25,7 +30,8 @@ function startCluster(text = '') {
   watcher.powerSwitchedOff = target => void fenced.push(target);
   world.addChecker(watcher);
   cluster.run(40_000);
-  const has = (node, id: string) => [...walk(readCib(node) ?? element('cib'))].some(part => idOf(part) === id);
+  const has = (node, id: string) =>
+    [...walk(readCib(node) ?? element('cib'))].some(part => idOf(part) === id);
   const locate = () => [...world.truth.activeOn('db').keys()].join();
   return { cluster, world, fenced, has, locate, a: world.findNode('a'), b: world.findNode('b') };
 }

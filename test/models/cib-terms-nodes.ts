@@ -18,16 +18,33 @@ export interface Unique<Value> {
   readonly value: Value;
 }
 
-function describeValue(_key: string, value: unknown): unknown {
-  if (value instanceof Map) return [...value].sort(([left], [right]) => (left < right ? -1 : 1));
-  const isElement = typeof value === 'object' && value !== null && 'children' in value;
-  return isElement ? fingerprintOf(value as XmlElement) : value;
+const idsByContent = new Map<string, number>();
+const idsByObject = new WeakMap<object, number>();
+
+/** Equal values get the same text. It is short, because each object in them is replaced by a number. */
+function describe(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  let id = idsByObject.get(value);
+  if (id === undefined) {
+    const content = describeContent(value);
+    id = idsByContent.get(content) ?? idsByContent.size;
+    idsByContent.set(content, id);
+    idsByObject.set(value, id);
+  }
+  return `#${id}`;
+}
+
+function describeContent(value: object): string {
+  if ('children' in value) return fingerprintOf(value as XmlElement);
+  const entries = value instanceof Map ? [...value] : Object.entries(value);
+  const parts = entries.map(([key, field]) => `${key}=${describe(field)}`);
+  return (value instanceof Map ? parts.sort() : parts).join();
 }
 
 function createTable<Value>(): (value: Value) => Unique<Value> {
   const table = new Map<string, Unique<Value>>();
   return value => {
-    const key = JSON.stringify(value, describeValue);
+    const key = describe(value);
     const unique = table.get(key) ?? { id: table.size, value };
     table.set(key, unique);
     return unique;
@@ -95,13 +112,21 @@ function computeTransition({ name, state, store }: Process, input: Input): Trans
       nextStore = { effect: 1, disk: { cib: effect.cib, lineage: effect.lineage } };
     } else if (effect.kind === 'reply' && effect.reply.ok) confirmed.push(effect.request);
   }
-  return { process: uniqueProcess({ name, state: dropDetails(next), store: nextStore }), messages, confirmed };
+  return {
+    process: uniqueProcess({ name, state: dropDetails(next), store: nextStore }),
+    messages,
+    confirmed,
+  };
 }
 
-/** Removes what only saves messages, and the numbers of stores, of which one runs at a time. */
+const NO_SNAPSHOTS = [] as const;
+
+/** Removes what only saves messages or time, and the numbers of stores, of which one runs at a time. */
 const dropDetails = (state: manager.State): manager.State => ({
   ...state,
-  snapshots: [],
+  snapshots: NO_SNAPSHOTS,
+  savedStatus: undefined,
+  progressRequestAt: undefined,
   checkAt: undefined,
   expectedWriters: undefined,
   nextEffect: 1,

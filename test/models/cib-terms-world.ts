@@ -47,7 +47,7 @@ export const connect = (world: World, set: number): World => ({
   ...world,
   hosts: world.hosts.map((host, index) => ({
     ...host,
-    connected: set & (1 << index) ? set : host.connected & ~set,
+    connected: set & (1 << index) ? set : host.connected & set ? 1 << index : host.connected,
   })),
 });
 

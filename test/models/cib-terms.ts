@@ -77,13 +77,20 @@ function formView(world: World, set: number): World {
   const size = world.hosts.length;
   const members = listMembers(set);
   const quorate = 2 * members.length > size || members.every(index => hostOf(world, index).hasMetPeer);
-  // Nodes that were separated see each other leave first; a lost connection has the same effect.
-  const separated = dispatch(world, set, createMembership({ set: 0, size, quorate: false, seed: 0 }));
+  // Whatever the former peers of these hosts do in their membership, they could have done before this move.
+  const former = size === 2 ? set : members.reduce((all, index) => all | hostOf(world, index).connected, set);
+  const separated = endMembership(world, former);
   const membership = createMembership({ set, size, quorate, seed: world.views + 1 });
   const next = { ...dispatch(connect(separated, set), set, membership), views: world.views + 1 };
   if (size > 2 || members.length < 2) return next;
-  return recordState(recordState(next, 0, { target: 0, expected: 'member' }), 0, { target: 1, expected: 'member' });
+  return recordState(recordState(next, 0, { target: 0, expected: 'member' }), 0, {
+    target: 1,
+    expected: 'member',
+  });
 }
+
+const endMembership = (world: World, set: number): World =>
+  dispatch(world, set, createMembership({ set: 0, size: world.hosts.length, quorate: false, seed: 0 }));
 
 /** The DC on a host writes a `node_state`. */
 function recordState(
@@ -93,7 +100,13 @@ function recordState(
 ): World {
   const input = getInput(`state ${target} ${expected}`, () => {
     const state = element('status', {}, [createNodeState(target, expected)]);
-    const body = { kind: 'cib', operation: 'modify', section: 'status', allowCreate: true, input: state } as const;
+    const body = {
+      kind: 'cib',
+      operation: 'modify',
+      section: 'status',
+      allowCreate: true,
+      input: state,
+    } as const;
     return { kind: 'cib-write', from: 'controller', request: 1, body };
   });
   return dispatch(world, 1 << index, input);
@@ -103,9 +116,17 @@ function finishStore(world: World, index: number): World {
   const { process, connected, hasMetPeer } = hostOf(world, index);
   const { store, state } = process.value;
   if (store === undefined) return world;
-  const isShared = world.hosts.length === 2 && connected === 0b11 && state.storing?.lineage.term === state.lineage.term;
-  const stored = changeHost(world, index, { disk: uniqueDisk(store.disk), hasMetPeer: hasMetPeer || isShared });
-  return dispatch(stored, 1 << index, getInput('stored', () => ({ kind: 'cib-stored', effect: 1 })));
+  const isShared =
+    world.hosts.length === 2 && connected === 0b11 && state.storing?.lineage.term === state.lineage.term;
+  const stored = changeHost(world, index, {
+    disk: uniqueDisk(store.disk),
+    hasMetPeer: hasMetPeer || isShared,
+  });
+  return dispatch(
+    stored,
+    1 << index,
+    getInput('stored', () => ({ kind: 'cib-stored', effect: 1 })),
+  );
 }
 
 /** A client changes the configuration. The other hosts lose their connection before the write arrives. */
@@ -114,9 +135,16 @@ function makeChange(world: World, index: number, receivers: number): World {
   const input = getInput(`change ${changes}`, () => {
     const node = element('node', { id: `change${changes}` });
     const body = { kind: 'cib', operation: 'create', section: 'nodes', input: node } as const;
-    return { kind: 'client-request', client: 1, request: changes, identity: { user: 'root', groups: [] }, body };
+    return {
+      kind: 'client-request',
+      client: 1,
+      request: changes,
+      identity: { user: 'root', groups: [] },
+      body,
+    };
   });
-  return { ...dispatch(connect(world, receivers), 1 << index, input), changes: changes + 1 };
+  const separated = connect(endMembership(world, hostOf(world, index).connected & ~receivers), receivers);
+  return { ...dispatch(separated, 1 << index, input), changes: changes + 1 };
 }
 
 function reboot(world: World, index: number, disk = hostOf(world, index).disk): World {
@@ -135,7 +163,11 @@ const listSubsets = (set: number): readonly number[] =>
 function* listMemberships(world: World, scenario: Scenario, initial: World): Generator<Move> {
   for (const set of listSubsets(2 ** scenario.size - 1).slice(1)) {
     const description = `${formatSet(set)} form a membership`;
-    for (const rebooted of listSubsets(set)) {
+    // Of three hosts, one whose disk has all that it has in memory is the same after a reboot.
+    const differing = listMembers(set).filter(
+      index => scenario.size === 2 || hostOf(world, index).process.value.store,
+    );
+    for (const rebooted of listSubsets(differing.reduce((all, index) => all | (1 << index), 0))) {
       const before = listMembers(rebooted).reduce((before, index) => reboot(before, index), world);
       yield [`${description} (rebooted: ${formatSet(rebooted)})`, formView(before, set)];
     }
@@ -154,15 +186,31 @@ function* listMoves(world: World, scenario: Scenario, initial: World): Generator
     if (connected === 0) continue;
     if (store !== undefined) yield [`${name} finishes a store`, finishStore(world, index)];
     if (scenario.fault === 'restore' && state.confirmation !== undefined)
-      yield [`${name} records a confirmation`, dispatch(world, 1 << index, getInput('tick', () => ({ kind: 'tick' })))];
-    if (scenario.size === 2 && state.view.quorate && state.view.peers.length === 1 && hostOf(world, 1 - index).connected !== 0) {
+      yield [
+        `${name} records a confirmation`,
+        dispatch(
+          world,
+          1 << index,
+          getInput('tick', () => ({ kind: 'tick' })),
+        ),
+      ];
+    if (
+      scenario.size === 2 &&
+      state.view.quorate &&
+      state.view.peers.length === 1 &&
+      hostOf(world, 1 - index).connected !== 0
+    ) {
       const fenced = recordState(reboot(world, 1 - index), index, { target: 1 - index, expected: 'down' });
       yield [`${name} fences its peer`, fenced];
     }
-    if (world.changes >= scenario.changes || world.restored >= 0) continue;
+    if (world.changes >= scenario.changes || world.restored >= 0 || state.agreement.kind !== 'agreed')
+      continue;
     // The first of the receivers is the sender; another one would store and count the same.
     for (const set of listSubsets(connected).filter(set => listMembers(set)[0] === index))
-      yield [`change ${world.changes} of ${name} arrives at ${formatSet(set)}`, makeChange(world, index, set)];
+      yield [
+        `change ${world.changes} of ${name} arrives at ${formatSet(set)}`,
+        makeChange(world, index, set),
+      ];
   }
 }
 
@@ -186,7 +234,11 @@ function getCandidate(process: Unique<Process>, size: number): Candidate {
   if (known !== undefined) return known;
   const membership = createMembership({ set: 2 ** size - 1, size, quorate: true, seed: 99 });
   const left = stepProcess(process, createMembership({ set: 0, size, quorate: false, seed: 0 })).process;
-  const round = getInput('round', () => ({ kind: 'message', from: nameOf(0), body: { kind: 'round', round: 'next' } }));
+  const round = getInput('round', () => ({
+    kind: 'message',
+    from: nameOf(0),
+    body: { kind: 'round', round: 'next' },
+  }));
   const message = stepProcess(stepProcess(left, membership).process, round).messages[0]?.input.value;
   const position = message?.kind === 'message' && message.body.kind === 'position' ? message.body : undefined;
   const cib = expectDefined(process.value.state.cib, 'the CIB');
@@ -211,7 +263,10 @@ function selectChanges(processes: readonly Unique<Process>[], size: number): num
   const peers = [...byName.keys()];
   const configuredNodes = Array.from({ length: size }, (_, index) => ({ name: nameOf(index), votes: 1 }));
   const view = { peers, members: peers, quorate: true, hasMajority: true, configuredNodes };
-  const selected = selectCandidates(new Map([...byName].map(([name, { position }]) => [name, position])), view);
+  const selected = selectCandidates(
+    new Map([...byName].map(([name, { position }]) => [name, position])),
+    view,
+  );
   const winner = selected && rankPeers(selected)[0];
   const changes = winner === undefined ? ~0 : expectDefined(byName.get(winner), 'the winner').changes;
   selections.set(key, changes);
@@ -221,7 +276,8 @@ function selectChanges(processes: readonly Unique<Process>[], size: number): num
 /** The changes that a disk other than the restored one records as confirmed. */
 const findRecordedChanges = ({ hosts, restored }: World): number =>
   hosts.reduce((set, { disk: { value: disk } }, index) => {
-    const isRecorded = index !== restored && compareMarks(disk.lineage.confirmed, lastChangeOf(disk.lineage)) >= 0;
+    const isRecorded =
+      index !== restored && compareMarks(disk.lineage.confirmed, lastChangeOf(disk.lineage)) >= 0;
     return isRecorded ? set | readChanges(disk.cib) : set;
   }, 0);
 
@@ -253,14 +309,18 @@ const listPath = (visit: Visit | undefined): readonly string[] =>
   visit?.parent === undefined ? [] : [...listPath(visit.parent), visit.move];
 
 /** Depth first: it needs little memory, and finds long counterexamples early. */
-function explore(scenario: Scenario): { readonly summary: string; readonly counterexample?: readonly string[] } {
+function explore(scenario: Scenario): {
+  readonly summary: string;
+  readonly counterexample?: readonly string[];
+} {
   const initial = createWorld(scenario);
   const seen = new Set([identify(initial)]);
   const stack: Visit[] = [{ world: initial, move: '', parent: undefined }];
   let confirmedStates = 0;
   for (let visit = stack.pop(); visit !== undefined; visit = stack.pop()) {
     const violation = findViolation(visit.world);
-    if (violation !== undefined) return { summary: `violation: ${violation}`, counterexample: listPath(visit) };
+    if (violation !== undefined)
+      return { summary: `violation: ${violation}`, counterexample: listPath(visit) };
     if (visit.world.confirmed !== 0) confirmedStates += 1;
     for (const [move, world] of listMoves(visit.world, scenario, initial)) {
       const key = identify(world);
@@ -269,7 +329,9 @@ function explore(scenario: Scenario): { readonly summary: string; readonly count
       stack.push({ world, move, parent: visit });
     }
   }
-  return { summary: `no violation in ${seen.size} states, ${confirmedStates} of them with a confirmed change` };
+  return {
+    summary: `no violation in ${seen.size} states, ${confirmedStates} of them with a confirmed change`,
+  };
 }
 
 const [name = '', views, changes] = process.argv.slice(2);

@@ -8,6 +8,7 @@ import { CONTROLLER_BUGS } from './controller.ts';
 import { CONTROLLER_INVARIANT_BUGS } from './controller-invariants.ts';
 import { EXECUTOR_BUGS } from './executor.ts';
 import { FENCER_BUGS } from './fencer.ts';
+import { INVARIANT_BUGS } from './invariants.ts';
 
 /** Environment variable with the name of the bug that `apply.ts` applies. */
 export const CODE_BUG_VARIABLE = 'PCMK_code_bug';
@@ -20,4 +21,5 @@ export const CODE_BUGS: readonly CodeBug[] = [
   ...FENCER_BUGS,
   ...EXECUTOR_BUGS,
   ...ATTRIBUTES_BUGS,
+  ...INVARIANT_BUGS,
 ];
