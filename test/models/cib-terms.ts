@@ -8,7 +8,7 @@
  * Assumed for two nodes: a host that has booted acts alone only after it has stored a CIB that both have agreed on.
  * Not modelled: failing disks, `admin_epoch`, and a change of the membership during a round.
  *
- * Usage: node test/models/cib-terms.ts SCENARIO [VIEWS [CHANGES]]
+ * Usage: node test/models/cib-terms.ts SCENARIO [MEMBERSHIPS [CHANGES]]
  */
 import { expectDefined } from '../../src/core/base/assert.ts';
 import { compareMarks, lastChangeOf } from '../../src/core/cib/lineage.ts';
@@ -34,15 +34,18 @@ interface Scenario {
   readonly size: 2 | 3;
   readonly views: number;
   readonly changes: number;
+  /** Each new membership has two nodes, so that longer histories fit into the same time. */
+  readonly hasOnlyPairs?: boolean;
   /** `foreign`: the last host starts with the CIB of another cluster. `restore`: one disk can return to its start. */
   readonly fault?: 'foreign' | 'restore';
 }
 
-const SCENARIOS: Readonly<Record<string, Scenario>> = {
-  'three-nodes': { size: 3, views: 2, changes: 2 },
-  'two-nodes': { size: 2, views: 3, changes: 2 },
-  'foreign-node': { size: 3, views: 2, changes: 1, fault: 'foreign' },
-  'restored-disk': { size: 3, views: 2, changes: 1, fault: 'restore' },
+const SCENARIOS: Readonly<Record<string, Omit<Scenario, 'views' | 'changes'>>> = {
+  'three-nodes': { size: 3 },
+  'pairs-of-three': { size: 3, hasOnlyPairs: true },
+  'two-nodes': { size: 2 },
+  'foreign-node': { size: 3, fault: 'foreign' },
+  'restored-disk': { size: 3, fault: 'restore', hasOnlyPairs: true },
 };
 
 const createCib = (size: number): XmlElement =>
@@ -77,9 +80,8 @@ function formView(world: World, set: number): World {
   const size = world.hosts.length;
   const members = listMembers(set);
   const quorate = 2 * members.length > size || members.every(index => hostOf(world, index).hasMetPeer);
-  // Whatever the former peers of these hosts do in their membership, they could have done before this move.
-  const former = size === 2 ? set : members.reduce((all, index) => all | hostOf(world, index).connected, set);
-  const separated = endMembership(world, former);
+  // Nodes that were separated see each other leave first; a lost connection has the same effect.
+  const separated = dispatch(world, set, createMembership({ set: 0, size, quorate: false, seed: 0 }));
   const membership = createMembership({ set, size, quorate, seed: world.views + 1 });
   const next = { ...dispatch(connect(separated, set), set, membership), views: world.views + 1 };
   if (size > 2 || members.length < 2) return next;
@@ -88,9 +90,6 @@ function formView(world: World, set: number): World {
     expected: 'member',
   });
 }
-
-const endMembership = (world: World, set: number): World =>
-  dispatch(world, set, createMembership({ set: 0, size: world.hosts.length, quorate: false, seed: 0 }));
 
 /** The DC on a host writes a `node_state`. */
 function recordState(
@@ -143,8 +142,7 @@ function makeChange(world: World, index: number, receivers: number): World {
       body,
     };
   });
-  const separated = connect(endMembership(world, hostOf(world, index).connected & ~receivers), receivers);
-  return { ...dispatch(separated, 1 << index, input), changes: changes + 1 };
+  return { ...dispatch(connect(world, receivers), 1 << index, input), changes: changes + 1 };
 }
 
 function reboot(world: World, index: number, disk = hostOf(world, index).disk): World {
@@ -162,12 +160,9 @@ const listSubsets = (set: number): readonly number[] =>
 /** A reboot matters only for the next membership of its host, so it is a part of that move. */
 function* listMemberships(world: World, scenario: Scenario, initial: World): Generator<Move> {
   for (const set of listSubsets(2 ** scenario.size - 1).slice(1)) {
+    if (scenario.hasOnlyPairs && listMembers(set).length !== 2) continue;
     const description = `${formatSet(set)} form a membership`;
-    // Of three hosts, one whose disk has all that it has in memory is the same after a reboot.
-    const differing = listMembers(set).filter(
-      index => scenario.size === 2 || hostOf(world, index).process.value.store,
-    );
-    for (const rebooted of listSubsets(differing.reduce((all, index) => all | (1 << index), 0))) {
+    for (const rebooted of listSubsets(set)) {
       const before = listMembers(rebooted).reduce((before, index) => reboot(before, index), world);
       yield [`${description} (rebooted: ${formatSet(rebooted)})`, formView(before, set)];
     }
@@ -203,8 +198,7 @@ function* listMoves(world: World, scenario: Scenario, initial: World): Generator
       const fenced = recordState(reboot(world, 1 - index), index, { target: 1 - index, expected: 'down' });
       yield [`${name} fences its peer`, fenced];
     }
-    if (world.changes >= scenario.changes || world.restored >= 0 || state.agreement.kind !== 'agreed')
-      continue;
+    if (world.changes >= scenario.changes || world.restored >= 0) continue;
     // The first of the receivers is the sender; another one would store and count the same.
     for (const set of listSubsets(connected).filter(set => listMembers(set)[0] === index))
       yield [
@@ -338,8 +332,8 @@ const [name = '', views, changes] = process.argv.slice(2);
 const defaults = expectDefined(SCENARIOS[name], `one of the scenarios ${Object.keys(SCENARIOS).join(', ')}`);
 const { summary, counterexample } = explore({
   ...defaults,
-  views: Number(views ?? defaults.views),
-  changes: Number(changes ?? defaults.changes),
+  views: Number(views ?? 1),
+  changes: Number(changes ?? 1),
 });
 console.log([...(counterexample ?? []), summary].join('\n'));
 process.exitCode = counterexample === undefined ? 0 : 1;
