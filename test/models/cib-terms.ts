@@ -5,7 +5,7 @@
  * confirmed with quorum. After the restore of a disk: all nodes together select a CIB with every change that another disk
  * records as confirmed.
  *
- * Assumed for two nodes: a host that has booted acts alone only after it has stored a CIB that both have agreed on.
+ * Assumed: a host that has missed a write confirms nothing more in that membership. For two nodes: a host that has booted acts alone only after it has stored a CIB that both have agreed on.
  * Not modelled: failing disks, `admin_epoch`, and a change of the membership during a round.
  *
  * Usage: node test/models/cib-terms.ts SCENARIO [MEMBERSHIPS [CHANGES]]
@@ -80,8 +80,9 @@ function formView(world: World, set: number): World {
   const size = world.hosts.length;
   const members = listMembers(set);
   const quorate = 2 * members.length > size || members.every(index => hostOf(world, index).hasMetPeer);
-  // Nodes that were separated see each other leave first; a lost connection has the same effect.
-  const separated = dispatch(world, set, createMembership({ set: 0, size, quorate: false, seed: 0 }));
+  // Whatever the former peers of these hosts do in their membership, they could have done before this move.
+  const former = size === 2 ? set : members.reduce((all, index) => all | hostOf(world, index).connected, set);
+  const separated = endMembership(world, former);
   const membership = createMembership({ set, size, quorate, seed: world.views + 1 });
   const next = { ...dispatch(connect(separated, set), set, membership), views: world.views + 1 };
   if (size > 2 || members.length < 2) return next;
@@ -90,6 +91,9 @@ function formView(world: World, set: number): World {
     expected: 'member',
   });
 }
+
+const endMembership = (world: World, set: number): World =>
+  dispatch(world, set, createMembership({ set: 0, size: world.hosts.length, quorate: false, seed: 0 }));
 
 /** The DC on a host writes a `node_state`. */
 function recordState(
@@ -142,7 +146,8 @@ function makeChange(world: World, index: number, receivers: number): World {
       body,
     };
   });
-  return { ...dispatch(connect(world, receivers), 1 << index, input), changes: changes + 1 };
+  const separated = connect(endMembership(world, hostOf(world, index).connected & ~receivers), receivers);
+  return { ...dispatch(separated, 1 << index, input), changes: changes + 1 };
 }
 
 function reboot(world: World, index: number, disk = hostOf(world, index).disk): World {
@@ -162,7 +167,11 @@ function* listMemberships(world: World, scenario: Scenario, initial: World): Gen
   for (const set of listSubsets(2 ** scenario.size - 1).slice(1)) {
     if (scenario.hasOnlyPairs && listMembers(set).length !== 2) continue;
     const description = `${formatSet(set)} form a membership`;
-    for (const rebooted of listSubsets(set)) {
+    // Of three hosts, one whose disk has all that it has in memory is the same after a reboot.
+    const differing = listMembers(set).filter(
+      index => scenario.size === 2 || hostOf(world, index).process.value.store,
+    );
+    for (const rebooted of listSubsets(differing.reduce((all, index) => all | (1 << index), 0))) {
       const before = listMembers(rebooted).reduce((before, index) => reboot(before, index), world);
       yield [`${description} (rebooted: ${formatSet(rebooted)})`, formView(before, set)];
     }
@@ -198,7 +207,8 @@ function* listMoves(world: World, scenario: Scenario, initial: World): Generator
       const fenced = recordState(reboot(world, 1 - index), index, { target: 1 - index, expected: 'down' });
       yield [`${name} fences its peer`, fenced];
     }
-    if (world.changes >= scenario.changes || world.restored >= 0) continue;
+    if (world.changes >= scenario.changes || world.restored >= 0 || state.agreement.kind !== 'agreed')
+      continue;
     // The first of the receivers is the sender; another one would store and count the same.
     for (const set of listSubsets(connected).filter(set => listMembers(set)[0] === index))
       yield [
