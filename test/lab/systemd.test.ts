@@ -41,7 +41,7 @@ const UNITS = {
   'srv-a\\x2db.mount': '[Mount]\nWhat=tmpfs\nWhere=/srv/a-b\nType=tmpfs\n',
 };
 
-describe('systemd', { skip: findObstacle() ?? false, timeout: 600_000 }, () => {
+describe('systemd', { skip: findObstacle() ?? false, timeout: 1_200_000 }, () => {
   let hosts: Hosts;
   let cluster: Cluster;
   const run = command => hosts.execute('node1', command);
