@@ -1,7 +1,7 @@
 /** Reads the local configuration of a node: `node.json` for a node on the local bus, else the defaults. */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { COUNT, either, oneOf, optional, record, TEXT } from '../core/base/shape.ts';
+import { COUNT, either, name, oneOf, optional, record, TEXT } from '../core/base/shape.ts';
 import type { LogLevel, Member } from '../core/daemons/contract.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
 import {
@@ -23,7 +23,7 @@ export interface NodeConfiguration {
 
 const NODE_FILE = record(
   {
-    name: TEXT,
+    name: name(),
     id: either(TEXT, COUNT),
     /** Path relative to `node.json`. */
     bus: TEXT,

@@ -30,7 +30,6 @@ export function buildPreviousPackage(): string {
     folder,
     `packages/pacemaker-ts_0.1.0_${process.arch === 'x64' ? 'amd64' : process.arch}.deb`,
   );
-  if (!existsSync(path))
-    execFileSync('node_modules/node/bin/node', ['packaging/package.ts', '--fast'], { cwd: folder });
+  if (!existsSync(path)) execFileSync(process.execPath, ['packaging/package.ts', '--fast'], { cwd: folder });
   return path;
 }

@@ -10,7 +10,7 @@
  *    restarted hub would otherwise report the nodes that reconnect last as lost.
  */
 import { createServer, type Server } from 'node:net';
-import { BOOLEAN, COUNT, list, optional, record, type TypeOf, text } from '../../core/base/shape.ts';
+import { BOOLEAN, COUNT, list, name, optional, record, type TypeOf } from '../../core/base/shape.ts';
 import type { Member } from '../../core/daemons/contract.ts';
 import { decodeShape } from '../../core/messages/json.ts';
 import { decodeVersionedShape } from '../../core/messages/versioned.ts';
@@ -23,7 +23,7 @@ import { JOIN_REQUEST, type JoinRequest, type Membership, PARTITION, splitLine }
 const OPEN = { isOpen: true };
 export const QUORUM_CONFIGURATION = record(
   {
-    nodes: list(record({ name: text<NodeName>(), votes: optional(COUNT) }, OPEN)),
+    nodes: list(record({ name: name<NodeName>(), votes: optional(COUNT) }, OPEN)),
     /** In a cluster of two nodes, a single node is quorate after both have been members at the same time. */
     twoNode: optional(BOOLEAN),
   },
