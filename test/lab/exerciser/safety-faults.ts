@@ -206,7 +206,7 @@ export const SAFETY_FAULTS: Readonly<Record<string, FaultKind>> = {
   'broken-executor': breakExecutor,
   'interrupted-start': killExecutorDuringStart,
   'interrupted-shutdown': killDuringShutdown,
-  'restart-all': restartAllWithStoppedPeer,
+  'restart-with-ticket': restartAllWithStoppedPeer,
   'foreign-cib': joinWithForeignCib,
   'paused-write': writeDuringPause,
 };
