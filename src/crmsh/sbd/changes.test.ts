@@ -188,6 +188,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['cluster init sbd -s /dev/a', {}, /data on \/dev\/a will be lost.*not confirmed/s],
   ['cluster init sbd -s /dev/a', { fails: /blkid/ }, /cannot use \/dev\/a/],
   ['cluster init sbd -s /dev/a;/dev/b;/dev/c;/dev/d', {}, /at most 3/],
+  ['cluster init sbd -S', { settings: '# Gr\ufffd\ufffde' }, /not valid UTF-8/],
   ['cluster init sbd -s sda', {}, /absolute path/],
   ['sbd configure watchdog-timeout=9', {}, /sbd does not run/],
   ['sbd configure watchdog-timeout=x', WITH_DISK, /number of seconds/],

@@ -6,7 +6,7 @@ const ASSIGNMENT = /^\s*(\w+)\s*=\s*(.*?)\s*$/;
 
 export const parseVariables = (text: string): Variables =>
   Object.fromEntries(
-    text.split('\n').flatMap(line => {
+    text.split(/[\r\n]/).flatMap(line => {
       const [, name, value = ''] = ASSIGNMENT.exec(line) ?? [];
       return name === undefined ? [] : [[name, value.replace(/^(["'])(.*)\1$/, '$2')]];
     }),

@@ -53,6 +53,9 @@ export function findProblem(
   const badPath = [watchdog, ...disks].find(path => !/^\/[^\s"'\\$`,;]+$/.test(path));
   if (badPath !== undefined) return `"${badPath}" is not an absolute path without special characters`;
   if (disks.length > MAX_DISKS) return `sbd can use at most ${MAX_DISKS} disks`;
+  const unreadable = cluster.hosts.find(({ text }) => text.includes('\ufffd'));
+  if (unreadable !== undefined)
+    return `${unreadable.name}: ${unreadable.path} is not valid UTF-8; save the file as UTF-8`;
   const override = cluster.hosts.find(({ variables }) =>
     /(?<!\S)-(?:[1dw]|PP)/.test(variables.SBD_OPTS ?? ''),
   );

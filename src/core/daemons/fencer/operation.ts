@@ -234,7 +234,7 @@ function completeFencingsOf(turn: Turn, target: NodeName): void {
 /** `delegate` of a fencing that was confirmed manually, as in Pacemaker. */
 export const MANUAL_CONFIRMATION = nodeName('a human');
 
-export function replyToRequester(turn: Turn, id: string, target: NodeName, outcome: Outcome): void {
+function replyToRequester(turn: Turn, id: string, target: NodeName, outcome: Outcome): void {
   const request = turn.state.pendingRequests.get(id);
   if (request === undefined) return;
   updateState(turn, { pendingRequests: withoutKey(turn.state.pendingRequests, id) });
@@ -273,7 +273,7 @@ function addToHistory(
     .slice(-MAX_HISTORY);
 }
 
-export function setOperation(turn: Turn, operation: FencingOperation): void {
+function setOperation(turn: Turn, operation: FencingOperation): void {
   updateState(turn, { operations: new Map(turn.state.operations).set(operation.id, operation) });
 }
 

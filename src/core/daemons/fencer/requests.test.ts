@@ -108,3 +108,12 @@ test('a user without privileges can query, but cannot change devices or levels',
   }
   assert.deepEqual(cluster.takeAnswers(), ['denied', 'denied', 'denied', 'denied', 'ok']);
 });
+
+test('a test of a device has fencing-timeout by default, and its result is recorded', () => {
+  const cluster = new FencerCluster();
+  cluster.sendRequest('n1', { operation: 'query-device', device: 'switch' });
+  assert.equal(cluster.runningAgents[0]?.action.timeout, 60_000);
+  cluster.finishAgent(0);
+  cluster.sendRequest('n1', { operation: 'devices' });
+  assert.deepEqual(readLastReply(cluster, 'worked'), ['1000']);
+});

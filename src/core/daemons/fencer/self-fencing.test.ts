@@ -100,6 +100,8 @@ test('the device watchdog answers queries while fencing by watchdog is enabled',
   cluster.sendRequest('n1', { operation: 'list-targets', device: 'watchdog' });
   const [reply] = cluster.replies;
   assert.deepEqual(reply?.ok && reply.output?.children.map(target => attribute(target, 'name')), ['n2']);
+  cluster.sendRequest('n1', { operation: 'query-device', device: 'other' });
+  assert.deepEqual(cluster.takeAnswers(), ['ok', 'no-such-object']);
   const disabled = startCluster({ timeout: '0' });
   disabled.sendRequest('n1', { operation: 'query-device', device: 'watchdog' });
   assert.deepEqual(disabled.takeAnswers(), ['no-such-object']);
