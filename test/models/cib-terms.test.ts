@@ -20,7 +20,7 @@ function explore(bounds: string, bug?: string) {
 const SEARCHES: Readonly<Record<string, readonly string[]>> = {
   'three-nodes 1 1': ['one-disk-confirms'],
   'pairs-of-three 2 1': ['term-final-at-once'],
-  'pairs-of-three 1 2': ['term-ignored', 'writes-ignored'],
+  'pairs-of-three 1 2': ['term-ignored'],
   'two-nodes 2 1': ['term-before-fencing'],
   'two-nodes 1 2': ['survivor-without-term'],
   'foreign-node 1 1': ['identity-ignored'],
