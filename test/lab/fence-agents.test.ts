@@ -17,7 +17,7 @@ const DEVICES: Readonly<Record<string, string>> = {
   fence_scsi: 'devices=/dev/sdb pcmk_host_list=TARGET',
   fence_mpath: 'key=1 pcmk_host_list=TARGET',
   fence_kdump: 'timeout=60 pcmk_host_list=TARGET',
-  fence_redfish: 'ip=bmc plug=7 action=off pcmk_host_list=TARGET pcmk_monitor_action=status',
+  fence_redfish: 'ip=bmc port=7 action=off pcmk_host_list=TARGET pcmk_monitor_action=status',
 };
 const AGENTS = Object.keys(DEVICES);
 
