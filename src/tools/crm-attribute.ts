@@ -4,6 +4,7 @@ import { lookUp } from '../core/base/table.ts';
 import type { ClientReply } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { nodeName } from '../core/model/names.ts';
+import { OUTPUT_SCHEMAS } from '../core/report/schema-versions.ts';
 import { element, type XmlElement } from '../core/xml/element.ts';
 import {
   type AttributeLocation,
@@ -193,12 +194,15 @@ export const tool: Tool<typeof definition.options> = {
     const { 'list-options': listName, all } = values;
     if (listName !== undefined) return printOptionList(report, listName, { names: ['cluster'], all });
     const isPromotionScore = findLastOption(givenOptions, ['name', 'promotion']) === 'promotion';
-    const name = isPromotionScore ? getPromotionName(values, invocation) : getAttributeName(values);
+    const getName = () =>
+      isPromotionScore ? getPromotionName(values, invocation) : getAttributeName(values);
+    // A usage error comes first. Only an empty --promotion is none before Pacemaker 3, which then reports a missing cluster.
+    if (values.promotion !== '' || report.hasSchema(OUTPUT_SCHEMAS['pacemaker-3.0.2'])) getName();
     const scope = getScope(values);
     return withCib('crm_attribute', invocation, async session => {
       const cib = await session.queryCib();
       const location = await getLocation({ session, cib, scope, values }, invocation);
-      const context = { session, report, values, cib, name, location };
+      const context = { session, report, values, cib, name: getName(), location };
       if (values.delete) return deleteAttributes(context);
       if (values.update !== undefined) return updateAttributes(context);
       return printAttributes(context);
