@@ -88,6 +88,24 @@ test('a failed start is followed by a stop with its parameters, not those of an 
   assert.deepEqual([stop?.operation, stop?.parameters.state], ['stop', 'second']);
 });
 
+test('a start whose executor has ended is followed by a stop with its parameters', () => {
+  const bench = new Bench();
+  const run = (operation: string, state: string, exitStatus: number | undefined) => {
+    bench.agent = () => exitStatus;
+    bench.startTransition(createAction(1, 'b', operation, { state }));
+    bench.run(2000);
+  };
+  run('start', 'first', 0);
+  run('stop', 'first', 0);
+  run('start', 'second', undefined);
+  bench.agent = () => 7;
+  bench.startExecutor('b');
+  bench.run(2000);
+  run('stop', 'third', undefined);
+  const [stop] = bench.controller('b').local.running.values();
+  assert.deepEqual([stop?.operation, stop?.parameters.state], ['stop', 'second']);
+});
+
 test('a resource that is deleted during its start is stopped with the parameters of the start', () => {
   const bench = new Bench();
   bench.agent = () => undefined;

@@ -70,7 +70,9 @@ export function reconcileHistory(turn: Turn): void {
     nextCall: Math.max(local.nextCall, findHighestCall(oldHistory, listing) + 1),
     runningParameters: new Map([
       ...local.runningParameters,
-      ...listing.known.map(({ resource, parameters }) => [resource, parameters] as const),
+      ...[...listing.known, ...listing.begun.filter(isUnfinishedStart)].map(
+        ({ resource, parameters }) => [resource, parameters] as const,
+      ),
     ]),
     rewriteAt: turn.env.now,
   });
@@ -87,6 +89,11 @@ export function reconcileHistory(turn: Turn): void {
   cancelUnrecordedOperations(turn, listing.recurring);
   executeHistoryRequests(turn);
   probeResourcesWithoutHistory(turn, listing);
+}
+
+/** Such a start has no result, but its stop needs its parameters. */
+function isUnfinishedStart({ unfinished }: ExecutorAction): boolean {
+  return unfinished === 'start' || unfinished === 'migrate_from';
 }
 
 function cancelUnrecordedOperations(turn: Turn, recurring: readonly ExecutorAction[]): void {
