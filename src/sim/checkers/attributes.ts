@@ -11,6 +11,7 @@ import { ATTRIBUTE_COUNTER } from '../counters.ts';
 import { primitivesOf } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
+import { isWorking } from './outages.ts';
 
 function readAttribute(cib: XmlElement, node: NodeName, name: string): number {
   const state = sectionOf(cib, 'status')?.children.find(state => attribute(state, 'uname') === node);
@@ -103,7 +104,8 @@ export class ExactFailCountChecker extends Checker {
     if (!this.#counts.has(key)) verdicts.judge('fail-counts');
     this.#counts.set(key, count);
     count.results.add(result);
-    if (!isComplete || settings.features.failureTimeout > 0 || now - this.#lastCleanup < CLEANUP_MS)
+    const isUndisturbed = isComplete && this.#world.nodes.every(isWorking);
+    if (!isUndisturbed || settings.features.failureTimeout > 0 || now - this.#lastCleanup < CLEANUP_MS)
       this.#excuse(other => other === count);
   }
 

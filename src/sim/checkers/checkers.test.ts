@@ -70,8 +70,8 @@ test('a service must not be started while it may be active on another node', () 
       },
       false,
     ],
-    ['fencing of the node', ({ world }) => world.confirmFencing({ nodename: 'n1' }, 'off'), true],
-    ['fencing of another node', ({ world }) => world.confirmFencing({ nodename: 'n3' }, 'off'), false],
+    ['fencing of the node', ({ world }) => world.confirmFencing({ nodename: 'n1' }), true],
+    ['fencing of another node', ({ world }) => world.confirmFencing({ nodename: 'n3' }), false],
   ];
   for (const [event, trigger, isProof] of proofs) {
     const trial = createExclusivityChecker();

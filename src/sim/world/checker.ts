@@ -41,8 +41,6 @@ export class Checker {
   faultInjected(_kind: FaultKind): void {}
   /** A fence device switches the node off. */
   powerSwitchedOff(_target: NodeName): void {}
-  /** A fence agent has reported success. */
-  nodeFenced(_target: NodeName, _action: string): void {}
   /** The controller of a node requests a transition, so it acts as DC. */
   transitionRequested(_node: NodeName, _index: number): void {}
   transitionComputed(_plan: ComputedPlan): void {}

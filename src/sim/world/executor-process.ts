@@ -99,8 +99,9 @@ export class ExecutorProcess {
     const supervisor = this.#client;
     if (supervisor === undefined) return;
     const node = this.#node;
-    if (reply.kind === 'result')
-      node.world.notifyCheckers(checker => checker.resultReported(node.member.name, reply.result));
+    const kept = reply.kind === 'listed' ? reply.unacknowledged : [];
+    for (const result of reply.kind === 'result' ? [reply.result] : kept)
+      node.world.notifyCheckers(checker => checker.resultReported(node.member.name, result));
     this.#lastReplyTime = Math.max(node.world.now + node.random.within(0, 3), this.#lastReplyTime);
     node.schedule(this.#lastReplyTime - node.world.now, () => {
       if (node.supervisor === supervisor && supervisor.executor === this) {
@@ -192,7 +193,7 @@ export class ExecutorProcess {
     const { world } = this.#node;
     if (!fencing) world.notifyCheckers(watcher => watcher.actionEnded(run, status));
     else if (status === EXECUTION.done && switchesOff(action)) {
-      world.confirmFencing(run.parameters, action);
+      world.confirmFencing(run.parameters);
     }
   }
 }

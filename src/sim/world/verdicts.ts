@@ -65,7 +65,7 @@ export const EXCUSES = {
 
 export type Cause = keyof typeof CAUSES;
 export type Excuse = keyof typeof EXCUSES;
-export type CheckerName = (typeof EXCUSES)[Excuse] | 'single-dc' | 'monitors' | 'recovery';
+type CheckerName = (typeof EXCUSES)[Excuse] | 'single-dc' | 'monitors' | 'recovery';
 
 /** Numbers of events by checker, then by `judged` or the name of an excuse. */
 export type VerdictCounts = Record<string, Record<string, number>>;

@@ -39,7 +39,7 @@ export class Watchdog {
       this.#node.note('reset by its watchdog');
       this.#node.reset();
     }
-    world.confirmFencing({ nodename: member.name }, 'reboot');
+    world.confirmFencing({ nodename: member.name });
   }
 
   #isHealthy(): boolean {

@@ -191,10 +191,9 @@ export class World {
   };
 
   /** A fence agent has reported success. This proves that all services on the target are stopped. */
-  confirmFencing(parameters: Readonly<Record<string, string>>, action: string): void {
+  confirmFencing(parameters: Readonly<Record<string, string>>): void {
     const target = readFencingTarget(parameters);
     this.truth.confirmAllStopped(target);
-    this.notifyCheckers(checker => checker.nodeFenced(target, action));
   }
 
   /** The message as it arrives. */
