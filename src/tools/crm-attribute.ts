@@ -80,7 +80,7 @@ const definition = defineCommand({
       takes: 'value',
       valueName: 'PATTERN',
       group: 'selections',
-      help: 'Use all attributes whose names match this regular expression (with -G; with -v or -D only for attributes of nodes)',
+      help: 'Use all attributes whose names match this regular expression (with -G; with -v or -D only for attributes of nodes, and with -l or -t)',
     },
     promotion: {
       short: 'p',
@@ -225,7 +225,9 @@ function getPromotionName({ promotion }: Values, { environment }: Invocation): s
 function getAttributeName(values: Values): string | undefined {
   const { pattern, name, update } = values;
   const isChange = update !== undefined || values.delete;
-  if (pattern !== undefined && isChange && !['status', 'nodes'].includes(getScope(values))) {
+  // A pattern changes permanent attributes only if an option names their section.
+  const scopes = (values.lifetime ?? values.type) === undefined ? ['status'] : ['status', 'nodes'];
+  if (pattern !== undefined && isChange && !scopes.includes(getScope(values))) {
     throw new ToolError(
       'usage',
       'Error: pattern can only be used with query, or with till-reboot update or delete',

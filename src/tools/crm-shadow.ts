@@ -123,9 +123,16 @@ async function createFromCluster(shadow: Shadow): Promise<ExitCode> {
     if (!shadow.values.force) requireFile(shadow);
   }
   const cib = await withRealCib(shadow, session => session.queryCib());
+  const isResetWithoutFile = shadow.values.reset !== undefined && !existsSync(shadow.file);
   // A file without a status is a complete configuration, too.
   writeShadow(shadow, ensureSection(cib, 'status'));
-  return activateShadow(shadow, CREATED);
+  if (!isResetWithoutFile || !shadow.values.batch) return activateShadow(shadow, CREATED);
+  // Only Pacemaker 3 accepts this call, so it has that release's text.
+  printInstruction(
+    shadow.report,
+    `A new shadow instance was created. To begin using it, enter the following into your shell:\n\texport CIB_shadow=${shadow.name}`,
+  );
+  return 'ok';
 }
 
 const CREATED = 'A new shadow instance was created.  To begin using it';

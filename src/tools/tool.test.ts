@@ -127,7 +127,8 @@ test('in an agent, localhost, auto and an empty --promotion stand for its node a
 
 test('--pattern changes and deletes permanent attributes', async () => {
   const host = createHost();
-  const run = async (line: string) => (await runTool(crmAttribute, `-N n1 ${line}`.split(' '), host)).out;
+  const run = async (line: string) =>
+    (await runTool(crmAttribute, `-t nodes -N n1 ${line}`.split(' '), host)).out;
   for (const line of ['-n rack-a -v 1', '-n rack-b -v 1', '-n room -v 1', '-P ^rack -v 2']) await run(line);
   assert.equal(await run('-Gq'), '2\n2\n1\n');
   await run('-P ^rack -D');
