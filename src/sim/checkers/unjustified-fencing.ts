@@ -1,6 +1,7 @@
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
+import { readIncarnation } from '../../core/daemons/incarnations.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { FenceRequest, FenceRun } from '../../core/messages/fencer.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
@@ -78,7 +79,11 @@ export class UnjustifiedFencingChecker extends Checker {
     const event = `${from} requests the fencing of ${name}`;
     const requests = this.#currentRequests.get(name) ?? new Set();
     const pending = [...(dc.supervisor?.process.state.fencer.operations.values() ?? [])];
-    const isPending = pending.some(other => requests.has(other.id) && other.action === action);
+    // After the CIB of another partition has brought another incarnation, the pending fencing proves nothing for it.
+    const incarnation = readIncarnation(dc.supervisor?.process.state.fencer.cib, name);
+    const isPending = pending
+      .filter(other => requests.has(other.id) && other.action === action)
+      .some(({ targetIncarnation = incarnation }) => targetIncarnation === incarnation);
     this.#currentRequests.set(name, requests.add(id));
     if (client !== CONTROLLER_CLIENT) {
       verdicts.justify('client-request', event);
