@@ -6,8 +6,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type Browser, chromium } from 'playwright-core';
 import { instant } from '../src/core/base/time.ts';
-import { findChange } from '../src/core/report/overview/change.ts';
-import { createOverview } from '../src/core/report/overview/overview.ts';
+import { findChange } from '../src/core/health/change.ts';
+import { createOverview } from '../src/core/health/overview.ts';
 import { readClusterStatus } from '../src/core/status/read-cluster-status.ts';
 import { createPageFolder, LAUNCH_OPTIONS, openPage } from '../test/browser/browsing.ts';
 import { LargeCluster } from '../test/browser/large-cluster.ts';

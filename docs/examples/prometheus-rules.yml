@@ -7,6 +7,9 @@ groups:
       - alert: PacemakerWithoutQuorum
         expr: pacemaker_quorate == 0
         for: 1m
+      - alert: PacemakerNotWell
+        expr: pacemaker_healthy == 0
+        for: 5m
       - alert: PacemakerResourceDown
         expr: max without (instance) (pacemaker_resource_down) == 1
         for: 2m

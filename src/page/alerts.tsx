@@ -22,7 +22,7 @@ import { Dialog, dialogStore } from './parts/dialog.tsx';
 
 const ADDRESSES = [
   ['/metrics', 'Metrics for Prometheus'],
-  ['/health/cluster', '200 while all services run'],
+  ['/health/cluster', '200 while all services run and all nodes can be fenced'],
   ['/role/RESOURCE/promoted', '200 on the primary, for load balancers'],
 ];
 

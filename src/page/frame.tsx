@@ -2,7 +2,7 @@
 import { Clock, Crosshair, FileText, LayoutGrid, type LucideIcon, Pencil } from 'lucide-react';
 import { type FunctionComponent, type ReactNode, StrictMode, useEffect, useMemo } from 'react';
 import { createRoot } from 'react-dom/client';
-import type { Overview } from '../core/report/overview/overview.ts';
+import type { Overview } from '../core/health/overview.ts';
 import { compareTexts } from '../planning/statements.ts';
 import { ConfigurationPage } from './configuration/configuration.tsx';
 import { draftStore, followCluster } from './data/draft.ts';

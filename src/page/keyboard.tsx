@@ -1,6 +1,6 @@
 /** The keys of the page, and the field for searches, questions and commands. */
 import { type ReactNode, useEffect, useEffectEvent, useRef } from 'react';
-import type { Overview } from '../core/report/overview/overview.ts';
+import type { Overview } from '../core/health/overview.ts';
 import { parseStep } from '../planning/steps.ts';
 import { live } from './data/live.ts';
 import { select, selection, useSelection } from './data/selection.ts';

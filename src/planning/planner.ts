@@ -1,6 +1,7 @@
 /** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { type AttributeLocation, setAttributeValue } from '../core/crm-language/attribute-values.ts';
+import { createOverview } from '../core/health/overview.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { MINUS_INFINITY } from '../core/model/score.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
@@ -12,7 +13,6 @@ import {
 } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { type Answer, describeAnswer } from '../core/report/explanation/answer.ts';
-import { createOverview } from '../core/report/overview/overview.ts';
 import { explain, type Question as Subject } from '../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
@@ -150,7 +150,7 @@ export class Planner {
     // Hidden passwords can look like changed parameters.
     const dueAnyway = new Set(listEffects(this.#present.changes).map(({ text }) => text));
     return {
-      overview: createOverview(status, []),
+      overview: createOverview(status, [], { isSimulated: true }),
       effects: effects.filter(({ text }) => !dueAnyway.has(text)),
       tickets: status.tickets.map(({ id }) => id),
     };

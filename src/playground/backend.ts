@@ -1,6 +1,6 @@
 /** Answers the questions and requests of the page from a model, in place of a server. */
 import { instant } from '../core/base/time.ts';
-import { createOverview } from '../core/report/overview/overview.ts';
+import { createOverview } from '../core/health/overview.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';

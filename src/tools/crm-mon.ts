@@ -1,5 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { type Duration, seconds } from '../core/base/time.ts';
+import { createOverview } from '../core/health/overview.ts';
+import { selectFailures } from '../core/health/problems.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
@@ -17,6 +19,7 @@ import { runDisplay } from './monitor/display.ts';
 import { ExternalAgent } from './monitor/external-agent.ts';
 import { applyKey, formatKeyHelp } from './monitor/keys.ts';
 import { createFileScreen, createPlainScreen, openTerminalScreen, type Screen } from './monitor/screen.ts';
+import { addSections } from './monitor/sections.ts';
 import { getSettings, type Settings } from './monitor/settings.ts';
 import { openSnapshotSource, readSnapshot, type Snapshot } from './monitor/snapshot.ts';
 import { formatStatusPage, formatStatusText, type StatusOptions, statusElements } from './monitor/status.ts';
@@ -49,8 +52,15 @@ export const tool: Tool<typeof definition.options> = {
       return showDisplay({ settings, interval, pageOptions, screen, agent }, invocation);
     }
     if (values['simple-status']) {
-      const { cib } = await readSnapshot(values['xml-file'], report, invocation);
-      report.line(simpleStatus(readClusterStatus({ cib, ...hostTime() })));
+      const { cib, isLive } = await readSnapshot(values['xml-file'], report, invocation);
+      const status = readClusterStatus({ cib, ...hostTime() });
+      const problems = isLive ? selectFailures(createOverview(status).problems) : [];
+      report.line(
+        simpleStatus(
+          status,
+          problems.map(({ text }) => text),
+        ),
+      );
       return 'ok';
     }
     if (isXml || pageOptions !== undefined || values['one-shot'] || values['xml-file'] !== undefined) {
@@ -58,7 +68,9 @@ export const tool: Tool<typeof definition.options> = {
     }
     const isTerminal = report.format === 'console' && process.stdout.isTTY;
     const screen = isTerminal ? openTerminalScreen() : createPlainScreen(text => report.raw(text));
-    return showDisplay({ settings, interval, screen, agent }, invocation);
+    const isHealthShown = isTerminal && values.include.length + values.exclude.length === 0;
+    const sections = addSections(settings.sections, isHealthShown ? ['health'] : []);
+    return showDisplay({ settings: { ...settings, sections }, interval, screen, agent }, invocation);
   },
 };
 

@@ -1,8 +1,8 @@
 /** Server-sent events: the whole overview first, then its changes. */
 import { once } from 'node:events';
 import { type SSEStreamingApi, streamSSE } from 'hono/streaming';
-import { findChange } from '../core/report/overview/change.ts';
-import type { Overview } from '../core/report/overview/overview.ts';
+import { findChange } from '../core/health/change.ts';
+import type { Overview } from '../core/health/overview.ts';
 import { authenticate, type Caller } from './access.ts';
 import { ApiError } from './errors.ts';
 

@@ -1,9 +1,10 @@
 /** The metrics that follow from the present state. */
 
+import { NODE_STATES } from '../core/health/overview.ts';
+import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
 import { findLocationScores } from '../core/report/location-scores.ts';
-import { NODE_STATES } from '../core/report/overview/overview.ts';
 import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
@@ -60,6 +61,9 @@ export function listGauges(
     gauge('pacemaker_resource_active', 'Whether a resource is active on a node', active),
     gauge('pacemaker_resource_down', 'Whether a resource that should run is not active on any node', down),
     gauge('pacemaker_fail_count', 'Failures of a resource on a node', listFailCounts(state.status)),
+    gauge('pacemaker_healthy', 'Whether no problem has the severity failed', [
+      [{}, selectFailures(problems).length === 0],
+    ]),
     gauge('pacemaker_problems', 'Problems by severity', counts),
     gauge(
       'pacemaker_single_point_of_failure',

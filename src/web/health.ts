@@ -1,8 +1,10 @@
 /** Addresses for load balancers, without login. The status is 200 for yes and 503 for no. */
 import type { Context, Hono } from 'hono';
 import { lookUp } from '../core/base/table.ts';
-import type { Overview } from '../core/report/overview/overview.ts';
-import type { CellState } from '../core/report/overview/rows.ts';
+import { isIncompleteOn } from '../core/health/expectations.ts';
+import type { Overview } from '../core/health/overview.ts';
+import { selectFailures } from '../core/health/problems.ts';
+import type { CellState } from '../core/health/rows.ts';
 import type { Cluster, LocalNode } from './cluster.ts';
 
 const ROLES: Readonly<Record<string, readonly CellState[]>> = {
@@ -35,10 +37,14 @@ export function addHealthAddresses(app: Hono, cluster: Cluster): void {
   });
   app.on(METHODS, '/health/cluster', context => {
     const overview = cluster.state?.overview;
-    const problem = overview?.problems.find(({ severity }) => severity === 'failed');
-    const text =
-      overview === undefined ? 'pacemakerd does not answer' : (problem?.text ?? 'all services run');
-    return answer(context, overview !== undefined && problem === undefined, text);
+    if (overview === undefined) return answer(context, false, 'pacemakerd does not answer');
+    const [problem] = selectFailures(overview.problems);
+    if (problem === undefined) return answer(context, true, 'all services run');
+    return answer(
+      context,
+      false,
+      problem.kind === 'no-quorum' ? `${problem.text}\n${problem.details}` : problem.text,
+    );
   });
   app.on(METHODS, '/role/:resource/:role', async context => {
     const { resource, role } = context.req.param();
@@ -56,11 +62,13 @@ export function addHealthAddresses(app: Hono, cluster: Cluster): void {
 async function hasLocalRole(cluster: Cluster, resource: string, role: string): Promise<boolean> {
   const node = await readAnsweringNode(cluster);
   // Read after the reply: the state can have changed meanwhile.
-  const overview = cluster.state?.overview;
-  if (node === undefined || overview === undefined || !overview.cluster.quorate) return false;
+  const { state } = cluster;
+  if (node === undefined || state === undefined || !state.overview.cluster.quorate) return false;
+  const { overview, status } = state;
   if (!['online', 'maintenance'].includes(findNodeState(overview, node) ?? '')) return false;
   const cell = overview.resources.find(({ id }) => id === resource)?.cells[node.name];
-  return cell !== undefined && lookUp(ROLES, role)?.includes(cell) === true;
+  if (cell === undefined || lookUp(ROLES, role)?.includes(cell) !== true) return false;
+  return !isIncompleteOn(status, resource, node.name);
 }
 
 async function readAnsweringNode(cluster: Cluster): Promise<LocalNode | undefined> {

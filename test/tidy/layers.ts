@@ -60,7 +60,20 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/scheduler',
     'core/injection',
   ],
+  'core/health': [
+    'core/base',
+    'core/xml',
+    'core/model',
+    'core/cib',
+    'core/status',
+    'core/scheduler',
+    'core/report',
+    // Only the pure rules by which the fencer selects devices.
+    'core/daemons',
+    'core/daemons/fencer',
+  ],
   'core/rehearsal': [
+    'core/health',
     'core/base',
     'core/xml',
     'core/model',

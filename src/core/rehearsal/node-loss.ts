@@ -1,11 +1,11 @@
 /** Simulates the loss of nodes and tickets, and nodes in standby. */
 
 import { memoize } from '../base/memoize.ts';
+import { listInactive } from '../health/problems.ts';
+import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
-import { listInactive } from '../report/overview/problems.ts';
-import { listRows } from '../report/overview/rows.ts';
 import type { ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';

@@ -2,7 +2,8 @@
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { countInstances } from './resource-list.ts';
 
-export function simpleStatus(status: ClusterStatus): string {
+/** `problems` replace an OK. */
+export function simpleStatus(status: ClusterStatus, problems: readonly string[] = []): string {
   const { nodes, dc } = status;
   const offline = nodes.filter(({ online }) => !online).map(({ name }) => `offline node: ${name}`);
   const warnings = [
@@ -10,6 +11,7 @@ export function simpleStatus(status: ClusterStatus): string {
     ...(offline.length > 0 ? [offline.join(' ')] : []),
   ];
   if (warnings.length > 0) return `CLUSTER WARN: ${warnings.join(', ')}`;
+  if (problems.length > 0) return `CLUSTER WARN: ${problems.join(', ')}`;
   const standby = nodes.filter(node => node.standby).length;
   const maintenance = nodes.filter(node => !node.standby && node.maintenance).length;
   const online = nodes.length - standby - maintenance;

@@ -1,7 +1,10 @@
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
+import { createOverview } from '../../core/health/overview.ts';
+import type { Problem } from '../../core/health/problems.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { attribute } from '../../core/xml/element.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
@@ -15,37 +18,45 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const areHostsHealthy = await checkHosts(session);
   const cib = await session.queryCib();
   if (cib === undefined) return false;
-  const isQuorate = attribute(cib, 'have-quorum') !== '0';
-  if (!isQuorate) session.error('the cluster has no quorum');
-  const [{ readClusterStatus }, { hostTime }] = await Promise.all([
-    import('../../core/status/read-cluster-status.ts'),
-    import('../../system/clock.ts'),
-  ]);
   const isStatusHealthy = checkStatus(session, readClusterStatus({ cib, ...hostTime() }));
   const isValid = await verifyDraft(session);
   session.draft = undefined;
-  const ok = areHostsHealthy && isQuorate && isStatusHealthy && isValid;
+  const ok = areHostsHealthy && isStatusHealthy && isValid;
   if (ok) session.writeLine('no errors found');
   return ok;
 }
 
 function checkStatus(session: Session, status: ClusterStatus): boolean {
-  const { fencingEnabled, haveFencing } = status.options;
   let ok = true;
-  if (!fencingEnabled) {
-    session.warn(
-      'fencing is disabled: after a failure, two nodes can run the same service and damage its data',
-    );
-  } else if (!haveFencing) ok = session.error('no fence device is configured, so no service can start');
-  for (const node of status.nodes) {
-    if (node.unclean) ok = session.error(`node ${node.name} is unclean`);
-    else if (!node.online) session.warn(`node ${node.name} is offline`);
-    else if (node.standby) session.warn(`node ${node.name} is in standby`);
+  for (const problem of createOverview(status).problems) {
+    if (problem.severity === 'failed') ok = session.error(formatProblem(problem));
+    else if (problem.kind !== 'failed-operation') session.warn(formatProblem(problem));
+  }
+  for (const { name, online, unclean, standby } of status.nodes) {
+    if (online && !unclean && standby) session.warn(`node ${name} is in standby`);
   }
   for (const { record, node } of status.failures) {
     session.warn(`operation ${record.operationKey} failed on node ${node.name}`);
   }
   return ok;
+}
+
+/** Scripts match the fixed texts. */
+function formatProblem({ kind, subject, text, details }: Problem): string {
+  switch (kind) {
+    case 'no-quorum':
+      return 'the cluster has no quorum';
+    case 'fencing-disabled':
+      return 'fencing is disabled: after a failure, two nodes can run the same service and damage its data';
+    case 'no-fence-device':
+      return 'no fence device is configured, so no service can start';
+    case 'node-lost':
+      return `node ${subject} is unclean`;
+    case 'node-offline':
+      return `node ${subject} is offline`;
+    default:
+      return details === '' ? text : `${text}. ${details}`;
+  }
 }
 
 /** Prints `KEY VALUE` lines. */

@@ -1,7 +1,7 @@
 /** The source of the page's data: a server, or the simulation of the playground. */
 
 import type { Login } from '../../core/api/inventory.ts';
-import type { Overview } from '../../core/report/overview/overview.ts';
+import type { Overview } from '../../core/health/overview.ts';
 import type { Argument, Kind, Result } from '../../planning/planner.ts';
 import { Store, useStore } from './store.ts';
 

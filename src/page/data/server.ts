@@ -1,7 +1,7 @@
 /** The connection to `pacemaker-web`, and to the worker with the scheduler. */
 
 import type { Login } from '../../core/api/inventory.ts';
-import { applyChange } from '../../core/report/overview/change.ts';
+import { applyChange } from '../../core/health/change.ts';
 import type { ChangeProblem } from '../../planning/change.ts';
 import { exportDraft } from './draft.ts';
 import { type Backend, type Live, live, publish, type RequestOptions } from './live.ts';

@@ -1,6 +1,6 @@
 import { type ReactNode, useState } from 'react';
-import type { Overview } from '../../core/report/overview/overview.ts';
-import type { Problem } from '../../core/report/overview/problems.ts';
+import type { Overview } from '../../core/health/overview.ts';
+import type { Problem } from '../../core/health/problems.ts';
 import { parseStep } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
 import { usePlanner } from '../data/queries.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ResourceRow } from '../../core/report/overview/rows.ts';
+import type { ResourceRow } from '../../core/health/rows.ts';
 import { listVisibleRows } from './matrix-rows.ts';
 
 const row = (id: string, parent: string | null, changes: Partial<ResourceRow> = {}): ResourceRow => ({

@@ -1,5 +1,5 @@
 /** Which rows of the matrix are visible. */
-import type { ResourceRow } from '../../core/report/overview/rows.ts';
+import type { ResourceRow } from '../../core/health/rows.ts';
 
 export interface MatrixRow {
   readonly resource: ResourceRow;

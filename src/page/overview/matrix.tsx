@@ -10,7 +10,7 @@ import {
   useRef,
   useState,
 } from 'react';
-import type { NodeSummary, Overview } from '../../core/report/overview/overview.ts';
+import type { NodeSummary, Overview } from '../../core/health/overview.ts';
 import type { Places } from '../../planning/planner.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';

@@ -1,7 +1,7 @@
 /** Details about the selected resource or node. */
 import { type ReactNode, useState } from 'react';
-import type { NodeSummary } from '../../core/report/overview/overview.ts';
-import type { ResourceRow } from '../../core/report/overview/rows.ts';
+import type { NodeSummary } from '../../core/health/overview.ts';
+import type { ResourceRow } from '../../core/health/rows.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Verb } from '../../planning/steps.ts';
 import { usePlanner } from '../data/queries.ts';

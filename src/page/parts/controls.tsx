@@ -1,7 +1,7 @@
 /** The building blocks of all pages. */
 import { type ComponentProps, type ReactNode, useId, useRef, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
-import type { Overview } from '../../core/report/overview/overview.ts';
+import type { Overview } from '../../core/health/overview.ts';
 import { showFailure } from '../data/live.ts';
 import { formatAddress, type Selection, select } from '../data/selection.ts';
 import { readChosenFile } from './read-file.ts';

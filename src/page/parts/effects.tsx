@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
+import type { Overview } from '../../core/health/overview.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import type { NodeLoss } from '../../core/rehearsal/node-loss.ts';
 import type { AnswerReason } from '../../core/report/explanation/answer.ts';
-import type { Overview } from '../../core/report/overview/overview.ts';
 import { formatNames } from '../../planning/names.ts';
 import { State } from './controls.tsx';
 import { StateSymbol } from './symbols.tsx';

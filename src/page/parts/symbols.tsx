@@ -1,8 +1,8 @@
 /** Symbols of states. Their shapes differ, so that no state depends on its colour. */
 import type { ReactNode } from 'react';
-import type { NodeState } from '../../core/report/overview/overview.ts';
-import type { Problem } from '../../core/report/overview/problems.ts';
-import type { CellState, RowState } from '../../core/report/overview/rows.ts';
+import type { NodeState } from '../../core/health/overview.ts';
+import type { Problem } from '../../core/health/problems.ts';
+import type { CellState, RowState } from '../../core/health/rows.ts';
 
 export type SymbolName = CellState | RowState | 'possible' | 'impossible' | 'changed';
 

@@ -159,7 +159,7 @@ export const definition = defineCommand({
   },
   notes: [
     'Sections: all, attributes, bans[:PREFIX], counts, dc, default, failcounts, failures, fencing,\n',
-    'fencing-failed, fencing-pending, fencing-succeeded, maint-mode, nodes, none, operations, options,\n',
+    'fencing-failed, fencing-pending, fencing-succeeded, health, maint-mode, nodes, none, operations, options,\n',
     'resources, stack, summary, tickets, times. --include and --exclude are applied in the given order.\n\n',
     'Without --one-shot, the display is updated when the status changes. On a terminal, press ? for help.\n\n',
     'TIMESPEC is a number of seconds, a number with a unit (ms, s, min, h), or an ISO 8601 duration.\n',

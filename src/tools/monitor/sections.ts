@@ -22,7 +22,8 @@ export const SECTIONS = [
   'times',
 ] as const;
 
-export type Section = (typeof SECTIONS)[number];
+/** Pacemaker has no section `health`, so it is not part of `all` or `default`. */
+export type Section = (typeof SECTIONS)[number] | 'health';
 
 /** Sections that `--hide-headers` removes. */
 export const SUMMARY_SECTIONS: readonly Section[] = ['stack', 'dc', 'times', 'counts', 'maint-mode'];
@@ -45,6 +46,7 @@ export const getDefaultSections = (format: 'text' | 'xml'): ReadonlySet<Section>
 
 const SECTION_GROUPS: Readonly<Record<string, readonly Section[]>> = {
   all: SECTIONS,
+  health: ['health'],
   summary: SUMMARY_SECTIONS,
   fencing: FENCING_SECTIONS,
 };

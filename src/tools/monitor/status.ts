@@ -1,5 +1,6 @@
 /** Formats the selected sections of the cluster status as text, HTML or XML. */
 import type { Instant } from '../../core/base/time.ts';
+import { createOverview } from '../../core/health/overview.ts';
 import { banOutline, bansElement } from '../../core/report/bans.ts';
 import { failureOutline, failuresElement } from '../../core/report/failures.ts';
 import {
@@ -84,6 +85,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
     sections.has(name) ? outline() : [];
   const states = getFencingStates(sections);
   return [
+    ...ifSelected('health', () => healthOutline(options)),
     ...ifSelected('nodes', () => nodeSection(status, view)),
     ...ifSelected('resources', () => resourceSection(status, view)),
     ...ifSelected('attributes', () => attributeOutline(status, view)),
@@ -98,6 +100,13 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
     ...ifSelected('tickets', () => ticketOutline(status)),
     ...ifSelected('bans', () => banOutline(status, view)),
   ];
+}
+
+function healthOutline({ status, fencing }: StatusOptions): readonly Outline[] {
+  const lines = createOverview(status, fencing).problems.map(({ severity, text, details }) =>
+    `${severity}: ${text}. ${details}`.trim(),
+  );
+  return [section('Health', lines.length === 0 ? ['No problems'] : lines)];
 }
 
 function getFencingStates(sections: ReadonlySet<Section>): ReadonlySet<FencingState> {

@@ -1,6 +1,7 @@
 /** The schemas that several routes share. */
 import { z } from 'zod';
-import { NODE_STATES } from '../../core/report/overview/overview.ts';
+import { NODE_STATES } from '../../core/health/overview.ts';
+import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/journal.ts';
 import { NODE_VERBS, RESOURCE_VERBS } from '../../planning/steps.ts';
 
@@ -41,6 +42,7 @@ export const OVERVIEW = z.strictObject({
   ),
   problems: z.array(
     z.strictObject({
+      kind: z.enum(PROBLEM_KINDS),
       severity: z.enum(['failed', 'attention', 'note']),
       subject: z.string().describe('Resource or node; empty for the cluster'),
       text: z.string(),

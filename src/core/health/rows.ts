@@ -1,15 +1,21 @@
-import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../../status/cluster-status.ts';
 import {
   formatAgent,
   formatState,
   getDisplayId,
   getDisplayRole,
   getParts,
-  getTargetRole,
   hasPart,
-  isActive,
   isImplicitConnection,
-} from '../resource-properties.ts';
+} from '../report/resource-properties.ts';
+import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../status/cluster-status.ts';
+import {
+  isInSpareReplica,
+  isLeftover,
+  isStoppedOnPurpose,
+  lacksPrimary,
+  listMissingMembers,
+  listUnreachableNodes,
+} from './expectations.ts';
 
 /** State of a resource on a node. `unknown`: the node is lost, so the resource may be active. */
 export type CellState = 'running' | 'unpromoted' | 'promoted' | 'busy' | 'unknown' | 'failed';
@@ -34,8 +40,14 @@ export interface ResourceRow {
   readonly cells: Readonly<Record<string, CellState>>;
 }
 
+export interface Viewpoint {
+  /** The status is the result of a simulation, in which no other partition exists. */
+  readonly isSimulated?: boolean;
+}
+
 /** All resources, each before its members. */
-export function listRows(status: ClusterStatus): readonly ResourceRow[] {
+export function listRows(status: ClusterStatus, { isSimulated }: Viewpoint = {}): readonly ResourceRow[] {
+  const isMinority = !isSimulated && listUnreachableNodes(status).length > 0;
   const failedIds = new Set(status.failures.map(({ resource }) => resource));
   const rows: ResourceRow[] = [];
   const references = [...status.tags].flatMap(([tag, ids]) => ids.map(id => ({ tag, id })));
@@ -46,7 +58,8 @@ export function listRows(status: ClusterStatus): readonly ResourceRow[] {
     parentTags: readonly string[],
   ): void => {
     for (const [id, instances] of Map.groupBy(resources, getDisplayId)) {
-      const row = createRow({ id, parent, instances, status, failedIds });
+      if (instances.every(instance => instance.flags.unique && isLeftover(instance))) continue;
+      const row = createRow({ id, parent, instances, status, failedIds, isMinority });
       const ownTags = referencesById.get(id)?.map(({ tag }) => tag);
       const tags = ownTags === undefined ? parentTags : [...new Set([...parentTags, ...ownTags])];
       rows.push(tags.length === 0 ? row : { ...row, tags });
@@ -54,7 +67,7 @@ export function listRows(status: ClusterStatus): readonly ResourceRow[] {
     }
   };
   const isListed = (resource: ResourceStatus): boolean =>
-    !isImplicitConnection(resource) && (!resource.flags.removed || isActive(resource, 'any'));
+    !isImplicitConnection(resource) && !isLeftover(resource);
   addRows(status.resources.filter(isListed), null, []);
   return rows;
 }
@@ -66,6 +79,7 @@ interface RowInput {
   readonly instances: readonly ResourceStatus[];
   readonly status: ClusterStatus;
   readonly failedIds: ReadonlySet<string>;
+  readonly isMinority: boolean;
 }
 
 function createRow(input: RowInput): ResourceRow {
@@ -105,19 +119,39 @@ function getCellState(resource: ResourceStatus, node: NodeStatus): CellState {
 
 type Judgement = Pick<ResourceRow, 'state'> & Partial<Pick<ResourceRow, 'remark'>>;
 
-function judgeRow({ id, instances, status, failedIds }: RowInput, cells: readonly CellState[]): Judgement {
-  const hasAny = (condition: (part: ResourceStatus) => boolean): boolean =>
-    instances.some(instance => hasPart(instance, condition));
+const UNKNOWN_FROM_HERE: Judgement = { state: 'unknown', remark: 'unknown from here' };
+
+function judgeRow(input: RowInput, cells: readonly CellState[]): Judgement {
+  const { instances, status, isMinority } = input;
+  if (cells.includes('unknown') && isMinority) return UNKNOWN_FROM_HERE;
   if (cells.includes('failed')) return { state: 'failed', remark: 'failed' };
   if (cells.includes('unknown')) return { state: 'unknown', remark: 'on a lost node' };
   if (cells.includes('busy')) return { state: 'busy', remark: getPendingState(instances) };
-  if (cells.length === 0) {
-    const isOff = status.options.stopAll || instances.some(isStoppedOnPurpose);
-    return isOff ? { state: 'off', remark: 'stopped' } : { state: 'failed', remark: 'not running' };
+  if (cells.length === 0) return judgeInactiveRow(input);
+  const missing = status.options.stopAll ? 0 : instances.flatMap(listMissingMembers).length;
+  if (missing > 0)
+    return isMinority ? UNKNOWN_FROM_HERE : { state: 'failed', remark: `${missing} not running` };
+  if (instances.some(instance => lacksPrimary(status, instance)))
+    return isMinority ? UNKNOWN_FROM_HERE : { state: 'failed', remark: 'no primary' };
+  return judgeActiveRow(input, cells);
+}
+
+function judgeInactiveRow({ instances, status, isMinority }: RowInput): Judgement {
+  if (status.options.stopAll || instances.every(isStoppedOnPurpose))
+    return { state: 'off', remark: 'stopped' };
+  if (isMinority) return UNKNOWN_FROM_HERE;
+  return instances.every(isInSpareReplica)
+    ? { state: 'off', remark: 'stopped replica' }
+    : { state: 'failed', remark: 'not running' };
+}
+
+function judgeActiveRow({ id, instances, failedIds }: RowInput, cells: readonly CellState[]): Judgement {
+  const hasAny = (condition: (part: ResourceStatus) => boolean): boolean =>
+    instances.some(instance => hasPart(instance, part => condition(part) && !isLeftover(part)));
+  if (hasAny(({ flags }) => flags.removed)) {
+    const isConfigured = instances.some(({ flags, parent }) => !flags.removed || parent !== undefined);
+    return { state: 'attention', remark: isConfigured ? 'too many instances' : 'not configured any more' };
   }
-  const missing = countMissingMembers(instances);
-  if (missing > 0) return { state: 'failed', remark: `${missing} not running` };
-  if (hasAny(({ flags }) => flags.removed)) return { state: 'attention', remark: 'not configured any more' };
   if (hasAny(({ flags }) => flags.blocked)) return { state: 'attention', remark: 'blocked' };
   if (failedIds.has(id) || hasAny(part => failedIds.has(part.historyId ?? part.id)))
     return { state: 'attention', remark: 'has failed' };
@@ -125,12 +159,6 @@ function judgeRow({ id, instances, status, failedIds }: RowInput, cells: readonl
   if (hasAny(({ flags }) => flags.maintenance)) return { state, remark: 'maintenance' };
   return hasAny(({ flags }) => !flags.managed) ? { state, remark: 'unmanaged' } : { state };
 }
-
-const isStoppedOnPurpose = (resource: ResourceStatus): boolean => {
-  for (let part: ResourceStatus | undefined = resource; part !== undefined; part = part.parent)
-    if (getTargetRole(part) === 'Stopped') return true;
-  return false;
-};
 
 function getPendingState(instances: readonly ResourceStatus[]): string {
   const find = (resource: ResourceStatus): string | undefined => {
@@ -143,10 +171,3 @@ function getPendingState(instances: readonly ResourceStatus[]): string {
   };
   return instances.map(find).find(state => state !== undefined) ?? '';
 }
-
-/** Members of active groups that should run and do not. */
-const countMissingMembers = (instances: readonly ResourceStatus[]): number =>
-  instances
-    .filter(instance => instance.kind === 'group' && isActive(instance, 'any'))
-    .flatMap(({ children }) => children)
-    .filter(member => !isActive(member, 'any') && !isStoppedOnPurpose(member)).length;

@@ -1,13 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { instant } from '../../base/time.ts';
-import { readClusterStatus } from '../../status/read-cluster-status.ts';
-import { parseXml } from '../../xml/parse.ts';
-import type { FencingEvent } from '../fencing-history.ts';
+import { readStatedCluster } from '../../testing/stated-cluster.ts';
+import type { FencingEvent } from '../report/fencing-history.ts';
 import { applyChange, findChange } from './change.ts';
 import { createOverview, type Overview } from './overview.ts';
-
-const NODES = ['n1', 'n2'];
 
 interface Facts {
   /** Entries of the operation history: `NODE RESOURCE OPERATION EXIT-STATUS`. */
@@ -26,40 +22,15 @@ const RESOURCES = `<group id="site">${primitive('disk')}${primitive('web')}</gro
 <clone id="copies"><meta_attributes id="m"><nvpair id="m-p" name="promotable" value="true"/></meta_attributes>${primitive('db')}</clone>
 ${primitive('old', '<meta_attributes id="o"><nvpair id="o-r" name="target-role" value="Stopped"/></meta_attributes>')}`;
 
-function formatHistory(node: string, history: readonly string[]): string {
-  const resources = history.flatMap((entry, index) => {
-    const [name, resource, operation, status] = entry.split(' ');
-    if (name !== node) return [];
-    const key = `${index}:1:${status === '1' ? 0 : status}:x`;
-    return `<lrm_resource id="${resource}" class="ocf" provider="pacemaker" type="Dummy"><lrm_rsc_op id="${resource}_last_0"
-      operation_key="${resource}_${operation}_0" operation="${operation}" transition-key="${key}" transition-magic="0:${status};${key}"
-      call-id="${index + 1}" rc-code="${status}" op-status="0" interval="0" last-rc-change="1700000000"/></lrm_resource>`;
+function overviewOf({ lost, tags = '', fencing = [], ...facts }: Facts): Overview {
+  const nodes = { n1: 'online', n2: 'online', ...(lost && { [lost]: 'lost' }) } as const;
+  const status = readStatedCluster({
+    ...facts,
+    nodes,
+    resources: RESOURCES,
+    sections: `<tags>${tags}</tags>`,
   });
-  return `<lrm id="${node}"><lrm_resources>${resources.join('')}</lrm_resources></lrm>`;
-}
-
-function overviewOf({
-  history = [],
-  lost,
-  options = {},
-  constraints = '',
-  tags = '',
-  fencing = [],
-}: Facts): Overview {
-  const pairs = Object.entries({ 'stonith-enabled': 'false', ...options }).map(
-    ([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`,
-  );
-  const parsed =
-    parseXml(`<cib admin_epoch="0" epoch="7" num_updates="2" have-quorum="1" dc-uuid="n1"><configuration>
-    <crm_config><cluster_property_set id="set">${pairs.join('')}</cluster_property_set></crm_config>
-    <nodes>${NODES.map(name => `<node id="${name}" uname="${name}"/>`).join('')}</nodes>
-    <resources>${RESOURCES}</resources><constraints>${constraints}</constraints><tags>${tags}</tags></configuration>
-    <status>${NODES.map(
-      name =>
-        `<node_state id="${name}" uname="${name}" in_ccm="${name !== lost}" crmd="${name === lost ? 'offline' : 'online'}" join="member" expected="member">${formatHistory(name, history)}</node_state>`,
-    ).join('')}</status></cib>`);
-  assert.ok(parsed.ok);
-  return createOverview(readClusterStatus({ cib: parsed.root, now: instant(1_700_000_100_000) }), fencing);
+  return createOverview(status, fencing);
 }
 
 const ALL_RUNNING = ['n1 disk start 0', 'n1 web start 0', 'n1 db promote 0', 'n2 db start 0'];

@@ -1,12 +1,12 @@
 /**
  * The cluster on one page: plain data for the web page and the HTTP API. The rows of resources have a cell for each node.
  */
-import { formatVersion } from '../../cib/version.ts';
-import type { ClusterStatus, NodeStatus } from '../../status/cluster-status.ts';
-import type { FencingEvent } from '../fencing-history.ts';
-import { formatNodeState } from '../node-text.ts';
+import { formatVersion } from '../cib/version.ts';
+import type { FencingEvent } from '../report/fencing-history.ts';
+import { formatNodeState } from '../report/node-text.ts';
+import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { findProblems, type Problem } from './problems.ts';
-import { listRows, type ResourceRow } from './rows.ts';
+import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';
 
 export interface Overview {
   /** Version of the CIB: `admin_epoch.epoch.num_updates`. */
@@ -47,8 +47,12 @@ export interface NodeSummary {
   readonly active: number;
 }
 
-export function createOverview(status: ClusterStatus, fencing: readonly FencingEvent[]): Overview {
-  const resources = listRows(status);
+export function createOverview(
+  status: ClusterStatus,
+  fencing: readonly FencingEvent[] = [],
+  viewpoint: Viewpoint = {},
+): Overview {
+  const resources = listRows(status, viewpoint);
   return {
     version: formatVersion(status.cib),
     cluster: {
@@ -64,7 +68,7 @@ export function createOverview(status: ClusterStatus, fencing: readonly FencingE
       active: node.activeResources.length,
     })),
     resources,
-    problems: findProblems({ status, rows: resources, fencing }),
+    problems: findProblems({ status, rows: resources, fencing, ...viewpoint }),
   };
 }
 

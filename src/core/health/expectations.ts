@@ -1,0 +1,100 @@
+/** The state that the configuration requires of a resource, and the parts that are missing from it. */
+import { sectionOf } from '../cib/sections.ts';
+import { parseRole } from '../model/role.ts';
+import {
+  getActiveNodes,
+  getDisplayId,
+  getParts,
+  getTargetRole,
+  hasPart,
+  isActive,
+  isDisabled,
+} from '../report/resource-properties.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { attribute, childrenNamed, walk } from '../xml/element.ts';
+
+/**
+ * An inactive resource that is only in a history. A clone has such an instance beyond `clone-max` for each further node
+ * where it was probed or stopped.
+ */
+export const isLeftover = (resource: ResourceStatus): boolean =>
+  resource.flags.removed && !isActive(resource, 'any');
+
+/** By the `target-role` of the resource, of a parent or of all its parts, or by `clone-max=0`. */
+export function isStoppedOnPurpose(resource: ResourceStatus): boolean {
+  for (let part: ResourceStatus | undefined = resource; part !== undefined; part = part.parent)
+    if (getTargetRole(part) === 'Stopped') return true;
+  return resource.kind === 'primitive' ? isLeftover(resource) : getParts(resource).every(isStoppedOnPurpose);
+}
+
+/** Part of a stopped replica in a bundle with another active one. Like a clone, the bundle still provides its service. */
+export function isInSpareReplica(resource: ResourceStatus): boolean {
+  const { parent } = resource;
+  const replicas = (parent?.bundle ?? parent?.parent?.bundle)?.replicas ?? [];
+  return replicas.some(
+    ({ container, child = container, ip, remote }) =>
+      ![container, child, ip, remote].includes(resource) && isActive(child, 'any'),
+  );
+}
+
+export interface MissingMember {
+  readonly member: ResourceStatus;
+  /** The nodes of the active members of its group. */
+  readonly nodes: readonly NodeStatus[];
+}
+
+/** Members that should run and do not, of an active group or of the active instances of a cloned group. */
+export function listMissingMembers(resource: ResourceStatus): readonly MissingMember[] {
+  if (resource.kind === 'clone') return resource.children.flatMap(listMissingMembers);
+  if (resource.kind !== 'group' || resource.flags.removed || !isActive(resource, 'any')) return [];
+  return resource.children
+    .filter(member => !isActive(member, 'any') && !isStoppedOnPurpose(member))
+    .map(member => ({ member, nodes: getActiveNodes(resource) }));
+}
+
+/** Whether a group or a cloned group lacks a member on the node. */
+export const isIncompleteOn = (status: ClusterStatus, id: string, node: string): boolean =>
+  status.resources
+    .flatMap(resource => (resource.kind === 'clone' ? [resource, ...resource.children] : resource))
+    .filter(resource => getDisplayId(resource) === id)
+    .flatMap(listMissingMembers)
+    .some(({ nodes }) => nodes.some(({ name }) => name === node));
+
+/** Whether a clone or bundle is active and should have a promoted instance, but has none that works. */
+export function lacksPrimary(status: ClusterStatus, resource: ResourceStatus): boolean {
+  if (((resource.clone ?? resource.bundle)?.promotedMax ?? 0) === 0 || status.options.stopAll) return false;
+  const instances = resource.bundle?.replicas.flatMap(({ child }) => child ?? []) ?? resource.children;
+  const mayBePromoted = (part: ResourceStatus): boolean =>
+    part.kind === 'primitive' && isActive(part, 'any') && !isDisabled(part);
+  const isPrimary = ({ role, flags, pendingAction }: ResourceStatus): boolean =>
+    (role === 'Promoted' && !flags.failed) || pendingAction === 'promote';
+  return (
+    !isDisabled(resource) &&
+    instances.some(instance => hasPart(instance, mayBePromoted)) &&
+    !instances.some(instance => hasPart(instance, isPrimary)) &&
+    !isPromotedAtOtherSite(status, resource)
+  );
+}
+
+/** The promoted role depends on a ticket that this cluster does not have. */
+function isPromotedAtOtherSite({ cib, tickets }: ClusterStatus, { id }: ResourceStatus): boolean {
+  const isHeld = (name: string | undefined): boolean =>
+    tickets.some(ticket => ticket.id === name && ticket.granted && !ticket.standby);
+  return childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_ticket')
+    .filter(constraint => !isHeld(attribute(constraint, 'ticket')))
+    .flatMap(constraint => [...walk(constraint)])
+    .some(
+      part =>
+        parseRole(attribute(part, 'rsc-role') ?? attribute(part, 'role') ?? '') === 'Promoted' &&
+        (attribute(part, 'rsc') === id || part.children.some(member => attribute(member, 'id') === id)),
+    );
+}
+
+/**
+ * The nodes outside a partition without quorum. They can be off, or form a partition that runs the services: the CIB of
+ * this partition does not show which.
+ */
+export const listUnreachableNodes = ({ quorate, options, nodes }: ClusterStatus): readonly NodeStatus[] =>
+  quorate || options.noQuorumPolicy === 'ignore'
+    ? []
+    : nodes.filter(({ kind, online, pending }) => kind === 'cluster' && !online && !pending);

@@ -1,0 +1,284 @@
+/** The one judgement of what is not well, for the tools, the page, the addresses of load balancers and the metrics. */
+import { type Instant, milliseconds } from '../base/time.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { formatDuration } from '../model/interval.ts';
+import { formatDate } from '../model/iso8601.ts';
+import { stripInstanceNumber } from '../model/names.ts';
+import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
+import { isFailedProbe } from '../report/failed-probes.ts';
+import type { FencingEvent } from '../report/fencing-history.ts';
+import { formatOutcome, getChangeTime } from '../report/operation-text.ts';
+import { getDisplayId } from '../report/resource-properties.ts';
+import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
+import { attribute, childrenNamed } from '../xml/element.ts';
+import { lacksPrimary, listMissingMembers, listUnreachableNodes } from './expectations.ts';
+import { listUnfenceableNodes } from './fence-coverage.ts';
+import type { ResourceRow, Viewpoint } from './rows.ts';
+
+export const PROBLEM_KINDS = [
+  'no-quorum',
+  'not-running',
+  'no-primary',
+  'failed-operation',
+  'node-lost',
+  'node-offline',
+  'node-unreachable',
+  'node-never-joined',
+  'node-storage',
+  'node-unfenceable',
+  'no-fence-device',
+  'fencing-disabled',
+  'maintenance',
+  'move-constraint',
+] as const;
+
+/** Something that an administrator should look at. */
+export interface Problem {
+  readonly kind: (typeof PROBLEM_KINDS)[number];
+  /** `failed`: a service or the protection of data is missing. `note`: a setting that can be forgotten. */
+  readonly severity: 'failed' | 'attention' | 'note';
+  /** Id of the resource or name of the node; empty for the cluster. */
+  readonly subject: string;
+  /** The problem as a sentence without its full stop. */
+  readonly text: string;
+  /** Further sentences, or empty. */
+  readonly details: string;
+  /** Command that corrects it, or empty. */
+  readonly command: string;
+  /** When it began (ISO 8601), if that is known. */
+  readonly since: string | null;
+}
+
+interface ProblemInput extends Viewpoint {
+  readonly status: ClusterStatus;
+  readonly rows: readonly ResourceRow[];
+  readonly fencing: readonly FencingEvent[];
+}
+
+const SEVERITIES: readonly Problem['severity'][] = ['failed', 'attention', 'note'];
+
+/** The most urgent problems first. */
+export function findProblems(input: ProblemInput): readonly Problem[] {
+  const problems = [
+    ...findQuorumProblem(input),
+    ...findInactiveResources(input),
+    ...findIncompleteClones(input),
+    ...findNodeProblems(input),
+    ...findFailures(input),
+    ...findFencingSettings(input),
+    ...findForgottenSettings(input),
+  ].map(problem => ({ subject: '', details: '', command: '', since: null, ...problem }));
+  return SEVERITIES.flatMap(severity => problems.filter(problem => problem.severity === severity));
+}
+
+/** The cluster is well if there is none. */
+export const selectFailures = (problems: readonly Problem[]): readonly Problem[] =>
+  problems.filter(({ severity }) => severity === 'failed');
+
+type Finding = Pick<Problem, 'kind' | 'severity' | 'text'> & Partial<Problem>;
+
+const listUnreachable = ({ status, isSimulated }: ProblemInput): readonly NodeStatus[] =>
+  isSimulated ? [] : listUnreachableNodes(status);
+
+function findQuorumProblem(input: ProblemInput): readonly Finding[] {
+  const { quorate, options } = input.status;
+  if (quorate) return [];
+  const nodes = input.status.nodes.filter(({ kind }) => kind === 'cluster');
+  const online = `${nodes.filter(node => node.online).length} of ${nodes.length} nodes are online`;
+  const details =
+    listUnreachable(input).length > 0
+      ? `${online} in this partition, so it starts no service. Whether the services run on other nodes is unknown from here.`
+      : `${online}.${options.noQuorumPolicy === 'ignore' ? '' : ' No service is started until a majority is.'}`;
+  return [{ kind: 'no-quorum', severity: 'failed', text: 'The cluster has no quorum', details }];
+}
+
+const findInactiveResources = (input: ProblemInput): readonly Finding[] =>
+  (listUnreachable(input).length > 0 ? [] : listInactive(input.rows)).map(id => ({
+    kind: 'not-running',
+    severity: 'failed',
+    subject: id,
+    text: `${id} is not running`,
+  }));
+
+/** Clones and bundles without a primary, and members of cloned groups that are missing on some nodes only. */
+function findIncompleteClones(input: ProblemInput): readonly Finding[] {
+  const { status, rows } = input;
+  if (listUnreachable(input).length > 0 || status.options.stopAll) return [];
+  const withoutPrimary = status.resources
+    .filter(resource => lacksPrimary(status, resource))
+    .map(
+      ({ id }): Finding => ({
+        kind: 'no-primary',
+        severity: 'failed',
+        subject: id,
+        text: `${id} has no primary`,
+        details: `No instance works in the promoted role. For the reason, run crm_resource --why -r ${id}.`,
+      }),
+    );
+  const missing = status.resources.filter(({ kind }) => kind === 'clone').flatMap(listMissingMembers);
+  const partlyActive = [...Map.groupBy(missing, ({ member }) => getDisplayId(member))]
+    .filter(([id]) => rows.some(row => row.id === id && Object.keys(row.cells).length > 0))
+    .map(([id, members]): Finding => {
+      const nodes = members.flatMap(({ nodes }) => nodes.map(({ name }) => name)).join(', ');
+      const details = 'Other members of its group run there.';
+      return {
+        kind: 'not-running',
+        severity: 'failed',
+        subject: id,
+        text: `${id} is not running on ${nodes}`,
+        details,
+      };
+    });
+  return [...withoutPrimary, ...partlyActive];
+}
+
+/**
+ * Ids of the resources that should run and do not, or only on nodes without power. The members of an inactive group are
+ * not listed again.
+ */
+export function listInactive(
+  rows: readonly ResourceRow[],
+  nodesWithoutPower: readonly string[] = [],
+): readonly string[] {
+  const isInactive = ({ state, cells }: ResourceRow): boolean =>
+    (state === 'failed' || state === 'unknown') &&
+    Object.keys(cells).every(node => nodesWithoutPower.includes(node));
+  const inactive = new Set(rows.filter(isInactive).map(({ id }) => id));
+  return rows
+    .filter(({ id, parent }) => inactive.has(id) && (parent === null || !inactive.has(parent)))
+    .map(({ id }) => id);
+}
+
+function findNodeProblems(input: ProblemInput): readonly Finding[] {
+  const unreachable = listUnreachable(input);
+  return input.status.nodes.flatMap((node): readonly Finding[] => {
+    const { name: subject } = node;
+    const finding: Finding | undefined = unreachable.includes(node)
+      ? {
+          kind: 'node-unreachable',
+          severity: 'attention',
+          text: `The state of ${subject} is unknown from here`,
+        }
+      : judgeNode(node, input);
+    return finding === undefined ? [] : [{ ...finding, subject }];
+  });
+}
+
+function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding | undefined {
+  const { name } = node;
+  if (!node.online && !node.pending && hasNeverJoined(node)) {
+    const advice = node.unclean
+      ? `No service starts until it has joined or is fenced. ${describeFencing(fencing, name)}`
+      : 'Start the cluster on it, or remove it from the configuration.';
+    const details = `It is configured, but was no member since the cluster started. ${advice}`.trim();
+    // Without a DC, no node has joined yet.
+    const severity = status.dc === undefined && !node.unclean ? 'attention' : 'failed';
+    return { kind: 'node-never-joined', severity, text: `${name} has never joined`, details };
+  }
+  if (node.unclean) {
+    const details = `Its resources start on other nodes after it is fenced. ${describeFencing(fencing, name)}`;
+    return { kind: 'node-lost', severity: 'failed', text: `${name} is lost`, details: details.trim() };
+  }
+  const storage = node.online ? node.attributes.get(STORAGE_PROBLEM) : undefined;
+  if (storage !== undefined) {
+    const text = `${name} cannot save the configuration`;
+    return { kind: 'node-storage', severity: 'failed', text, details: `${storage}.` };
+  }
+  // A guest node is offline because its resource is stopped, and the resource is judged.
+  if (node.online || node.pending || node.kind === 'guest') return undefined;
+  return { kind: 'node-offline', severity: 'attention', text: `${name} is offline` };
+}
+
+const hasNeverJoined = ({ kind, nodeState }: NodeStatus): boolean =>
+  kind === 'cluster' && (nodeState === undefined || attribute(nodeState, 'in_ccm') === undefined);
+
+/** The newest event about a node: pending, failed with the reason, or none. */
+function describeFencing(events: readonly FencingEvent[], target: string): string {
+  const event = events.find(event => event.target === target);
+  if (event?.state === 'pending') return 'It is being fenced now.';
+  if (event?.state !== 'failed') return '';
+  const reason = event.reason === undefined ? '' : `: ${event.reason}`;
+  return `The last attempt failed${reason}. If the node is certainly off, run stonith_admin --confirm=${target}.`;
+}
+
+function findFailures({ status, rows }: ProblemInput): readonly Finding[] {
+  const failures = status.failures.filter(({ record }) => !isFailedProbe(record));
+  const newest = new Map(failures.map(failure => [`${failure.resource} ${failure.node.name}`, failure]));
+  const rowById = new Map(rows.map(row => [row.id, row]));
+  return [...newest.values()].map(failure => {
+    const row = rowById.get(failure.resource) ?? rowById.get(stripInstanceNumber(failure.resource));
+    const cells = Object.values(row?.cells ?? {});
+    const isDown = row?.cells[failure.node.name] === 'failed' && cells.every(cell => cell === 'failed');
+    return describeFailure(failure, isDown ? 'failed' : 'attention');
+  });
+}
+
+function describeFailure(
+  { resource, node, record }: FailedOperation,
+  severity: Problem['severity'],
+): Finding {
+  const interval = record.interval > 0 ? ` every ${formatDuration(milliseconds(record.interval))}` : '';
+  return {
+    kind: 'failed-operation',
+    severity,
+    subject: resource,
+    text: `${resource} failed on ${node.name}`,
+    details: `The ${record.operation}${interval} ${formatOutcome(record)}.`,
+    command: `crm resource cleanup ${resource} ${node.name}`,
+    since: formatIsoTime(getChangeTime(record)),
+  };
+}
+
+const formatIsoTime = (time: Instant | undefined): string | null =>
+  time === undefined ? null : formatDate(time).replace(' ', 'T');
+
+function findFencingSettings({ status }: ProblemInput): readonly Finding[] {
+  const { fencingEnabled, haveFencing } = status.options;
+  const details =
+    'A node that does not answer cannot be switched off, so its services are not recovered safely.';
+  if (!fencingEnabled)
+    return [{ kind: 'fencing-disabled', severity: 'attention', text: 'Fencing is disabled', details }];
+  if (!haveFencing)
+    return [{ kind: 'no-fence-device', severity: 'failed', text: 'No fence device is configured', details }];
+  return listUnfenceableNodes(status).map(({ node, reason }) => ({
+    kind: 'node-unfenceable',
+    severity: 'failed',
+    subject: node,
+    text: `Nothing can fence ${node}`,
+    details: `${reason} If the node fails, its services are not recovered.`,
+  }));
+}
+
+/** Settings for a limited time that are easily forgotten. */
+function findForgottenSettings({ status }: ProblemInput): readonly Finding[] {
+  const constraints = sectionOf(status.cib, 'constraints');
+  const locations = constraints === undefined ? [] : childrenNamed(constraints, 'rsc_location');
+  const moves = locations.flatMap((location): readonly Finding[] => {
+    const resource = attribute(location, 'rsc') ?? '';
+    const verb = /^cli-(ban|prefer)-/.exec(attribute(location, 'id') ?? '')?.[1];
+    if (verb === undefined) return [];
+    const node = attribute(location, 'node');
+    const place = node === undefined ? 'the node of an earlier move' : node;
+    return [
+      {
+        kind: 'move-constraint',
+        severity: 'note',
+        subject: resource,
+        text: verb === 'ban' ? `${resource} is banned from ${place}` : `${resource} is kept on ${place}`,
+        details: 'The constraint remains from a command that moved the resource.',
+        command: `crm resource clear ${resource}`,
+      },
+    ];
+  });
+  if (!status.options.maintenanceMode) return moves;
+  return [
+    {
+      kind: 'maintenance',
+      severity: 'attention',
+      text: 'The cluster is in maintenance mode',
+      details: 'Failed services are not recovered.',
+      command: 'crm configure property maintenance-mode=false',
+    },
+    ...moves,
+  ];
+}
