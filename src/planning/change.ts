@@ -1,17 +1,18 @@
 /** A change of the cluster, as the page, the HTTP API and the shell request it. */
+
 import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format-configuration.ts';
-import { hideValues } from '../core/crm-language/hidden-values.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { nodeName, resourceId } from '../core/model/names.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { applyStep } from './apply-step.ts';
+import { hideSecrets } from './secrets.ts';
 import { compareTexts } from './statements.ts';
 import type { Step } from './steps.ts';
 
@@ -44,18 +45,6 @@ export const withConfiguration = (cib: XmlElement, configuration: XmlElement): X
     cib,
     cib.children.map(part => (part.name === 'configuration' ? configuration : part)),
   );
-
-export const isSecret = (name: string): boolean =>
-  /passw|secret|token|community|(?:api|access|private)[_-]?key/i.test(name);
-
-const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
-  if (branch.name === 'lrm') return branch;
-  if (!['cib', 'status', 'node_state'].includes(branch.name)) return hideValues(branch, isSecret);
-  return withChildren(branch, branch.children.map(hideInBranch));
-});
-
-/** Replaces passwords by asterisks. A loaded text with asterisks keeps the present values. */
-export const hideSecrets = (cib: XmlElement): XmlElement => hideInBranch(cib);
 
 const formatSection = memoize((configuration: XmlElement) =>
   formatConfiguration(element('cib', {}, [configuration])),

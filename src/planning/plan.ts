@@ -1,4 +1,5 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
+
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
@@ -23,7 +24,8 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { isEqualTree } from '../core/xml/edit.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
-import { type ChangeProblem, getConfiguration, hideSecrets, withConfiguration } from './change.ts';
+import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
+import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, type Step } from './steps.ts';
 

@@ -147,7 +147,6 @@ export class Planner {
   /** The cluster after its recovery from assumed events. */
   forecast(assumptions: Assumptions) {
     const { status, effects } = simulateAssumptions(this.#input, assumptions);
-    // Hidden passwords can look like changed parameters.
     const dueAnyway = new Set(listEffects(this.#present.changes).map(({ text }) => text));
     return {
       overview: createOverview(status, [], { isSimulated: true }),

@@ -48,6 +48,11 @@ const definition = defineCommand({
       valueName: 'HOST',
       help: 'Name under which browsers reach this host (default: the address, or the host name)',
     },
+    proxy: {
+      takes: 'value',
+      valueName: 'URL',
+      help: 'Address of a proxy with TLS through which browsers reach this server, such as https://cluster.example.org',
+    },
     page: {
       takes: 'value',
       valueName: 'FOLDER',
@@ -86,6 +91,7 @@ export const tool: Tool<typeof definition.options> = {
       port: parsePort(values.port),
       plainPort: values['plain-port'] === undefined ? undefined : parsePort(values['plain-port']),
       name: values.name,
+      proxy: values.proxy === undefined ? undefined : parseProxy(values.proxy),
       pageFolder: values.page ?? join(findProjectFolder(), 'dist/page'),
       certificate: await openCertificate(values.certificate),
     }).catch(reportStartError);
@@ -102,6 +108,12 @@ export const tool: Tool<typeof definition.options> = {
     return 'ok' as const;
   },
 };
+
+function parseProxy(text: string): URL {
+  const url = URL.parse(text);
+  if (url?.protocol === 'https:' && url.href === `${url.origin}/`) return url;
+  throw new ToolError('usage', `--proxy ${text}: expected https://HOST or https://HOST:PORT, without a path`);
+}
 
 function createServices(environment: Environment): ServerOptions['services'] {
   const account = { user: 'hacluster', groups: [] };

@@ -1,4 +1,5 @@
 /** The application of `pacemaker-web` on a node of a simulated cluster: the real daemons answer its requests. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import type { SimNode } from '../sim/world/node.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { createApp, createMonitoringApp } from '../web/app.ts';
 import { Cluster } from '../web/cluster.ts';
+import { openEndedSessions } from '../web/ended-sessions.ts';
 import { History } from '../web/history.ts';
 import { Peers } from '../web/peers.ts';
 import type { Agents, Services } from '../web/services.ts';
@@ -107,7 +109,7 @@ async function runUntilReply(
 }
 
 function createServices(cluster: Cluster, folder: string): Services {
-  const sessions = new Sessions(SECRET);
+  const sessions = new Sessions(SECRET, openEndedSessions(join(folder, 'ended-sessions.json')));
   return {
     cluster,
     sessions,

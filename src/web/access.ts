@@ -4,12 +4,15 @@
  */
 
 import { hash, timingSafeEqual } from 'node:crypto';
+import { isIP } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
 import { readPermissions } from '../core/cib/access/permissions.ts';
 import { canWriteSection } from '../core/cib/access/write-access.ts';
 import type { User } from '../core/messages/client.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import { hideSecretsAndDigests } from '../planning/secrets.ts';
 import { type ClusterState, NO_CONNECTION } from './cluster.ts';
 import { ApiError } from './errors.ts';
 import type { Services } from './services.ts';
@@ -29,13 +32,13 @@ const COOKIE = 'pacemaker-web';
 /** Without a session, deletes the cookie. */
 export async function setSessionCookie(
   context: Context,
-  { sessions }: Services,
+  { sessions, proxy }: Services,
   session?: Session,
 ): Promise<void> {
   setCookie(context, COOKIE, session === undefined ? '' : await sessions.sign(session, 'cookie'), {
     httpOnly: true,
     sameSite: 'Strict',
-    secure: new URL(context.req.url).protocol === 'https:',
+    secure: new URL(context.req.url).protocol === 'https:' || isFromProxy(context, proxy),
     maxAge: session === undefined ? 0 : SESSION_SECONDS,
     path: '/',
   });
@@ -86,13 +89,37 @@ function refuseLogin(): never {
   );
 }
 
+/** A proxy passes on the browser's `Origin`, and its `Host` either unchanged or as `X-Forwarded-Host`. */
+const isFromProxy = ({ req: request }: Context, proxy: URL | undefined): boolean =>
+  proxy !== undefined &&
+  (request.header('Origin') === proxy.origin ||
+    [request.header('Host'), request.header('X-Forwarded-Host')].includes(proxy.host));
+
 /** A page of another site must not change anything with the cookie of this one. */
-export const refuseForeignPages: MiddlewareHandler = async ({ req: request }, next) => {
-  const origin = request.header('Origin');
-  if (request.method === 'GET' || origin === undefined || origin === new URL(request.url).origin)
-    return next();
-  throw new ApiError(403, 'foreign-origin', `Requests from pages of ${origin} are refused`);
-};
+export const refuseForeignPages =
+  ({ proxy }: Services): MiddlewareHandler =>
+  async ({ req: request }, next) => {
+    const origin = request.header('Origin');
+    if (request.method === 'GET' || [undefined, new URL(request.url).origin, proxy?.origin].includes(origin))
+      return next();
+    throw new ApiError(403, 'foreign-origin', `Requests from pages of ${origin} are refused`);
+  };
+
+/** Without TLS, a page of another site can reach this server by a name of that site that resolves to a loopback address. */
+export const refuseForeignHosts =
+  ({ plainHostName, proxy }: Services): MiddlewareHandler =>
+  async ({ req: request }, next) => {
+    const { hostname } = new URL(request.url);
+    const isAddress = isIP(hostname.replace(/^\[|\]$/g, '')) !== 0;
+    if (
+      plainHostName === undefined ||
+      isAddress ||
+      ['localhost', plainHostName.toLowerCase(), proxy?.hostname].includes(hostname)
+    )
+      return next();
+    const remedy = 'start pacemaker-web with --name or, behind a proxy, with --proxy';
+    throw new ApiError(403, 'foreign-host', `This server is not ${hostname}; if it should be, ${remedy}`);
+  };
 
 /** The whole CIB, regardless of any user. */
 export function requireCib({ cluster }: Services) {
@@ -109,6 +136,21 @@ export function readState(caller: Caller): ClusterState {
 export function readWholeState(caller: Caller): ClusterState {
   const state = readState(caller);
   return state.cib === caller.cluster.cib ? state : deny(caller, 'read the whole configuration');
+}
+
+/** A user who may configure resources can run programs as root, and so read their passwords. */
+export function mayUseSecrets(caller: Caller): boolean {
+  const { user: name, groups } = caller.user;
+  return canWriteSection(requireCib(caller), 'resources', { name, groups }, caller.cluster.clock().now);
+}
+
+export const hideFrom = ({ cluster }: Caller, cib: XmlElement): XmlElement =>
+  hideSecretsAndDigests({ cib, ...cluster.clock() });
+
+/** The CIB for the user's plans and questions. Their answers would show whether a text equals a password. */
+export function readPlanningCib(caller: Caller): XmlElement {
+  const { cib } = readState(caller);
+  return mayUseSecrets(caller) ? cib : hideFrom(caller, cib);
 }
 
 /** For programs that the server runs itself. */

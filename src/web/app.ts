@@ -1,10 +1,11 @@
 /** The HTTP interface: the page, the API, and the addresses for load balancers and monitoring. */
+
 import { serveStatic } from '@hono/node-server/serve-static';
 import { type Context, Hono, type MiddlewareHandler } from 'hono';
 import { bodyLimit } from 'hono/body-limit';
 import { compress } from 'hono/compress';
 import { secureHeaders } from 'hono/secure-headers';
-import { acceptKey, refuseForeignPages } from './access.ts';
+import { acceptKey, refuseForeignHosts, refuseForeignPages } from './access.ts';
 import { AGENT_ROUTES } from './api/agents.ts';
 import { CHANGE_ROUTES } from './api/changes.ts';
 import { FENCING_ROUTES } from './api/fencing.ts';
@@ -34,7 +35,12 @@ export function createApp(services: Services, monitoring: Hono, pageFolder: stri
   app.use(compress());
   // One file with its script and its own policy, which forbids all connections.
   app.get('/playground.html', secureHeaders(), serveStatic({ root: pageFolder }));
-  app.use(createPolicy(), refuseForeignPages, bodyLimit({ maxSize: MAX_BODY_BYTES, onError: refuseBody }));
+  app.use(
+    createPolicy(),
+    refuseForeignHosts(services),
+    refuseForeignPages(services),
+    bodyLimit({ maxSize: MAX_BODY_BYTES, onError: refuseBody }),
+  );
   app.get('/', acceptKey(services));
   const routes = [
     ...createStatusRoutes(),

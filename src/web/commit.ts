@@ -1,15 +1,25 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
+
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
+import { HIDDEN_VALUE } from '../core/crm-language/hidden-values.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { formatXml } from '../core/xml/format.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
-import { type Caller, findClientAddress, readState, requireAnyWriteAccess, requireCib } from './access.ts';
+import {
+  type Caller,
+  findClientAddress,
+  mayUseSecrets,
+  readPlanningCib,
+  requireAnyWriteAccess,
+  requireCib,
+} from './access.ts';
 import { ApiError, expectSuccess } from './errors.ts';
 
 export interface CommitOptions {
@@ -21,7 +31,7 @@ export interface CommitOptions {
 
 export async function prepareChange(caller: Caller, change: Change & PlanOptions) {
   const { durations } = caller.history.journal;
-  const prepared = await caller.queryPlanner(readState(caller).cib, 'prepare', { ...change, durations });
+  const prepared = await caller.queryPlanner(readPlanningCib(caller), 'prepare', { ...change, durations });
   if (prepared.plan.problems.length > 0)
     throw new ApiError(422, 'invalid', 'The change has errors', prepared.plan.problems);
   return prepared;
@@ -32,6 +42,7 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   // A user who can only read must not fill the history with refused requests.
   requireAnyWriteAccess(caller);
   const { plan, write } = await prepareChange(caller, change);
+  refuseHiddenValues(caller, write);
   if (options.plan !== undefined) {
     checkWrite(caller, write);
     return { isCommitted: false, plan };
@@ -58,6 +69,13 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
     throw error;
   }
   return { isCommitted: true, plan };
+}
+
+/** The write of a user who may not use secrets is computed without them. It must not replace them by asterisks. */
+function refuseHiddenValues(caller: Caller, write: ClientRequest | undefined): void {
+  if (write?.kind !== 'cib' || write.input === undefined || mayUseSecrets(caller)) return;
+  if (formatXml(write.input).includes(HIDDEN_VALUE))
+    throw new ApiError(403, 'denied', `${caller.user.user} has no permission to move or copy a password`);
 }
 
 /** Predicts a refusal for the schema or the ACLs. At the commit, `pacemakerd` decides. */

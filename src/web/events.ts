@@ -9,12 +9,22 @@ import { ApiError } from './errors.ts';
 /** Shows the page that the server and `pacemakerd` still answer. */
 const HEARTBEAT_MS = 5000;
 const MAX_STREAMS = 200;
+/** One user or token must not lock the others out. */
+const MAX_STREAMS_OF_USER = 50;
 
-export function sendEvents(caller: Caller): Response {
-  const { cluster, context } = caller;
-  if (cluster.listenerCount('update') >= MAX_STREAMS)
-    throw new ApiError(429, 'busy', `The server has ${MAX_STREAMS} open streams`);
-  return streamSSE(context, stream => new EventStream(caller, stream).run());
+export function createEventHandler(): (caller: Caller) => Response {
+  const openStreams = new Set<Caller>();
+  return caller => {
+    const { user } = caller.user;
+    if (openStreams.size >= MAX_STREAMS)
+      throw new ApiError(429, 'busy', `The server has ${MAX_STREAMS} open streams`);
+    if ([...openStreams].filter(other => other.user.user === user).length >= MAX_STREAMS_OF_USER)
+      throw new ApiError(429, 'busy', `${user} has ${MAX_STREAMS_OF_USER} open streams`);
+    openStreams.add(caller);
+    return streamSSE(caller.context, stream =>
+      new EventStream(caller, stream).run().finally(() => openStreams.delete(caller)),
+    );
+  };
 }
 
 /** Writes one event at a time: a slow reader gets fewer and larger changes, and nothing piles up. */

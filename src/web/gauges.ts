@@ -9,7 +9,7 @@ import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resour
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
 import { attribute } from '../core/xml/element.ts';
-import { isSecret } from '../planning/change.ts';
+import { isSecret } from '../planning/secrets.ts';
 import type { ClusterState } from './cluster.ts';
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | boolean];

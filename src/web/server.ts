@@ -1,12 +1,13 @@
 /** `pacemaker-web`: serves the page and the API. */
+
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import type { NodePaths } from '../core/model/node-paths.ts';
 import { createApp, createMonitoringApp } from './app.ts';
@@ -16,9 +17,11 @@ import {
   listHostNames,
   renewCertificate,
 } from './certificate-source.ts';
+import { openEndedSessions } from './ended-sessions.ts';
 import { History } from './history.ts';
 import { checkPasswordAt } from './login.ts';
 import { Peers } from './peers.ts';
+import { writePrivateFile } from './private-file.ts';
 import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
@@ -31,6 +34,7 @@ export interface ServerOptions {
   readonly plainPort?: number | undefined;
   /** The host in the address of the page. Default: the address, or the host name for a server on all addresses. */
   readonly name?: string | undefined;
+  readonly proxy?: URL | undefined;
   readonly pageFolder: string;
   /** Default: the authority of the cluster. */
   readonly certificate?: CertificateSource | undefined;
@@ -48,17 +52,22 @@ export async function startServer(options: ServerOptions): Promise<Services> {
     name = ['0.0.0.0', '::'].includes(address) ? hostname() : address,
   } = options;
   const secret = readSecret(paths);
-  const services = createServices(options, secret);
-  const monitoring = createMonitoringApp(services);
   // Passwords must not cross the network in plain text.
   const isPlain = options.certificate === undefined && LOOPBACK.test(address);
+  const services = {
+    ...createServices(options, secret),
+    proxy: options.proxy,
+    plainHostName: isPlain ? name : undefined,
+  };
+  const monitoring = createMonitoringApp(services);
   const server = isPlain ? createServer() : await createTlsServer(options, secret, name);
   server.on('request', getRequestListener(createApp(services, monitoring, options.pageFolder).fetch));
   const port = await listen(server, address, options.port);
   if (plainPort !== undefined)
     await listen(createServer(getRequestListener(monitoring.fetch)), address, plainPort);
   const { peers, key, cluster } = services;
-  peers.origin = `${isPlain ? 'http' : 'https'}://${isIPv6(name) ? `[${name}]` : name}:${port}`;
+  peers.origin =
+    options.proxy?.origin ?? `${isPlain ? 'http' : 'https'}://${isIPv6(name) ? `[${name}]` : name}:${port}`;
   writePrivateFile(paths.webAddressFile, `${peers.origin}/?key=${key}\n`);
   cluster.once('update', () => void peers.exchange());
   setInterval(() => void peers.exchange(), PEER_INTERVAL_MS).unref();
@@ -66,7 +75,7 @@ export async function startServer(options: ServerOptions): Promise<Services> {
 }
 
 function createServices({ services, paths }: ServerOptions, secret: Buffer): Services {
-  const sessions = new Sessions(secret);
+  const sessions = new Sessions(secret, openEndedSessions(join(paths.webFolder, 'ended-sessions.json')));
   // systemd deletes the file when the server stops. In the demo, the printed address stays valid.
   const oldKey =
     existsSync(paths.webAddressFile) && URL.parse(readAddress(paths.webAddressFile))?.searchParams.get('key');
@@ -106,12 +115,6 @@ async function createTlsServer(
 async function listen(server: Server, address: string, port: number): Promise<number> {
   await once(server.listen(port, address), 'listening');
   return (server.address() as AddressInfo).port;
-}
-
-function writePrivateFile(path: string, text: string): void {
-  mkdirSync(dirname(path), { recursive: true });
-  writeFileSync(`${path}.new`, text, { mode: 0o600, flush: true });
-  renameSync(`${path}.new`, path);
 }
 
 export const readAddress = (addressFile: string): string => readFileSync(addressFile, 'utf8').trim();

@@ -39,6 +39,10 @@ export interface Services {
   readonly validate: WriteContext['validate'];
   readonly checkPassword: CheckPassword;
   readonly key: string;
+  /** The address of a proxy with TLS, under which browsers reach this server. */
+  readonly proxy?: URL | undefined;
+  /** The name of a server without TLS. */
+  readonly plainHostName?: string | undefined;
   /** The account of the server. */
   readonly account: User;
 }

@@ -55,11 +55,19 @@ type Form = 'cookie' | 'ticket';
 
 export type EndedSession = Pick<Session, 'id' | 'endsAt'>;
 
+export interface EndedSessionStore {
+  readonly initial: readonly EndedSession[];
+  readonly save: (sessions: readonly EndedSession[]) => void;
+}
+
 export class Sessions {
   readonly #signers: Readonly<Record<Form, Signer<Session>>>;
-  readonly #ended = new Map<string, EndedSession>();
+  readonly #ended: Map<string, EndedSession>;
+  readonly #store: EndedSessionStore;
 
-  constructor(secret: Buffer) {
+  constructor(secret: Buffer, store: EndedSessionStore) {
+    this.#store = store;
+    this.#ended = new Map(store.initial.map(session => [session.id, session]));
     this.#signers = { cookie: new Signer(secret, 'cookie'), ticket: new Signer(secret, 'ticket') };
   }
 
@@ -80,6 +88,8 @@ export class Sessions {
   }
 
   end({ id, endsAt }: EndedSession): void {
+    if (this.#ended.has(id) || endsAt < getSeconds()) return;
     this.#ended.set(id, { id, endsAt });
+    this.#store.save(this.ended);
   }
 }

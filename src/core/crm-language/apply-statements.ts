@@ -105,10 +105,11 @@ class ConfigurationEditor {
     }
     const isContinued = this.#definedKeys.has(key);
     this.#definedKeys.add(key);
-    const missingNames: string[] = [];
-    const element = restoreHiddenValues(object.element, old?.element, missingNames);
-    for (const name of missingNames) {
-      this.#fail(line, name, `the value is hidden, and ${object.id} has no stored value`);
+    const { element, unrestored } = restoreHiddenValues(object.element, old?.element);
+    for (const { name, problem } of unrestored) {
+      const stored =
+        problem === 'missing' ? 'no stored value' : 'several stored values for it; enter the right one';
+      this.#fail(line, name, `the value is hidden, and ${object.id} has ${stored}`);
     }
     this.#table.put({ ...object, element: this.#createElement({ ...object, element }, old, isContinued) });
   }

@@ -9,6 +9,7 @@ export const FORMAT_VERSIONS = {
   'active resource': 1,
   'running agent': 2,
   journal: 1,
+  'ended sessions': 1,
   'node configuration': 1,
   'bus configuration': 1,
   'executor socket': 1,

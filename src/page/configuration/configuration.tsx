@@ -1,6 +1,7 @@
 /** The whole configuration. A change of it is a draft. */
 
 import type { DragEvent, ReactNode } from 'react';
+import { HIDDEN_VALUE } from '../../core/crm-language/hidden-values.ts';
 import { type Draft, draftStore, propose } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
 import { usePlanner, useSettled } from '../data/queries.ts';
@@ -42,11 +43,11 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
   const { answer: draft, error } = useDraft();
   const hasServer = useLive().login !== undefined;
   const format = view === 'xml' ? 'xml' : 'crm';
-  const save = async () =>
-    saveFile({
-      name: `${overview.cluster.name || 'cluster'}.${format}`,
-      text: await backend.query('text', format),
-    });
+  const save = async () => {
+    const text = await backend.query('text', format);
+    const suffix = text.includes(HIDDEN_VALUE) ? '-without-passwords' : '';
+    saveFile({ name: `${overview.cluster.name || 'cluster'}${suffix}.${format}`, text });
+  };
   return (
     <div
       className="page"

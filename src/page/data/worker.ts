@@ -36,9 +36,8 @@ const timeZone = (time: number): number => -new Date(time).getTimezoneOffset();
 
 async function handleRequest({ kind, argument, version, time }: WorkerRequest): Promise<WorkerReply> {
   if (version !== loaded.version) await update(version);
-  // Passwords are hidden, so digests of parameters with passwords differ.
   return {
-    result: answer(copy.getPlanner({ now: instant(time), timeZone, sanitized: true }), kind, argument),
+    result: answer(copy.getPlanner({ now: instant(time), timeZone }), kind, argument),
   };
 }
 

@@ -1,9 +1,8 @@
 import { z } from 'zod';
 import { instant } from '../../core/base/time.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { hideSecrets } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
-import { type Caller, readWholeState } from '../access.ts';
+import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readWholeState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';
 import { ENTRY, NAME, OVERVIEW, PLAN } from './schemas.ts';
@@ -46,7 +45,7 @@ export const HISTORY_ROUTES = [
     parameters: ID,
     reply: 'application/xml',
     handle: async (caller, { id }) => {
-      const text = formatXml(hideSecrets(readXml(await readInput(caller, id))));
+      const text = formatXml(hideFrom(caller, readXml(await readInput(caller, id))));
       return caller.context.body(text, 200, { 'Content-Type': 'application/xml' });
     },
   }),
@@ -57,11 +56,12 @@ export const HISTORY_ROUTES = [
     parameters: ID.extend({ configuration: z.enum(['saved', 'present']).default('saved') }),
     reply: z.strictObject({ plan: PLAN, overview: OVERVIEW }),
     handle: async (caller, { id, configuration }) => {
+      const xml = await readInput(caller, id);
       const saved = {
-        xml: await readInput(caller, id),
+        xml: mayUseSecrets(caller) ? xml : formatXml(hideFrom(caller, readXml(xml))),
         now: instant(Date.parse(findEntry(caller, id).time)),
       };
-      return caller.queryPlanner(readWholeState(caller).cib, 'replay', {
+      return caller.queryPlanner(readPlanningCib(caller), 'replay', {
         ...saved,
         usesPresent: configuration === 'present',
       });

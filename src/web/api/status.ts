@@ -1,4 +1,5 @@
 /** Status, configuration and reasons. */
+
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
@@ -6,10 +7,11 @@ import { formatConfigurationVersion } from '../../core/cib/version.ts';
 import type { Question } from '../../core/scheduler/explain/explain.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { formatText, getConfiguration, hideSecrets } from '../../planning/change.ts';
-import { type Caller, readState } from '../access.ts';
+import { formatText, getConfiguration } from '../../planning/change.ts';
+import { hideSecrets } from '../../planning/secrets.ts';
+import { type Caller, hideFrom, readPlanningCib, readState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
-import { sendEvents } from '../events.ts';
+import { createEventHandler } from '../events.ts';
 import { defineRoute, type Route } from './route.ts';
 import { ANSWERS, NAME, NAMES, OVERVIEW } from './schemas.ts';
 
@@ -26,20 +28,15 @@ const ROUTES = [
   }),
   defineRoute({
     method: 'get',
-    path: '/events',
-    summary:
-      'Server-sent events: "overview", then "change", "history", "heartbeat", "disconnected" and "denied"',
-    reply: 'text/event-stream',
-    handle: sendEvents,
-  }),
-  defineRoute({
-    method: 'get',
     path: '/configuration',
-    summary: 'The whole configuration, with asterisks for passwords; the ETag is its version',
+    summary:
+      'The whole configuration, with asterisks for passwords; with the header "Hidden-Values: true" it is no complete backup. The ETag is its version',
     parameters: z.strictObject({ as: z.enum(['crm', 'xml']).default('crm') }),
     reply: 'text/plain',
     handle: (caller, { as }) => {
-      const cib = hideSecrets(readState(caller).cib);
+      const whole = readState(caller).cib;
+      const cib = hideSecrets(whole);
+      caller.context.header('Hidden-Values', String(getConfiguration(cib) !== getConfiguration(whole)));
       const text = as === 'xml' ? formatXml(getConfiguration(cib), { pretty: true }) : formatText(cib);
       return checkVersion(caller, formatConfigurationVersion(cib)) ?? caller.context.text(text);
     },
@@ -67,7 +64,7 @@ const ROUTES = [
     parameters: z.strictObject({ failures: z.enum(['1', '2']).default('1') }),
     reply: z.array(z.strictObject({ nodes: NAMES, inactive: NAMES })),
     handle: (caller, { failures }) =>
-      caller.queryPlanner(readState(caller).cib, 'sweep', failures === '1' ? 'node' : 'pair'),
+      caller.queryPlanner(readPlanningCib(caller), 'sweep', failures === '1' ? 'node' : 'pair'),
   }),
 ];
 
@@ -81,7 +78,7 @@ function checkVersion({ context }: Caller, version: string): Response | undefine
 export const parseTag = (header: string | undefined): string | undefined => header?.replace(/^W\/|"/g, '');
 
 async function explain(caller: Caller, subject: Question) {
-  const answers = await caller.queryPlanner(readState(caller).cib, 'why', { subject });
+  const answers = await caller.queryPlanner(readPlanningCib(caller), 'why', { subject });
   return answers.length > 0 ? answers : reportMissing(`such ${subject.about} or node`);
 }
 
@@ -100,7 +97,11 @@ export function createStatusRoutes(): readonly Route[] {
     }),
     reply: 'application/xml',
     handle: (caller, { since = '' }) => {
-      const [id, cib, previous] = [randomUUID(), hideSecrets(readState(caller).cib), sentCibs.get(since)];
+      const [id, cib, previous] = [
+        randomUUID(),
+        hideFrom(caller, readState(caller).cib),
+        sentCibs.get(since),
+      ];
       sentCibs.set(id, cib).delete(since);
       for (const oldest of [...sentCibs.keys()].slice(0, -MAX_SENT_CIBS)) sentCibs.delete(oldest);
       const document = previous === undefined ? cib : (createPatchset(previous, cib) ?? element('diff'));
@@ -110,5 +111,13 @@ export function createStatusRoutes(): readonly Route[] {
       });
     },
   });
-  return [...ROUTES, cibRoute];
+  const eventRoute = defineRoute({
+    method: 'get',
+    path: '/events',
+    summary:
+      'Server-sent events: "overview", then "change", "history", "heartbeat", "disconnected" and "denied"',
+    reply: 'text/event-stream',
+    handle: createEventHandler(),
+  });
+  return [...ROUTES, eventRoute, cibRoute];
 }

@@ -145,7 +145,9 @@ export async function formatSelection(
     return undefined;
   }
   const hiddenParameters = [...selection.hiddenParameters, ...(hidesSecrets ? SECRET_PARAMETERS : [])];
-  const cib = hideValues(draft.cib, name => hiddenParameters.some(pattern => pattern.test(name)));
+  const cib = hideValues(draft.cib, {
+    isSecret: name => hiddenParameters.some(pattern => pattern.test(name)),
+  });
   // Hiding values creates new objects.
   const getKey = ({ kind, id }: CrmObject) => `${kind} ${id}`;
   const selectedKeys = new Set([...selection.objects].map(getKey));

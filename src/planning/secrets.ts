@@ -1,0 +1,93 @@
+/** The CIB as it leaves the server: nothing in it depends on the value of a password. */
+import { memoize } from '../core/base/memoize.ts';
+import { HIDDEN_VALUE, hideValues } from '../core/crm-language/hidden-values.ts';
+import { OperationRecord } from '../core/history/operation-record.ts';
+import { readParameters } from '../core/status/attribute-sets.ts';
+import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
+import { getOperationDefinition } from '../core/status/operation-definitions.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
+
+/** `hexadecimal_kg` is the key of IPMI. */
+export const isSecret = (name: string): boolean =>
+  /passw|passphrase|secret|token|community|(?:api|access|private|auth|shared)[_-]?key|(?:^|[_-])(?:pass|pwd|psk|kg)$/i.test(
+    name,
+  );
+
+/** Digests of the parameters of devices that have unfenced a node. */
+const isUnfencingDigest = (pair: XmlElement): boolean =>
+  attribute(pair, 'name')?.startsWith('#digests-') === true;
+
+const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
+  if (branch.name === 'lrm') return branch;
+  if (branch.name === 'transient_attributes') {
+    const sets = branch.children.map(set =>
+      withChildren(
+        set,
+        set.children.filter(pair => !isUnfencingDigest(pair)),
+      ),
+    );
+    return hideValues(withChildren(branch, sets), SECRECY);
+  }
+  if (!['cib', 'status', 'node_state'].includes(branch.name)) return hideValues(branch, SECRECY);
+  return withChildren(branch, branch.children.map(hideInBranch));
+});
+const SECRECY = { isSecret, hidesEmbedded: true };
+
+/** Replaces passwords by asterisks. A loaded text with asterisks keeps the present values. Histories stay as they are. */
+export const hideSecrets = (cib: XmlElement): XmlElement => hideInBranch(cib);
+
+const hiddenCibs = new WeakMap<XmlElement, XmlElement>();
+
+/**
+ * Also gives the histories the digests of the hidden parameters. With the true ones, a guess of a password could be tested,
+ * and the scheduler would plan a restart of each resource that has one.
+ */
+export function hideSecretsAndDigests(input: ClusterStatusInput): XmlElement {
+  const known = hiddenCibs.get(input.cib);
+  if (known !== undefined) return known;
+  let cib = hideSecrets(input.cib);
+  if (child(cib, 'configuration') !== child(input.cib, 'configuration'))
+    cib = replaceDigests(cib, readClusterStatus({ ...input, cib }), '');
+  hiddenCibs.set(input.cib, cib);
+  return cib;
+}
+
+const HISTORY_PATH = new Set(['cib', 'status', 'node_state', 'lrm', 'lrm_resources']);
+
+function replaceDigests(branch: XmlElement, status: ClusterStatus, parentNode: string): XmlElement {
+  if (branch.name === 'lrm_resource') return replaceResourceDigests(branch, status, parentNode);
+  if (!HISTORY_PATH.has(branch.name)) return branch;
+  const node = attribute(branch, 'uname') ?? parentNode;
+  const children = branch.children.map(part => replaceDigests(part, status, node));
+  return children.every((part, index) => part === branch.children[index])
+    ? branch
+    : withChildren(branch, children);
+}
+
+function replaceResourceDigests(history: XmlElement, status: ClusterStatus, nodeName: string): XmlElement {
+  const id = idOf(history) ?? '';
+  const resource =
+    status.resourceById.get(id) ?? status.resourceByHistoryId.get(id) ?? status.resourceById.get(`${id}:0`);
+  const node = status.nodeByName.get(nodeName);
+  if (resource === undefined || node === undefined) return history;
+  const parameters = readParameters(status, resource, node);
+  // The parameters of a deleted resource are unknown.
+  if (!resource.flags.removed && ![...parameters.values()].some(value => value.includes(HIDDEN_VALUE)))
+    return history;
+  const entries = history.children.map(entry => {
+    const { operation = '', interval, restartParameters, restartDigest } = new OperationRecord(entry);
+    const query = { name: operation, interval, restartParameters, nodeAttributes: node.attributes };
+    const definition = getOperationDefinition(status, resource, { ...query, parameters: () => parameters });
+    const digests = {
+      'op-digest': definition.digest,
+      'op-restart-digest': restartDigest && definition.restartDigest,
+      'op-secure-digest': undefined,
+    };
+    return Object.entries(digests).reduce(
+      (changed, [name, value]) => withAttribute(changed, name, value),
+      entry,
+    );
+  });
+  return withChildren(history, entries);
+}
