@@ -1,8 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Bench, createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import { emptyCib } from '../../../cib/empty.ts';
 import { attribute, walk, withAttribute } from '../../../xml/element.ts';
 import { select } from '../../../xml/select.ts';
+import { updateLocal, updateState } from '../turn.ts';
+import { handleHistoryWrite, writeResourceHistory } from './history-writes.ts';
+import { continueJoin } from './join.ts';
 
 const RESOURCE = "//node_state[@uname='b']//lrm_resource[@id='r']";
 
@@ -76,16 +81,23 @@ test('a running operation without a record gets one before the node has joined',
   assert.deepEqual(bench.history('b'), ['r_last_0 -1:193']);
 });
 
-test('a result is acknowledged to the executor only when another node has it', () => {
-  const { bench } = createRunningBench();
-  bench.startTransition(createAction(1, 'b', 'stop'));
-  const isKept = () =>
-    bench.node('b').executor.unacknowledged.some(({ action }) => action.operation === 'stop');
-  while (!isKept()) bench.run(1);
-  while (isKept()) bench.run(1);
-  const { pendingWrites } = bench.controller('b');
-  assert.deepEqual(
-    [bench.entries('b').map(entry => attribute(entry, 'operation')), pendingWrites.size],
-    [['stop'], 0],
-  );
+test('a result is acknowledged to the executor only when its write is confirmed', () => {
+  const turn = createDcTurn();
+  const listRequests = () => turn.effects.flatMap(effect => effect.request ?? []);
+  writeResourceHistory(turn, 'r', [4]);
+  assert.deepEqual(listRequests(), []);
+  handleHistoryWrite(turn, turn.state.pendingWrites.get(1), { ok: true });
+  assert.deepEqual(listRequests(), [{ kind: 'acknowledge', result: 4 }]);
+});
+
+test('a node confirms its join only when the write of its history is confirmed', () => {
+  const turn = createDcTurn();
+  const pendingWrites = new Map([[1, { kind: 'history', results: [] }]]);
+  updateState(turn, { cib: emptyCib(), cibAgreed: true, join: { id: 1, phase: 'accepted' }, pendingWrites });
+  updateLocal(turn, { executor: 'ready' });
+  continueJoin(turn);
+  assert.equal(turn.state.join.phase, 'accepted');
+  updateState(turn, { pendingWrites: new Map() });
+  continueJoin(turn);
+  assert.equal(turn.state.join.phase, 'joined');
 });
