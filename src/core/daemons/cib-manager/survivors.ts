@@ -7,14 +7,16 @@
  * 2. They start no term while an absent node is still to be fenced. So the loser of a fencing race has none.
  * 3. When all absent nodes are known to be off, they start the term at once, which also protects the status.
  */
+
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import { isTrue } from '../../model/boolean.ts';
-import { isSameNodeName, type NodeName } from '../../model/names.ts';
-import { attribute, childrenNamed, walk, type XmlElement } from '../../xml/element.ts';
+import type { NodeName } from '../../model/names.ts';
+import { attribute, walk, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
+import { findNodeState } from '../incarnations.ts';
 import { hasLeftInOrder, readOptions } from './maintenance.ts';
 import type { PendingWrite } from './state.ts';
 import type { Turn } from './turn.ts';
@@ -84,11 +86,6 @@ export function refuseOverdueChanges(turn: Turn): void {
     turn.set({ pending, fencingAwaitedUntil: undefined });
   }
 }
-
-const findNodeState = (cib: XmlElement, name: NodeName): XmlElement | undefined =>
-  childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state').find(state =>
-    isSameNodeName(attribute(state, 'uname') ?? '', name),
-  );
 
 /** The DC records a fenced node like one that has left in order. */
 const isOff = (state: XmlElement | undefined): boolean => state !== undefined && hasLeftInOrder(state);

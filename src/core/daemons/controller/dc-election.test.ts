@@ -2,8 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { a, b, createDcTurn, NOW } from '../../../testing/dc-turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
+import { EMPTY_VIEW } from '../../cluster/view.ts';
 import { FEATURE_SET } from '../../model/version.ts';
-import { handleJoinOffer, handleVote, startElection, startElectionIfDue } from './dc-election.ts';
+import {
+  announceNode,
+  handleJoinOffer,
+  handleVote,
+  startElection,
+  startElectionIfDue,
+} from './dc-election.ts';
 import { updateState } from './turn.ts';
 
 test('a candidate that receives the offer of a former DC stays a candidate, and votes again', () => {
@@ -42,4 +49,15 @@ test('a starting node votes after dc-deadtime, or when all configured nodes have
   assert.equal(votes({ announced: [a] }), false);
   assert.equal(votes({ configured: [a, b, 'c'] }), false);
   assert.equal(votes({ announced: [a], dcDeadline: NOW }), true);
+});
+
+test('dc-deadtime begins with the first membership', () => {
+  const turn = createDcTurn();
+  const { view } = turn.state;
+  updateState(turn, { cib: emptyCib(), dc: undefined, startedAt: NOW, view: EMPTY_VIEW });
+  announceNode(turn);
+  assert.equal(turn.state.dcDeadline, undefined);
+  updateState(turn, { view });
+  announceNode(turn);
+  assert.equal(turn.state.dcDeadline, NOW + 20_000);
 });

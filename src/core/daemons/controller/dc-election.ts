@@ -20,9 +20,11 @@ import { log, multicast, send, type Turn, updateState } from './turn.ts';
 
 /** Announces to all peers that this node has no DC. */
 export function announceNode(turn: Turn): void {
-  const { startedAt, options, dc, cib, dcDeadline } = turn.state;
+  const { startedAt, options, dc, cib, dcDeadline, view } = turn.state;
   if (dc !== undefined || cib === undefined || startedAt === undefined) return;
-  updateState(turn, { dcDeadline: dcDeadline ?? addDuration(turn.env.now, options.dcDeadtime) });
+  // The first membership can be late, for example while the node waits for `sbd`.
+  if (view.peers.size > 0)
+    updateState(turn, { dcDeadline: dcDeadline ?? addDuration(turn.env.now, options.dcDeadtime) });
   multicast(turn, { kind: 'join_announce' });
 }
 

@@ -66,7 +66,7 @@ interface LocalJoin {
   readonly phase: 'offered' | 'requested' | 'accepted' | 'joined';
 }
 
-export interface Fencing {
+interface Fencing {
   readonly incarnation: string;
   readonly isManual: boolean;
 }
