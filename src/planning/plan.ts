@@ -1,5 +1,5 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
-
+import { memoize } from '../core/base/memoize.ts';
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
@@ -8,7 +8,7 @@ import { formatConfiguration } from '../core/crm-language/format-configuration.t
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
-import { executeOnPaper } from '../core/rehearsal/settle.ts';
+import { executePossible } from '../core/rehearsal/settle.ts';
 import {
   type Durations,
   getEnd,
@@ -25,6 +25,7 @@ import { isEqualTree } from '../core/xml/edit.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
+import { listUncertainties, type Uncertainty } from './primaries.ts';
 import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, type Step } from './steps.ts';
@@ -39,7 +40,9 @@ export interface Plan {
   /** Including those that are due without the change. */
   readonly effects: readonly Effect[];
   readonly actions: readonly PlannedAction[];
+  /** Only those that the change causes or alters. */
   readonly interruptions: readonly Interruption[];
+  readonly uncertainties: readonly Uncertainty[];
   readonly token: string;
 }
 
@@ -50,6 +53,8 @@ export interface PlanOptions {
   readonly durations?: Durations | undefined;
   /** Leaves out the transitions that follow the first one. */
   readonly isQuick?: boolean;
+  /** The plan is that of the CIB itself, so no action counts as due anyway. */
+  readonly isReplay?: boolean;
 }
 
 export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProblem[]): Plan => ({
@@ -60,6 +65,7 @@ export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProbl
   effects: [],
   actions: [],
   interruptions: [],
+  uncertainties: [],
   token: '',
 });
 
@@ -72,20 +78,59 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
   const first = scheduleChange({ ...input, cib: changed }, options);
   const transitions = options.isQuick ? first : addFollowUps(input, first);
-  const actions = transitions
-    .map(transition => listPlannedActions(transition, options.durations))
-    .reduce(appendActions);
+  const actions = collectActions(transitions, options.durations);
+  const allEffects = collectEffects(transitions);
+  const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
+  const effects = allEffects.map(effect =>
+    due.effects.has(effect.text) ? { ...effect, isDueAnyway: true as const } : effect,
+  );
+  const changes = describeChanges(actions);
+  const differences = listDifferences(input.cib, changed);
   const plan = {
     version: formatConfigurationVersion(input.cib),
     problems,
     warnings,
-    differences: listDifferences(input.cib, changed),
-    effects: collectEffects(transitions),
+    differences,
+    effects,
     actions,
-    interruptions: listInterruptions(actions),
+    interruptions: listInterruptions(actions).filter(
+      ({ resource }) => changes.get(resource) !== due.changes.get(resource),
+    ),
+    uncertainties: listUncertainties(first[0], { effects, differences }),
   };
   return { ...plan, token: createToken(plan, options) };
 }
+
+/** What the cluster does without a change: the texts of the effects, and the actions of each resource. */
+interface Due {
+  readonly effects: ReadonlySet<string>;
+  readonly changes: ReadonlyMap<string, string>;
+}
+
+const NOTHING_DUE: Due = { effects: new Set(), changes: new Map() };
+
+const scheduleUnchanged = memoize((input: ScheduleInput) => addFollowUps(input, [schedule(input)]));
+
+function findDue(input: ScheduleInput, { isQuick }: PlanOptions): Due {
+  const transitions = scheduleUnchanged(input).slice(0, isQuick ? 1 : undefined);
+  return {
+    effects: new Set(collectEffects(transitions).map(({ text }) => text)),
+    changes: describeChanges(collectActions(transitions)),
+  };
+}
+
+function describeChanges(actions: readonly PlannedAction[]): ReadonlyMap<string, string> {
+  const byResource = Map.groupBy(actions.filter(isChanging), ({ resource }) => resource);
+  return new Map(
+    [...byResource].map(([resource, changes]) => [resource, changes.map(formatPlace).sort().join()]),
+  );
+}
+
+const formatPlace = ({ resource, operation, node }: PlannedAction): string =>
+  `${resource} ${operation} ${node}`;
+
+const collectActions = (transitions: readonly Schedule[], durations?: Durations): readonly PlannedAction[] =>
+  transitions.map(transition => listPlannedActions(transition, durations)).reduce(appendActions);
 
 function checkChange(
   cib: XmlElement,
@@ -117,14 +162,14 @@ export function scheduleChange(
   if (!steps.some(({ verb }) => verb === 'restart')) return [first];
   return [
     first,
-    schedule({ ...input, cib: withConfiguration(executeOnPaper(first), getConfiguration(input.cib)) }),
+    schedule({ ...input, cib: withConfiguration(executePossible(first), getConfiguration(input.cib)) }),
   ];
 }
 
 const MAX_TRANSITIONS = 5;
 
 function collectEffects(transitions: readonly Schedule[]): readonly Effect[] {
-  const effects = transitions.flatMap(({ changes }) => listEffects(changes));
+  const effects = transitions.flatMap(listEffects);
   return [...new Map(effects.map(effect => [effect.text, effect])).values()];
 }
 
@@ -133,7 +178,7 @@ function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): r
   const last = transitions.at(-1);
   if (last === undefined || last.graph.synapses.length === 0 || transitions.length === MAX_TRANSITIONS)
     return transitions;
-  const extended = [...transitions, schedule({ ...input, cib: executeOnPaper(last) })];
+  const extended = [...transitions, schedule({ ...input, cib: executePossible(last) })];
   return collectEffects(extended).length > collectEffects(transitions).length
     ? addFollowUps(input, extended)
     : transitions;
@@ -203,10 +248,7 @@ function createToken(
     id,
     id.startsWith('cli-') ? after.replace(/\d{4}-\d\d-\d\d[ T][\d:]+/, '') : after,
   ]);
-  const places = actions
-    .filter(isChanging)
-    .map(({ resource, operation, node }) => `${resource} ${operation} ${node}`)
-    .sort();
+  const places = actions.filter(isChanging).map(formatPlace).sort();
   return md5Of(JSON.stringify([version, texts, places, steps.filter(isRequest).map(formatStep)])).slice(
     0,
     TOKEN_LENGTH,

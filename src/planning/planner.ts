@@ -147,7 +147,7 @@ export class Planner {
   /** The cluster after its recovery from assumed events. */
   forecast(assumptions: Assumptions) {
     const { status, effects } = simulateAssumptions(this.#input, assumptions);
-    const dueAnyway = new Set(listEffects(this.#present.changes).map(({ text }) => text));
+    const dueAnyway = new Set(listEffects(this.#present).map(({ text }) => text));
     return {
       overview: createOverview(status, [], { isSimulated: true }),
       effects: effects.filter(({ text }) => !dueAnyway.has(text)),
@@ -176,7 +176,10 @@ export class Planner {
     const saved = readXml(xml);
     const cib = usesPresent ? withConfiguration(saved, getConfiguration(this.#input.cib)) : saved;
     const input = { ...this.#input, cib, now };
-    return { plan: createPlan(input, cib), overview: createOverview(readClusterStatus(input), []) };
+    return {
+      plan: createPlan(input, cib, { isReplay: true }),
+      overview: createOverview(readClusterStatus(input), []),
+    };
   }
 
   get #present(): Schedule {

@@ -11,6 +11,8 @@ import { explain, type Question } from '../core/scheduler/explain/explain.ts';
 import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
+import { formatXml } from '../core/xml/format.ts';
+import { parseXml } from '../core/xml/parse.ts';
 
 export interface Scenario {
   /** Statements, separated by `;`. */
@@ -20,6 +22,8 @@ export interface Scenario {
   /** Statements that are loaded when the cluster is idle. */
   readonly change?: string;
   readonly event?: Partial<Injections>;
+  /** Changes the text of the CIB after the event, for states that no injection creates. */
+  readonly edit?: (xml: string) => string;
 }
 
 const now = instant(Date.UTC(2026, 0, 1));
@@ -41,14 +45,18 @@ const inject = (cib: XmlElement, injections: Partial<Injections>): XmlElement =>
   }).cib;
 
 /** Returns the schedule after the change and the event. */
-export function runScenario({ running, tickets = [], change = '', event = {} }: Scenario): Schedule {
+export function runScenario({ running, tickets = [], change = '', event = {}, edit }: Scenario): Schedule {
   let cib = inject(load(load(emptyCib(), BASE), running), {
     nodesUp: ['n1', 'n2'],
     quorum: true,
     ticketsGranted: tickets,
   });
   for (let i = 0; i < TRANSITIONS; i += 1) cib = executeOnPaper(schedule({ cib, now }));
-  return schedule({ cib: inject(load(cib, change), event), now });
+  cib = inject(load(cib, change), event);
+  if (edit === undefined) return schedule({ cib, now });
+  const parsed = parseXml(edit(formatXml(cib)));
+  assert.ok(parsed.ok);
+  return schedule({ cib: parsed.root, now });
 }
 
 /** Such as `Move web n1 n2`, sorted and separated by `; `. */

@@ -105,7 +105,8 @@ function recordCommit(
   const ids = plan.differences.map(({ id }) => id);
   if (ids.length + steps.length === 0) return;
   const parts = steps.length > 0 ? steps.map(formatStep).join('; ') : `a change of ${formatNames(ids)}`;
-  const effects = formatNames(plan.effects.map(({ text }) => text)) || 'no actions';
+  const effects =
+    formatNames(plan.effects.flatMap(({ text, isDueAnyway }) => (isDueAnyway ? [] : text))) || 'no actions';
   history.journal.add(cluster.clock().now, {
     kind: 'request',
     text: `${user.user} requested ${parts}`,

@@ -1,5 +1,8 @@
 /** The changes of a transition, as sentences. */
+import { isChange, isStalled, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Change, ChangeKind } from '../scheduler/plan.ts';
+import type { Schedule } from '../scheduler/schedule.ts';
+import { findFencingObstacle, isImpossibleFencing } from './impossible-fencing.ts';
 
 /** An action of the cluster on a resource or a node. */
 export interface Effect {
@@ -12,6 +15,8 @@ export interface Effect {
   readonly reason: string;
   /** The service is not available for some time. */
   readonly isInterruption: boolean;
+  /** In the plan of a change: the cluster does this without the change, too. */
+  readonly isDueAnyway?: true;
 }
 
 type Describe = (change: { readonly from: string; readonly to: string }) => string;
@@ -33,7 +38,20 @@ const TEXTS: Readonly<Record<Exclude<ChangeKind, 'Leave'>, Describe>> = {
 
 const WITHOUT_INTERRUPTION: ReadonlySet<ChangeKind> = new Set(['Start', 'Migrate', 'Reload', 'Promote']);
 
-export const listEffects = (changes: readonly Change[]): readonly Effect[] => changes.flatMap(createEffect);
+export const listEffects = ({ changes, cluster }: Schedule): readonly Effect[] =>
+  changes.flatMap(change =>
+    createEffect(isPossible(cluster, change) ? change : { ...change, blocked: true }),
+  );
+
+/** The scheduler also plans actions that wait in a loop, and a fencing for which no device exists. */
+function isPossible(cluster: Schedule['cluster'], { kind, subject, resource, fencing }: Change): boolean {
+  const node = kind === 'Fence' && fencing !== 'on' ? cluster.nodeByName.get(subject) : undefined;
+  if (node !== undefined) return findFencingObstacle(node) === '';
+  const changed = resource && cluster.resourceByStatus.get(resource);
+  if (changed === undefined) return true;
+  const isStuck = changed.actions.some(action => isChange(action) && isStalled(action));
+  return !isStuck && !listAwaited(changed).some(isImpossibleFencing);
+}
 
 function createEffect(change: Change): readonly Effect[] {
   const { kind, subject, from = '', to = from, reason = '', blocked } = change;

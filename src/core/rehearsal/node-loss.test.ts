@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runScenario } from '../../testing/scheduler-scenario.ts';
 import { instant } from '../base/time.ts';
 import { UTC } from '../model/calendar.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -64,4 +65,59 @@ test('an assumed failure of a resource is followed by its recovery', () => {
       .map(({ text }) => text),
     ['fixed is recovered on n1'],
   );
+});
+
+const MAIL = 'primitive mail ocf:pacemaker:Dummy; location home mail 100: n2';
+const device = (id: string, hosts: string) =>
+  `primitive ${id} stonith:fence_x params pcmk_host_list="${hosts}"`;
+
+function getInput(running: string, edit?: (xml: string) => string) {
+  const { cib, now } = runScenario({ running: `${MAIL}; ${running}`, edit }).status;
+  return { cib, now };
+}
+
+for (const [name, running, obstacle] of [
+  ['a device', device('power', 'n1 n2'), undefined],
+  ['no device', device('power', 'n1'), /n2 cannot be fenced, because no fence device/],
+  [
+    'a device that only it may use',
+    `${device('power', 'n2')}; location l power -inf: n1`,
+    /no online node may use/,
+  ],
+  [
+    'a fencing level with a device for other nodes',
+    `${device('power', 'n1 n2')}; ${device('other', 'n1')}; fencing_topology n2: power,other`,
+    /n2 cannot be fenced.*levels.*other/,
+  ],
+] as const) {
+  test(`the services of a lost node return only after its fencing: the node has ${name}`, () => {
+    const { inactive, obstacles } = simulateNodeLosses(getInput(running))[1] ?? assert.fail();
+    assert.equal(inactive.includes('mail'), obstacle !== undefined);
+    assert.match(obstacles?.join() ?? '', obstacle ?? /^$/);
+  });
+}
+
+test('a forecast does not promise the fencing of a node without a device, nor the moves after it', () => {
+  const { effects } = simulateAssumptions(getInput(device('power', 'n1')), { lostNodes: ['n2'] });
+  assert.deepEqual(
+    effects.filter(({ subject }) => subject !== 'power').map(({ text }) => text),
+    ['n2 is fenced, but cannot now', 'mail moves from n2 to n1, but cannot now'],
+  );
+});
+
+test('of three nodes with one offline, the loss of another ends the quorum and the services', () => {
+  const input = getInput(device('power', 'n1 n2 n3'), xml =>
+    xml
+      .replace('</nodes>', '<node id="3" uname="n3"/></nodes>')
+      .replace(
+        '</status>',
+        '<node_state id="3" uname="n3" in_ccm="false" crmd="offline" join="down" expected="down"/></status>',
+      ),
+  );
+  const losses = simulateNodeLosses(input);
+  assert.equal(losses.length, 2);
+  for (const { inactive, obstacles } of losses) {
+    assert.ok(inactive.includes('mail'));
+    assert.deepEqual(obstacles, ['the other nodes have no quorum (no-quorum-policy=stop)']);
+  }
 });

@@ -6,10 +6,11 @@ import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
-import type { ScheduleInput } from '../scheduler/schedule.ts';
+import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { XmlElement } from '../xml/element.ts';
+import { findFencingObstacle } from './impossible-fencing.ts';
 import { groupNodes } from './node-groups.ts';
 import { type SettledCluster, settle } from './settle.ts';
 import { injectChanges } from './simulate.ts';
@@ -101,6 +102,8 @@ export interface NodeLoss {
   readonly nodes: readonly string[];
   /** Resources that should run and do not, after the cluster has recovered. */
   readonly inactive: readonly string[];
+  /** Sentences on missing quorum and impossible fencing; absent if there is neither. */
+  readonly obstacles?: readonly string[];
 }
 
 /** Simulates the failure of each online node, or of each pair of them at the same time. */
@@ -123,9 +126,18 @@ export function simulateNodeLoss(
 ): NodeLoss {
   const findInactive = memoize((status: ClusterStatus) => listInactive(listRows(status), nodes));
   const cib = applyAssumptions(present, { lostNodes: nodes });
-  const { status } = settle(
+  const { status, first } = settle(
     { ...input, cib, previousHistories: present.nodeHistories },
     status => findInactive(status).length === 0,
   );
-  return { nodes, inactive: findInactive(status) };
+  const obstacles = listObstacles(first);
+  return { nodes, inactive: findInactive(status), ...(obstacles.length > 0 && { obstacles }) };
+}
+
+function listObstacles({ status, cluster }: Schedule): readonly string[] {
+  if (!status.nodes.some(({ kind, online }) => kind === 'cluster' && online)) return [];
+  const { noQuorumPolicy } = status.options;
+  if (!status.quorate && noQuorumPolicy !== 'ignore')
+    return [`the other nodes have no quorum (no-quorum-policy=${noQuorumPolicy})`];
+  return cluster.nodes.filter(({ unclean }) => unclean).flatMap(node => findFencingObstacle(node) || []);
 }

@@ -10,11 +10,14 @@ import type { TransitionGraph } from '../transition/graph.ts';
 import { withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 import { type Effect, listEffects } from './effects.ts';
 import { getExecutedGraph } from './executed-graph.ts';
+import { isImpossibleFencing } from './impossible-fencing.ts';
 
 export interface SettledCluster {
   readonly status: ClusterStatus;
   /** Effects of all transitions. */
   readonly effects: readonly Effect[];
+  /** The schedule of the first transition. */
+  readonly first: Schedule;
 }
 
 /** A promotion, for example, needs a second transition after the start. */
@@ -22,29 +25,41 @@ const MAX_TRANSITIONS = 5;
 
 /** Executes transitions on paper until one changes no resource, or until the status after one is sufficient. */
 export function settle(
-  first: ScheduleInput,
+  start: ScheduleInput,
   isSufficient: (status: ClusterStatus) => boolean = () => false,
 ): SettledCluster {
   const effects = new Map<string, Effect>();
-  let input = first;
+  let input = start;
+  const first = schedule(start);
   for (let count = 1; ; count += 1) {
-    const scheduled = schedule(input);
+    const scheduled = count === 1 ? first : schedule(input);
     const previousCount = effects.size;
     // A blocked change is part of each transition.
-    for (const effect of listEffects(scheduled.changes)) effects.set(effect.text, effect);
-    input = { ...input, cib: executeOnPaper(scheduled), previousHistories: scheduled.status.nodeHistories };
+    for (const effect of listEffects(scheduled)) effects.set(effect.text, effect);
+    input = { ...input, cib: executePossible(scheduled), previousHistories: scheduled.status.nodeHistories };
     const status = readClusterStatus(input);
     if (count === MAX_TRANSITIONS || effects.size === previousCount || isSufficient(status))
-      return { status, effects: [...effects.values()] };
+      return { status, effects: [...effects.values()], first };
   }
 }
 
 /** The CIB after all actions have succeeded. */
-export function executeOnPaper({ graph, status }: Schedule): XmlElement {
+export const executeOnPaper = ({ graph, status }: Schedule): XmlElement =>
+  execute(status, getExecutedGraph(graph));
+
+/** The same, but a node that nothing can fence stays unclean, and the actions after its fencing do not begin. */
+export function executePossible({ graph, status, cluster }: Schedule): XmlElement {
+  const hopeless = new Set(cluster.actions.filter(isImpossibleFencing).map(({ id }) => id));
+  const executed = getExecutedGraph(graph);
+  const synapses = executed.synapses.filter(({ actions }) => !actions.some(({ id }) => hopeless.has(id)));
+  return execute(status, { ...executed, synapses });
+}
+
+function execute(status: ClusterStatus, graph: TransitionGraph): XmlElement {
   const ids = getAllIds(status.resources);
   const cib = dropRestartDigests(status.cib, graph);
   return executeGraph({
-    graph: getExecutedGraph(graph),
+    graph,
     cib,
     now: status.now,
     failures: [],

@@ -277,7 +277,7 @@ const REASONS = {
     a_monitor_10000: /operation a-monitor-10 requires.*start of a on n1/,
   },
   'a resource leaves its node at the migration threshold': { a: /fail count 1, migration-threshold 1/ },
-  'on-fail=block leaves a failed resource alone': { a: /unmanaged/ },
+  'on-fail=block leaves a failed resource alone': { a: /is blocked.*monitor of a on n1 returned/ },
   'on-fail=standby moves all resources away': { b: /n1 is in standby after a failure/ },
   'a failed stop fences the node': { a: /n1 is unclean.*stop of a on n1 returned.*n1 cannot be fenced/ },
   'without quorum, resources stop': { a: /no quorum/ },

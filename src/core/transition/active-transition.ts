@@ -45,7 +45,7 @@ const PHASE = { waiting: 0, running: 1, confirmed: 2, failed: 3 } as const;
 export const INFINITE_PRIORITY = 1_000_000;
 
 /** Operations that activate or monitor a resource, and the pseudo events that complete them. */
-const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
+export const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
   'start',
   'running',
   'promote',

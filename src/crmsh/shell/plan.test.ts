@@ -92,3 +92,15 @@ test('the loss of each node or pair of nodes is simulated', async context => {
   assert.ok(await printNodeLosses(createShell().session, 'pair'));
   assert.match(takeOutput(), /^without n1 and n2: .*web.* down\n$/);
 });
+
+test('a plan lists the effects that are due without its change separately', async context => {
+  const { crm, takeOutput, takeErrors } = await createCluster(context);
+  assert.ok(await crm('configure', 'location', 'away', 'web', '-inf:', 'n1'), takeErrors());
+  assert.ok(await crm('configure', 'property', '--plan', 'cluster-name=x'), takeErrors());
+  const output = takeOutput();
+  assert.match(
+    output,
+    /Due without this change, too:\s+\* web moves.*Nothing would be .* because of this change/s,
+  );
+  assert.doesNotMatch(output, /This would happen|Interrupted/);
+});

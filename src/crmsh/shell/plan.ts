@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { diffLines } from 'diff';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
+import type { Effect } from '../../core/rehearsal/effects.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
 import { formatSpan, isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -88,17 +89,21 @@ const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): P
       : session.error(`the command left an invalid CIB: ${changed.message}`);
   });
 
-function printPlan(session: Session, { differences, effects, actions, interruptions }: Plan): void {
+function printPlan(
+  session: Session,
+  { differences, effects, actions, interruptions, uncertainties }: Plan,
+): void {
   const printSection = (title: string, lines: readonly string[]): void => {
     if (lines.length > 0) session.writeLine([`${title}:`, ...lines].join('\n  '));
   };
   const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
   const estimate = changing.every(({ isMeasured }) => isMeasured) ? 'about' : 'at most';
   printSection('Difference', differences.flatMap(formatDifference));
-  printSection(
-    'This would happen',
-    effects.map(({ text, reason }) => `* ${text}${reason === '' ? '' : ` (${reason})`}`),
+  const { caused = [], due = [] } = Object.groupBy(effects, ({ isDueAnyway }) =>
+    isDueAnyway ? 'due' : 'caused',
   );
+  printSection('This would happen', caused.map(formatEffect));
+  printSection('Due without this change, too', due.map(formatEffect));
   printSection(
     'Actions',
     changing.map(({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`),
@@ -110,8 +115,17 @@ function printPlan(session: Session, { differences, effects, actions, interrupti
         `${resource}: ${durationMs === null ? 'does not return' : `${estimate} ${formatSpan(durationMs)}`}`,
     ),
   );
-  if (effects.length === 0) session.writeLine('Nothing would be started, stopped or moved.');
+  if (caused.length === 0)
+    session.writeLine(
+      `Nothing would be started, stopped or moved${due.length === 0 ? '' : ' because of this change'}.`,
+    );
+  printSection(
+    'Not certain',
+    uncertainties.map(({ text }) => `* ${text}`),
+  );
 }
+
+const formatEffect = ({ text, reason }: Effect): string => `* ${text}${reason === '' ? '' : ` (${reason})`}`;
 
 const formatDifference = ({ before, after }: Difference): readonly string[] =>
   diffLines(before, after).flatMap(({ value, added, removed }) =>
@@ -125,9 +139,11 @@ const formatDifference = ({ before, after }: Difference): readonly string[] =>
 export async function printNodeLosses(session: Session, lost: 'node' | 'pair'): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
-  for (const { nodes, inactive } of simulateNodeLosses({ cib, ...hostTime() }, lost))
+  for (const { nodes, inactive, obstacles = [] } of simulateNodeLosses({ cib, ...hostTime() }, lost)) {
     session.writeLine(
       `without ${nodes.join(' and ')}: ${inactive.length === 0 ? 'all run' : `${inactive.join(', ')} down`}`,
     );
+    for (const obstacle of obstacles) session.writeLine(`  * ${obstacle}`);
+  }
   return true;
 }

@@ -118,7 +118,11 @@ const DropButton = ({
 function Cost({ problems, interruptions, effects }: Plan): ReactNode {
   if (problems.length > 0) return <State name="unknown">not valid alone</State>;
   if (interruptions.length > 0) return <State name="attention">interrupts {interruptions.length}</State>;
-  return <State name="running">{effects.length === 0 ? 'touches nothing' : 'interrupts nothing'}</State>;
+  return (
+    <State name="running">
+      {effects.every(({ isDueAnyway }) => isDueAnyway) ? 'touches nothing' : 'interrupts nothing'}
+    </State>
+  );
 }
 
 function Postponed({ draft }: { readonly draft: Draft }): ReactNode {

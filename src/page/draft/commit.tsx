@@ -86,7 +86,11 @@ function describeCommit(plan: Plan | undefined): string {
   if (fenced.length > 0) return `Commit, fencing ${formatNames(fenced)}`;
   if (plan.interruptions.length === 0) return 'Commit, interrupting nothing';
   const kinds = [
-    ...new Set(plan.effects.filter(({ isInterruption }) => isInterruption).map(({ kind }) => kind)),
+    ...new Set(
+      plan.effects
+        .filter(({ isInterruption, isDueAnyway }) => isInterruption && !isDueAnyway)
+        .map(({ kind }) => kind),
+    ),
   ];
   const verb = { Restart: 'restarting', Move: 'moving', Stop: 'stopping' }[kinds.join()];
   const returns = plan.interruptions.every(({ durationMs }) => durationMs !== null);

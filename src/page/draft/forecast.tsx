@@ -20,8 +20,10 @@ import { count } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
 
-export function Figures({ interruptions, effects, actions }: Plan): ReactNode {
-  const starts = effects.filter(({ kind }) => kind === 'Start').map(({ subject }) => subject);
+export function Figures({ interruptions, effects, actions, uncertainties }: Plan): ReactNode {
+  const starts = effects
+    .filter(({ kind, isDueAnyway }) => kind === 'Start' && !isDueAnyway)
+    .map(({ subject }) => subject);
   const durations = interruptions.flatMap(({ durationMs }) => durationMs ?? []);
   const isMeasured = actions.filter(isChanging).every(action => action.isMeasured);
   const basis = isMeasured
@@ -34,7 +36,8 @@ export function Figures({ interruptions, effects, actions }: Plan): ReactNode {
           <StateSymbol name={interruptions.length === 0 ? 'running' : 'attention'} />
           {interruptions.length} interrupted
         </strong>
-        {formatNames(interruptions.map(({ resource }) => resource)) || 'all services continue'}
+        {formatNames(interruptions.map(({ resource }) => resource)) ||
+          (uncertainties.length === 0 ? 'all services continue' : 'unless a primary moves')}
       </p>
       <p>
         <strong>
@@ -150,6 +153,10 @@ export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode
   const hasAgents =
     useLive().login !== undefined && plan?.differences.some(({ after }) => after.startsWith('primitive'));
   const errors = [...(plan?.problems.map(formatProblem) ?? []), ...(error === undefined ? [] : [error])];
+  const warnings = [
+    ...(plan?.warnings.map(formatProblem) ?? []),
+    ...(plan?.uncertainties.map(({ text }) => text) ?? []),
+  ];
   return (
     <section className="sheet" aria-label="Checks">
       <ul className="lines">
@@ -164,7 +171,7 @@ export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode
             {isChecked ? 'The cluster would accept this configuration' : 'Checking …'}
           </li>
         )}
-        {plan?.warnings.map(formatProblem).map(text => (
+        {warnings.map(text => (
           <li key={text}>
             <StateSymbol name="attention" />
             {text}

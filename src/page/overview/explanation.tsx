@@ -9,6 +9,7 @@ import { showFailure } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { Button, Pending } from '../parts/controls.tsx';
 import { Reasons } from '../parts/effects.tsx';
+import { StateSymbol } from '../parts/symbols.tsx';
 import { Time, toPercent } from '../parts/text.tsx';
 
 const MAX_ANSWERS = 3;
@@ -50,17 +51,27 @@ function describeStep({ verb, subject, node }: Step): string {
 }
 
 function Remedy(place: Place): ReactNode {
-  const { answer: steps, error } = usePlanner('remedy', place);
-  if (steps === undefined) return <Pending error={error} />;
+  const { answer, error } = usePlanner('remedy', place);
+  if (answer === undefined) return <Pending error={error} />;
+  const steps = answer.map(({ warning: _, ...step }) => step);
+  const warnings = answer.flatMap(({ warning }) => warning ?? []);
   if (steps.length === 0) return <p className="remedy">No move or cleanup changes this: see the reasons.</p>;
   return (
     <div className="remedy">
       <p>
         <strong>To run it there:</strong> {steps.map(describeStep).join(', then ')}.
       </p>
+      {warnings.map(warning => (
+        <p key={warning} role="alert">
+          <StateSymbol name="attention" /> <strong>Warning:</strong> {warning}.
+        </p>
+      ))}
       <code>{steps.map(formatStep).join('\n')}</code>
       <div className="actions">
-        <Button kind="main" onClick={() => showFailure(editDraft({ steps }))}>
+        <Button
+          {...(warnings.length === 0 && { kind: 'main' })}
+          onClick={() => showFailure(editDraft({ steps }))}
+        >
           Add to draft
         </Button>
         <Button onClick={() => propose({ steps })}>Show the plan</Button>

@@ -15,12 +15,13 @@ export const Effects = ({ effects }: { readonly effects: readonly Effect[] }): R
         Nothing is started, stopped or moved.
       </li>
     )}
-    {effects.map(({ text, reason, isInterruption }) => (
+    {effects.map(({ text, reason, isInterruption, isDueAnyway }) => (
       <li key={text}>
         <StateSymbol name={isInterruption ? 'attention' : 'running'} />
         <span>
           {text}
           {reason !== '' && <small> – {reason}</small>}
+          {isDueAnyway && <small> – due without this change, too</small>}
         </span>
       </li>
     ))}
@@ -34,7 +35,7 @@ export const listLosableNodes = ({ nodes }: Overview): readonly string[] =>
 
 export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): ReactNode {
   if (loss === undefined) return <td aria-busy="true">…</td>;
-  const { inactive } = loss;
+  const { inactive, obstacles = [] } = loss;
   return (
     <td title={inactive.join(', ')}>
       {inactive.length === 0 ? (
@@ -42,6 +43,11 @@ export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): Rea
       ) : (
         <State name="failed">{formatNames(inactive)} down</State>
       )}
+      {obstacles.map(text => (
+        <div key={text} className="hint">
+          {text}
+        </div>
+      ))}
     </td>
   );
 }

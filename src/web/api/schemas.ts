@@ -112,8 +112,12 @@ export const PLAN = z.strictObject({
       text: z.string(),
       reason: z.string(),
       isInterruption: z.boolean(),
+      isDueAnyway: z.literal(true).optional().describe('The cluster does this without the change, too'),
     }),
   ),
+  uncertainties: z
+    .array(z.strictObject({ resource: z.string(), followers: NAMES, text: z.string() }))
+    .describe('Promotable clones whose agents can choose another primary, and the services that follow it'),
   actions: z.array(
     ACTION.extend({ after: z.array(z.int()).describe('Positions of the actions that must end first') }),
   ),

@@ -62,7 +62,13 @@ const ROUTES = [
     path: '/sweep',
     summary: 'The resources that stay down after the loss of each node, or of each pair of nodes',
     parameters: z.strictObject({ failures: z.enum(['1', '2']).default('1') }),
-    reply: z.array(z.strictObject({ nodes: NAMES, inactive: NAMES })),
+    reply: z.array(
+      z.strictObject({
+        nodes: NAMES,
+        inactive: NAMES,
+        obstacles: NAMES.optional().describe('Missing quorum and impossible fencing'),
+      }),
+    ),
     handle: (caller, { failures }) =>
       caller.queryPlanner(readPlanningCib(caller), 'sweep', failures === '1' ? 'node' : 'pair'),
   }),

@@ -1,6 +1,6 @@
 /** An answer to "why" in words: as data for JSON and the web page, as lines, and as XML. */
 import type { Edit } from '../../scheduler/explain/edit.ts';
-import type { Decision, Explanation } from '../../scheduler/explain/explain.ts';
+import type { Explanation } from '../../scheduler/explain/explain.ts';
 import type { Placement } from '../../scheduler/explain/plan-queries.ts';
 import type { CommonFields, Reason } from '../../scheduler/explain/reason.ts';
 import type { Outcome, Remedy } from '../../scheduler/explain/remedy.ts';
@@ -8,7 +8,8 @@ import type { ScoreTablePart } from '../../scheduler/explain/score-reasons.ts';
 import type { ScoreRule } from '../../scheduler/model/origins.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { formatAction, formatOrder } from './action-text.ts';
-import { formatEdit } from './edit-text.ts';
+import { formatDecision } from './decision-text.ts';
+import { formatDataRisk, formatEdit } from './edit-text.ts';
 import { formatReason, formatScoreValue } from './reason-text.ts';
 
 export interface Answer {
@@ -27,6 +28,8 @@ export interface Answer {
   readonly remedy?: {
     readonly changes: readonly (Edit & { readonly text: string })[];
     readonly outcome: string;
+    /** Only if a change removes a protection of data. */
+    readonly warnings?: readonly string[];
   };
 }
 
@@ -42,7 +45,7 @@ export function describeAnswer(explanation: Explanation, remedy?: Remedy): Answe
   return {
     subject,
     ...(node === undefined ? {} : { node }),
-    statement: decisionText(decision),
+    statement: formatDecision(decision),
     ...(running === undefined ? {} : { running }),
     reasons: describeReasons(reasons),
     ...(waitsFor && {
@@ -62,16 +65,22 @@ export function describeAnswer(explanation: Explanation, remedy?: Remedy): Answe
       remedy: {
         changes: remedy.changes.map(change => ({ ...change, text: formatEdit(change) })),
         outcome: outcomeText(remedy.outcome),
+        ...(remedy.risks.length > 0 && { warnings: remedy.risks.map(formatDataRisk) }),
       },
     }),
   };
 }
 
-/** A fact that holds on several nodes can give the same sentence for each: it appears once in a list. */
+/** A fact that holds on several nodes can give the same sentence for each: it appears once, with the reasons of all. */
 export function describeReasons(reasons: readonly Reason[]): readonly AnswerReason[] {
   const byText = new Map<string, AnswerReason>();
   for (const reason of reasons.map(describeReason)) {
-    if (!byText.has(reason.text)) byText.set(reason.text, reason);
+    const first = byText.get(reason.text);
+    const known = new Set(first?.because?.map(({ text }) => text));
+    const further = reason.because?.filter(({ text }) => !known.has(text)) ?? [];
+    if (first === undefined) byText.set(reason.text, reason);
+    else if (further.length > 0)
+      byText.set(reason.text, { ...first, because: [...(first.because ?? []), ...further] });
   }
   return [...byText.values()];
 }
@@ -90,30 +99,6 @@ function describeReason(reason: Reason): AnswerReason {
     ...(undo && { undo }),
     ...(because && { because: describeReasons(because) }),
   };
-}
-
-function decisionText(decision: Decision): string {
-  if (decision.kind === 'action') return `${formatAction(decision.action)} is planned`;
-  const { resource, activeNodes, plannedNode, requestedNode = plannedNode, uncleanNode } = decision;
-  if (requestedNode !== plannedNode) {
-    return plannedNode === undefined
-      ? `${resource} will not run on ${requestedNode} or any other node`
-      : `${resource} will run on ${plannedNode}, not on ${requestedNode}`;
-  }
-  if (activeNodes.length === 0) {
-    return plannedNode === undefined
-      ? `${resource} is not running and will not be started`
-      : `${resource} is not running yet and will be started on ${plannedNode}`;
-  }
-  if (uncleanNode !== undefined && activeNodes.length === 1) {
-    const next =
-      plannedNode === undefined ? '' : `, and will start on ${plannedNode} after ${uncleanNode} was fenced`;
-    return `${resource} may still be running on ${uncleanNode}${next}`;
-  }
-  const now = `${resource} is running on ${activeNodes.join(', ')}`;
-  if (plannedNode === undefined) return `${now} and will be stopped`;
-  if (!activeNodes.includes(plannedNode)) return `${now} and will move to ${plannedNode}`;
-  return activeNodes.length === 1 ? now : `${now} and will run only on ${plannedNode}`;
 }
 
 function outcomeText(outcome: Outcome): string {
@@ -155,6 +140,7 @@ export function answerLines(answer: Answer, { scores }: { readonly scores: boole
   if (remedy !== undefined) {
     const changes = remedy.changes.map(({ text }) => text).join(', and ');
     lines.push(`  To change this: ${changes}`, `    Result: ${remedy.outcome}`);
+    for (const warning of remedy.warnings ?? []) lines.push(`    Warning: ${warning}`);
   }
   return lines;
 }
@@ -184,7 +170,7 @@ export function answerElement(answer: Answer): XmlElement {
       : [
           element(
             'remedy',
-            { outcome: remedy.outcome },
+            { outcome: remedy.outcome, warning: remedy.warnings?.join('; ') },
             remedy.changes.map(({ kind, text }) => element('change', { kind, text })),
           ),
         ]),

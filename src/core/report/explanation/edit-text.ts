@@ -1,3 +1,4 @@
+import type { DataRisk } from '../../scheduler/explain/data-risks.ts';
 import type { Edit } from '../../scheduler/explain/edit.ts';
 
 /** A change of the CIB as an instruction to the administrator. */
@@ -33,5 +34,25 @@ export function formatEdit(edit: Edit): string {
       return 'configure a fence device ("crm ra list stonith" lists the agents)';
     case 'gain-quorum':
       return 'regain quorum';
+  }
+}
+
+/** Why a change endangers data, as a sentence without its full stop. */
+export function formatDataRisk(risk: DataRisk): string {
+  switch (risk.kind) {
+    case 'storage':
+      return `constraint ${risk.constraint} ties a service to the storage ${risk.resource}; without it, the service can run without its data, or damage it`;
+    case 'primary':
+      return `constraint ${risk.constraint} ties a service to ${risk.resource}; without it, the service can use a replica instead of the primary`;
+    case 'connectivity':
+      return `constraint ${risk.constraint} tests the connectivity (${risk.attribute}); without it, a service can run on a node that is cut off`;
+    case 'outdated-replica':
+      return `constraint ${risk.constraint} prevents the promotion of an outdated DRBD replica; without it, the newest data can be lost`;
+    case 'ticket-constraint':
+      return `constraint ${risk.constraint} limits a service to the site with the ticket; without it, the service can run at two sites`;
+    case 'ticket':
+      return `if another site holds ticket ${risk.ticket}, its services will run at two sites`;
+    case 'fencing':
+      return 'without fencing, a service can run on two nodes and destroy its data';
   }
 }

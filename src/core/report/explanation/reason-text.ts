@@ -1,6 +1,13 @@
 import { lookUp } from '../../base/table.ts';
 import { formatScore, INFINITY, MINUS_INFINITY, score as toScore } from '../../model/score.ts';
-import type { ColocationFact, Fact, Facts, Reason, ReasonKind } from '../../scheduler/explain/reason.ts';
+import type {
+  AttributeValue,
+  ColocationFact,
+  Fact,
+  Facts,
+  Reason,
+  ReasonKind,
+} from '../../scheduler/explain/reason.ts';
 import { formatOutcome } from '../operation-text.ts';
 import { formatAction, formatOrder, formatSeconds } from './action-text.ts';
 
@@ -15,6 +22,12 @@ const uncleanText = (node: string, fencingReason = 'node is unclean'): string =>
   `${node} is unclean${fencingReason === 'node is unclean' ? '' : ` (${fencingReason})`}`;
 
 const onNode = (node: string | undefined): string => (node === undefined ? '' : ` on ${node}`);
+
+/** `, where pingd is 0` */
+const whereText = (values: readonly AttributeValue[]): string =>
+  values.length === 0
+    ? ''
+    : `, where ${values.map(({ name, value = 'not set' }) => `${name} is ${value || 'empty'}`).join(' and ')}`;
 
 type Sentences<Kind extends ReasonKind = ReasonKind> = {
   readonly [K in Kind]: (fact: Facts[K]) => string;
@@ -37,12 +50,15 @@ const NODE_STATES = {
 } satisfies Partial<Sentences>;
 
 const SCORE_PARTS = {
-  location: ({ constraint, rule, resource, node, score }) => {
+  location: ({ constraint, rule, resource, node, score, values, isForPromoted }) => {
     const name = `location constraint ${constraint}${rule === undefined ? '' : ` (rule ${rule})`}`;
+    const subject = `${resource}${isForPromoted ? ' in role Promoted' : ''}`;
     return score === MINUS_INFINITY
-      ? `${name} bans ${resource} from ${node}`
-      : `${name} gives ${node} a score of ${formatScoreValue(score)} for ${resource}`;
+      ? `${name} bans ${subject} from ${node}${whereText(values)}`
+      : `${name} gives ${node} a score of ${formatScoreValue(score)} for ${subject}${whereText(values)}`;
   },
+  'unsatisfied-rule': ({ constraint, rule, node, values }) =>
+    `rule ${rule} of location constraint ${constraint} is not satisfied on ${node}${whereText(values)}`,
   health: ({ node, score, strategy, attributes }) =>
     `${node} has a health score of ${formatScoreValue(score)} (${attributes.join(', ')}, node-health-strategy=${strategy})`,
   colocation: fact => colocationText(fact),
@@ -64,7 +80,7 @@ const SCORE_PARTS = {
     `location constraint ${constraint} limits ${resource} to certain nodes (resource-discovery=exclusive)`,
   'shutdown-lock': ({ resource, lockedTo = 'its node' }) =>
     `${resource} is locked to ${lockedTo}, which was shut down (shutdown-lock=true)`,
-  'no-capacity': ({ resource, node }) => `${node} has too little free capacity for ${resource} (utilization)`,
+  'no-capacity': fact => capacityText(fact),
   'promotion-score': ({ resource, node, score }) =>
     `${resource} has a promotion score of ${formatScoreValue(score)} on ${node}`,
   'node-full': ({ node, clone }) => `${node} already has its maximum number of instances of ${clone}`,
@@ -94,7 +110,10 @@ const NODE_COMPARISONS = {
 } satisfies Partial<Sentences>;
 
 const RESOURCE_STATES = {
-  'target-role': ({ owner }) => `target-role of ${owner} is Stopped`,
+  'target-role': ({ owner, role = 'Stopped' }) => `target-role of ${owner} is ${role}`,
+  'pending-operation': ({ operation, resource, node, seconds }) =>
+    `${formatAction({ key: '', task: operation, resource, node, interval: 0 })} has not finished${seconds === undefined ? '' : ` after ${seconds} s`}`,
+  'not-promoted': fact => notPromotedText(fact),
   'failure-policy': ({ resource }) =>
     `${resource} stays stopped after a failure (on-fail=stop, or reconnect_interval of a remote connection)`,
   unmanaged: ({ resource }) => `${resource} is unmanaged (is-managed=false)`,
@@ -106,7 +125,7 @@ const RESOURCE_STATES = {
     cause === undefined
       ? `${resource} is blocked`
       : cause === 'failed-operation'
-        ? `${resource} is blocked after a failed operation (on-fail=block)`
+        ? `${resource} is blocked after a failed operation`
         : `${resource} is blocked, because it is active on ${nodes.join(', ')}`,
   removed: ({ resource, effect }) =>
     effect === 'stopped'
@@ -147,6 +166,9 @@ const ACTION_CAUSES = {
   },
   ordering: ({ action, order, effect }) =>
     `${formatAction(action)} ${effect === 'blocks' ? 'is not possible' : 'requires it'} (${formatOrder(order)})`,
+  waiting: ({ action }) => `the cluster waits for the ${formatAction(action)}`,
+  'order-loop': ({ actions, order }) =>
+    `${actions.map(formatAction).join(' and ') || 'actions'} ${actions.length === 1 ? 'waits for itself' : 'wait for each other'} in a loop (${formatOrder(order)})`,
   'member-action': ({ action }) => `${formatAction(action)} is part of it`,
   notification: ({ clone }) => `instances of ${clone} receive notifications (notify=true)`,
   fencing: ({ node, fencingReason, guestOf }) =>
@@ -154,6 +176,8 @@ const ACTION_CAUSES = {
       ? uncleanText(node, fencingReason)
       : `${node} runs in ${guestOf}, which must be recovered`,
   'fencing-impossible': fact => impossibleFencingText(fact),
+  'fencing-pending': ({ node }) =>
+    `the fencing of ${node} has not succeeded yet; "stonith_admin --history ${node}" shows the attempts`,
   unfencing: ({ node, fencingReason = 'its fence devices changed' }) =>
     `${node} must be unfenced: ${fencingReason}`,
   shutdown: ({ node }) => `a shutdown of ${node} was requested`,
@@ -172,6 +196,31 @@ const SENTENCES: Sentences = {
   ...RESOURCE_STATES,
   ...ACTION_CAUSES,
 };
+
+function capacityText({ resource, node, amounts }: Facts['no-capacity']): string {
+  const figures = amounts.map(
+    ({ name, needed, free, total }) =>
+      `${name}: ${needed === undefined ? '' : `${needed} needed, `}${free} of ${total} free`,
+  );
+  const others = amounts.some(({ needed }) => needed !== undefined)
+    ? ''
+    : ' and the resources that must run with it';
+  return `${node} has too little free capacity for ${resource}${others} (${['utilization', ...figures].join('; ')})`;
+}
+
+function notPromotedText({ resource, node, clone, obstacle }: Facts['not-promoted']): string {
+  const subject = `${resource} is not promoted on ${node}`;
+  switch (obstacle.kind) {
+    case 'no-score':
+      return `${subject}: its agent has set no promotion score there`;
+    case 'negative-score':
+      return `${subject}: its agent has set the promotion score ${formatScoreValue(obstacle.score)} there`;
+    case 'limit':
+      return `${subject}: ${clone} has promoted-max=${obstacle.limit}${obstacle.limit === 0 ? '' : `, and ranks ${obstacle.nodes.join(', ')} higher`}`;
+    case 'other':
+      return subject;
+  }
+}
 
 /** If no device helps, the administrator can still switch the node off by hand. */
 function impossibleFencingText({ node, obstacle, devices }: Facts['fencing-impossible']): string {
@@ -204,10 +253,16 @@ function colocationText(fact: ColocationFact): string {
   return `${dependent} ${preferenceText(colocationScore)} ${primary}${role} (${cause}), ${link} ${partnerText(fact)}`;
 }
 
-function partnerText({ partner, partnerNodes, isOtherInstance, node }: ColocationFact): string {
-  if (partnerNodes.length === 0) return `${partner} will not run`;
+function partnerText({
+  partner,
+  partnerNodes,
+  isOtherInstance,
+  needsPromotion,
+  node,
+}: ColocationFact): string {
+  if (partnerNodes.length === 0) return `${partner} will not ${needsPromotion ? 'be promoted' : 'run'}`;
   if (isOtherInstance) return `the matching instance of ${partner} will not run on ${node}`;
-  return `${partner} will run on ${partnerNodes.includes(node) ? node : partnerNodes.join(', ')}`;
+  return `${partner} will ${needsPromotion ? 'be promoted' : 'run'} on ${partnerNodes.includes(node) ? node : partnerNodes.join(', ')}`;
 }
 
 const IMPLICIT: Readonly<Record<string, string>> = {

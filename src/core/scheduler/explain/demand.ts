@@ -11,10 +11,11 @@ import { actionReasons } from './action-reasons.ts';
 import { setOption } from './edit.ts';
 import { explainFencing } from './fencing.ts';
 import { followOnce, type Inquiry } from './inquiry.ts';
-import { explainStopped } from './obstacles.ts';
+import { explainImpossible, explainStopped } from './obstacles.ts';
 import { describeOrder, getActionRef } from './orders.ts';
 import { explainAbsence } from './placement.ts';
 import { setMeta } from './policy-reasons.ts';
+import { notPromotedReasons } from './promotion-reasons.ts';
 import type { Reason } from './reason.ts';
 
 export function explainDemand(inquiry: Inquiry, action: Action): readonly Reason[] {
@@ -28,6 +29,12 @@ function explainFirstDemand(inquiry: Inquiry, action: Action): readonly Reason[]
   const { demand, resource } = action;
   if (demand === undefined) return explainNeighbours(inquiry, action);
   if (typeof demand !== 'string') {
+    // A resource that may not start must stop.
+    const isOwnStart = demand.action.task === 'start' && demand.action.resource === resource;
+    const obstacles =
+      isOwnStart && !is(demand.action, ACTION.runnable) ? explainImpossible(inquiry, demand.action) : [];
+    if (obstacles.length > 0) return obstacles;
+    if (inquiry.path.includes(demand.action)) return [];
     return resource !== undefined && isForMembers(action, resource, demand)
       ? explainMembers(inquiry, action, resource)
       : [requiredBy(inquiry, demand)];
@@ -123,6 +130,8 @@ function explainRoleChange(inquiry: Inquiry, action: Action, resource: Resource)
 function explainDemotion(inquiry: Inquiry, resource: Resource): readonly Reason[] {
   if (resource.nextRole === 'Stopped') return explainStopped(inquiry, resource);
   const node = findCurrentNode(resource);
+  const reasons = node === resource.assignedNode ? notPromotedReasons(resource) : [];
+  if (reasons.length > 0) return reasons;
   return node === undefined ? [] : explainAbsence(inquiry, getTopResource(resource), node);
 }
 

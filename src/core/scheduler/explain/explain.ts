@@ -8,10 +8,11 @@ import { explainDemand } from './demand.ts';
 import type { Edit } from './edit.ts';
 import { startInquiry } from './inquiry.ts';
 import { nodeStateReasons } from './node-reasons.ts';
-import { explainObstacles, explainStopped } from './obstacles.ts';
+import { explainImpossible, explainObstacles, explainStopped } from './obstacles.ts';
 import { getActionRef, getOrderCauses } from './orders.ts';
 import { explainAbsence, explainPlacement } from './placement.ts';
 import { findResource, getNames, getPlannedActions, getPlannedNode, getPrimitives } from './plan-queries.ts';
+import { explainProgress, getProgress, type Progress } from './progress.ts';
 import {
   type ActionRef,
   type CommonFields,
@@ -21,6 +22,7 @@ import {
   type Reason,
 } from './reason.ts';
 import { getScoreTable, type NodeScore } from './score-reasons.ts';
+import { isStalled } from './waits.ts';
 
 /** A question about a plan. */
 export type Question =
@@ -31,8 +33,8 @@ export type Question =
 
 /** The part of the plan that an explanation is about. */
 export type Decision =
-  | { readonly kind: 'action'; readonly action: ActionRef }
-  | {
+  | { readonly kind: 'action'; readonly action: ActionRef; readonly isStalled?: true }
+  | (Progress & {
       readonly kind: 'resource';
       readonly resource: string;
       readonly activeNodes: readonly string[];
@@ -41,7 +43,7 @@ export type Decision =
       readonly requestedNode?: string;
       /** The resource may be active on this node, and starts elsewhere only after its fencing. */
       readonly uncleanNode?: string;
-    };
+    });
 
 /** The answer for one primitive, or for one action. */
 export interface Explanation {
@@ -54,8 +56,8 @@ export interface Explanation {
   /** Actions that come before the action, each with the reason for the order. */
   readonly waitsFor?: readonly { readonly action: ActionRef; readonly order: readonly OrderCause[] }[];
   readonly scores?: readonly NodeScore[];
-  /** Goal of a remedy: the resource runs, it runs on the node of the question, or the plan is different. */
-  readonly goal: 'runs' | 'runs-on-node' | 'different-plan';
+  /** Goal of a remedy: the resource runs, it runs on the node of the question, it is not blocked, or the plan is different. */
+  readonly goal: 'runs' | 'runs-on-node' | 'unblocked' | 'different-plan';
 }
 
 export type Unknown = { readonly unknown: 'resource' | 'node' | 'action'; readonly name: string };
@@ -85,8 +87,11 @@ function explainAction(cluster: Cluster, action: Action): Explanation {
   return {
     subject: action.key,
     ...(action.node === undefined ? {} : { node: action.node.name }),
-    decision: { kind: 'action', action: getActionRef(action) },
-    reasons: explainDemand(startInquiry(cluster), action),
+    decision: { kind: 'action', action: getActionRef(action), ...(isStalled(action) && { isStalled: true }) },
+    reasons: [
+      ...(isStalled(action) ? explainImpossible(startInquiry(cluster), action) : []),
+      ...explainDemand(startInquiry(cluster), action),
+    ],
     waitsFor: action.inputs
       .filter(({ inGraph }) => inGraph)
       .map(({ first, origin }) => ({ action: getActionRef(first), order: getOrderCauses(origin) })),
@@ -97,16 +102,10 @@ function explainAction(cluster: Cluster, action: Action): Explanation {
 function explainResource(cluster: Cluster, resource: Resource): Explanation {
   const { id, activeOn } = resource;
   const current = activeOn.length > 0 ? findCurrentNode(resource) : undefined;
-  const uncleanNode = activeOn.find(node => node.unclean);
-  const plannedNode = getPlannedNode(resource);
-  // An unmanaged resource stays where it is, but nothing runs on an unclean node for certain.
-  const planned = plannedNode === uncleanNode ? undefined : plannedNode;
+  const { decision, planned, addReasons } = describeResource(resource);
   const reasons = [];
-  if (planned === undefined) {
-    const stopped = explainStopped(startInquiry(cluster), resource);
-    const unclean = uncleanNode === undefined ? [] : nodeStateReasons(uncleanNode);
-    reasons.push(...distinctReasons([...unclean, ...stopped]));
-  } else {
+  if (planned === undefined) reasons.push(...explainStopped(startInquiry(cluster), resource));
+  else {
     if (current !== undefined && current !== planned)
       reasons.push(...explainAbsence(startInquiry(cluster), resource, current));
     reasons.push(...explainPlacement(startInquiry(cluster), resource, planned));
@@ -114,43 +113,59 @@ function explainResource(cluster: Cluster, resource: Resource): Explanation {
   return {
     subject: id,
     ...(planned === undefined ? {} : { node: planned.name }),
-    decision: {
-      kind: 'resource',
-      resource: id,
-      activeNodes: getNames(activeOn),
-      plannedNode: planned?.name,
-      ...(uncleanNode === undefined ? {} : { uncleanNode: uncleanNode.name }),
-    },
+    decision,
     running: activeOn.length > 0,
-    reasons,
+    reasons: addReasons(reasons),
     scores: getScoreTable(resource),
-    goal: planned === undefined ? 'runs' : 'different-plan',
+    goal: decision.isBlocked ? 'unblocked' : planned === undefined ? 'runs' : 'different-plan',
   };
 }
 
 function explainOnNode(cluster: Cluster, resource: Resource, node: Node): Explanation {
-  const { id, activeOn } = resource;
-  const planned = getPlannedNode(resource);
+  const { decision, planned, addReasons } = describeResource(resource);
+  const reasons =
+    planned === undefined
+      ? explainStoppedOn(cluster, resource, node)
+      : planned === node
+        ? explainPlacement(startInquiry(cluster), resource, node)
+        : explainAbsence(startInquiry(cluster), resource, node);
+  const isElsewhere =
+    planned !== undefined && planned !== node && !decision.isBlocked && !decision.cannotStop;
   return {
-    subject: id,
+    subject: resource.id,
     node: node.name,
-    decision: {
-      kind: 'resource',
-      resource: id,
-      activeNodes: getNames(activeOn),
-      plannedNode: planned?.name,
-      requestedNode: node.name,
-    },
-    running: activeOn.includes(node),
-    reasons:
-      planned === undefined
-        ? explainStoppedOn(cluster, resource, node)
-        : planned === node
-          ? explainPlacement(startInquiry(cluster), resource, node)
-          : explainAbsence(startInquiry(cluster), resource, node),
+    decision: { ...decision, requestedNode: node.name },
+    running: resource.activeOn.includes(node),
+    reasons: isElsewhere ? reasons : addReasons(reasons),
     scores: getScoreTable(resource).filter(score => score.node === node.name || score.node === planned?.name),
-    goal: planned === node ? 'different-plan' : 'runs-on-node',
+    goal: planned !== node ? 'runs-on-node' : decision.isBlocked ? 'unblocked' : 'different-plan',
   };
+}
+
+/** `addReasons` puts the reasons of the present state before those of the placement. */
+function describeResource(resource: Resource) {
+  const { id, activeOn } = resource;
+  const uncleanNode = activeOn.find(node => node.unclean);
+  const plannedNode = getPlannedNode(resource);
+  // An unmanaged resource stays where it is, but nothing runs on an unclean node for certain.
+  const planned = plannedNode === uncleanNode ? undefined : plannedNode;
+  const progress = getProgress(resource);
+  const decision = {
+    kind: 'resource',
+    resource: id,
+    activeNodes: getNames(activeOn),
+    plannedNode: planned?.name,
+    ...(uncleanNode === undefined ? {} : { uncleanNode: uncleanNode.name }),
+    ...progress,
+  } as const;
+  const addReasons = (placement: readonly Reason[]): readonly Reason[] =>
+    distinctReasons([
+      ...(uncleanNode === undefined ? [] : nodeStateReasons(uncleanNode)),
+      ...explainProgress(resource, progress),
+      // No score decides on the node of a blocked resource.
+      ...(progress.isBlocked ? [] : placement),
+    ]);
+  return { decision, planned, addReasons };
 }
 
 /** Why a stopped resource does not run on a node: reasons that hold on all nodes, and the obstacles on this one. */

@@ -1,4 +1,5 @@
 /** Explains why the cluster cannot fence a node, although its resources start elsewhere only after that. */
+import { memoize } from '../../base/memoize.ts';
 import { isConfiguredTarget, readHostCheck } from '../../model/fence-parameters.ts';
 import { parseDuration } from '../../model/interval.ts';
 import { type PlacedDevice, placeDevicesByNode } from '../device-placement.ts';
@@ -39,14 +40,15 @@ function isFencedByWatchdog({ status: { options } }: Cluster): boolean {
   return options.haveWatchdog && (parseDuration(timeout ?? '') ?? 0) !== 0;
 }
 
+const getDevicePlacement = memoize(({ status: { cib, now, timeZone } }: Cluster) =>
+  placeDevicesByNode({ cib, now, timeZone }),
+);
+
 /** The devices that may be able to fence the target, each with the nodes that can use it. */
-function findUsers(
-  { status: { cib, now, timeZone }, nodes }: Cluster,
-  target: string,
-): ReadonlyMap<string, readonly Node[]> {
-  const getDevices = placeDevicesByNode({ cib, now, timeZone });
+function findUsers(cluster: Cluster, target: string): ReadonlyMap<string, readonly Node[]> {
+  const getDevices = getDevicePlacement(cluster);
   const users = new Map<string, Node[]>();
-  for (const node of nodes.filter(({ status }) => status.kind === 'cluster')) {
+  for (const node of cluster.nodes.filter(({ status }) => status.kind === 'cluster')) {
     for (const { id } of getDevices(node.name).filter(device => mayFence(device, target)))
       users.set(id, [...(users.get(id) ?? []), node]);
   }

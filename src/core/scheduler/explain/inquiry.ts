@@ -16,7 +16,7 @@ export interface Inquiry {
 
 export const startInquiry = (cluster: Cluster): Inquiry => ({ cluster, path: [], explained: new Set() });
 
-const MAX_DEPTH = 8;
+const MAX_DEPTH = 100;
 
 /** The inquiry one level deeper; `undefined` if that is a circle or too deep. */
 export const follow = (inquiry: Inquiry, subject: Subject): Inquiry | undefined =>

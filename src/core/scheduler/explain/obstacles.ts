@@ -10,24 +10,26 @@ import { is } from '../model/action-state.ts';
 import type { Colocation } from '../model/constraints.ts';
 import { ACTION } from '../model/flags.ts';
 import { isAvailable, type Node } from '../model/node.ts';
-import type { ActionCause, ObstacleRule } from '../model/origins.ts';
+import { type ActionCause, mergeOrigins, type ObstacleRule } from '../model/origins.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
 import { removedReason } from './failure-reasons.ts';
-import { follow, followOnce, type Inquiry, markExplained } from './inquiry.ts';
+import { followOnce, type Inquiry, markExplained } from './inquiry.ts';
 import { maintenanceReasons, nodeStateReasons, standbyReasons } from './node-reasons.ts';
 import { describeOrder, getActionRef } from './orders.ts';
-import { findStart, getMetaOwnerId, getPossibleNodes, getStoppedPrimitives } from './plan-queries.ts';
-import { NO_QUORUM, policyReasons, unmanagedReason } from './policy-reasons.ts';
-import { distinctReasons, type Reason } from './reason.ts';
 import {
-  findPartner,
-  getAddends,
+  findStart,
   getAssignedNodes,
-  type Place,
-  type ScoreAddend,
-  scoreReasons,
-} from './score-reasons.ts';
+  getMetaOwnerId,
+  getPossibleNodes,
+  getStoppedPrimitives,
+} from './plan-queries.ts';
+import { NO_QUORUM, policyReasons, unmanagedReason } from './policy-reasons.ts';
+import { notPromotedOnReasons } from './promotion-reasons.ts';
+import { distinctReasons, type Reason } from './reason.ts';
+import { getRuleValues } from './rule-values.ts';
+import { findPartner, getAddends, type Place, type ScoreAddend, scoreReasons } from './score-reasons.ts';
+import { isChange, isStalled, traceStall } from './waits.ts';
 
 /** Why the plan leaves a resource, or some of the primitives in it, stopped. */
 export function explainStopped(inquiry: Inquiry, resource: Resource): readonly Reason[] {
@@ -41,7 +43,7 @@ function explainStoppedPrimitive(inquiry: Inquiry, resource: Resource): readonly
   if (flags.removed && flags.managed) return [removedReason(resource)];
   const general = policyReasons(resource);
   const start = assignedNode === undefined ? undefined : findStart(resource, assignedNode);
-  if (start !== undefined && !is(start, ACTION.runnable)) {
+  if (start !== undefined && (!is(start, ACTION.runnable) || isStalled(start))) {
     return [...general, ...explainImpossible(inquiry, start)];
   }
   if (assignedNode !== undefined && compareRoles(resource.nextRole, 'Stopped') > 0) return general;
@@ -59,10 +61,7 @@ function explainStoppedPrimitive(inquiry: Inquiry, resource: Resource): readonly
       },
     ];
   }
-  const obstacles = getPossibleNodes(resource).flatMap(node => {
-    const deeper = follow(inquiry, node);
-    return deeper === undefined ? [] : explainObstacles(deeper, { resource, node });
-  });
+  const obstacles = getPossibleNodes(resource).flatMap(node => explainObstacles(inquiry, { resource, node }));
   return [...general, ...obstacles];
 }
 
@@ -122,7 +121,13 @@ function notAllowedReason({ resource, node }: Place): Reason {
     resource: getMetaOwnerId(getTopResource(resource)),
     node: node.name,
   } as const;
-  return { kind: 'not-opted-in', ...place, undo: [undo] };
+  const because = [...new Set([resource, getTopResource(resource)].flatMap(({ locations }) => locations))]
+    .filter(({ id, constraint, nodes }) => id !== constraint && !nodes.some(entry => entry.node === node))
+    .map((location): Reason => {
+      const { constraint, id: rule } = location;
+      return { kind: 'unsatisfied-rule', ...place, constraint, rule, values: getRuleValues(location, node) };
+    });
+  return { kind: 'not-opted-in', ...place, undo: [undo], ...(because.length > 0 && { because }) };
 }
 
 /** The parts of -INFINITY; if there are none, all negative parts. A full node needs no other reason. */
@@ -139,7 +144,8 @@ export function explainAddend(inquiry: Inquiry, place: Place, addend: ScoreAdden
   const reasons = scoreReasons(place, addend);
   if (typeof origin === 'string' || origin.kind !== 'colocation') return reasons;
   // The partner's obstacles lead back to the same colocation.
-  if (!markExplained(inquiry, `${origin.id} ${place.node.id}`)) return [];
+  if (!markExplained(inquiry, `${origin.id} ${origin.constraint ?? origin.dependent.id} ${place.node.id}`))
+    return [];
   const because = value < 0 ? explainPartner(inquiry, place, origin) : [];
   return reasons.map(reason => ({ ...reason, because }));
 }
@@ -153,20 +159,45 @@ function explainPartner(
   const { partner, isDependent } = findPartner(colocation, resource);
   const nodes = getAssignedNodes(partner);
   if (isDependent && nodes.length === 0) return explainOnce(inquiry, partner);
+  if (isDependent && colocation.primaryRole === 'Promoted' && nodes.includes(node))
+    return notPromotedOnReasons(partner, node);
   const deeper = followOnce(inquiry, partner, node);
   if (deeper === undefined || (isDependent && nodes.includes(node))) return [];
   return explainObstacles(deeper, { resource: partner, node });
 }
 
 /** Why an action cannot be carried out. */
-function explainImpossible(inquiry: Inquiry, action: Action): readonly Reason[] {
+export function explainImpossible(inquiry: Inquiry, action: Action): readonly Reason[] {
   const deeper = followOnce(inquiry, action);
   const { obstacle } = action;
+  if (deeper !== undefined && isStalled(action)) return explainStall(deeper, action);
   if (deeper === undefined || obstacle === undefined) return [];
   return typeof obstacle === 'string'
     ? explainObstacleRule(deeper, action, obstacle)
     : [blockedByAction(deeper, obstacle)];
 }
+
+/** Names the loop or the missing action, below the changes of other resources that wait for it, too. */
+function explainStall(inquiry: Inquiry, action: Action): readonly Reason[] {
+  const { chain, loop } = traceStall(action);
+  const last = chain.at(-1);
+  let because: readonly Reason[] = [];
+  if (loop.length > 0) {
+    const actions = loop.map(({ second }) => second).filter(isChange);
+    const order = describeOrder(loop.map(({ origin }) => origin).reduce(mergeOrigins));
+    because = [{ kind: 'order-loop', actions: actions.map(getActionRef), ...order }];
+  } else if (last !== undefined) {
+    because = [blockedByAction(inquiry, { action: last.first, origin: last.origin })];
+  }
+  for (const { first, origin } of chain.slice(0, MAX_CHAIN).toReversed()) {
+    const order = describeOrder(origin);
+    if (isStalled(first) && order.undo.length > 0)
+      because = [{ kind: 'ordering', action: getActionRef(first), ...order, effect: 'blocks', because }];
+  }
+  return because;
+}
+
+const MAX_CHAIN = 20;
 
 function explainObstacleRule(inquiry: Inquiry, action: Action, rule: ObstacleRule): readonly Reason[] {
   const { resource, node } = action;
@@ -216,6 +247,7 @@ const ACTIVATING: ReadonlySet<string> = new Set(['start', 'running', 'promote'])
 function explainNotDone(inquiry: Inquiry, action: Action): readonly Reason[] {
   const reasons = is(action, ACTION.runnable) ? [] : explainImpossible(inquiry, action);
   const { resource, task } = action;
-  if (reasons.length > 0 || resource === undefined || !ACTIVATING.has(task)) return reasons;
+  if (reasons.length > 0 || resource === undefined) return reasons;
+  if (!ACTIVATING.has(task)) return resource.flags.managed ? [] : [unmanagedReason(resource)];
   return explainOnce(inquiry, resource);
 }

@@ -6,6 +6,7 @@ import { ACTION } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { findCurrentNode, getRootResource, getTopResource, getXmlId } from '../model/tree.ts';
+import { isStalled } from './waits.ts';
 
 /** The node where a primitive will run once the plan is carried out; `undefined` if it will be stopped. */
 export function getPlannedNode(resource: Resource): Node | undefined {
@@ -14,7 +15,7 @@ export function getPlannedNode(resource: Resource): Node | undefined {
   if (assignedNode === undefined || compareRoles(resource.nextRole, 'Stopped') <= 0) return undefined;
   const start = findStart(resource, assignedNode);
   if (start === undefined) return resource.activeOn.includes(assignedNode) ? assignedNode : undefined;
-  if (is(start, ACTION.runnable)) return assignedNode;
+  if (is(start, ACTION.runnable) && !isStalled(start)) return assignedNode;
   return is(start, ACTION.optional) && resource.activeOn.includes(assignedNode) ? assignedNode : undefined;
 }
 
@@ -30,6 +31,21 @@ export function getPrimitives(resource: Resource): readonly Resource[] {
   return resource.bundle.replicas.flatMap(({ ip, container, remote, child }) =>
     [ip, container, remote, child].filter(part => part !== undefined),
   );
+}
+
+/** Nodes that a resource, or anything in it, is assigned to. */
+export function getAssignedNodes(resource: Resource): readonly Node[] {
+  if (resource.children.length > 0) return [...new Set(resource.children.flatMap(getAssignedNodes))];
+  return resource.assignedNode === undefined ? [] : [resource.assignedNode];
+}
+
+/** Nodes where the next role of an instance is Promoted; for a bundle, the hosts of these instances. */
+export function getPromotedNodes(resource: Resource): readonly Node[] {
+  const nodes = getPrimitives(resource).flatMap(({ nextRole, assignedNode: node }) => {
+    if (nextRole !== 'Promoted' || node === undefined) return [];
+    return resource.kind === 'bundle' ? (node.connection?.launcher?.assignedNode ?? []) : node;
+  });
+  return [...new Set(nodes)];
 }
 
 /** Primitives of a resource that the plan leaves stopped. */

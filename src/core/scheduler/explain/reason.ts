@@ -44,6 +44,12 @@ export type OrderCause =
   | { readonly kind: 'colocation'; readonly constraint: string }
   | { readonly kind: 'implicit-colocation'; readonly dependent: string; readonly primary: string };
 
+/** A node attribute that a rule reads. */
+export interface AttributeValue {
+  readonly name: string;
+  readonly value: string | undefined;
+}
+
 export interface ColocationFact extends ScorePart {
   readonly constraint?: string | undefined;
   /** Id of a colocation without a constraint, such as `#group-members`. */
@@ -53,11 +59,13 @@ export interface ColocationFact extends ScorePart {
   readonly primaryRole?: Role | undefined;
   /** Score of the colocation itself. */
   readonly colocationScore: number;
-  /** The other resource of the colocation, and the nodes that it is planned on. */
+  /** The other resource of the colocation, and the nodes that it is planned on in the required role. */
   readonly partner: string;
   readonly partnerNodes: readonly string[];
   /** The partner is planned on the node, but not the instance of it that this instance is paired with. */
   readonly isOtherInstance: boolean;
+  /** The partner must be promoted on the node. */
+  readonly needsPromotion: boolean;
 }
 
 /**
@@ -74,7 +82,18 @@ export interface Facts {
   'node-shutdown': OnNode;
   'remote-connection': OnNode & { readonly resource?: string | undefined };
   // Parts of a score
-  location: ScorePart & { readonly constraint: string; readonly rule?: string | undefined };
+  location: ScorePart & {
+    readonly constraint: string;
+    readonly rule?: string | undefined;
+    readonly values: readonly AttributeValue[];
+    /** The constraint holds only for the Promoted role. */
+    readonly isForPromoted: boolean;
+  };
+  'unsatisfied-rule': OfResourceOnNode & {
+    readonly constraint: string;
+    readonly rule: string;
+    readonly values: readonly AttributeValue[];
+  };
   health: ScorePart & { readonly strategy: string; readonly attributes: readonly string[] };
   colocation: ColocationFact;
   ticket: OfResource &
@@ -98,7 +117,15 @@ export interface Facts {
   'not-opted-in': OfResourceOnNode;
   'exclusive-discovery': ScorePart & { readonly constraint: string };
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };
-  'no-capacity': ScorePart;
+  'no-capacity': ScorePart & {
+    /** `free` is what the plan leaves. Without `needed`, the resource alone would fit. */
+    readonly amounts: readonly {
+      readonly name: string;
+      readonly needed?: number;
+      readonly free: number;
+      readonly total: number;
+    }[];
+  };
   'promotion-score': ScorePart;
   'node-full': ScorePart & { readonly clone: string };
   'all-instances-placed': ScorePart & { readonly clone: string };
@@ -120,7 +147,18 @@ export interface Facts {
   };
   'only-node': OfResourceOnNode;
   // State of a resource or of the cluster
-  'target-role': OfResource & { readonly owner: string };
+  'target-role': OfResource & { readonly owner: string; readonly role?: 'Unpromoted' };
+  'pending-operation': OfResourceOnNode & {
+    readonly operation: string;
+    readonly seconds: number | undefined;
+  };
+  'not-promoted': OfResourceOnNode & {
+    readonly clone: string;
+    readonly obstacle:
+      | { readonly kind: 'no-score' | 'other' }
+      | { readonly kind: 'negative-score'; readonly score: number }
+      | { readonly kind: 'limit'; readonly limit: number; readonly nodes: readonly string[] };
+  };
   'failure-policy': OfResource;
   unmanaged: OfResource;
   /** Without a resource: of the whole cluster. */
@@ -164,6 +202,12 @@ export interface Facts {
     readonly order: readonly OrderCause[];
     readonly effect: 'requires' | 'blocks';
   };
+  waiting: { readonly action: ActionRef };
+  'order-loop': {
+    readonly actions: readonly ActionRef[];
+    readonly constraint?: string | undefined;
+    readonly order: readonly OrderCause[];
+  };
   'member-action': OfResource & { readonly action: ActionRef };
   notification: OfAction & { readonly clone: string };
   fencing: OnNode & {
@@ -176,6 +220,7 @@ export interface Facts {
     /** The fence devices that could be used without the obstacle. */
     readonly devices: readonly string[];
   };
+  'fencing-pending': OnNode;
   unfencing: OnNode & { readonly fencingReason?: string | undefined };
   shutdown: OnNode;
   'history-cleanup': OfAction & { readonly cause: 'failures-expired' | 'lock-ended' };

@@ -1,37 +1,54 @@
 import type { XmlElement } from '../../xml/element.ts';
+import type { Cluster } from '../model/cluster.ts';
 import { type ScheduleInput, schedule } from '../schedule.ts';
+import { type DataRisk, findDataRisk } from './data-risks.ts';
 import { applyEdit, type Edit } from './edit.ts';
 import { collectChanges, type Explanation, type Question } from './explain.ts';
-import { getPlacements, getPlannedActions, type Placement } from './plan-queries.ts';
+import { findResource, getPlacements, getPlannedActions, type Placement } from './plan-queries.ts';
 import type { CommonFields } from './reason.ts';
 
 /** The smallest change found that alters an answer, and the plan that results. */
 export interface Remedy {
   readonly changes: readonly Edit[];
   readonly outcome: Outcome;
+  /** Empty unless a change removes a protection of data. */
+  readonly risks: readonly DataRisk[];
 }
 
 /** The part of a plan that a question is about. */
 export type Outcome =
   | { readonly kind: 'action'; readonly action: string; readonly isPlanned: boolean }
-  | { readonly kind: 'placements'; readonly resource: string; readonly placements: readonly Placement[] };
+  | {
+      readonly kind: 'placements';
+      readonly resource: string;
+      readonly placements: readonly Placement[];
+      readonly isBlocked: boolean;
+    };
 
 const MAX_ATTEMPTS = 60;
 
 /**
  * Finds the smallest change of the CIB that achieves the goal of an explanation. Candidates are the changes that
- * the reasons name: each alone, then all for one node, then all together. Each attempt computes a plan.
+ * the reasons name: each alone, then all for one node, then all together. Changes that endanger data come last.
+ * Each attempt computes a plan.
  */
 export function findRemedy(
   input: ScheduleInput,
   { question, explanation }: { readonly question: Question; readonly explanation: Explanation },
 ): Remedy | undefined {
-  const before = computeOutcome(input, question, explanation);
-  for (const changes of listAttempts(explanation).slice(0, MAX_ATTEMPTS)) {
+  const { cluster } = schedule(input);
+  const before = readOutcome(cluster, question, explanation);
+  const listRisks = (changes: readonly Edit[]) =>
+    changes.flatMap(change => findDataRisk(cluster, change) ?? []);
+  const attempts = [
+    ...listAttempts(explanation, change => listRisks([change]).length === 0),
+    ...listAttempts(explanation, () => true).filter(changes => listRisks(changes).length > 0),
+  ];
+  for (const changes of attempts.slice(0, MAX_ATTEMPTS)) {
     const cib = applyEdits(input.cib, changes);
     if (cib === input.cib) continue;
-    const outcome = computeOutcome({ ...input, cib }, question, explanation);
-    if (achievesGoal(explanation, before, outcome)) return { changes, outcome };
+    const outcome = readOutcome(schedule({ ...input, cib }).cluster, question, explanation);
+    if (achievesGoal(explanation, before, outcome)) return { changes, outcome, risks: listRisks(changes) };
   }
   return undefined;
 }
@@ -55,11 +72,18 @@ const EFFORT: Readonly<Record<Edit['kind'], number>> = {
   'set-option': 12,
 };
 
-function listAttempts({ reasons }: Explanation): readonly (readonly Edit[])[] {
-  const changes = [...collectChanges(reasons)].sort((left, right) => EFFORT[left.kind] - EFFORT[right.kind]);
+function listAttempts(
+  { reasons }: Explanation,
+  isAllowed: (change: Edit) => boolean,
+): readonly (readonly Edit[])[] {
+  const changes = collectChanges(reasons)
+    .filter(isAllowed)
+    .sort((left, right) => EFFORT[left.kind] - EFFORT[right.kind]);
   const nodes = new Set(reasons.flatMap(({ node }: CommonFields) => node ?? []));
   const byNode = [...nodes].map(name =>
-    collectChanges(reasons.filter(({ node }: CommonFields) => node === name || node === undefined)),
+    collectChanges(reasons.filter(({ node }: CommonFields) => node === name || node === undefined)).filter(
+      isAllowed,
+    ),
   );
   return [...changes.map(change => [change]), ...[...byNode, changes].filter(({ length }) => length > 1)];
 }
@@ -67,10 +91,10 @@ function listAttempts({ reasons }: Explanation): readonly (readonly Edit[])[] {
 const applyEdits = (cib: XmlElement, edits: readonly Edit[]): XmlElement =>
   edits.reduce((changed, edit) => applyEdit(changed, edit) ?? changed, cib);
 
-function computeOutcome(input: ScheduleInput, question: Question, { subject, node }: Explanation): Outcome {
-  const { cluster } = schedule(input);
+function readOutcome(cluster: Cluster, question: Question, { subject, node }: Explanation): Outcome {
   if (question.about === 'resource') {
-    return { kind: 'placements', resource: subject, placements: getPlacements(cluster, subject) };
+    const isBlocked = findResource(cluster, subject)?.flags.blocked === true;
+    return { kind: 'placements', resource: subject, placements: getPlacements(cluster, subject), isBlocked };
   }
   const isPlanned = getPlannedActions(cluster).some(
     action => action.key === subject && (node === undefined || action.node?.name === node),
@@ -86,6 +110,8 @@ function achievesGoal({ goal, node }: Explanation, before: Outcome, after: Outco
       return after.placements.length > before.placements.length;
     case 'runs-on-node':
       return countOn(after.placements, node) > countOn(before.placements, node);
+    case 'unblocked':
+      return !after.isBlocked;
     case 'different-plan':
       return JSON.stringify(after.placements) !== JSON.stringify(before.placements);
   }

@@ -6,9 +6,10 @@ import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
 import { setOption } from './edit.ts';
 import { historyReasons, removedReason, thresholdReasons } from './failure-reasons.ts';
-import { getNames, isWithin } from './plan-queries.ts';
+import { getAssignedNodes, getNames, getPromotedNodes, isWithin } from './plan-queries.ts';
 import { setMeta, targetRoleReasons } from './policy-reasons.ts';
-import type { Reason, ScorePart } from './reason.ts';
+import type { Facts, Reason, ScorePart } from './reason.ts';
+import { getRuleValues } from './rule-values.ts';
 
 /** A resource, and a node that it has a score for. */
 export interface Place {
@@ -33,7 +34,7 @@ export function scoreReasons(place: Place, { origin, value }: ScoreAddend): read
   if (typeof origin === 'string') return ruleReasons(place, origin, part);
   switch (origin.kind) {
     case 'location':
-      return [locationReason(origin, part)];
+      return [locationReason(origin, place.node, part)];
     case 'health':
       return [healthReason(place.node, part)];
     case 'ticket':
@@ -43,13 +44,16 @@ export function scoreReasons(place: Place, { origin, value }: ScoreAddend): read
   }
 }
 
-function locationReason({ constraint, id, resource }: Location, part: ScorePart): Reason {
+function locationReason(location: Location, node: Node, part: ScorePart): Reason {
+  const { constraint, id, resource, role } = location;
   return {
     kind: 'location',
     ...part,
     resource: resource.id,
     constraint,
     ...(id === constraint ? {} : { rule: id }),
+    values: getRuleValues(location, node),
+    isForPromoted: role === 'Promoted',
     undo: [{ kind: 'delete-constraint', constraint }],
   };
 }
@@ -93,7 +97,8 @@ export function findPartner({ dependent, primary }: Colocation, resource: Resour
 function colocationReason({ resource, node }: Place, colocation: Colocation, part: ScorePart): Reason {
   const { id, constraint, dependent, primary, primaryRole, score } = colocation;
   const { partner, isDependent } = findPartner(colocation, resource);
-  const partnerNodes = getAssignedNodes(partner);
+  const needsPromotion = isDependent && primaryRole === 'Promoted';
+  const partnerNodes = needsPromotion ? getPromotedNodes(partner) : getAssignedNodes(partner);
   const hasInstances = partner.kind === 'clone' || partner.kind === 'bundle';
   return {
     kind: 'colocation',
@@ -107,14 +112,22 @@ function colocationReason({ resource, node }: Place, colocation: Colocation, par
     partner: partner.id,
     partnerNodes: getNames(partnerNodes),
     isOtherInstance: isDependent && part.score < 0 && hasInstances && partnerNodes.includes(node),
+    needsPromotion,
     undo: constraint === undefined ? [] : [{ kind: 'delete-constraint', constraint }],
   };
 }
 
-/** Nodes that a resource, or anything in it, is assigned to. */
-export function getAssignedNodes(resource: Resource): readonly Node[] {
-  if (resource.children.length > 0) return [...new Set(resource.children.flatMap(getAssignedNodes))];
-  return resource.assignedNode === undefined ? [] : [resource.assignedNode];
+/** The utilization attributes of which the node has too little. */
+function listAmounts({ resource, node }: Place): Facts['no-capacity']['amounts'] {
+  const describe = (name: string) => ({
+    name,
+    free: Math.max(node.capacity.get(name) ?? 0, 0),
+    total: Number.parseInt(node.status.utilization.get(name) ?? '', 10) || 0,
+  });
+  const lacking = resource.utilization
+    .map(({ name, amount }) => ({ ...describe(name), needed: amount }))
+    .filter(({ needed, free }) => needed > free);
+  return lacking.length > 0 ? lacking : [...node.status.utilization.keys()].map(describe);
 }
 
 function ruleReasons(place: Place, rule: ScoreRule, part: ScorePart): readonly Reason[] {
@@ -142,8 +155,10 @@ function ruleReasons(place: Place, rule: ScoreRule, part: ScorePart): readonly R
     }
     case 'target-role':
       return targetRoleReasons(resource);
-    case 'no-capacity':
-      return [{ kind: 'no-capacity', ...part, undo: [setOption('placement-strategy', 'default')] }];
+    case 'no-capacity': {
+      const undo = setOption('placement-strategy', 'default');
+      return [{ kind: 'no-capacity', ...part, amounts: listAmounts(place), undo: [undo] }];
+    }
     case 'promotion-score':
       return [{ kind: 'promotion-score', ...part }];
     case 'all-instances-placed':

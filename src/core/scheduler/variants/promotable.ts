@@ -105,6 +105,12 @@ function findPromotionScore(resource: Resource, node: Node, byName: ResourcesByN
   return { score: parseScore(text) ?? 0, isSet: true };
 }
 
+/** For explanations; `undefined` if the agent has set no score. */
+export function readPromotionScore(instance: Resource, node: Node): number | undefined {
+  const { score, isSet } = findPromotionScore(instance, node, indexResourcesByName(getTopResource(instance)));
+  return isSet ? score : undefined;
+}
+
 /** The node whose attributes hold the promotion score: with `container-attribute-target=host` the container's host. */
 function findScoreNode(resource: Resource, node: Node): Node | undefined {
   const container = node.connection?.launcher;

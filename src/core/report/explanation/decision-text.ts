@@ -1,0 +1,71 @@
+/** The first sentence of an answer: the present state of a resource, and what the plan does with it. */
+import type { Decision } from '../../scheduler/explain/explain.ts';
+import { formatAction } from './action-text.ts';
+
+type ResourceDecision = Extract<Decision, { kind: 'resource' }>;
+
+export function formatDecision(decision: Decision): string {
+  if (decision.kind === 'action')
+    return `${formatAction(decision.action)} is planned${decision.isStalled ? ', but cannot begin' : ''}`;
+  const { resource, activeNodes, plannedNode, requestedNode = plannedNode, uncleanNode } = decision;
+  const active = activeNodes.join(', ');
+  if (decision.isBlocked)
+    return `${resource} is blocked and may still be running on ${active}; the cluster neither stops nor starts it`;
+  if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
+  if (requestedNode !== plannedNode) {
+    return plannedNode === undefined
+      ? `${resource} will not run on ${requestedNode} or any other node`
+      : `${resource} ${decision.fencing?.isPossible === false ? 'is assigned to' : 'will run on'} ${plannedNode}, not on ${requestedNode}`;
+  }
+  if (uncleanNode !== undefined && activeNodes.length === 1) {
+    const next = plannedNode === undefined ? '' : `, and ${futureText(decision, `start on ${plannedNode}`)}`;
+    return `${resource} may still be running on ${uncleanNode}${next}`;
+  }
+  const step = findNextStep(decision);
+  if (step !== undefined) return `${presentText(decision)} and ${futureText(decision, step)}`;
+  return `${presentText(decision)}${activeNodes.length === 0 ? ' and will not be started' : ''}`;
+}
+
+const PENDING: Readonly<Record<string, string>> = {
+  start: 'is being started',
+  stop: 'is being stopped',
+  promote: 'is being promoted',
+  demote: 'is being demoted',
+  migrate_to: 'is being migrated',
+  migrate_from: 'is being migrated',
+};
+
+function presentText(decision: ResourceDecision): string {
+  const { resource, activeNodes, plannedNode, pending, hasFailed, promotion } = decision;
+  const busy = Object.entries(PENDING).find(([operation]) => operation === pending?.operation)?.[1];
+  if (busy !== undefined) return `${resource} ${busy} on ${pending?.node}`;
+  if (activeNodes.length === 0) return `${resource} is not running${plannedNode === undefined ? '' : ' yet'}`;
+  if (hasFailed) return `${resource} has failed on ${activeNodes.join(', ')}`;
+  return `${resource} is running on ${activeNodes.join(', ')}${promotion?.isPromoted ? ' (Promoted)' : ''}`;
+}
+
+/** The words after "will"; `undefined` if nothing changes. */
+function findNextStep(decision: ResourceDecision): string | undefined {
+  const { activeNodes, plannedNode, restarts, pending, promotion } = decision;
+  if (plannedNode === undefined)
+    return activeNodes.length === 0 || pending?.operation === 'stop' ? undefined : 'be stopped';
+  const promoted = promotion?.willBePromoted ? ' and promoted' : '';
+  if (activeNodes.length === 0) return `be started${promoted} on ${plannedNode}`;
+  if (!activeNodes.includes(plannedNode)) return `move to ${plannedNode}`;
+  if (activeNodes.length > 1) return `run only on ${plannedNode}`;
+  if (restarts || pending?.operation === 'stop') return `be restarted${promoted}`;
+  if (promotion === undefined || promotion.isPromoted === promotion.willBePromoted) return undefined;
+  return promotion.willBePromoted ? 'be promoted' : 'be demoted';
+}
+
+function futureText({ fencing, uncleanNode, joining }: ResourceDecision, step: string): string {
+  const nodes = fencing?.nodes ?? (uncleanNode === undefined ? [] : [uncleanNode]);
+  if (nodes.length === 0)
+    return joining === undefined
+      ? `will ${step}`
+      : `cannot ${step} until ${joining.join(' and ')} ${joining.length === 1 ? 'has' : 'have'} joined`;
+  const subject = nodes.join(' and ');
+  return fencing?.isPossible === false
+    ? `cannot ${step} until ${subject} ${nodes.length === 1 ? 'is' : 'are'} fenced`
+    : `will ${step} after ${subject} ${nodes.length === 1 ? 'was' : 'were'} fenced`;
+}

@@ -1,0 +1,237 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { explainSubject, runScenario, type Scenario } from '../../../testing/scheduler-scenario.ts';
+import { explain } from '../../scheduler/explain/explain.ts';
+import { findRemedy } from '../../scheduler/explain/remedy.ts';
+import { answerLines, describeAnswer } from './answer.ts';
+
+const dummy = (id: string, rest = '') => `primitive ${id} ocf:pacemaker:Dummy ${rest}`;
+const A = `${dummy('a', 'op monitor interval=10')}; location home a 100: n1`;
+const B = dummy('b');
+const LOOP = 'order o1 Mandatory: b c; order o2 Mandatory: c b';
+const DEVICE = 'primitive power stonith:fence_x params pcmk_host_list="n1 n2"';
+const FAILED_STOP = { operations: ['a_stop_0@n1=1'] };
+const PROMOTABLE = `primitive db ocf:pacemaker:Stateful; clone m db meta promotable=true; ${dummy('ip')}; colocation c inf: ip m:Promoted`;
+const SCORED = `${PROMOTABLE}; node 1: n1 attributes master-db=10; node 2: n2 attributes master-db=5`;
+const LETTERS = [...'abcdefghijkl'];
+const MANY = LETTERS.map(id => dummy(id)).join(';');
+
+/** Replaces the start of `a` by an operation that began 58 s ago. */
+const makePending = (operation: string) => (xml: string) =>
+  xml.replace(/<lrm_rsc_op id="a_last_0"[^>]*operation="start"[^>]*>/, record =>
+    record
+      .replaceAll('start', operation)
+      .replace('op-status="0"', 'op-status="-1"')
+      .replace(/call-id="\d+"/, 'call-id="-1"')
+      .replace(/last-rc-change="(\d+)"/, (_, time) => `last-rc-change="${time - 58}"`),
+  );
+
+const addThirdNode = (state: string) => (xml: string) =>
+  xml
+    .replace('</nodes>', '<node id="3" uname="n3"/></nodes>')
+    .replace('</status>', `<node_state id="3" uname="n3" ${state}/></status>`);
+const COROSYNC_ONLY = addThirdNode('in_ccm="1767225000" crmd="offline" join="down"');
+
+const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly<Record<string, RegExp>> }>> =
+  {
+    'a failed stop blocks the resource and the stops that wait for it': {
+      running: `${dummy('a', 'op stop interval=0 on-fail=block')}; location home a 100: n1; ${B}; order o Mandatory: b a`,
+      change: dummy('b', 'meta target-role=Stopped'),
+      event: FAILED_STOP,
+      answers: {
+        a: /^a is blocked and may still be running on n1.*stop of a on n1 returned 'error'/,
+        'a@n2': /^a is blocked/,
+        b: /^b is running on n2 and must stop there, but cannot.*constraint o\).*stop of a on n1 returned/,
+      },
+    },
+    'a failed stop without fencing': {
+      running: `${A}; property stonith-enabled=false`,
+      event: FAILED_STOP,
+      answers: { a: /^a is blocked.*returned 'error'.*fencing is disabled/ },
+    },
+    'a failed monitor': {
+      running: A,
+      event: { operations: ['a_monitor_10000@n1=1'] },
+      answers: { a: /^a has failed on n1 and will be restarted.*monitor of a on n1 returned/ },
+    },
+    'a changed parameter': {
+      running: A,
+      change: dummy('a', 'params fake=1'),
+      answers: { a: /^a is running on n1 and will be restarted.*configuration of a changed/ },
+    },
+    'a pending stop': {
+      running: `${dummy('a')}; location home a 100: n1`,
+      change: `${B}; order o Mandatory: a b`,
+      edit: makePending('stop'),
+      answers: {
+        a: /^a is being stopped on n1.*stop of a on n1 has not finished after 58 s/,
+        b: /waits for the start of a on n1, because \* stop of a on n1 has not finished/,
+      },
+    },
+    'a pending start': {
+      running: `${dummy('a')}; location home a 100: n1`,
+      edit: makePending('start'),
+      answers: { a: /^a is being started on n1 \* start of a on n1 has not finished after 58 s/ },
+    },
+    'starts in an order loop': {
+      running: A,
+      change: `${B}; ${dummy('c')}; ${dummy('d')}; ${LOOP}; order o3 Mandatory: c d`,
+      answers: {
+        b: /^b is not running and will not be started.*loop \(order constraint o2; order constraint o1\)/,
+        d: /^d is not running and will not be started.*constraint o3\), because.*in a loop/,
+        b_start_0: /is planned, but cannot begin.*in a loop/,
+      },
+    },
+    'stops in an order loop': {
+      running: `${B}; ${dummy('c')}`,
+      change: `${LOOP}; ${dummy('b', 'meta target-role=Stopped')}`,
+      answers: { b: /^b is running on n1 and must stop there, but cannot.*in a loop/ },
+    },
+    'a lost node without a fence device': {
+      running: A,
+      change: B,
+      event: { nodesFailed: ['n1'] },
+      answers: {
+        a: /^a may still be running on n1, and cannot start on n2 until n1 is fenced/,
+        'a@n2': /^a may still be running on n1, and cannot start/,
+        b: /^b is not running yet and cannot be started on n2 until n1 is fenced.*no fence device/,
+      },
+    },
+    'a lost node whose fencing has not ended': {
+      running: `${A}; ${DEVICE}`,
+      event: { nodesFailed: ['n1'] },
+      answers: { a: /will start on n2 after n1 was fenced.*has not succeeded yet.*--history n1/ },
+    },
+    'a member without Pacemaker delays a move and prevents a start': {
+      running: A,
+      change: `location away a -inf: n1; ${B}`,
+      edit: COROSYNC_ONLY,
+      answers: {
+        a: /^a is running on n1 and cannot move to n2 until n3 has joined \* n3 has not finished joining/,
+        b: /^b is not running and will not be started.*n3 has not finished joining/,
+      },
+    },
+    'a joining node delays a stop': {
+      running: A,
+      change: dummy('a', 'meta target-role=Stopped'),
+      edit: addThirdNode('in_ccm="true" crmd="online" join="pending" expected="member"'),
+      answers: { a: /cannot be stopped until n3 has joined/ },
+    },
+    'a stop without quorum': {
+      running: A,
+      event: { quorum: false },
+      answers: { a_stop_0: /^stop of a on n1 is planned \* the partition has no quorum$/ },
+    },
+    'a clone without promotion scores': {
+      running: PROMOTABLE,
+      answers: {
+        ip: /m will not be promoted, because.*on n1: its agent has set no promotion score.*on n2: its agent/,
+      },
+    },
+    'a clone with a primary': {
+      running: SCORED,
+      answers: { m: /^db:0 is running on n1 \(Promoted\).*db:1 is not promoted on n2: m has promoted-max=1/ },
+    },
+    'a ban of the primary': {
+      running: SCORED,
+      change: 'location l m role=Promoted -inf: n1',
+      answers: {
+        m: /\(Promoted\) and will be demoted.*l bans m in role Promoted from n1.*on n2 and will be promoted/,
+        'db:0_demote_0': /l bans m in role Promoted from n1/,
+      },
+    },
+    'a clone that must stay unpromoted': {
+      running: SCORED,
+      change: 'clone m db meta promotable=true target-role=Unpromoted',
+      answers: { ip: /target-role of m is Unpromoted/ },
+    },
+    'a rule that bans': {
+      running: A,
+      change: 'location conn a rule -inf: not_defined pingd or pingd lte 0; node 1: n1 attributes pingd=0',
+      answers: { a: /from n1, where pingd is 0.*from n2, where pingd is not set/ },
+    },
+    'a rule that does not allow': {
+      running: `${B}; property symmetric-cluster=false; location conn b rule 10: pingd gt 0; node 1: n1 attributes pingd=0`,
+      answers: { b: /conn is not satisfied on n1, where pingd is 0/ },
+    },
+    'too little capacity': {
+      running: `property placement-strategy=utilization; node 1: n1 utilization cpu=4; ${dummy('a', 'utilization cpu=3')}`,
+      change: dummy('b', 'utilization cpu=3'),
+      answers: { b: /n1 has too little free capacity for b \(utilization; cpu: 3 needed, 1 of 4 free\)/ },
+    },
+    'a long chain of orders': {
+      running: `${MANY}; order o Mandatory: ${LETTERS.join(' ')}`,
+      change: dummy('a', 'meta target-role=Stopped'),
+      answers: { l: /target-role of a is Stopped/ },
+    },
+    'a long group': {
+      running: `${MANY}; group all ${LETTERS.join(' ')}`,
+      change: dummy('a', 'meta target-role=Stopped'),
+      answers: { l: /target-role of a is Stopped/ },
+    },
+  };
+
+for (const [title, { answers, ...scenario }] of Object.entries(INCIDENTS)) {
+  test(`the answers for ${title}`, () => {
+    const result = runScenario(scenario);
+    for (const [subject, answer] of Object.entries(answers))
+      assert.match(explainSubject(result, subject), answer);
+  });
+}
+
+function formatRemedy(scenario: Scenario, resource: string): string {
+  const result = runScenario(scenario);
+  const question = { about: 'resource', resource } as const;
+  const [explanation] = explain(result, question);
+  const remedy = findRemedy({ cib: result.status.cib, now: result.status.now }, { question, explanation });
+  const text = answerLines(describeAnswer(explanation, remedy), { scores: false }).join('\n');
+  return text.slice(text.indexOf('To change this'));
+}
+
+const FILESYSTEM = `${B}; primitive fs ocf:heartbeat:Filesystem`;
+const NOWHERE = 'rule -inf: defined #uname';
+
+test('a remedy prefers a change that keeps the constraint with the storage', () => {
+  const running = `${FILESYSTEM}; colocation with-fs inf: b fs; location off fs ${NOWHERE}`;
+  assert.match(formatRemedy({ running }, 'b'), /^To change this: delete constraint off\n *Result: [^\n]*$/);
+});
+
+for (const [protection, running, resource, warning] of [
+  [
+    'a connectivity rule',
+    `${B}; location conn b rule -inf: not_defined pingd`,
+    'b',
+    /conn tests the connectivity/,
+  ],
+  [
+    'a rule on the attribute of a ping resource',
+    `${B}; primitive p ocf:pacemaker:ping params name=uplink; location conn b rule -inf: not_defined uplink`,
+    'b',
+    /connectivity \(uplink\)/,
+  ],
+  ['a colocation with a primary', PROMOTABLE, 'ip', /c ties a service to m/],
+  [
+    'an order with storage',
+    `${FILESYSTEM}; order first Mandatory: [ fs ] b; order loop Mandatory: b fs`,
+    'b',
+    /ties a service to the storage fs/,
+  ],
+  [
+    'a constraint of DRBD',
+    `${B}; location drbd-fence-by-handler-r0 b ${NOWHERE}`,
+    'b',
+    /outdated DRBD replica/,
+  ],
+  ['a ticket', `${B}; rsc_ticket needs site: b`, 'b', /another site holds ticket site/],
+] as const) {
+  test(`a remedy that overrides ${protection} has a warning`, () => {
+    const text = formatRemedy({ running }, resource);
+    assert.match(text.slice(text.indexOf('Warning: ')), warning);
+  });
+}
+
+test('the remedies for a blocked resource and for an order loop', () => {
+  const blocked = { running: `${A}; property stonith-enabled=false`, event: FAILED_STOP };
+  assert.match(formatRemedy(blocked, 'a'), /clear the failures of a on n1/);
+  assert.match(formatRemedy({ running: `${B}; ${dummy('c')}; ${LOOP}` }, 'b'), /delete constraint o[12]/);
+});

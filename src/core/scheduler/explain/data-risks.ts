@@ -1,0 +1,63 @@
+/** Finds the changes that remove a protection of data. The scheduler's plan does not show this danger. */
+import { attribute, type XmlElement } from '../../xml/element.ts';
+import type { Cluster } from '../model/cluster.ts';
+import { getParameters } from '../model/parameters.ts';
+import type { Resource } from '../model/resource.ts';
+import { getRootResource, getTopResource, getXmlId } from '../model/tree.ts';
+import type { Edit } from './edit.ts';
+import { findResource, getPrimitives } from './plan-queries.ts';
+import { listDescendants, listRuleAttributes } from './rule-values.ts';
+
+export type DataRisk =
+  | { readonly kind: 'storage' | 'primary'; readonly constraint: string; readonly resource: string }
+  | { readonly kind: 'connectivity'; readonly constraint: string; readonly attribute: string }
+  | { readonly kind: 'outdated-replica' | 'ticket-constraint'; readonly constraint: string }
+  | { readonly kind: 'ticket'; readonly ticket: string }
+  | { readonly kind: 'fencing' };
+
+export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined {
+  if (edit.kind === 'grant-ticket') return { kind: 'ticket', ticket: edit.ticket };
+  if (edit.kind === 'set-option') return edit.name === 'fencing-enabled' ? { kind: 'fencing' } : undefined;
+  if (edit.kind !== 'delete-constraint') return undefined;
+  const { constraint } = edit;
+  const xml = cluster.status.rules.ids?.get(constraint);
+  if (xml === undefined) return undefined;
+  if (xml.name === 'rsc_ticket') return { kind: 'ticket-constraint', constraint };
+  if (xml.name === 'rsc_location') return findLocationRisk(cluster, constraint, xml);
+  const primitives = listReferenced(cluster, xml).flatMap(getPrimitives);
+  const storage = primitives.find(isStorage);
+  if (storage !== undefined) return { kind: 'storage', constraint, resource: getXmlId(storage) };
+  const replica = primitives.find(primitive => getTopResource(primitive).flags.promotable);
+  return replica && { kind: 'primary', constraint, resource: getRootResource(replica).id };
+}
+
+const STORAGE_AGENT =
+  /filesystem|lvm|drbd|iscsi|raid|zfs|sfex|persist|crypt|nfs|exportfs|nvmet|controld|o2cb|rbd|ceph|gluster|disk|volume|^ebs|-pd-|\.mount$/i;
+
+const isStorage = ({ status: { agent }, flags }: Resource): boolean =>
+  !flags.fenceDevice && STORAGE_AGENT.test(agent?.type ?? '');
+
+/** The resources that a colocation or an order names: directly, in sets, or by a tag or template. */
+function listReferenced(cluster: Cluster, constraint: XmlElement): readonly Resource[] {
+  const { tags, templates, rules } = cluster.status;
+  const references = listDescendants(constraint, rules.ids).filter(({ name }) => name === 'resource_ref');
+  return [
+    ...['rsc', 'with-rsc', 'first', 'then'].flatMap(name => attribute(constraint, name) ?? []),
+    ...references.flatMap(reference => attribute(reference, 'id') ?? []),
+  ]
+    .flatMap(id => tags.get(id) ?? templates.get(id) ?? id)
+    .flatMap(id => findResource(cluster, id) ?? []);
+}
+
+function findLocationRisk(cluster: Cluster, constraint: string, xml: XmlElement): DataRisk | undefined {
+  // The handler of DRBD creates this constraint while the other replicas lack the newest data.
+  if (constraint.startsWith('drbd-fence-by-')) return { kind: 'outdated-replica', constraint };
+  const monitored = cluster.resources
+    .flatMap(getPrimitives)
+    .filter(({ status }) => /^(?:pingd?|ethmonitor)$/.test(status.agent?.type ?? ''))
+    .flatMap(monitor => getParameters(monitor, undefined).get('name') ?? []);
+  const name = listRuleAttributes(xml, cluster.status.rules.ids).find(
+    name => /^(?:ping|ethmonitor)/.test(name) || monitored.includes(name),
+  );
+  return name === undefined ? undefined : { kind: 'connectivity', constraint, attribute: name };
+}

@@ -1,0 +1,143 @@
+/** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
+import { isPending } from '../../history/operation-record.ts';
+import { attribute } from '../../xml/element.ts';
+import type { Action } from '../model/action.ts';
+import { is } from '../model/action-state.ts';
+import { ACTION } from '../model/flags.ts';
+import type { Node } from '../model/node.ts';
+import type { Resource } from '../model/resource.ts';
+import { getTopResource } from '../model/tree.ts';
+import { explainDemand } from './demand.ts';
+import { failedOperationReasons } from './failure-reasons.ts';
+import { fencingObstacles } from './fencing-obstacles.ts';
+import { startInquiry } from './inquiry.ts';
+import { nodeStateReasons } from './node-reasons.ts';
+import { explainImpossible } from './obstacles.ts';
+import { getActionRef } from './orders.ts';
+import { getNames, getPlannedNode } from './plan-queries.ts';
+import { unmanagedReason } from './policy-reasons.ts';
+import { notPromotedReasons } from './promotion-reasons.ts';
+import type { Reason } from './reason.ts';
+import { isBusy, isChange, isFencing, isStalled, listAwaited } from './waits.ts';
+
+/** A field is absent if it does not apply. */
+export interface Progress {
+  /** The cluster neither stops nor starts the resource until an administrator acts. */
+  readonly isBlocked?: true;
+  readonly hasFailed?: true;
+  readonly pending?: { readonly operation: string; readonly node: string };
+  /** The resource stops and starts again on its node. */
+  readonly restarts?: true;
+  /** The resource must stop, but its stop never begins. */
+  readonly cannotStop?: true;
+  /** The nodes whose fencing comes first. */
+  readonly fencing?: { readonly nodes: readonly string[]; readonly isPossible: boolean };
+  /** The nodes whose join comes first. */
+  readonly joining?: readonly string[];
+  /** Of an instance of a promotable clone. */
+  readonly promotion?: { readonly isPromoted: boolean; readonly willBePromoted: boolean };
+}
+
+const isImpossible = (action: Action): boolean => !is(action, ACTION.runnable) || isStalled(action);
+
+const findRequired = ({ actions }: Resource, task: string): Action | undefined =>
+  actions.find(action => action.task === task && !is(action, ACTION.optional) && !is(action, ACTION.pseudo));
+
+const listFencedNodes = (actions: readonly Action[]): readonly Node[] =>
+  actions.filter(isFencing).flatMap(({ node }) => node ?? []);
+
+/** The fencing of a node that nothing can fence. */
+const isHopeless = (action: Action): boolean =>
+  listFencedNodes([action]).some(node => fencingObstacles(node).length > 0);
+
+/**
+ * The nodes for whose join the controller delays the changes of a resource: all changes while a `pacemakerd` is joining,
+ * and those into an exclusive role while the resources of a member are unknown.
+ */
+function listJoiningNodes(resource: Resource): readonly Node[] {
+  const { actions, cluster } = resource;
+  const changes = actions.filter(
+    action => isChange(action) && is(action, ACTION.inGraph) && !is(action, ACTION.optional),
+  );
+  if (changes.length === 0) return [];
+  const isClone = getTopResource(resource).kind === 'clone';
+  const isExclusive = changes.some(({ task }) => task === 'promote' || (task === 'start' && !isClone));
+  return cluster.nodes.filter(({ pending, kind, status: { nodeState } }) => {
+    if (!pending || kind !== 'cluster' || nodeState === undefined) return false;
+    const isUnknown = attribute(nodeState, 'expected') === undefined && cluster.status.options.fencingEnabled;
+    return attribute(nodeState, 'crmd') === 'online' || (isUnknown && isExclusive);
+  });
+}
+
+export function getProgress(resource: Resource): Progress {
+  const { flags, status, activeOn } = resource;
+  const { pendingAction: operation = '', pendingNode } = status;
+  const stop = flags.managed ? findRequired(resource, 'stop') : undefined;
+  const cannotStop = stop !== undefined && isImpossible(stop) && !activeOn.some(node => node.unclean);
+  const planned = getPlannedNode(resource);
+  const awaited = listAwaited(resource);
+  const nodes = listFencedNodes(awaited).map(({ name }) => name);
+  const joining = getNames(listJoiningNodes(resource));
+  return {
+    ...(joining.length > 0 && { joining }),
+    ...(flags.blocked && activeOn.length > 0 && { isBlocked: true }),
+    ...(flags.failed && activeOn.length > 0 && { hasFailed: true }),
+    ...(isBusy(resource) && pendingNode?.online && { pending: { operation, node: pendingNode.name } }),
+    ...(stop !== undefined && !cannotStop && stop.node === planned && { restarts: true }),
+    ...(cannotStop && { cannotStop }),
+    ...(nodes.length > 0 && { fencing: { nodes, isPossible: !awaited.some(isHopeless) } }),
+    ...(getTopResource(resource).flags.promotable && { promotion: getPromotion(resource, planned) }),
+  };
+}
+
+function getPromotion(resource: Resource, planned: Node | undefined): NonNullable<Progress['promotion']> {
+  const promote = findRequired(resource, 'promote');
+  const isPromoted = resource.role === 'Promoted';
+  const isPossible = promote === undefined ? isPromoted : !isImpossible(promote);
+  return {
+    isPromoted,
+    willBePromoted: planned !== undefined && resource.nextRole === 'Promoted' && isPossible,
+  };
+}
+
+/** The reasons for each field of the progress, the most urgent first. */
+export function explainProgress(resource: Resource, progress: Progress): readonly Reason[] {
+  if (progress.isBlocked) return [unmanagedReason(resource)];
+  const inquiry = startInquiry(resource.cluster);
+  const stop = findRequired(resource, 'stop');
+  const reasons = [...pendingReasons(resource)];
+  if (stop !== undefined && progress.cannotStop) reasons.push(...explainImpossible(inquiry, stop));
+  if (stop !== undefined && progress.restarts) reasons.push(...explainDemand(inquiry, stop));
+  else if (progress.hasFailed)
+    reasons.push(
+      ...resource.activeOn.flatMap(node => (node.unclean ? [] : failedOperationReasons(resource, node))),
+    );
+  reasons.push(
+    ...listAwaited(resource).flatMap(awaitedReasons),
+    ...listJoiningNodes(resource).flatMap(nodeStateReasons),
+  );
+  if (progress.promotion?.willBePromoted !== false || getPlannedNode(resource) === undefined) return reasons;
+  const promote = resource.nextRole === 'Promoted' ? findRequired(resource, 'promote') : undefined;
+  return [...reasons, ...(promote ? explainImpossible(inquiry, promote) : notPromotedReasons(resource))];
+}
+
+function awaitedReasons(action: Action): readonly Reason[] {
+  const { resource, node } = action;
+  if (resource !== undefined)
+    return [{ kind: 'waiting', action: getActionRef(action), because: pendingReasons(resource) }];
+  if (node === undefined) return [];
+  const pending = isHopeless(action) ? [] : [{ kind: 'fencing-pending', node: node.name } as const];
+  return [...nodeStateReasons(node), ...pending];
+}
+
+function pendingReasons(resource: Resource): readonly Reason[] {
+  const { id, status, cluster } = resource;
+  const { pendingAction: operation = '', pendingNode } = status;
+  if (!isBusy(resource) || !pendingNode?.online) return [];
+  const since = cluster.status.nodeHistories
+    .get(pendingNode.name)
+    ?.resources.find(history => history.id === (status.historyId ?? id))
+    ?.records.find(record => isPending(record) && record.operation === operation)?.lastChange;
+  const seconds = since === undefined || since > cluster.now ? undefined : Math.floor(cluster.now - since);
+  return [{ kind: 'pending-operation', resource: id, node: pendingNode.name, operation, seconds }];
+}
