@@ -68,6 +68,8 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/status',
     'core/scheduler',
     'core/report',
+    'core/history',
+    'core/corosync',
     // Only the pure rules by which the fencer selects devices.
     'core/daemons',
     'core/daemons/fencer',

@@ -112,7 +112,8 @@ function findIncompleteClones(input: ProblemInput): readonly Finding[] {
         severity: 'failed',
         subject: id,
         text: `${id} has no primary`,
-        details: `No instance works in the promoted role. For the reason, run crm_resource --why -r ${id}.`,
+        details:
+          'No instance works in the promoted role. A promotion needs a score from the agent; crm_mon -A shows the scores.',
       }),
     );
   const missing = status.resources.filter(({ kind }) => kind === 'clone').flatMap(listMissingMembers);

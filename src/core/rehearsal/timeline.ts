@@ -36,7 +36,7 @@ interface Completion {
 
 /** The actions that nodes execute, each after its inputs. The times ignore the limits of parallel actions. */
 export function listPlannedActions(
-  { graph, status }: Schedule,
+  { graph, status }: Pick<Schedule, 'graph' | 'status'>,
   durations: Durations = {},
 ): readonly PlannedAction[] {
   const planned: PlannedAction[] = [];

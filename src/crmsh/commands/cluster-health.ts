@@ -1,5 +1,5 @@
 import { readNodes } from '../../core/corosync/configuration.ts';
-import { parseDocument } from '../../core/corosync/document.ts';
+import { parseDocument, type Section } from '../../core/corosync/document.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -10,15 +10,23 @@ import { readHostFile } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
 import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { reportTiming } from './cluster-timing.ts';
 import { verifyDraft } from './configure/commit.ts';
 import { createFencingTest, reportFencingTest } from './fencing-test.ts';
 
 /** Prints all problems of the hosts, the connections, the services and the configuration. */
 export async function checkHealth(session: Session): Promise<boolean> {
-  const areHostsHealthy = await checkHosts(session);
+  const file = await readHostFile(session.io.runCommand, { path: getCorosyncPath(session) });
+  // Without this file, the nodes are not connected by Corosync.
+  const corosync = file.status === 0 ? parseDocument(file.output).document : undefined;
+  const areHostsHealthy = corosync === undefined || (await checkHosts(session, corosync));
   const cib = await session.queryCib();
   if (cib === undefined) return false;
-  const isStatusHealthy = checkStatus(session, readClusterStatus({ cib, ...hostTime() }));
+  const status = readClusterStatus({ cib, ...hostTime() });
+  const isStatusHealthy = checkStatus(session, status);
+  // A host with a cluster on the local bus can have the example file of its distribution.
+  const isOnLocalBus = status.options.values.get('cluster-infrastructure') === 'local-bus';
+  await reportTiming(session, status, isOnLocalBus ? undefined : corosync);
   const isValid = await verifyDraft(session);
   session.draft = undefined;
   const ok = areHostsHealthy && isStatusHealthy && isValid;
@@ -73,11 +81,9 @@ corosync-cfgtool -s | sed -n 's/^LINK ID \\([0-9]*\\).*/\\1/; t keep; s/.*nodeid
 const MAX_CLOCK_DIFFERENCE_SECONDS = 5;
 const MAX_DISK_PERCENT = 95;
 
-/** Checks all hosts in corosync.conf. Without this file, the nodes are not connected by Corosync. */
-async function checkHosts(session: Session): Promise<boolean> {
-  const file = await readHostFile(session.io.runCommand, { path: getCorosyncPath(session) });
-  if (file.status !== 0) return true;
-  const nodes = readNodes(parseDocument(file.output).document);
+/** Checks all hosts in corosync.conf. */
+async function checkHosts(session: Session, corosync: Section): Promise<boolean> {
+  const nodes = readNodes(corosync);
   const hosts = await findClusterHosts(session, nodes);
   const names = hosts.map(({ name }) => name);
   const script = `${CHECK_SCRIPT}${createFencingTest(names)}`;

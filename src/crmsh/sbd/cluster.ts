@@ -1,8 +1,7 @@
 /** What the commands for `sbd` read from the running cluster, and how they change its CIB. */
 import { sectionOf } from '../../core/cib/sections.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
-import { findValue } from '../../core/corosync/document.ts';
-import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
@@ -18,8 +17,6 @@ export interface SbdCluster {
   readonly properties: ReadonlyMap<string, string>;
   readonly primitives: readonly XmlElement[];
 }
-
-const DEFAULT_SYNC_TIMEOUT_MS = 30_000;
 
 /** Needs all hosts and the CIB. Prints the errors. */
 export async function readSbdCluster(session: Session): Promise<SbdCluster | undefined> {
@@ -43,10 +40,9 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | und
       .flat()
       .flatMap(root => [...walk(root)])
       .filter(element => element.name === name);
-  const syncTimeout = Number(findValue(document, 'quorum.device.sync_timeout') ?? DEFAULT_SYNC_TIMEOUT_MS);
   return {
     hosts: [first, ...others],
-    quorumDeviceTimeout: hasQuorumDevice(document) ? Math.ceil(syncTimeout / 1000) : 0,
+    quorumDeviceTimeout: Math.ceil(readCorosyncTimes(document).quorumDeviceMs / 1000),
     properties: new Map(
       findAll('crm_config', 'nvpair').map(pair => [
         attribute(pair, 'name') ?? '',

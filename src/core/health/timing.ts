@@ -1,0 +1,157 @@
+/** Compares the timeouts of Corosync, `sbd`, fencing and operations with each other and with measured durations. */
+import type { CorosyncTimes } from '../corosync/times.ts';
+import { type Device, getDelayRange } from '../daemons/fencer/device.ts';
+import type { OperationRecord } from '../history/operation-record.ts';
+import { readActionTimeout } from '../model/fence-parameters.ts';
+import { type NodeName, stripInstanceNumber } from '../model/names.ts';
+import { EXECUTION } from '../model/operation-status.ts';
+import { getDisplayId } from '../report/resource-properties.ts';
+import type { PlacedDevice } from '../scheduler/device-placement.ts';
+import { readParameters } from '../status/attribute-sets.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { findOperation, readOperationMeta } from '../status/operations.ts';
+import { isFencedByWatchdog, listFenceDevices, readWatchdogOption } from './fence-coverage.ts';
+
+/** The times that are not in the CIB, in milliseconds. */
+export interface HostTimes {
+  readonly corosync?: CorosyncTimes | undefined;
+  readonly sbd?: { readonly watchdogMs: number; readonly messageWaitMs?: number | undefined } | undefined;
+}
+
+/** Returns a sentence for each time that does not fit. */
+export const checkTiming = (status: ClusterStatus, times: HostTimes): readonly string[] => [
+  ...checkConsensus(times),
+  ...(status.options.fencingEnabled ? [...checkSbd(status, times), ...checkDelays(status, times)] : []),
+  ...checkDurations(status),
+];
+
+const formatSeconds = (ms: number): string => `${Number((ms / 1000).toFixed(2))} s`;
+
+/** corosync.conf(5) permits a shorter consensus for two nodes. */
+function checkConsensus({ corosync }: HostTimes): readonly string[] {
+  if (corosync === undefined || corosync.nodeCount < 3) return [];
+  const { tokenMs, consensusMs } = corosync;
+  if (consensusMs >= Math.floor(1.2 * tokenMs)) return [];
+  return [
+    `totem.consensus (${formatSeconds(consensusMs)}) is less than 1.2 times the token timeout (${formatSeconds(tokenMs)}): a new membership can leave out working nodes`,
+  ];
+}
+
+function checkSbd(status: ClusterStatus, { sbd, corosync }: HostTimes): readonly string[] {
+  if (sbd === undefined) return [];
+  const { watchdogMs, messageWaitMs } = sbd;
+  const waitMs = readWatchdogOption(status);
+  const watchdog = `the watchdog timeout of sbd (${formatSeconds(watchdogMs)})`;
+  const warnings: string[] = [];
+  if (waitMs > 0 && waitMs < 2 * watchdogMs)
+    warnings.push(
+      `stonith-watchdog-timeout (${formatSeconds(waitMs)}) is less than twice ${watchdog}: a node can count as fenced while it runs`,
+    );
+  if (messageWaitMs === undefined) {
+    if (corosync !== undefined && watchdogMs <= corosync.quorumDeviceMs)
+      warnings.push(
+        `${watchdog} is not longer than sync_timeout of the quorum device (${formatSeconds(corosync.quorumDeviceMs)}): a node can reset itself while it waits for the vote`,
+      );
+    return warnings;
+  }
+  const messageWait = `msgwait of the disk (${formatSeconds(messageWaitMs)})`;
+  if (messageWaitMs <= watchdogMs)
+    warnings.push(`${messageWait} is not longer than ${watchdog}: a node can count as fenced while it runs`);
+  for (const device of new Map(listTargetDevices(status).map(({ device }) => [device.id, device])).values()) {
+    const timeoutMs = getDeviceTimeout(status, device);
+    if (device.agent === 'fence_sbd' && timeoutMs <= messageWaitMs)
+      warnings.push(
+        `the fencing timeout of ${device.id} (${formatSeconds(timeoutMs)}) is not longer than ${messageWait}: each fencing times out`,
+      );
+  }
+  return warnings;
+}
+
+const getDeviceTimeout = ({ options }: ClusterStatus, { parameters }: PlacedDevice): number =>
+  readActionTimeout(parameters, options.fencingAction === 'off' ? 'off' : 'reboot') ?? options.fencingTimeout;
+
+const getDelay = (device: PlacedDevice, target: string): number =>
+  getDelayRange(device as Device, target as NodeName).max;
+
+const listTargetDevices = (status: ClusterStatus) =>
+  status.nodes
+    .filter(({ kind }) => kind === 'cluster')
+    .flatMap(({ name }) =>
+      listFenceDevices(status, name).map(device => ({ device, delayMs: getDelay(device, name) })),
+    );
+
+function checkDelays(status: ClusterStatus, { corosync }: HostTimes): readonly string[] {
+  const devices = listTargetDevices(status);
+  const longestMs = Math.max(0, ...devices.map(({ delayMs }) => delayMs));
+  const { priorityFencingDelay } = status.options;
+  if (priorityFencingDelay > 0) {
+    return priorityFencingDelay > longestMs
+      ? []
+      : [
+          `priority-fencing-delay (${formatSeconds(priorityFencingDelay)}) is not longer than the delay of a fence device (${formatSeconds(longestMs)}): the node with the higher priority can be fenced first`,
+        ];
+  }
+  // Most agents have a parameter `delay` of their own.
+  const hasDelay = longestMs > 0 || devices.some(({ device }) => Number(device.parameters.delay) > 0);
+  return corosync?.isTwoNode && devices.length > 0 && !hasDelay
+    ? [
+        'no fence device has a delay: two nodes that lose their connection can switch each other off; set pcmk_delay_base or priority-fencing-delay',
+      ]
+    : [];
+}
+
+/** Time until one means of fencing has failed for the node: the slowest device with its delay, or the watchdog. */
+export function getFencingLimit(status: ClusterStatus, target: string, { sbd }: HostTimes): number {
+  const option = isFencedByWatchdog(status, target) ? readWatchdogOption(status) : 0;
+  const limits = listFenceDevices(status, target).map(
+    device => getDelay(device, target) + getDeviceTimeout(status, device),
+  );
+  return (
+    status.options.priorityFencingDelay +
+    Math.max(option < 0 ? 2 * (sbd?.watchdogMs ?? 0) : option, ...limits)
+  );
+}
+
+/** An operation that needs more than this share of its timeout is likely to exceed it under load. */
+const MAX_TIMEOUT_SHARE = 0.5;
+
+function checkDurations(status: ClusterStatus): readonly string[] {
+  const primitives = [...status.resourceById.values()].filter(
+    ({ kind, flags }) => kind === 'primitive' && !flags.removed,
+  );
+  const byId = new Map(primitives.map(resource => [getDisplayId(resource), resource]));
+  const runs = [...status.nodeHistories].flatMap(([node, { resources }]) =>
+    resources.flatMap(({ id, records }) => {
+      const resource = byId.get(id) ?? byId.get(stripInstanceNumber(id));
+      return resource === undefined
+        ? []
+        : records.map(record => ({ node, resource, record, ms: record.executionTime ?? 0 }));
+    }),
+  );
+  const warnings = new Map<string, string>();
+  for (const { node, resource, record, ms } of runs.toSorted((left, right) => left.ms - right.ms)) {
+    if (record.executionStatus !== EXECUTION.done) continue;
+    const timeoutMs = readTimeout(status, resource, record);
+    if (ms <= timeoutMs * MAX_TIMEOUT_SHARE) continue;
+    const subject = `the ${record.operation} of ${getDisplayId(resource)}`;
+    const effect =
+      record.operation === 'stop' && status.options.fencingEnabled
+        ? '; a stop that times out gets the node fenced'
+        : '';
+    warnings.set(
+      subject,
+      `${subject} took ${formatSeconds(ms)} on ${node}, and its timeout is ${formatSeconds(timeoutMs)}${effect}`,
+    );
+  }
+  return [...warnings.values()];
+}
+
+function readTimeout(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  { operation: name = '', interval }: OperationRecord,
+): number {
+  const config = findOperation(resource, name, interval, { includeDisabled: false })?.xml;
+  const parameters = () => readParameters(status, resource, undefined);
+  return Number(readOperationMeta(status, resource, { name, interval, config, parameters }).get('timeout'));
+}

@@ -1,0 +1,85 @@
+/** Predicts how long each service is away after the loss of its node. */
+import { listUnfenceableNodes } from '../health/fence-coverage.ts';
+import { getFencingLimit, type HostTimes } from '../health/timing.ts';
+import { stripInstanceNumber } from '../model/names.ts';
+import { getDisplayId, getTopResource } from '../report/resource-properties.ts';
+import { type Schedule, schedule } from '../scheduler/schedule.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { applyAssumptions } from './node-loss.ts';
+import { type Durations, getEnd, isChanging, listPlannedActions, type TimedAction } from './timeline.ts';
+
+export interface FailoverTime {
+  readonly resource: string;
+  readonly node: string;
+  /** Absent if the first transition does not start the resource, or does not promote another instance. */
+  readonly times?: {
+    /** With the recorded durations, and without the fencing, whose duration the CIB does not record. */
+    readonly expectedMs: number;
+    /** If the fencing and each operation succeed just before their timeouts. */
+    readonly slowestMs: number;
+  };
+}
+
+export function predictFailovers(status: ClusterStatus, times: HostTimes): readonly FailoverTime[] {
+  const unfenceable = listUnfenceableNodes(status).map(({ node }) => node);
+  return status.nodes
+    .filter(
+      ({ kind, online, activeResources }) => kind === 'cluster' && online && activeResources.some(isService),
+    )
+    .flatMap(node =>
+      unfenceable.includes(node.name)
+        ? node.activeResources
+            .filter(isService)
+            .map(resource => ({ resource: getDisplayId(resource), node: node.name }))
+        : predictForNode(status, node, times),
+    );
+}
+
+/** The other instances of an anonymous clone run already. */
+const isService = (resource: ResourceStatus): boolean =>
+  !resource.flags.fenceDevice &&
+  (resource.role === 'Promoted' || resource.flags.unique || getTopResource(resource).kind !== 'clone');
+
+function predictForNode(
+  status: ClusterStatus,
+  { name: node, activeResources }: NodeStatus,
+  times: HostTimes,
+): readonly FailoverTime[] {
+  const { now, timeZone } = status;
+  const recovery = schedule({ cib: applyAssumptions(status, { lostNodes: [node] }), now, timeZone });
+  const detectionMs = (times.corosync?.tokenMs ?? 0) + (times.corosync?.consensusMs ?? 0);
+  // The loss can delete the node's history, which has the durations.
+  const expected = listPlannedActions({ graph: recovery.graph, status }, { ' stonith': 0 });
+  const slowest = listPlannedActions(recovery, {
+    ...listTimeouts(recovery),
+    ' stonith': getFencingLimit(status, node, times),
+  });
+  return activeResources.filter(isService).map(service => {
+    const resource = getDisplayId(service);
+    const isEnd = (action: TimedAction): boolean =>
+      action.operation === (service.role === 'Promoted' ? 'promote' : 'start') &&
+      [action.resource, stripInstanceNumber(action.resource)].includes(resource);
+    const [early, late] = [expected.findLast(isEnd), slowest.findLast(isEnd)];
+    if (early === undefined || late === undefined) return { resource, node };
+    return {
+      resource,
+      node,
+      times: { expectedMs: detectionMs + getEnd(early), slowestMs: detectionMs + getEnd(late) },
+    };
+  });
+}
+
+const listTimeouts = ({ graph }: Schedule): Durations =>
+  Object.fromEntries(
+    graph.synapses
+      .flatMap(({ actions }) => actions)
+      .filter(
+        action => action.kind !== 'pseudo_event' && (isChanging(action) || action.operation === 'notify'),
+      )
+      .flatMap(({ resource, operation, attributes }) => {
+        const timeout = attributes.find(([name]) => name === 'CRM_meta_timeout')?.[1];
+        return resource === undefined || timeout === undefined
+          ? []
+          : [[`${resource.id} ${operation}`, Number(timeout)]];
+      }),
+  );
