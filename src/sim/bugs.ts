@@ -1,5 +1,4 @@
 /** Deliberate bugs to test the checkers. `npm run sim -- --bugs` shows which seed detects each of them. */
-import { addDuration, seconds } from '../core/base/time.ts';
 import type {
   ExecutorEffect,
   ExecutorEvent,
@@ -116,6 +115,7 @@ export const BUGS: readonly Bug[] = [
   {
     name: 'cib-stored-too-early',
     description: 'a CIB counts as stored before the write has finished',
+    faults: { 'cut-power': 1 },
     supervisorEffect: (effect, node) => {
       if (effect.kind !== 'store-cib') return [effect];
       const { supervisor } = node;
@@ -167,14 +167,14 @@ export const BUGS: readonly Bug[] = [
   },
   {
     name: 'failure-counted-twice',
-    description: 'each failure is reported twice, one second apart',
-    supervisorEvent: event => {
-      if (event.kind !== 'executor-reply' || event.reply.kind !== 'result') return [event];
-      const { result } = event.reply;
-      if (result.exitStatus === 0 || result.action.interval === 0) return [event];
-      const changedAt = addDuration(result.changedAt ?? result.startedAt, seconds(1));
-      const duplicate = { ...result, result: result.result + 1_000_000, changedAt };
-      return [event, { kind: 'executor-reply', reply: { kind: 'result', result: duplicate } }];
+    description: 'each failure reaches the attribute managers twice, with two identities',
+    faults: { 'end-service': 1 },
+    supervisorEffect: effect => {
+      if (effect.kind !== 'multicast') return [effect];
+      const { message } = effect;
+      if (message.to !== 'attributes' || message.body.kind !== 'failure') return [effect];
+      const body = { ...message.body, failureId: `${message.body.failureId} again` };
+      return [effect, { ...effect, message: { ...message, body } }];
     },
   },
   {

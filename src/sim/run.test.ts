@@ -23,6 +23,8 @@ const SEEDS_BY_BUG: Readonly<Record<string, number>> = {
   'failure-not-reported': 40,
   'two-dcs': 60,
   'failure-not-counted': 60,
+  'failure-counted-twice': 40,
+  'cib-stored-too-early': 40,
   'attributes-not-saved': 60,
   'orderings-ignored': 60,
   'peer-taken-for-lost': 20,
