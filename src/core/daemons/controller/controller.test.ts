@@ -155,6 +155,21 @@ test('after a refresh, the node itself probes an active resource that is not con
   assert.deepEqual(bench.history('b'), []);
 });
 
+test('a cleanup deletes the history of a failed start, but not that of a probe that found the service active', () => {
+  const bench = new Bench();
+  bench.agent = (_node, _resource, operation) => (operation === 'start' ? 1 : 0);
+  bench.configureResource();
+  bench.startTransition(
+    createAction(1, 'b', 'monitor', { CRM_meta_op_target_rc: '7' }),
+    createAction(2, 'c', 'start'),
+  );
+  bench.run(3000);
+  bench.request('a', { kind: 'controller', operation: 'refresh', failuresOnly: true });
+  bench.run(3000);
+  assert.deepEqual(bench.history('b'), ['r_last_0 0:0', 'r_last_failure_0 0:0']);
+  assert.deepEqual(bench.history('c'), []);
+});
+
 test('after a refresh, the node itself probes a resource that is deleted before the DC could probe it', () => {
   const bench = new Bench();
   bench.agent = createDummyAgent(new Set());
