@@ -59,3 +59,8 @@ test('unreadable XML and contradictory options are refused', async () => {
   assert.equal((await runTool('-O', '<a/>')).exit, 'bad-data');
   assert.equal((await runTool('-O', '<a/>', '-N', '<a/>', '-u', '-c')).exit, 'usage');
 });
+
+test('an error names its line, unless the fragment is empty', async () => {
+  assert.match((await runTool('-O', OLD, '-N', '<a>\n<b></a>')).err, /^line 2: /);
+  assert.doesNotMatch((await runTool('-O', OLD, '-N', '')).err, /line/);
+});

@@ -4,7 +4,7 @@ import { createPatchset } from '../core/cib/patchset/create.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { parseInputText, readXmlFile, STANDARD_INPUT } from '../system/input-file.ts';
+import { type InputText, parseInputText, readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
 import { type CommandLine, defineCommand, findLastOption } from './command-line.ts';
 import {
   COMMON_OPTIONS,
@@ -127,10 +127,12 @@ function readXml(
   if (values.stdin && !isText) writeError(`Input ${description} XML fragment:`);
   else if (value === undefined) return undefined;
   const path = values.stdin || value === '-' || value === undefined ? STANDARD_INPUT : value;
-  const input = isText ? parseInputText(value ?? '') : readXmlFile(path);
-  if (input.ok) return input.root;
-  if (input.code === undefined)
-    writeError(`${input.line > 0 ? `line ${input.line}` : value}: ${input.message}\n`);
+  const input: InputText = isText ? { ok: true, text: value ?? '' } : readInputFile(path);
+  // Empty input has no line to name. Standard input is empty after the first fragment.
+  if (input.ok && input.text === '') return undefined;
+  const xml = input.ok ? parseInputText(input.text) : input;
+  if (xml.ok) return xml.root;
+  if (xml.code === undefined) writeError(`${xml.line > 0 ? `line ${xml.line}` : value}: ${xml.message}\n`);
   return undefined;
 }
 
