@@ -33,6 +33,10 @@ const ENVIRONMENT = {
     .split(delimiter)
     .filter(folder => !folder.includes('node_modules'))
     .join(delimiter),
+  // With --prefix, npm would not read the host's settings, such as its proxy and certificates.
+  npm_config_globalconfig: execFileSync('npm', ['config', 'get', 'globalconfig'], {
+    encoding: 'utf8',
+  }).trim(),
 };
 
 function run(cwd: string, [program = '', ...args]: readonly string[], options = {}): string {
