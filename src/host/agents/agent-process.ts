@@ -98,7 +98,8 @@ export class AgentProcess {
       this.#stderr.close();
       callback();
     };
-    const timer = setTimeout(finish, OUTPUT_GRACE_MS);
+    // In a busy process the timer can expire before the pipes are read. The event loop reads them before an immediate.
+    const timer = setTimeout(() => setImmediate(finish), OUTPUT_GRACE_MS);
     this.#stdout.afterEnd(() => this.#stderr.afterEnd(finish));
   }
 
