@@ -34,6 +34,12 @@ async function endLeftovers(folder: string): Promise<number> {
   return killed;
 }
 
+/** With control groups of version 1, a killed process has left its group a moment before it counts as ended. */
+async function expectEnd(pid: number): Promise<void> {
+  for (let tries = 0; tries < 200 && isRunning(pid); tries++) await wait(5);
+  assert.equal(isRunning(pid), false);
+}
+
 test('the next executor ends a running agent with its children', context =>
   withTemporaryFolder(async folder => {
     const { pid, child } = await startAgent(context, folder);
@@ -50,7 +56,7 @@ for (const [name, prefix] of [
       const { child, endLeader } = await startAgent(context, folder, prefix);
       await endLeader();
       assert.equal(await endLeftovers(folder), 1);
-      assert.equal(isRunning(child), false);
+      await expectEnd(child);
     }));
 }
 
@@ -60,7 +66,7 @@ test('the record of version 1, only a start time, also ends the child of a dead 
     writeFileSync(record, readStartTime(pid) as string);
     await endLeader();
     assert.equal(await endLeftovers(folder), 1);
-    assert.equal(isRunning(child), false);
+    await expectEnd(child);
   }));
 
 test('a service in a session of its own continues', context =>
