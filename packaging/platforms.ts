@@ -1,4 +1,4 @@
-/** What the packages need of a host. README.md names the distributions that have it. */
+/** Host requirements of the packages. README.md names the distributions that meet them. */
 import { lookUp } from '../src/core/base/table.ts';
 
 export interface Processor {

@@ -1,4 +1,4 @@
-/** What the commands for `sbd` read from the running cluster, and how they change its CIB. */
+/** Cluster queries and CIB changes of the commands for `sbd`. */
 import { sectionOf } from '../../core/cib/sections.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
