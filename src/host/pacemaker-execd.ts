@@ -52,6 +52,9 @@ export class PacemakerExecd {
         this.#agents.signal(effect, signal);
         this.#alerts.signal(effect, signal);
       },
+      'open-link': () => {},
+      'send-on-link': () => {},
+      'close-link': () => {},
       'kill-client': () => this.#listener.killClient(),
       log: ({ level, text, fields }) => log.write(level, text, fields),
       exit: () => {

@@ -68,6 +68,11 @@ function formatEffect(effect: executor.Effect): string {
       return `spawn ${effect.effect} ${effect.path} ${effect.environment.CRM_alert_node_sequence}`;
     case 'log':
       return `log ${effect.level}`;
+    case 'open-link':
+    case 'close-link':
+      return `${effect.kind} ${effect.link}`;
+    case 'send-on-link':
+      return `send ${effect.link} ${effect.request.kind}`;
     case 'exit':
     case 'kill-client':
       return effect.kind;

@@ -19,6 +19,7 @@ import type { PeerMessage } from '../messages/peer.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import type { TransitionGraph } from '../transition/graph.ts';
 import type { XmlElement } from '../xml/element.ts';
+import type { LinkEffect, LinkEvent } from './remote-link.ts';
 
 /** Interface of all machines: a pure state machine without IO. */
 export interface Machine<State, Event, Effect, Env> {
@@ -205,6 +206,7 @@ export type LogLevel = 'crit' | 'err' | 'warning' | 'notice' | 'info' | 'debug';
 
 /** Events of the executor. Requests come from `pacemakerd`, which is its only client. */
 export type ExecutorEvent =
+  | LinkEvent
   /** The first event, with the records that `save-active-resource` has saved since the start of the host. */
   | { readonly kind: 'started'; readonly activeResources: readonly ExecutorAction[] }
   | { readonly kind: 'connected' }
@@ -236,6 +238,7 @@ export type ExecutorEvent =
 export type SpawnFailure = 'not-installed' | 'denied' | 'failed' | 'no-secrets';
 
 export type ExecutorEffect =
+  | LinkEffect
   | { readonly kind: 'reply'; readonly reply: ExecutorReply }
   /** Runs an agent in a new process group. The world finds the agent's program. */
   | {

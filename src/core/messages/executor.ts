@@ -4,13 +4,17 @@
  */
 import type { Duration, Instant } from '../base/time.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
+import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
+import type { RemoteDaemon } from './remote.ts';
 
 /** The daemon in `pacemakerd` that gets the result. */
 export type ExecutorClient = 'controller' | 'fencer';
 
 export interface ExecutorAction {
   readonly asker: ExecutorClient;
-  /** Chosen by `asker`; unique for it until the executor restarts. */
+  /** The remote node that runs the action; see `executor-remote.ts`. Absent for this node. */
+  readonly node?: string;
+  /** Chosen by `asker`; unique for it and for `node` until the executor restarts. */
   readonly call: number;
   /** Resource instance id, or the id of a fence device. */
   readonly resource: string;
@@ -46,10 +50,12 @@ export function setsParameters({ action, status, exitStatus }: ExecutorResult): 
 }
 
 export type ExecutorRequest =
+  | ConnectionRequest
   | { readonly kind: 'execute'; readonly action: ExecutorAction }
   /** Ends a recurring operation. The reply is one result `cancelled`, or `nothing-to-cancel`. */
   | {
       readonly kind: 'cancel';
+      readonly node?: string;
       readonly resource: string;
       readonly operation: string;
       readonly interval: Duration;
@@ -63,6 +69,8 @@ export type ExecutorRequest =
   | { readonly kind: 'ping' }
   | {
       readonly kind: 'metadata';
+      /** The remote node whose agent is run. The reply has it, too. */
+      readonly node?: string;
       readonly asker: ExecutorClient;
       readonly request: number;
       readonly agent: ExecutorAction['agent'];
@@ -70,7 +78,7 @@ export type ExecutorRequest =
   /** Runs an alert agent. There is no reply. */
   | { readonly kind: 'alert'; readonly alert: AlertCall }
   /** Deletes the records of a resource. There is only a reply, `forgotten`, if the resource may be active. */
-  | { readonly kind: 'forget'; readonly resource: string };
+  | { readonly kind: 'forget'; readonly node?: string; readonly resource: string };
 
 /** One run of an alert agent for an event. */
 export interface AlertCall {
@@ -99,41 +107,37 @@ export interface ExecutorResult {
   readonly endedAt: Instant;
   /** For a recurring operation: time of the first run with this outcome. */
   readonly changedAt?: Instant;
+
+  /** For a successful `start` or `migrate_from` of a connection. */
+  readonly daemon?: RemoteDaemon;
+  /** For the `stop` of a connection: another node holds it now. */
+  readonly isHandedOver?: true;
 }
 
 export type ExecutorReply =
+  | ConnectionReply
   | { readonly kind: 'pong' }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
   | {
       readonly kind: 'nothing-to-cancel';
+      readonly node?: string;
       readonly resource: string;
       readonly operation: string;
       readonly interval: Duration;
     }
   /** The records of the resource were deleted, but it may be active: the last action that can have started it. */
   | { readonly kind: 'forgotten'; readonly action: ExecutorAction }
-  | {
+  /** The lists have only actions without `node`. */
+  | (NodeListing & {
       readonly kind: 'listed';
-      readonly running: readonly ExecutorAction[];
-      readonly recurring: readonly ExecutorAction[];
-      /** Also the last result of each recurring operation. */
-      readonly unacknowledged: readonly ExecutorResult[];
-      /**
-       * One action for each resource that the controller has used since the start of the executor: the last successful
-       * start, monitor or reload, which has the present parameters, or else the first action. Any other resource in the
-       * node's history was used before the executor started.
-       */
-      readonly known: readonly ExecutorAction[];
-      /**
-       * One action for each resource that this executor, or an earlier one since the start of the host, may have left
-       * active. It has the parameters of the resource.
-       */
-      readonly begun: readonly ExecutorAction[];
       /** Absent for earlier versions. */
       readonly answersPings?: true;
-    }
+      /** Absent if the executor does not support remote nodes. */
+      readonly connections?: readonly ConnectionListing[];
+    })
   | {
       readonly kind: 'metadata';
+      readonly node?: string;
       readonly asker: ExecutorClient;
       readonly request: number;
       readonly xml?: string;
@@ -141,3 +145,33 @@ export type ExecutorReply =
     };
 
 export type ExecutorListing = Extract<ExecutorReply, { readonly kind: 'listed' }>;
+
+/** The actions of one node. */
+export interface NodeListing {
+  readonly running: readonly ExecutorAction[];
+  readonly recurring: readonly ExecutorAction[];
+  /** Also the last result of each recurring operation. */
+  readonly unacknowledged: readonly ExecutorResult[];
+  /**
+   * One action for each resource that the controller has used since the start of the executor: the last successful
+   * start, monitor or reload, which has the present parameters, or else the first action. Any other resource in the
+   * node's history was used before the executor started.
+   */
+  readonly known: readonly ExecutorAction[];
+  /**
+   * One action for each resource that this executor, or an earlier one since the start of the host, may have left
+   * active. It has the parameters of the resource.
+   */
+  readonly begun: readonly ExecutorAction[];
+}
+
+/** A connection to a remote node, with the actions on that node since the connection was opened. */
+export interface ConnectionListing extends NodeListing {
+  readonly node: string;
+  readonly phase: ConnectionPhase;
+  /** The `start` or `migrate_from` of the connection. Absent in the phase `closed`. */
+  readonly openedBy?: ExecutorAction;
+  readonly daemon?: RemoteDaemon;
+  /** `requested`: the request has no answer yet. */
+  readonly shutdown?: 'requested' | 'accepted' | 'refused';
+}

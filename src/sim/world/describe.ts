@@ -87,6 +87,11 @@ export function describeExecutorEffect(effect: ExecutorEffect): string | undefin
       return `kill ${effect.effect} ${effect.signal}`;
     case 'spawn-alert':
       return `spawn-alert ${effect.effect} ${effect.path}`;
+    case 'open-link':
+    case 'close-link':
+      return `${effect.kind} ${effect.link}`;
+    case 'send-on-link':
+      return `send-on-link ${effect.link} ${effect.request.kind}`;
     case 'exit':
     case 'kill-client':
       return effect.kind;

@@ -212,4 +212,7 @@ const PERFORMERS: Performers = {
   'kill-client': process => process.killClient(),
   'save-active-resource': (process, effect) => process.keep(effect),
   log: () => {},
+  'open-link': () => {},
+  'send-on-link': () => {},
+  'close-link': () => {},
 };

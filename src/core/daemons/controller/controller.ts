@@ -316,6 +316,9 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'metadata':
       handleMetadata(turn, reply);
       return;
+    case 'connection':
+    case 'channel':
+      return;
     default:
       unreachable(reply);
   }

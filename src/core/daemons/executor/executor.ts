@@ -94,6 +94,10 @@ function handleEvent(turn: Turn, event: Event): void {
       else if (run !== undefined) endRun(turn, run, createSpawnFailure(run.action, event));
       return;
     }
+    case 'link-opened':
+    case 'link-message':
+    case 'link-closed':
+      return;
     case 'tick':
       enforceTimeouts(turn);
       enqueueDueActions(turn);
@@ -145,6 +149,11 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
       return;
     case 'alert':
       submitAlert(turn, request.alert);
+      return;
+    case 'answer-shutdown':
+    case 'node-fenced':
+    case 'check-watchdog':
+    case 'channel':
       return;
     default:
       ignoreRequest(turn, request);

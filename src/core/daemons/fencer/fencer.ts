@@ -235,6 +235,8 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'pong':
+    case 'connection':
+    case 'channel':
       return;
     default:
       unreachable(reply);

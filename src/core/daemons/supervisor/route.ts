@@ -110,7 +110,10 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'nothing-to-cancel':
     case 'forgotten':
     case 'pong':
+    case 'connection':
       return [{ to: 'controller', event }];
+    case 'channel':
+      return [];
     case 'metadata':
       return [{ to: reply.asker, event }];
     default:

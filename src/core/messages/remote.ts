@@ -1,0 +1,144 @@
+/**
+ * Messages of Pacemaker Remote, between the holder of a connection and the daemon `pacemaker-remoted`.
+ * `remote-codec.ts` has their XML form, `remote-frame.ts` the frames around it.
+ */
+import type { Duration } from '../base/time.ts';
+import type { XmlElement } from '../xml/element.ts';
+
+export const REMOTE_PORT = 3121;
+
+export interface RemoteAgent {
+  readonly standard: string;
+  readonly provider?: string;
+  readonly type: string;
+}
+
+export interface RemoteOperation {
+  readonly resource: string;
+  readonly operation: string;
+  readonly interval: Duration;
+}
+
+export interface RemoteAction extends RemoteOperation {
+  readonly timeout: Duration;
+  readonly startDelay: Duration;
+  readonly userData?: string;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/** A channel is the connection of one tool on the remote node to a service of the cluster. */
+export type ChannelInput =
+  /** `service`: cib_ro, cib_rw, attrd, crmd or stonith-ng. */
+  | { readonly kind: 'new'; readonly channel: string; readonly service: string }
+  /** With 0x200 in `flags`, the request needs exactly one `response` with its id. */
+  | {
+      readonly kind: 'request';
+      readonly channel: string;
+      readonly id: number;
+      readonly flags: number;
+      readonly user?: string;
+      readonly client?: string;
+      readonly body: XmlElement;
+    }
+  | { readonly kind: 'destroy'; readonly channel: string };
+
+export type ChannelOutput =
+  | { readonly kind: 'response'; readonly channel: string; readonly id: number; readonly body: XmlElement }
+  | { readonly kind: 'event'; readonly channel: string; readonly body: XmlElement }
+  | { readonly kind: 'destroy'; readonly channel: string };
+
+/** From the holder to the daemon. Each request gets one `reply` with its id. */
+export type RemoteRequest = { readonly id: number } & RemoteCommand;
+
+export type RemoteCommand =
+  | {
+      readonly kind: 'register';
+      readonly clientName: string;
+      readonly version: string;
+      readonly providesChannels: boolean;
+    }
+  /** `dropsRecurring`: the resource's recurring operations end with the last connection. */
+  | {
+      readonly kind: 'register-resource';
+      readonly resource: string;
+      readonly agent: RemoteAgent;
+      readonly dropsRecurring: boolean;
+    }
+  | { readonly kind: 'unregister-resource'; readonly resource: string }
+  | { readonly kind: 'resource-info'; readonly resource: string }
+  /** The code of the reply is the number of the call, which the `result` has, too. */
+  | { readonly kind: 'execute'; readonly action: RemoteAction; readonly reportsChangesOnly: boolean }
+  | ({ readonly kind: 'cancel' } & RemoteOperation)
+  | { readonly kind: 'list-recurring'; readonly resource?: string }
+  | { readonly kind: 'poke' }
+  /** With a value other than 0, the daemon exits unless `sbd` runs. */
+  | { readonly kind: 'check'; readonly watchdogTimeout?: string }
+  | {
+      readonly kind: 'alert';
+      readonly alert: string;
+      readonly path: string;
+      readonly timeout: Duration;
+      readonly environment: Readonly<Record<string, string>>;
+    }
+  | { readonly kind: 'channel'; readonly message: ChannelOutput }
+  | { readonly kind: 'shutdown-answer'; readonly isAccepted: boolean }
+  /** A request of a later release. */
+  | { readonly kind: 'unknown'; readonly name: string };
+
+/** The part of the reply to `register` that describes the daemon. Pacemaker before 2.1.6 has only `version`. */
+export interface RemoteDaemon {
+  /** Of the protocol. */
+  readonly version: string;
+  readonly uptimeSeconds?: number;
+  /** `PCMK_node_start_state` on the remote host. */
+  readonly startState?: string;
+}
+
+export interface RemoteReply {
+  readonly kind: 'reply';
+  readonly id: number;
+  /** A negative number is an errno. */
+  readonly code: number;
+  readonly call: number;
+  /** For `register`. */
+  readonly daemon?: RemoteDaemon;
+  readonly clientId?: string;
+  /** For `resource-info`. */
+  readonly registered?: { readonly resource: string; readonly agent: RemoteAgent };
+  /** For `list-recurring`. */
+  readonly recurring?: readonly (RemoteOperation & { readonly timeout: Duration })[];
+}
+
+export interface RemoteResult {
+  readonly kind: 'result';
+  readonly call: number;
+  /** Pacemaker 2.1 changes line breaks and bytes outside ASCII in the parameters. */
+  readonly action: RemoteAction;
+  readonly status: number;
+  readonly exitStatus: number;
+  readonly exitReason?: string;
+  readonly output?: string;
+  readonly isResourceDeleted: boolean;
+  /** Seconds since 1970 on the clock of the remote host, or 0. */
+  readonly startedAtSeconds: number;
+  readonly changedAtSeconds: number;
+  readonly runTime: Duration;
+  readonly queueTime: Duration;
+}
+
+/** From the daemon to the holder. Every connection gets all results. */
+export type RemoteMessage =
+  | RemoteReply
+  | RemoteResult
+  /** Another connection has finished its TLS handshake. */
+  | { readonly kind: 'new-client' }
+  | { readonly kind: 'channel'; readonly message: ChannelInput }
+  | { readonly kind: 'shutdown-request' }
+  /** Repeats a reply for all connections. `name` is the request's name in the protocol. */
+  | {
+      readonly kind: 'notification';
+      readonly name: string;
+      readonly code: number;
+      readonly call: number;
+      readonly resource?: string;
+    };
