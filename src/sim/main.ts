@@ -16,6 +16,7 @@ Usage: npm run sim -- OPTION...
   --seed N        simulate one cluster and print its settings
   --seeds A..B    simulate the seeds A to B; stop at the first failure
   --hours H       simulate new seeds for H hours; stop at the first failure
+  --keep-going    with --seeds or --hours: print each failure, and continue
   --verbose       with --seed: print the history
 
   --nodes K       number of nodes (default: chosen by the seed)
@@ -31,7 +32,7 @@ function parseOptions(words: readonly string[]): Map<string, string> {
   const options = new Map<string, string>();
   for (let i = 0; i < words.length; i += 1) {
     const [name = '', inline] = (words[i] ?? '').split('=', 2);
-    if (['--verbose', '--help', '--bugs'].includes(name)) options.set(name, '');
+    if (['--verbose', '--help', '--bugs', '--keep-going'].includes(name)) options.set(name, '');
     else if (['--seed', '--seeds', '--hours', '--nodes', '--bug', '--jobs'].includes(name)) {
       const value = inline ?? words[++i];
       if (value === undefined) throw new Error(`${name} requires a value`);
@@ -134,6 +135,7 @@ async function main(): Promise<boolean> {
     first,
     last,
     jobs,
+    keepsGoing: options.has('--keep-going'),
     ...(hours === undefined ? {} : { deadline: Date.now() + Number(hours) * 3_600_000 }),
     ...overrides,
     print,

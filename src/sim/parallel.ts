@@ -12,6 +12,8 @@ interface ParallelOptions {
   readonly deadline?: number;
   readonly nodes?: number;
   readonly bug?: Bug;
+  /** Whether the other seeds still run after a failure. */
+  readonly keepsGoing: boolean;
   readonly print: (line: string) => void;
 }
 
@@ -22,6 +24,7 @@ interface WorkerSeeds {
   readonly deadline?: number;
   readonly nodes?: number;
   readonly bug?: string;
+  readonly keepsGoing: boolean;
 }
 
 interface Totals {
@@ -59,7 +62,8 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
           if (totals.seeds % 100 === 0) print(formatProgress(totals, startedAt));
           if (outcome.violation === undefined) return;
           if (failure === undefined || outcome.seed < failure.seed) failure = outcome;
-          for (const otherWorker of workers) void otherWorker.terminate();
+          if (range.keepsGoing) print(formatFailure(outcome));
+          else for (const otherWorker of workers) void otherWorker.terminate();
         });
         worker.on('error', reject);
         worker.on('exit', () => resolve());
@@ -68,11 +72,14 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   await Promise.all(exits);
   for (const line of formatVerdicts(verdicts)) print(line);
   print(formatProgress(totals, startedAt));
-  if (failure?.violation === undefined) return true;
-  print(`FAILED seed ${failure.seed}: ${failure.violation.checker}: ${failure.violation.text}`);
+  if (failure === undefined) return true;
+  print(formatFailure(failure));
   print(`To see its history: npm run sim -- --seed ${failure.seed} --verbose`);
   return false;
 }
+
+const formatFailure = ({ seed, violation }: Outcome): string =>
+  `FAILED seed ${seed}: ${violation?.checker}: ${violation?.text}`;
 
 function formatProgress({ seeds, duration, lines }: Totals, startedAt: number): string {
   const minutes = (Date.now() - startedAt) / 60_000;
@@ -80,7 +87,7 @@ function formatProgress({ seeds, duration, lines }: Totals, startedAt: number): 
   return `${seeds} seeds, ${Math.round(duration / 3_600_000)} h of virtual time, ${lines} lines, ${rate} seeds a minute`;
 }
 
-function runSeeds({ first, last, step, deadline, nodes, bug: bugName }: WorkerSeeds): void {
+function runSeeds({ first, last, step, deadline, nodes, bug: bugName, keepsGoing }: WorkerSeeds): void {
   const bug = BUGS.find(({ name }) => name === bugName);
   for (let seed = first; seed <= last; seed += step) {
     if (deadline !== undefined && Date.now() > deadline) return;
@@ -90,7 +97,7 @@ function runSeeds({ first, last, step, deadline, nodes, bug: bugName }: WorkerSe
       ...(bug === undefined ? {} : { bug }),
     });
     parentPort?.postMessage(outcome);
-    if (outcome.violation !== undefined) return;
+    if (outcome.violation !== undefined && !keepsGoing) return;
   }
 }
 
