@@ -97,6 +97,17 @@ test('a node whose executor cannot start is fenced once, and then blocks no star
   }
 });
 
+test('a node without an executor is the DC only until another node has joined', () => {
+  const cluster = startCluster();
+  const findDcs = () => cluster.world.nodes.map(node => node.supervisor?.process.state.controller.dc).join();
+  breakExecutor(cluster.find('a'));
+  cluster.run(200);
+  for (const name of ['b', 'c']) cluster.find(name).endSupervisor(false);
+  cluster.run(200);
+  assert.match(findDcs(), /^(b,b,b|c,c,c)$/);
+  assert.deepEqual([cluster.fenced, cluster.locate()], [['a'], 'b']);
+});
+
 test('a node that is stopped without an executor is fenced', () => {
   const cluster = startCluster({ text: `${DB}property shutdown-escalation=10s` });
   breakExecutor(cluster.find('b'));

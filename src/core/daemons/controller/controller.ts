@@ -46,6 +46,7 @@ import {
   handleJoinOffer,
   handleVote,
   recordPeerWithoutDc,
+  resignIfDown,
   startElectionIfDue,
   stepElection,
 } from './dc-election.ts';
@@ -226,6 +227,7 @@ function handleEvent(turn: Turn, event: Event): void {
 /** Takes all further steps that the new state allows. Runs after each event and message. */
 function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
+  resignIfDown(turn);
   startElectionIfDue(turn);
   reconcileHistory(turn);
   executeHistoryRequests(turn);

@@ -7,13 +7,17 @@
  *    that they have no DC.
  * 3. A candidate accepts no offer, and votes again. The offer can be from a DC whose term has ended since, and then the
  *    nodes that have conceded would wait for this candidate until the election times out.
+ * 4. A node without an executor votes as if it had just started. A DC that is recorded as down starts an election when
+ *    another node has joined.
  */
 import { addDuration, milliseconds } from '../../base/time.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
-import { offerJoin } from './dc/joins.ts';
+import { attribute } from '../../xml/element.ts';
+import { findNodeState } from '../incarnations.ts';
+import { isOverdue, offerJoin } from './dc/joins.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { createDcState } from './state.ts';
 import { log, multicast, send, type Turn, updateState } from './turn.ts';
@@ -40,6 +44,24 @@ export function startElectionIfDue(turn: Turn): void {
   if ((isComplete && hasNobodyDc) || dcDeadline <= turn.env.now) startElection(turn);
 }
 
+/** An overdue DC that is still expected to be up continues: a new DC would renew the limit that has it fenced. */
+export function resignIfDown(turn: Turn): void {
+  const { dcState, cib, local } = turn.state;
+  const { name } = turn.env.node;
+  if (
+    dcState === undefined ||
+    cib === undefined ||
+    local.executor === 'ready' ||
+    !isOverdue(turn.state, name)
+  )
+    return;
+  const nodeState = findNodeState(cib, name);
+  if (nodeState === undefined || attribute(nodeState, 'expected') !== 'down') return;
+  if (![...dcState.joins.values()].some(({ phase }) => phase === 'confirmed')) return;
+  log(turn, 'notice', 'pacemaker-execd does not work: starting the election of another DC');
+  startElection(turn);
+}
+
 export function startElection(turn: Turn): void {
   clearDc(turn);
   if (turn.state.cib !== undefined) stepElection(turn, { kind: 'begin' });
@@ -61,7 +83,8 @@ export function handleVote(turn: Turn, from: NodeName, vote: Vote): void {
 }
 
 export function stepElection(turn: Turn, event: election.Event): void {
-  const { startedAt, view, options } = turn.state;
+  const { view, options, local } = turn.state;
+  const startedAt = local.executor === 'ready' ? turn.state.startedAt : undefined;
   const [state, effects] = election.step(turn.state.election, event, {
     now: turn.env.now,
     self: turn.env.node.name,
