@@ -1,4 +1,5 @@
 /** Runs the simulation of one seed: start, faults, repair, and the final checks. */
+
 import { Random } from '../core/base/random.ts';
 import { versionOf } from '../core/cib/version.ts';
 import type { Bug } from './bugs.ts';
@@ -7,6 +8,7 @@ import { AttributeChecker, ExactFailCountChecker } from './checkers/attributes.t
 import { ConstraintOrderChecker } from './checkers/constraint-order.ts';
 import { DurabilityChecker } from './checkers/durability.ts';
 import { ExclusivityChecker } from './checkers/exclusivity.ts';
+import { FirstTerms } from './checkers/first-terms.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
 import { watchJoins } from './checkers/joins.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/operations.ts';
@@ -96,6 +98,7 @@ class Simulation {
   readonly #attributeChecker: AttributeChecker;
   readonly #monitorChecker: MonitorChecker;
   readonly #settledChecker: SettledChecker;
+  readonly #firstTerms: FirstTerms;
 
   constructor(world: World, settings: Settings) {
     this.#world = world;
@@ -108,6 +111,8 @@ class Simulation {
     this.#attributeChecker = new AttributeChecker(world);
     this.#monitorChecker = new MonitorChecker(world);
     this.#settledChecker = new SettledChecker(world);
+    this.#firstTerms = new FirstTerms(world);
+    world.addChecker(this.#firstTerms);
     const facts = { outages: new Outages(world), plans: new Plans(world) };
     world.addChecker(facts.outages);
     world.addChecker(facts.plans);
@@ -140,7 +145,7 @@ class Simulation {
     this.#runFor(faultFreeTime + this.#settings.faultDuration);
     repairAll(world);
     for (const node of world.nodes) if (node.lastingFault !== undefined) this.#waitUntilRecovered(node);
-    watchJoins(world);
+    watchJoins(world, this.#firstTerms);
     world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
       this.#inspectFailures();

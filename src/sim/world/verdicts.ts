@@ -56,6 +56,7 @@ export const EXCUSES = {
   'repeated-monitor': 'single-dispatch',
   'unknown-parameters': 'agent-input',
   'pending-fencing': 'joins',
+  'two-first-terms': 'joins',
   'late-failure': 'settling',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',
