@@ -158,6 +158,7 @@ export class Pacemakerd {
     const { cluster } = this.#options;
     this.#clusterLayer = cluster.join({
       membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
+      ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),
       listKnownNames: () =>
         new Map(listClusterNodes(this.#loop.state.cib.cib).map(({ id, name }) => [id, name])),

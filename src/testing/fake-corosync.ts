@@ -30,6 +30,8 @@ export class Host {
   /** The membership in which each payload was delivered. */
   readonly delivered = new Map<string, string>();
   readonly memberships: Membership[] = [];
+  /** With the peers at that time. */
+  readonly ringChanges: string[] = [];
   readonly logs: string[] = [];
 
   constructor(cluster: FakeCorosync, node: Node, seed: number) {
@@ -67,6 +69,10 @@ export class Host {
       if (effect.kind === 'transmit') this.cluster.transmit(this, effect.frame);
       else if (effect.kind === 'membership') this.memberships.push(effect.membership);
       else if (effect.kind === 'message') this.delivered.set(effect.payload, JSON.stringify(this.membership));
+      else if (effect.kind === 'ring-change')
+        this.ringChanges.push(
+          `${effect.isPending ? 'pending' : 'complete'} ${this.membership?.peers.join(' ')}`,
+        );
       else this.logs.push(effect.text);
     }
   }

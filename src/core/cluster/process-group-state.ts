@@ -49,6 +49,7 @@ export interface QuorumReport {
 export type Effect<Payload> =
   | { readonly kind: 'transmit'; readonly frame: ProcessFrame<Payload> }
   | { readonly kind: 'membership'; readonly membership: Membership }
+  | { readonly kind: 'ring-change'; readonly isPending: boolean }
   | { readonly kind: 'message'; readonly from: NodeName; readonly payload: Payload }
   | { readonly kind: 'log'; readonly level: 'err' | 'warning' | 'notice'; readonly text: string };
 
@@ -123,6 +124,8 @@ export interface State<Payload> {
   readonly previous: string;
   /** The view is still that of an earlier ring. */
   readonly isViewOutdated: boolean;
+  /** The last effect `ring-change` had `isPending`. Unlike `isViewOutdated`, it outlasts the connection. */
+  readonly isRingChangePending: boolean;
   /** The names that the nodes had in their last greetings. */
   readonly names: NamesById;
   /** Refused incarnations that were logged. */
@@ -149,6 +152,7 @@ export function createInitial<Payload>(): State<Payload> {
     searchEnd: undefined,
     self: undefined,
     membership: undefined,
+    isRingChangePending: false,
     ...NO_CONNECTION,
   };
 }

@@ -20,6 +20,16 @@ test('processes that start together see one membership with quorum', () => {
   for (const host of cluster.hosts) assert.deepEqual(host.membership, ALL);
 });
 
+test('a change of the ring is reported before the greetings, and again after its membership', () => {
+  const cluster = new FakeCorosync();
+  startAll(cluster);
+  const [, second] = cluster.hosts;
+  second.ringChanges.length = 0;
+  cluster.partition([1, 0, 0]);
+  cluster.settle();
+  assert.deepEqual(second.ringChanges, ['pending a b c', 'complete b c']);
+});
+
 test('a starting node never sees itself alone with quorum', () => {
   const cluster = new FakeCorosync();
   startAll(cluster);

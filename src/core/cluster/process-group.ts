@@ -18,6 +18,8 @@
  *    nodes with one name; see `node-identity.ts`.
  * 6. Each message of this node to all peers or to itself arrives here exactly once and in its order. If the connection
  *    to Corosync was lost, or this node was excluded, it may arrive here only.
+ * 7. A change of the ring is reported at once, and again after its membership. Between the two, the peers of the previous
+ *    membership may have received different messages.
  */
 
 import { unreachable } from '../base/assert.ts';
@@ -131,7 +133,14 @@ function isolate<Payload>(turn: Turn<Payload>, members: readonly Node[]): void {
   update(turn, { phase: 'isolated', isolatedAt: undefined, pending: [], view: NO_VIEW });
   const { configuredNodes } = turn.env;
   reportMembership(turn, { members, peers: [name], quorate: false, configuredNodes });
+  reportRingChange(turn, false);
   for (const payload of pending) turn.effects.push({ kind: 'message', from: name, payload });
+}
+
+function reportRingChange<Payload>(turn: Turn<Payload>, isPending: boolean): void {
+  if (turn.state.isRingChangePending === isPending) return;
+  update(turn, { isRingChangePending: isPending });
+  turn.effects.push({ kind: 'ring-change', isPending });
 }
 
 // Sending
@@ -177,6 +186,7 @@ function handleRing<Payload>(turn: Turn<Payload>, change: RingChange): void {
     turn.env,
   );
   update(turn, { ring, ringMembers: members, absentNodes, previous, isViewOutdated: true });
+  if (turn.state.phase === 'joined') reportRingChange(turn, true);
   awaitGreetings(turn);
   greetIfDue(turn);
 }
@@ -363,6 +373,7 @@ function install<Payload>(
     view: { id, processes, quorate, history: 0 },
   });
   reportMembership(turn, { members: getMembers(turn.state), peers, quorate: hasQuorum, configuredNodes });
+  reportRingChange(turn, false);
 }
 
 /** An absent node may have returned with another id. */

@@ -95,6 +95,8 @@ export type SupervisorEvent =
       /** How long a member may be without `pacemakerd` before it counts as lost. Default: 10 seconds. */
       readonly restartTime?: Duration;
     }
+  /** While `isPending`, the last membership may be wrong: nodes have left or joined, and the next one is not complete yet. */
+  | { readonly kind: 'ring-change'; readonly isPending: boolean }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'executor-connected' }

@@ -65,6 +65,7 @@ export class CorosyncLayer implements ClusterLayer {
       performers: {
         transmit: ({ frame }) => this.#transmit(frame),
         membership: ({ membership }) => handlers.membership(membership),
+        'ring-change': ({ isPending }) => handlers.ringChange(isPending),
         message: ({ from, payload }) => handlers.message(from, payload),
         log: ({ level, text }) => log.write(level, `cluster layer: ${text}`),
       },

@@ -32,6 +32,7 @@ export interface ClusterLayerParts {
   readonly clock: () => Instant;
   readonly schedule: (delay: number, run: () => void) => ScheduledEvent;
   readonly membership: (membership: Membership) => void;
+  readonly ringChange: (isPending: boolean) => void;
   readonly message: (from: NodeName, message: PeerMessage) => void;
   readonly note: (line: string) => void;
   readonly fail: (message: string) => void;
@@ -132,6 +133,7 @@ export class ClusterLayer {
   #perform(effect: Effect<PeerMessage>): void {
     if (effect.kind === 'transmit') this.#transmit(effect.frame);
     else if (effect.kind === 'membership') this.#parts.membership(effect.membership);
+    else if (effect.kind === 'ring-change') this.#parts.ringChange(effect.isPending);
     else if (effect.kind === 'message') this.#parts.message(effect.from, effect.payload);
   }
 

@@ -16,6 +16,8 @@ export function describeSupervisorEvent(event: SupervisorEvent): string {
       return `started ${event.cib === undefined ? 'without a CIB' : describeCib(event.cib)}`;
     case 'membership':
       return `membership ${event.members.map(({ name }) => name).join(' ')} | ${event.peers.join(' ')}${event.quorate ? ' quorate' : ''}`;
+    case 'ring-change':
+      return `ring-change ${event.isPending ? 'begins' : 'ends'}`;
     case 'message':
       return `${event.message.to} ${event.message.body.kind} from ${event.from}`;
     case 'executor-reply':

@@ -92,6 +92,7 @@ export class SupervisorProcess {
       },
       schedule: (delay, run) => node.schedule(delay, run),
       membership: membership => this.handle({ kind: 'membership', ...membership }),
+      ringChange: isPending => this.handle({ kind: 'ring-change', isPending }),
       message: (from, message) =>
         this.handle({ kind: 'message', from, message: world.toReceivedMessage(message) }),
       note: line => node.note(line),

@@ -11,6 +11,7 @@
  * 5. One store runs at a time; the next one stores the newest CIB.
  * 6. A node that cannot store the CIB continues with the CIB in memory (see `storage.ts`).
  * 7. The CIB of another cluster never replaces this cluster's (see `identity.ts`).
+ * 8. No write is confirmed during a change of the ring: a departed peer may have applied other writes in the same term.
  */
 
 import { unreachable } from '../../base/assert.ts';
@@ -40,7 +41,7 @@ export type State = ManagerState;
 export type Effect = ManagerEffect;
 
 export type Event =
-  | EventOf<'started' | 'membership' | 'cib-stored' | 'cib-not-stored'>
+  | EventOf<'started' | 'membership' | 'ring-change' | 'cib-stored' | 'cib-not-stored'>
   | PeerEvent<'cib'>
   | ClientEvent<CibRequest>
   | CibWrite
@@ -83,6 +84,9 @@ function handleEvent(turn: Turn, event: Event): void {
       agreement.handleView(turn, createView(event));
       break;
     }
+    case 'ring-change':
+      turn.set({ isRingChanging: event.isPending });
+      break;
     case 'message':
       handleMessage(turn, event.from, event.body);
       break;

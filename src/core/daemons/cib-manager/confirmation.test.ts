@@ -106,3 +106,16 @@ test('a node that missed a write does not win against its holders after their re
   startAll(cluster, [first, second]);
   assert.ok(has(third, 'confirmed'));
 });
+
+test('a write is confirmed only after the change of the ring during which it was stored', () => {
+  const cluster = startCibCluster(1);
+  const [first] = cluster.nodes as [Node];
+  const { confirmed } = first.state.lineage;
+  cluster.step(first, { kind: 'ring-change', isPending: true });
+  cluster.request(first, 1, addNode('late'));
+  cluster.settle();
+  assert.ok(cluster.nodes.every(node => has(node, 'late')));
+  assert.deepEqual([cluster.confirmed.has(1), first.state.lineage.confirmed], [false, confirmed]);
+  cluster.step(first, { kind: 'ring-change', isPending: false });
+  assert.ok(cluster.confirmed.has(1));
+});

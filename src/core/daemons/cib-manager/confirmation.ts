@@ -19,8 +19,8 @@ const CONFIRMATION_DELAY = milliseconds(250);
 /** Ends each step. Usually only the node that sent the change has the necessary reports. */
 export function scheduleConfirmation(turn: Turn): void {
   const { agreed } = turn;
-  const { lineage, confirmation, view } = turn.state;
-  if (agreed === undefined || !agreed.hasOwnTerm || lineage.changed === undefined) return;
+  const { lineage, confirmation, view, isRingChanging } = turn.state;
+  if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
   if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
   if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite }, agreed, view)) return;
   const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);

@@ -110,8 +110,8 @@ const hasReached = (progress: Progress, target: Progress): boolean =>
 
 function replyToSafeWrites(turn: Turn): boolean {
   const { agreed } = turn;
-  const { pending: writes, view } = turn.state;
-  if (agreed === undefined || writes.size === 0) return false;
+  const { pending: writes, view, isRingChanging } = turn.state;
+  if (agreed === undefined || writes.size === 0 || isRingChanging) return false;
   const pending = new Map(writes);
   const lacksTerm = findTermNeed(turn).kind !== 'none';
   let answeredClients = 0;

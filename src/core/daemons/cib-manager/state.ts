@@ -14,6 +14,7 @@ export interface State {
   readonly cib: XmlElement | undefined;
   readonly lineage: Lineage;
   readonly view: View;
+  readonly isRingChanging: boolean;
   readonly agreement: Agreement;
   /** An administrator has chosen this node's cluster for the next agreement, see `identity.ts`. */
   readonly isChosen: boolean;
@@ -172,6 +173,7 @@ export const INITIAL_STATE: State = {
   lineage: UNKNOWN_LINEAGE,
   view: { peers: [], members: [], quorate: false, configuredNodes: [], hasMajority: false },
   agreement: { kind: 'none' },
+  isRingChanging: false,
   isChosen: false,
   needsFullCib: false,
   peersReadBatches: false,

@@ -38,6 +38,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       ];
     case 'cib-stored':
     case 'cib-not-stored':
+    case 'ring-change':
       return [{ to: 'cib', event }];
     case 'membership':
     case 'tick':
