@@ -32,11 +32,12 @@ import { resetIncomingMigrations } from '../migration/target.ts';
 import type { History, Listing } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
-import { nodeStateOf, readResources, withoutRecords, withoutResource } from './history.ts';
+import { nodeStateOf, withoutRecords, withoutResource } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
 import { createLocalProbe } from './local-probes.ts';
 import { acknowledgeOrder, recordPending } from './orders.ts';
 import { handleResult } from './results.ts';
+import { restoreHistory } from './saved-history.ts';
 import { acceptOrder } from './waiting-orders.ts';
 
 export function handleExecutorConnection(
@@ -61,7 +62,7 @@ export function reconcileHistory(turn: Turn): void {
   updateLocal(turn, { listing: undefined });
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
   const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
-  const oldHistory = local.history ?? (recorded ? readResources(recorded.children) : local.savedHistory);
+  const oldHistory = local.history ?? restoreHistory(recorded, local.savedHistory);
   const history = withoutOutdatedRecords(oldHistory, listing, results);
   resetIncomingMigrations(turn);
   updateLocal(turn, {
