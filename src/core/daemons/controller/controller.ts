@@ -102,6 +102,7 @@ export type Event =
   | EventOf<
       | 'started'
       | 'membership'
+      | 'ring-change'
       | 'executor-connected'
       | 'executor-disconnected'
       | 'executor-reply'
@@ -171,6 +172,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'membership':
       handleMembership(turn, event);
+      return;
+    case 'ring-change':
+      updateState(turn, { isRingChanging: event.isPending });
       return;
     case 'message':
       handleMessage(turn, event.from, event.body);

@@ -33,6 +33,8 @@ export interface ControllerState {
   readonly cibAgreed: boolean;
   /** Since the last agreement, the peers have refused one: no node can join. */
   readonly isCibRefused: boolean;
+  /** The view and its quorum may be outdated, and the last writes may be lost. */
+  readonly isRingChanging: boolean;
   /** Why the disk of this node cannot store the CIB. */
   readonly storageProblem: string | undefined;
   readonly election: election.State;
@@ -301,6 +303,7 @@ export const INITIAL_STATE: ControllerState = {
   options: DEFAULT_OPTIONS,
   cibAgreed: false,
   isCibRefused: false,
+  isRingChanging: false,
   election: election.initial,
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,

@@ -38,8 +38,12 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       ];
     case 'cib-stored':
     case 'cib-not-stored':
-    case 'ring-change':
       return [{ to: 'cib', event }];
+    case 'ring-change':
+      return [
+        { to: 'cib', event },
+        { to: 'controller', event },
+      ];
     case 'membership':
     case 'tick':
       return [

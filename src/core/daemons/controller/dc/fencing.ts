@@ -168,8 +168,8 @@ const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
 
 /** Drops the fencings that the CIB shows, and those whose target has joined with another incarnation. */
 export function dropSettledFencings(turn: Turn): void {
-  const { unrecordedFencings, cib, cibAgreed } = turn.state;
-  if (unrecordedFencings.size === 0 || !cibAgreed) return;
+  const { unrecordedFencings, cib, cibAgreed, isRingChanging } = turn.state;
+  if (unrecordedFencings.size === 0 || !cibAgreed || isRingChanging) return;
   const remaining = [...unrecordedFencings].filter(([target, { incarnation, isManual }]) => {
     const nodeState = findNodeState(cib, target);
     const isRecorded = isRecordedAsFenced(nodeState) && (!isManual || isConfirmedManually(nodeState));

@@ -1,7 +1,7 @@
 /**
  * The DC runs the scheduler and then the transition that it has computed, again and again. Invariants:
  *
- * 1. The scheduler runs only when no peer is joining, and when the CIB is agreed and has the present node states,
+ * 1. The scheduler runs only when no peer is joining and the ring is not changing, and when the CIB is agreed and has the present node states,
  *    cluster properties and quorum.
  * 2. A computed transition is dropped if a new one has been requested in the meantime.
  * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. Only then does
@@ -59,9 +59,9 @@ export function continueDcWork(turn: Turn): void {
 /** Brings node states and cluster properties up to date. Returns whether the scheduler may run. */
 function prepareCib(turn: Turn): boolean {
   const isAnyNodeJoining = continueJoins(turn);
-  const { cibAgreed, pendingWrites, cib } = turn.state;
+  const { cibAgreed, isRingChanging, pendingWrites, cib } = turn.state;
   const { retryWriteAt } = turn.state.dcState ?? {};
-  if (!cibAgreed || cib === undefined || isWriting(pendingWrites)) return false;
+  if (!cibAgreed || isRingChanging || cib === undefined || isWriting(pendingWrites)) return false;
   if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
   if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
   if (deleteOutdatedNodeStates(turn, cib)) return false;
