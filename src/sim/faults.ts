@@ -2,6 +2,7 @@
 
 import type { Random } from '../core/base/random.ts';
 import { hasMajority } from '../core/cluster/votes.ts';
+import { isWorking } from './checkers/outages.ts';
 import { addHost, exchangeHost, replaceDisk, restoreSnapshotLater, type Successor } from './host-changes.ts';
 import { ALL_FAULTS, type FaultKind } from './settings.ts';
 import { Checker } from './world/checker.ts';
@@ -301,7 +302,9 @@ export function repairPeriodically(world: World, random: Random): void {
     for (const index of world.keptPoweredOff) world.node(index).powerOn();
     world.keptPoweredOff.clear();
     for (const node of world.nodes) {
-      if (node.isPowered && node.isFenced) node.reset();
+      // A node that was cut off during its boot continues when it is unfenced.
+      if (node.isFenced && !node.isCutOff && isWorking(node)) node.unmarkAsFenced();
+      else if (node.isPowered && node.isFenced) node.reset();
       else node.powerOn();
       if (world.isRepaired) node.startSupervisor();
     }

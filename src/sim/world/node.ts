@@ -193,6 +193,11 @@ export class SimNode {
     this.#isFenced ||= this.#isPowered;
   }
 
+  unmarkAsFenced(): void {
+    this.#isFenced = false;
+    this.world.notifyCheckers(checker => checker.hostChanged());
+  }
+
   /** Fabric fencing: the services end, while the host and its daemons continue. */
   cutOff(): void {
     this.note('is cut off from its storage');
