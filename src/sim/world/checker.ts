@@ -30,6 +30,8 @@ export class Checker {
   membershipReported(_membership: EventOf<'membership'>, _node: NodeName): void {}
   /** The `pacemakerd` of a node multicasts a message. */
   messageSent(_node: NodeName, _message: PeerMessage): void {}
+  /** The `pacemakerd` of a node sends a message to one node. */
+  messageSentTo(_node: NodeName, _message: PeerMessage): void {}
   /** The power, the connections or the processes of some host may have changed. */
   hostChanged(): void {}
   /** A daemon or the Corosync of a node ends or begins to hang. */

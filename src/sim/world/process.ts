@@ -30,6 +30,7 @@ export class Process<State, Event, Effect, Env> {
   #isSuspended = false;
   #timer: { readonly due: Instant; readonly event: ScheduledEvent } | undefined;
   #lateTicks = 0;
+  #steps = 0;
 
   constructor(machine: Machine<State, Event, Effect, Env>, context: ProcessContext<Event, Effect, Env>) {
     this.#machine = machine;
@@ -39,6 +40,11 @@ export class Process<State, Event, Effect, Env> {
 
   get state(): State {
     return this.#state;
+  }
+
+  /** Events that the machine has handled. */
+  get steps(): number {
+    return this.#steps;
   }
 
   get isAlive(): boolean {
@@ -78,6 +84,7 @@ export class Process<State, Event, Effect, Env> {
 
   #step(event: Event): void {
     if (!this.#isAlive) return;
+    this.#steps += 1;
     const context = this.#context;
     const description = context.describeEvent(event);
     if (description !== undefined) context.note(`< ${description}`);

@@ -249,7 +249,10 @@ const PERFORMERS: Performers = {
     world.notifyCheckers(checker => checker.messageSent(member.name, message));
     layer.multicast(message);
   },
-  send: ({ layer }, _node, { to, message }) => layer.send(to, message),
+  send: ({ layer }, { world, member }, { to, message }) => {
+    world.notifyCheckers(checker => checker.messageSentTo(member.name, message));
+    layer.send(to, message);
+  },
   'send-to-executor': (process, _node, effect) => process.sendToExecutor(effect),
   'kill-executor': (_process, node) => node.endExecutor(),
   reply: (process, _node, effect) => process.answer(effect),
