@@ -17,11 +17,13 @@ test('the environment of pacemakerd can have a start state and a limit of action
   ]);
 });
 
-test('the load is that of the host and of the event loop since the last measurement', () => {
+test('the load of the daemon is its processor time since the last measurement, without the time that it waits', () => {
   const { measureLoad, processors } = readHostProperties({});
   assert.ok(processors >= 1);
-  const end = performance.now() + 50;
-  while (performance.now() < end);
+  const start = process.threadCpuUsage();
+  while (process.threadCpuUsage(start).user < 20_000);
   const { loadAverage, daemonLoad } = measureLoad();
-  assert.ok(loadAverage >= 0 && daemonLoad >= 0 && daemonLoad <= 1);
+  assert.ok(loadAverage >= 0 && daemonLoad > 0 && daemonLoad <= 1);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  assert.ok(measureLoad().daemonLoad < 0.5);
 });

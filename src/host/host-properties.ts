@@ -29,13 +29,22 @@ function readActionLimit({ PCMK_node_action_limit: setting }: Environment): numb
   return value === undefined ? undefined : Number.parseInt(value, 10);
 }
 
-/** Returns a function that measures the load since its last call. */
+/**
+ * Returns a function that measures the load since its last call. It uses the processor time of the main thread: the time
+ * in which the thread waits for a processor belongs to the load of the host.
+ */
 function createLoadMeter(): () => HostLoad {
-  let last = performance.eventLoopUtilization();
+  let last = readTimes();
   return () => {
-    const current = performance.eventLoopUtilization();
-    const { utilization } = performance.eventLoopUtilization(current, last);
+    const current = readTimes();
+    const daemonLoad = Math.min(1, (current.busy - last.busy) / Math.max(1, current.elapsed - last.elapsed));
     last = current;
-    return { loadAverage: loadavg()[0] ?? 0, daemonLoad: utilization };
+    return { loadAverage: loadavg()[0] ?? 0, daemonLoad };
   };
+}
+
+/** In milliseconds. */
+function readTimes(): { readonly busy: number; readonly elapsed: number } {
+  const { user, system } = process.threadCpuUsage();
+  return { busy: (user + system) / 1000, elapsed: performance.now() };
 }

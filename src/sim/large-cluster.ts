@@ -166,7 +166,9 @@ function createCib(count: number, properties: Readonly<Record<string, string | n
       element('nodes', {}, nodes),
       element('resources', {}, [device]),
       element('constraints'),
-      element('rsc_defaults', {}, [createPairs('meta_attributes', 'defaults', { 'resource-stickiness': 100 })]),
+      element('rsc_defaults', {}, [
+        createPairs('meta_attributes', 'defaults', { 'resource-stickiness': 100 }),
+      ]),
     ]),
     element('status'),
   ]);

@@ -11,6 +11,7 @@
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
  * 6. An action that precedes an unfencing does not wait for the probes that follow it, although the graph can order it so.
  */
+import { memoize } from '../base/memoize.ts';
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
 
@@ -143,13 +144,12 @@ export interface Selection {
 
 /** Fires all synapses that can fire, and returns their actions. */
 export function selectActions(activeTransition: ActiveTransition, limits: Limits): Selection {
-  const { index } = activeTransition;
   const phases = activeTransition.phases.slice();
-  const running = index.actions.filter((_, position) => phases[position] === PHASE.running);
+  const running = [...getRunningActions(activeTransition)];
   const selected: GraphAction[] = [];
   let pass = fireSynapses(activeTransition, phases, running, selected, limits);
+  const isUnchanged = !pass.hasConfirmedPseudo && selected.length === 0;
   while (pass.hasConfirmedPseudo) pass = fireSynapses(activeTransition, phases, running, selected, limits);
-  const isUnchanged = phases.every((phase, position) => phase === activeTransition.phases[position]);
   const next = isUnchanged ? activeTransition : { ...activeTransition, phases };
   const isBusy = running.length > 0 || pass.isHeldByLimit;
   return { activeTransition: next, actions: selected, verdict: getVerdict(next, isBusy) };
@@ -171,12 +171,11 @@ function fireSynapses(
 ): Pass {
   let hasConfirmedPseudo = false;
   let isHeldByLimit = false;
+  let batchSize = running.filter(countsForBatch).length;
   for (const { synapse, actions, inputs } of index.synapses) {
-    if (synapse.priority < abortPriority || actions.some(position => phases[position] !== PHASE.waiting))
-      continue;
-    if (!inputs.every(position => isSatisfied(index, phases, position))) continue;
-    const isLimited = batch > 0 && synapse.actions.some(countsForBatch);
-    if (isLimited && running.filter(countsForBatch).length >= batch) isHeldByLimit = true;
+    if (synapse.priority < abortPriority || !isDue(index, phases, actions, inputs)) continue;
+    const isLimited = batch > 0 && batchSize >= batch;
+    if (isLimited && synapse.actions.some(countsForBatch)) isHeldByLimit = true;
     else if (!synapse.actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, running)))
       isHeldByLimit = true;
     else {
@@ -187,6 +186,7 @@ function fireSynapses(
         else {
           running.push(action);
           selected.push(action);
+          batchSize += Number(countsForBatch(action));
         }
       }
     }
@@ -197,6 +197,20 @@ function fireSynapses(
 /** Fencing never waits for the end of other actions: the services of the lost node are away until then. */
 const countsForBatch = ({ kind, operation }: GraphAction): boolean =>
   kind !== 'pseudo_event' && operation !== 'stonith';
+
+/** Called for each synapse of a large graph, so it creates no function. */
+function isDue(
+  index: GraphIndex,
+  phases: Uint8Array,
+  actions: readonly number[],
+  inputs: readonly number[],
+): boolean {
+  for (let i = 0; i < actions.length; i += 1)
+    if (phases[actions[i] as number] !== PHASE.waiting) return false;
+  for (let i = 0; i < inputs.length; i += 1)
+    if (!isSatisfied(index, phases, inputs[i] as number)) return false;
+  return true;
+}
 
 const isSatisfied = ({ actions }: GraphIndex, phases: Uint8Array, position: number): boolean =>
   phases[position] === PHASE.confirmed ||
@@ -274,8 +288,12 @@ export function getActionPhase({ index, phases }: ActiveTransition, id: number):
   return position === undefined ? 'unknown' : (PHASE_NAMES[phases[position] ?? 0] ?? 'unknown');
 }
 
-export const getRunningActions = ({ index, phases }: ActiveTransition): readonly GraphAction[] =>
-  index.actions.filter((_, position) => phases[position] === PHASE.running);
+export const getRunningActions = memoize(({ index, phases }: ActiveTransition): readonly GraphAction[] => {
+  const running: GraphAction[] = [];
+  for (let i = phases.indexOf(PHASE.running); i >= 0; i = phases.indexOf(PHASE.running, i + 1))
+    running.push(index.actions[i] as GraphAction);
+  return running;
+});
 
 /** An attribute of the action, such as `CRM_meta_timeout`. */
 export const getActionAttribute = ({ attributes }: GraphAction, name: string): string | undefined =>

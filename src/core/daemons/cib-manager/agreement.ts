@@ -299,7 +299,7 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     reportedProblem: undefined,
   };
   turn.set({ agreement, lineage, isChosen: false, deferredWrites: [] });
-  saveSnapshot(turn, result.round, 0);
+  saveSnapshot(turn, agreement);
   resetWriteTargets(turn);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true } });
   applyWrites(turn, deferredWrites);
@@ -339,7 +339,7 @@ export function handleCheck(
   const { agreed } = turn;
   if (agreed?.round !== round) return;
   const snapshot = turn.state.snapshots.findLast(
-    snapshot => snapshot.round === round && snapshot.applied <= applied,
+    snapshot => snapshot.round === round && snapshot.applied === applied,
   );
   if (snapshot === undefined || fingerprintOf(snapshot.cib) === fingerprint) return;
   const text = `the local CIB differs from that of ${from} after the same writes: starting a new agreement`;

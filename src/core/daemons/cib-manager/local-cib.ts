@@ -17,7 +17,7 @@ import { hostNow } from '../host-clock.ts';
 import type { Agreed } from './state.ts';
 import type { Turn } from './turn.ts';
 
-/** A peer that missed no more writes than this gets a patchset instead of the full CIB. */
+/** A peer that missed no more messages with writes than this gets a patchset instead of the full CIB. */
 const MAX_SNAPSHOTS = 128;
 
 export function replaceCib(turn: Turn, after: XmlElement): void {
@@ -45,7 +45,7 @@ export function announceChange(turn: Turn, before: XmlElement): void {
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', before, after } });
 }
 
-export function saveSnapshot(turn: Turn, round: string, applied: number): void {
+export function saveSnapshot(turn: Turn, { round, applied }: Agreed): void {
   const { snapshots } = turn.state;
   const recent =
     snapshots.length >= MAX_SNAPSHOTS ? snapshots.slice(snapshots.length - MAX_SNAPSHOTS + 1) : snapshots;

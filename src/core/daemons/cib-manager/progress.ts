@@ -2,7 +2,8 @@
  * A write is answered when enough peers have it. To save messages, only as many peers as needed report this to the node
  * that sent the write: those that follow it in the order of names. If they take too long, it asks all peers.
  */
-import { addDuration, milliseconds } from '../../base/time.ts';
+import { memoize } from '../../base/memoize.ts';
+import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import type { Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import { expectWriters } from './batch.ts';
@@ -15,6 +16,14 @@ import type { Turn } from './turn.ts';
 
 /** Longest wait for a reply to a write before all peers are asked for their progress. */
 const REPORT_PATIENCE = milliseconds(100);
+/** Each request costs a message of every peer. So the wait grows with the cluster, and doubles while they are busy. */
+const PEERS_FOR_PATIENCE = 5;
+const MAX_PATIENCE = milliseconds(3200);
+
+function findRequestTime({ state: { view }, env }: Turn, requests: number): Instant {
+  const patience = REPORT_PATIENCE * Math.ceil(view.peers.length / PEERS_FOR_PATIENCE) * 2 ** requests;
+  return addDuration(env.now, milliseconds(Math.min(patience, MAX_PATIENCE)));
+}
 
 /** Peers that do not count for a target, because their disk fails. */
 const findExcluded = ({ progress }: Agreed, { durable }: Progress): ReadonlySet<NodeName> | undefined =>
@@ -54,9 +63,10 @@ export function handleProgressRequest(turn: Turn, origin: NodeName, round: strin
 export function requestProgressIfDue(turn: Turn): void {
   const { agreed } = turn;
   const { progressRequestAt } = turn.state;
+  const progressRequests = turn.state.progressRequests + 1;
   if (agreed === undefined || progressRequestAt === undefined || turn.env.now < progressRequestAt) return;
   turn.multicast({ kind: 'progress-request', round: agreed.round });
-  turn.set({ progressRequestAt: addDuration(turn.env.now, REPORT_PATIENCE) });
+  turn.set({ progressRequestAt: findRequestTime(turn, progressRequests), progressRequests });
 }
 
 /** Ends each step: sends the progress that other nodes wait for, and answers the writes that are safe now. */
@@ -112,20 +122,23 @@ function replyToSafeWrites(turn: Turn): boolean {
   const { agreed } = turn;
   const { pending: writes, view, isRingChanging } = turn.state;
   if (agreed === undefined || writes.size === 0 || isRingChanging) return false;
-  const pending = new Map(writes);
+  const answered: number[] = [];
+  const isSafeTarget = memoize((target: Progress) => isSafe(target, agreed, view));
   const lacksTerm = findTermNeed(turn).kind !== 'none';
   let answeredClients = 0;
   for (const [call, write] of writes) {
     const { requester, target, output } = write;
     if (target === undefined || (lacksTerm && isAppliedChange(write))) continue;
-    const outcome = isSafe(target, agreed, view) ? 'confirmed' : settleUnsavedWrite(turn, agreed, write);
+    const outcome = isSafeTarget(target) ? 'confirmed' : settleUnsavedWrite(turn, agreed, write);
     if (outcome === 'wait') continue;
-    pending.delete(call);
+    answered.push(call);
     if (requester.kind === 'client') answeredClients += 1;
     if (outcome === 'confirmed')
       turn.reply(requester, output === undefined ? { ok: true } : { ok: true, output });
   }
-  if (pending.size === writes.size) return false;
+  if (answered.length === 0) return false;
+  const pending = new Map(writes);
+  for (const call of answered) pending.delete(call);
   turn.set({ pending });
   if (answeredClients > 0) expectWriters(turn, answeredClients);
   return true;
@@ -150,6 +163,6 @@ function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
   if (!isWaiting) {
     if (progressRequestAt !== undefined) turn.set({ progressRequestAt: undefined });
   } else if (progressRequestAt === undefined || hasReplied) {
-    turn.set({ progressRequestAt: addDuration(turn.env.now, REPORT_PATIENCE) });
+    turn.set({ progressRequestAt: findRequestTime(turn, 0), progressRequests: 0 });
   }
 }

@@ -54,6 +54,8 @@ export interface State {
   readonly checkAt: Instant | undefined;
   /** All peers are asked for their progress if no write of this node has been answered until then. */
   readonly progressRequestAt: Instant | undefined;
+  /** Such requests since the last reply. */
+  readonly progressRequests: number;
   /** Present while changes of clients wait for the fencing of an absent node, see `survivors.ts`. */
   readonly fencingAwaitedUntil: Instant | undefined;
   /** A change that is on enough disks, and when the peers get this fact; see `confirmation.ts`. */
@@ -192,6 +194,7 @@ export const INITIAL_STATE: State = {
   expectedWriters: undefined,
   checkAt: undefined,
   progressRequestAt: undefined,
+  progressRequests: 0,
   fencingAwaitedUntil: undefined,
   confirmation: undefined,
   backup: undefined,

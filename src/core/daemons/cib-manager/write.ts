@@ -1,6 +1,7 @@
 /** Writes are multicast to all peers and applied by each in the same order. `progress.ts` answers them. */
 
 import { expectDefined } from '../../base/assert.ts';
+import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, seconds } from '../../base/time.ts';
 import { type CibOutcome, refuse } from '../../cib/call.ts';
 import type { WriteContext } from '../../cib/finalize-change.ts';
@@ -14,10 +15,11 @@ import { hostNow, ruleTime } from '../host-clock.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { isDaemon } from './daemon-identities.ts';
+import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
 import { announceChange, mustPersist, saveSnapshot, storeCibIfNeeded } from './local-cib.ts';
 import { refuseMaintenanceEnd } from './maintenance.ts';
 import { isReporter } from './progress.ts';
-import type { PendingWrite, Request, State } from './state.ts';
+import type { Agreed, PendingWrite, Request, State } from './state.ts';
 import { refuseUnsavableChange } from './storage.ts';
 import { countWrite } from './term.ts';
 import type { Turn } from './turn.ts';
@@ -55,19 +57,49 @@ export function sendUnsentWrites(turn: Turn): void {
   if (batch.length === 0) return;
   const writes: CibWriteMessage[] = [];
   let expectedCib = turn.cib;
+  let expectedWrites = 0;
   for (const request of batch) {
+    // Nothing refuses such a write before it is sent, so only a later write needs its result.
+    if (readHistoryWrite(request.body, request.identity) !== undefined) {
+      writes.push(createWrite(turn, request));
+      addPendingWrite(turn, { requester: request.requester });
+      continue;
+    }
+    expectedCib = predictCib(turn, expectedCib, writes.slice(expectedWrites));
     const prepared = prepareWrite(turn, request, {
       before: expectedCib,
       place: formatPlace(turn, writes.length),
     });
-    if (prepared === undefined) continue;
-    writes.push(prepared.write);
-    expectedCib = prepared.after;
+    if (prepared !== undefined) writes.push(prepared.write);
+    expectedCib = prepared?.after ?? expectedCib;
+    expectedWrites = writes.length;
   }
   // All were refused: the next ones need not wait.
   if (writes.length === 0) sendUnsentWrites(turn);
   else if (turn.state.peersReadBatches) turn.multicast({ kind: 'writes', writes });
   else for (const write of writes) turn.multicast(write);
+}
+
+function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMessage[]): XmlElement {
+  let cib = before;
+  for (let i = 0; i < writes.length; ) {
+    const write = writes[i] as CibWriteMessage;
+    const series = applyHistorySeries(cib, writes, i);
+    const outcome = series ?? computeOutcome(turn, cib, { from: turn.self, write });
+    if ('cib' in outcome) cib = outcome.cib;
+    i += series?.length ?? 1;
+  }
+  return cib;
+}
+
+function createWrite(turn: Turn, { body, identity }: Request): CibWriteMessage {
+  const { now: sentAt, zoneOffset } = ruleTime(turn.env);
+  return { kind: 'write', call: turn.state.nextCall, request: body, identity, sentAt, zoneOffset };
+}
+
+function addPendingWrite(turn: Turn, write: PendingWrite): void {
+  const { pending, nextCall } = turn.state;
+  turn.set({ pending: withEntry(pending, nextCall, write), nextCall: nextCall + 1 });
 }
 
 /** The place in the total order that follows the applied writes and `offset` others. There, all peers have the same CIB. */
@@ -86,10 +118,8 @@ function prepareWrite(
   { before, place }: { readonly before: XmlElement; readonly place: string },
 ): { readonly write: CibWriteMessage; readonly after: XmlElement } | undefined {
   if (refuseUnsavableChange(turn, request)) return undefined;
-  const { requester, body, identity } = request;
-  const call = turn.state.nextCall;
-  const { now: sentAt, zoneOffset } = ruleTime(turn.env);
-  const unchecked: CibWriteMessage = { kind: 'write', call, request: body, identity, sentAt, zoneOffset };
+  const { requester } = request;
+  const unchecked = createWrite(turn, request);
   const write = { ...unchecked, validAt: place };
   const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.self, write }));
   if (!check.ok && requester.kind === 'client') {
@@ -97,8 +127,7 @@ function prepareWrite(
     return undefined;
   }
   const expected = check.ok ? { expected: { before, outcome: check.outcome } } : {};
-  const pending = new Map(turn.state.pending).set(call, { requester, ...expected });
-  turn.set({ pending, nextCall: call + 1 });
+  addPendingWrite(turn, { requester, ...expected });
   return check.ok && check.outcome.ok
     ? { write, after: check.outcome.cib }
     : { write: unchecked, after: before };
@@ -117,10 +146,50 @@ export function receiveWrites(turn: Turn, from: NodeName, writes: readonly CibWr
 /** The changes are announced and stored together. */
 export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
   const before = turn.cib;
-  for (const { from, write } of writes) applyWrite(turn, from, write);
+  const messages = writes.map(({ write }) => write);
+  const isOfOneNode = writes.every(({ from }) => from === writes[0]?.from);
+  for (let i = 0; i < writes.length; ) {
+    const { from, write } = writes[i] as State['deferredWrites'][number];
+    const series = isOfOneNode ? applyHistorySeries(turn.cib, messages, i) : undefined;
+    if (series === undefined) applyWrite(turn, from, write);
+    else recordSeries(turn, from, messages.slice(i, i + series.length), series);
+    i += series?.length ?? 1;
+  }
+  if (writes.length > 0) saveSnapshot(turn, expectDefined(turn.agreed, 'the agreement'));
+  if (turn.cib !== before && turn.state.checkAt === undefined)
+    turn.set({ checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
   storeCibIfNeeded(turn);
 }
+
+/** The writes of a series are confirmed together. */
+function recordSeries(
+  turn: Turn,
+  from: NodeName,
+  writes: readonly CibWriteMessage[],
+  { cib, changes }: AppliedSeries,
+): void {
+  const agreed = expectDefined(turn.agreed, 'the agreement');
+  const target: Progress = { applied: agreed.applied + writes.length, durable: -1 };
+  turn.setAgreed(agreed, { applied: target.applied, awaitedReports: addReport(turn, agreed, from, target) });
+  turn.set({ cib });
+  if (agreed.hasOwnTerm) {
+    for (const { sentAt } of writes.slice(0, changes))
+      countWrite(turn, { round: agreed.round, isChange: false, sentAt });
+  }
+  if (from !== turn.self) return;
+  for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target, isChange: false });
+}
+
+const addReport = (
+  turn: Turn,
+  agreed: Agreed,
+  origin: NodeName,
+  target: Progress,
+): Agreed['awaitedReports'] =>
+  isReporter({ peer: turn.self, origin, target }, agreed, turn.state.view)
+    ? [...agreed.awaitedReports, { origin, target }]
+    : agreed.awaitedReports;
 
 function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const agreed = expectDefined(turn.agreed, 'the agreement');
@@ -140,10 +209,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
     applied,
     lastPersistentWrite,
     hasChange,
-    awaitedReports:
-      outcome.ok && isReporter({ peer: turn.self, origin: from, target }, agreed, turn.state.view)
-        ? [...agreed.awaitedReports, { origin: from, target }]
-        : agreed.awaitedReports,
+    awaitedReports: outcome.ok ? addReport(turn, agreed, from, target) : agreed.awaitedReports,
   });
   if (after !== before) {
     if (agreed.hasOwnTerm) countWrite(turn, { round: agreed.round, isChange, sentAt: write.sentAt });
@@ -158,8 +224,6 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
       } as const;
       turn.effects.push({ kind: 'send-to-attributes', body });
     }
-    saveSnapshot(turn, agreed.round, applied);
-    if (turn.state.checkAt === undefined) turn.set({ checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   }
   if (from === turn.self)
     recordOutcome(turn, write.call, outcome, { target, isChange: needsDisk && hasChange });
@@ -237,13 +301,12 @@ function recordOutcome(
 ): void {
   const write = turn.state.pending.get(call);
   if (write === undefined) return;
-  const pending = new Map(turn.state.pending);
+  const { pending } = turn.state;
   if (outcome.ok) {
-    pending.set(call, { requester: write.requester, ...applied, ...outputOf(outcome) });
-    turn.set({ pending });
+    const appliedWrite = { requester: write.requester, ...applied, ...outputOf(outcome) };
+    turn.set({ pending: withEntry(pending, call, appliedWrite) });
   } else {
-    pending.delete(call);
-    turn.set({ pending });
+    turn.set({ pending: withoutEntry(pending, call) });
     turn.reply(write.requester, createRefusal(outcome));
   }
 }

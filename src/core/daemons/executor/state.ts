@@ -1,4 +1,5 @@
 /** State of the executor; see `executor.ts` for its invariants. */
+import { withEntry } from '../../base/map-edits.ts';
 import type { Duration, Instant } from '../../base/time.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import type { AgentReference, EffectId, ExecutorEffect } from '../contract.ts';
@@ -150,7 +151,7 @@ export function setRecurring(turn: Turn, name: string, key: string, recurring: R
 export function recordResourceAction(turn: Turn, action: ExecutorAction): void {
   const { resourceActions } = turn.state;
   if (action.asker !== 'controller') return;
-  turn.state = { ...turn.state, resourceActions: new Map(resourceActions).set(action.resource, action) };
+  turn.state = { ...turn.state, resourceActions: withEntry(resourceActions, action.resource, action) };
 }
 
 export function deleteResourceAction(turn: Turn, resource: string): void {

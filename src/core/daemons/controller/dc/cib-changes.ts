@@ -45,8 +45,9 @@ function* changedChildren(
   name: string,
 ): Generator<readonly [old: MaybeElement, new: MaybeElement]> {
   if (before === after) return;
-  const oldChildren = new Map(childrenWithIds(before, name));
-  for (const [id, newChild] of childrenWithIds(after, name)) {
+  const [oldRest, newRest] = omitSharedChildren(before?.children ?? [], after?.children ?? []);
+  const oldChildren = new Map(childrenWithIds(oldRest, name));
+  for (const [id, newChild] of childrenWithIds(newRest, name)) {
     const oldChild = oldChildren.get(id);
     oldChildren.delete(id);
     if (oldChild !== newChild) yield [oldChild, newChild];
@@ -54,8 +55,16 @@ function* changedChildren(
   for (const deletedChild of oldChildren.values()) yield [deletedChild, undefined];
 }
 
-function* childrenWithIds(parent: MaybeElement, name: string): Generator<readonly [string, XmlElement]> {
-  for (const child of parent?.children ?? []) {
+type Children = readonly XmlElement[];
+
+/** Leaves out the children that are the same at the same position: after a result these are nearly all. */
+const omitSharedChildren = (before: Children, after: Children): readonly [Children, Children] => [
+  before.filter((child, i) => child !== after[i]),
+  after.filter((child, i) => child !== before[i]),
+];
+
+function* childrenWithIds(children: Children, name: string): Generator<readonly [string, XmlElement]> {
+  for (const child of children) {
     if (child.name === name) yield [attribute(child, 'id') ?? '', child];
   }
 }

@@ -1,4 +1,5 @@
 /** Starts the actions of a transition: sends each to its node or to the fencer, or executes it on the DC. */
+import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { formatTransitionKey } from '../../../history/transition-key.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
@@ -69,7 +70,9 @@ function setActionDeadline(turn: Turn, action: GraphAction): void {
   const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? DEFAULT_TIMEOUT);
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay') ?? 0);
   const deadline = addDuration(turn.env.now, milliseconds(timeout + startDelay + clusterDelay));
-  updateDcState(turn, { actionDeadlines: new Map(dcState?.actionDeadlines).set(action.id, deadline) });
+  updateDcState(turn, {
+    actionDeadlines: withEntry(dcState?.actionDeadlines ?? new Map(), action.id, deadline),
+  });
 }
 
 function dispatchClusterAction(turn: Turn, action: GraphAction): void {

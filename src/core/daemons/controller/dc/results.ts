@@ -6,6 +6,9 @@
  * 2. Each result is handled once, even if its history entry is written again.
  * 3. Fencing deletes the target's history and attributes. That does not abort the transition that ordered the fencing.
  */
+import { withoutEntry } from '../../../base/map-edits.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { earliest, type Instant } from '../../../base/time.ts';
 import { isFailure, type OperationRecord } from '../../../history/operation-record.ts';
 import {
   OUTSIDE_TRANSITION,
@@ -26,6 +29,7 @@ import {
   recordResult,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import type { DcState } from '../state.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
 import type { CibChange } from './cib-changes.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
@@ -177,11 +181,9 @@ export function handleAcknowledgement(
 export function completeAction(turn: Turn, id: number, outcome: { readonly failed: boolean }): void {
   const { dcState } = turn.state;
   if (dcState?.activeTransition === undefined) return;
-  const actionDeadlines = new Map(dcState.actionDeadlines);
-  actionDeadlines.delete(id);
   updateDcState(turn, {
     activeTransition: recordResult(dcState.activeTransition, id, outcome),
-    actionDeadlines,
+    actionDeadlines: withoutEntry(dcState.actionDeadlines, id),
   });
 }
 
@@ -223,10 +225,19 @@ export function completeNodeShutdowns(turn: Turn, departedPeers: readonly NodeNa
   }
 }
 
+/** The deadlines of thousands of actions are not searched at each step. */
+export const findFirstDeadline = memoize(
+  (deadlines: DcState['actionDeadlines']): { readonly at: Instant | undefined } => ({
+    at: [...deadlines.values()].reduce<Instant | undefined>((first, at) => earliest(first, at), undefined),
+  }),
+);
+
 /** Fails the actions without a result in time. */
 export function enforceActionTimeouts(turn: Turn): void {
   const { dcState } = turn.state;
-  for (const [id, deadline] of dcState?.actionDeadlines ?? []) {
+  const first = dcState && findFirstDeadline(dcState.actionDeadlines).at;
+  if (dcState === undefined || first === undefined || first > turn.env.now) return;
+  for (const [id, deadline] of dcState.actionDeadlines) {
     const activeTransition = turn.state.dcState?.activeTransition;
     const action = activeTransition === undefined ? undefined : findAction(activeTransition, id);
     if (deadline > turn.env.now || action === undefined) continue;

@@ -30,7 +30,7 @@ import { limitsFor } from './limits.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { completeRestarts } from './restarts.ts';
-import { enforceActionTimeouts } from './results.ts';
+import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 import { findUnplannedStop } from './unplanned-stops.ts';
 
@@ -231,7 +231,7 @@ export function dcDeadlines(state: ControllerState): readonly (Instant | undefin
   if (dcState === undefined) return [];
   const isIdle = dcState.activeTransition === undefined && dcState.computing === undefined;
   return [
-    ...dcState.actionDeadlines.values(),
+    findFirstDeadline(dcState.actionDeadlines).at,
     ...[...dcState.fencingRequests.values()].map(({ deadline }) => deadline),
     dcState.stallDeadline,
     ...joinDeadlines(state),

@@ -81,14 +81,25 @@ interface MigrateToRecord {
   readonly record: OperationRecord;
 }
 
-const findMigrateToRecords = memoize((resources: XmlElement): readonly MigrateToRecord[] =>
-  resources.children.flatMap(resource => findMigrateToRecord(resource)),
+/** The histories with a record of a migration, by resource. */
+const findMigratedResources = memoize(
+  (resources: XmlElement): ReadonlyMap<string, XmlElement> =>
+    new Map(
+      resources.children
+        .filter(hasMigrationRecord)
+        .map(resource => [attribute(resource, 'id') ?? '', resource]),
+    ),
 );
 
-const findMigrateToRecord = memoize((resource: XmlElement): readonly MigrateToRecord[] => {
-  const entry = child(resource, 'lrm_rsc_op', migrateToKey(attribute(resource, 'id') ?? ''));
-  return entry === undefined ? [] : [{ resource, record: new OperationRecord(entry) }];
-});
+const hasMigrationRecord = memoize((resource: XmlElement): boolean =>
+  resource.children.some(entry => attribute(entry, 'migrate_target') !== undefined),
+);
+
+const findMigrateToRecords = (resources: XmlElement): readonly MigrateToRecord[] =>
+  [...findMigratedResources(resources)].flatMap(([id, resource]) => {
+    const entry = child(resource, 'lrm_rsc_op', migrateToKey(id));
+    return entry === undefined ? [] : [{ resource, record: new OperationRecord(entry) }];
+  });
 
 /** Whether the target has recorded the migration with this transition key as pending. */
 export function isRecordedByTarget(
@@ -113,13 +124,21 @@ export function changeTimeAfterPeers(
   { resource, operation }: { readonly resource: string; readonly operation: string },
   time: Instant,
 ): Instant {
+  if (!isMigration({ operation }) && !hasMigratedOnPeer(turn, resource)) return time;
   const records = recordsOfPeers(turn, resource);
-  const migrates =
-    isMigration({ operation }) || records.some(({ migrationTarget }) => migrationTarget !== undefined);
-  if (!migrates) return time;
   // Records have times in seconds. Within the same second, neither record counts as the later one.
   const latest = Math.max(0, ...records.map(({ lastChange = 0 }) => lastChange));
   return Math.floor(time / 1000) < latest ? instant((latest + 1) * 1000) : time;
+}
+
+function hasMigratedOnPeer({ state: { cib }, env }: Turn, resource: string): boolean {
+  return (
+    (cib && sectionOf(cib, 'status'))?.children.some(nodeState => {
+      const resources =
+        attribute(nodeState, 'id') === env.node.id ? undefined : findHistoryElement(nodeState);
+      return resources !== undefined && findMigratedResources(resources).has(resource);
+    }) === true
+  );
 }
 
 function recordsOfPeers({ state: { cib }, env }: Turn, resource: string): readonly OperationRecord[] {

@@ -1,5 +1,6 @@
 /** The history of this node's resources, and its form in the CIB: `node_state/lrm`. */
 
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import {
   isMigration,
@@ -20,13 +21,13 @@ export function withRecords(
 ): History {
   const records = new Map(history.get(resource)?.records);
   for (const record of newRecords) records.set(record.id ?? '', record);
-  return new Map(history).set(resource, { agent, records });
+  return withEntry(history, resource, { agent, records });
 }
 
 export function withLock(history: History, resource: string, lock: string): History {
   const resourceHistory = history.get(resource);
   if (resourceHistory === undefined) return history;
-  return new Map(history).set(resource, { ...resourceHistory, lock });
+  return withEntry(history, resource, { ...resourceHistory, lock });
 }
 
 /** Returns the same object if no record matches. */
@@ -38,15 +39,11 @@ export function withoutRecords(
   const resourceHistory = history.get(resource);
   if (resourceHistory === undefined || ![...resourceHistory.records.values()].some(isDeleted)) return history;
   const records = new Map([...resourceHistory.records].filter(([, record]) => !isDeleted(record)));
-  return new Map(history).set(resource, { ...resourceHistory, records });
+  return withEntry(history, resource, { ...resourceHistory, records });
 }
 
-export function withoutResource(history: History, resource: string): History {
-  if (!history.has(resource)) return history;
-  const remaining = new Map(history);
-  remaining.delete(resource);
-  return remaining;
-}
+export const withoutResource = (history: History, resource: string): History =>
+  withoutEntry(history, resource);
 
 /** Drops the history of a resource, except records of a pending migration. */
 export function withPendingMigrationOnly(history: History, resource: string): History {
@@ -55,7 +52,7 @@ export function withPendingMigrationOnly(history: History, resource: string): Hi
     [...(resourceHistory?.records ?? [])].filter(([, record]) => isPending(record) && isMigration(record)),
   );
   if (resourceHistory === undefined || records.size === 0) return withoutResource(history, resource);
-  return new Map(history).set(resource, { agent: resourceHistory.agent, records });
+  return withEntry(history, resource, { agent: resourceHistory.agent, records });
 }
 
 export function formatResource(id: string, { agent, lock, records }: ResourceHistory): XmlElement {

@@ -3,6 +3,8 @@
  * any more, and probes would not bring back the failures that block a resource.
  */
 
+import { findChangedKeys } from '../../../base/map-edits.ts';
+
 import type { XmlElement } from '../../../xml/element.ts';
 import type { History, ResourceHistory } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
@@ -35,12 +37,12 @@ export function saveHistory(turn: Turn): void {
   const { history, savedHistory } = turn.state.local;
   if (history === undefined || history === savedHistory) return;
   updateLocal(turn, { savedHistory: history });
-  const save = (id: string, content: XmlElement | undefined) =>
-    turn.effects.push({ kind: 'save-status', name: `history-${id}`, content });
-  for (const [id, resource] of history) {
-    if (resource !== savedHistory.get(id)) save(id, formatResource(id, resource));
-  }
-  for (const id of savedHistory.keys()) {
-    if (!history.has(id)) save(id, undefined);
+  for (const id of findChangedKeys(savedHistory, history)) {
+    const resource = history.get(id);
+    turn.effects.push({
+      kind: 'save-status',
+      name: `history-${id}`,
+      content: resource && formatResource(id, resource),
+    });
   }
 }

@@ -1,0 +1,37 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { findChangedKeys, withEntry, withoutEntry } from './map-edits.ts';
+import { Random } from './random.ts';
+
+const sort = entries => [...entries].sort(([left], [right]) => left - right);
+
+test('random edits give the entries of a Map, and leave all earlier versions unchanged', () => {
+  const random = new Random(1);
+  const versions = [{ map: new Map(), expected: new Map() }];
+  for (let i = 0; i < 1500; i += 1) {
+    const previous = versions.at(-1);
+    const key = random.below(200);
+    const isDeletion = random.chance(i < 700 ? 0.2 : 0.9);
+    const expected = new Map(previous.expected);
+    if (isDeletion) expected.delete(key);
+    else expected.set(key, i);
+    const map = isDeletion ? withoutEntry(previous.map, key) : withEntry(previous.map, key, i);
+    assert.deepEqual([map.has(key), map.get(key)], [expected.has(key), expected.get(key)]);
+    const earlier = versions[Math.max(0, versions.length - 1 - random.below(20))];
+    const changed = [...Array(200).keys()].filter(key => earlier.expected.get(key) !== expected.get(key));
+    assert.deepEqual(new Set(findChangedKeys(earlier.map, map)), new Set(changed));
+    versions.push({ map, expected });
+  }
+  assert.ok(versions.some(({ map }) => !(map instanceof Map)));
+  for (const { map, expected } of versions) {
+    assert.equal(map.size, expected.size);
+    assert.deepEqual(sort(map), sort(expected));
+  }
+});
+
+test('a large map keeps the order in which its keys were added', () => {
+  const keys = Array.from({ length: 300 }, (_, i) => `key ${(i * 7) % 300}`);
+  const map = [...keys, ...keys.toReversed()].reduce((map, key) => withEntry(map, key, key), new Map());
+  assert.deepEqual([...map.keys()], keys);
+  assert.deepEqual([...map.values()], keys);
+});

@@ -1,0 +1,171 @@
+/**
+ * Nearly all writes of a busy cluster set the history of one resource on one node. A series of them is applied at once, with
+ * one copy of the node's list of histories, and without XPath. Invariant:
+ *
+ * 1. The result is exactly the CIB that `performCall` makes of these writes one by one, so nodes of all releases agree.
+ */
+import { memoize } from '../../base/memoize.ts';
+import { mergeElement } from '../../cib/merge.ts';
+import { versionOf } from '../../cib/version.ts';
+import type { CibRequest, ClientIdentity } from '../../messages/client.ts';
+import { elementAt, reuseEqualBranches, updateElementAt } from '../../xml/edit.ts';
+import { attribute, element, idOf, withAttribute, withChildren, type XmlElement } from '../../xml/element.ts';
+import type { TreePath } from '../../xml/select.ts';
+import { isDaemon } from './daemon-identities.ts';
+
+export interface HistoryWrite {
+  readonly nodeId: string;
+  readonly resource: string;
+  /** An `lrm_resource`. */
+  readonly history: XmlElement;
+  /** Present if the history is merged or added, and not replaced: the write also sets this name of the node. */
+  readonly nodeName: string | undefined;
+}
+
+const HISTORY_PATH =
+  /^\/cib\/status\/node_state\[@id=(['"])([^'"]*)\1\]\/lrm\/lrm_resources\/lrm_resource\[@id=(['"])([^'"]*)\3\]$/;
+
+/** Recognizes the two requests of `controller/node/history-writes.ts`. */
+export function readHistoryWrite(request: CibRequest, identity: ClientIdentity): HistoryWrite | undefined {
+  const { operation, section, xpath, input } = request;
+  if (input === undefined || !isDaemon(identity)) return undefined;
+  if (operation === 'modify' && section === 'status' && xpath === undefined) return readMerge(input);
+  if (operation !== 'replace' || input.name !== 'lrm_resource') return undefined;
+  const [, , nodeId, , resource] = HISTORY_PATH.exec(xpath ?? '') ?? [];
+  if (nodeId === undefined || resource === undefined || resource !== idOf(input)) return undefined;
+  return { nodeId, resource, history: input, nodeName: undefined };
+}
+
+/** The only child of an element that has this name, so many attributes, and no text. */
+const unwrap = (parent: XmlElement | undefined, name: string, attributes: number): XmlElement | undefined =>
+  parent?.name === name &&
+  parent.attributes.length === 2 * attributes &&
+  parent.children.length === 1 &&
+  parent.text === undefined
+    ? parent.children[0]
+    : undefined;
+
+function readMerge(status: XmlElement): HistoryWrite | undefined {
+  const nodeState = unwrap(status, 'status', 0);
+  const lrm = unwrap(nodeState, 'node_state', 2);
+  const history = unwrap(unwrap(lrm, 'lrm', 1), 'lrm_resources', 0);
+  if (nodeState === undefined || lrm === undefined || history?.name !== 'lrm_resource') return undefined;
+  const [nodeId, nodeName, resource] = [idOf(nodeState), attribute(nodeState, 'uname'), idOf(history)];
+  if (nodeId === undefined || nodeName === undefined || resource === undefined) return undefined;
+  return idOf(lrm) === nodeId ? { nodeId, resource, history, nodeName } : undefined;
+}
+
+interface Write {
+  readonly request: CibRequest;
+  readonly identity: ClientIdentity;
+}
+
+export interface AppliedSeries {
+  readonly cib: XmlElement;
+  /** The number of writes in the series. */
+  readonly length: number;
+  /** Those of them that have changed the CIB. */
+  readonly changes: number;
+}
+
+/** In the simulator, where all nodes share one process, each series is computed once. */
+const findResults = memoize(
+  (_first: Write) => new WeakMap<XmlElement, AppliedSeries & { readonly last: Write | undefined }>(),
+);
+
+/** Applies the series that begins at `start`. Returns `undefined` if that write needs `performCall`. */
+export function applyHistorySeries(
+  cib: XmlElement,
+  writes: readonly Write[],
+  start: number,
+): AppliedSeries | undefined {
+  const first = writes[start];
+  const nodeId = first && readHistoryWrite(first.request, first.identity)?.nodeId;
+  if (first === undefined || nodeId === undefined) return undefined;
+  const cached = findResults(first).get(cib);
+  if (cached !== undefined && cached.last === writes[start + cached.length - 1]) return cached;
+  const path = findHistoriesPath(cib, nodeId);
+  const series = path && applyToNode(cib, path, writes.slice(start));
+  if (series === undefined || series.length === 0) return undefined;
+  findResults(first).set(cib, { ...series, last: writes[start + series.length - 1] });
+  return series;
+}
+
+/** The path of the node's `lrm_resources`. */
+function findHistoriesPath(cib: XmlElement, nodeId: string): TreePath | undefined {
+  const path: number[] = [];
+  let parent = cib;
+  for (const [name, id] of [['status'], ['node_state', nodeId], ['lrm'], ['lrm_resources']]) {
+    const index = parent.children.findIndex(
+      child => child.name === name && (id === undefined || idOf(child) === id),
+    );
+    const child = parent.children[index];
+    // With other ids, a merge would select other elements than a replacement.
+    if (child === undefined || idOf(child) !== (name === 'lrm' ? nodeId : id)) return undefined;
+    path.push(index);
+    parent = child;
+  }
+  return path;
+}
+
+const NO_HISTORIES = element('lrm_resources');
+
+function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]): AppliedSeries {
+  const nodeState = elementAt(cib, path.slice(0, 2));
+  const histories = [...elementAt(cib, path).children];
+  const findPosition = createSearch(histories, writes.length);
+  let length = 0;
+  let changes = 0;
+  for (const { request, identity } of writes) {
+    const write = readHistoryWrite(request, identity);
+    if (write === undefined || write.nodeId !== idOf(nodeState)) break;
+    if (write.nodeName !== undefined && write.nodeName !== attribute(nodeState, 'uname')) break;
+    const position = findPosition(write.resource) ?? histories.length;
+    const history = updateHistory(histories[position], write);
+    if (history === undefined) break;
+    if (history !== histories[position]) changes += 1;
+    histories[position] = history;
+    length += 1;
+  }
+  if (changes === 0) return { cib, length, changes };
+  const changed = updateElementAt(cib, path, parent => withChildren(parent, histories));
+  const numUpdates = String(versionOf(cib).numUpdates + changes);
+  return { cib: withAttribute(changed, 'num_updates', numUpdates), length, changes };
+}
+
+/** `undefined`: there is no history to replace. */
+function updateHistory(
+  old: XmlElement | undefined,
+  { history, nodeName }: HistoryWrite,
+): XmlElement | undefined {
+  if (old !== undefined)
+    return reuseEqualBranches(old, nodeName === undefined ? history : mergeElement(old, history));
+  if (nodeName === undefined) return undefined;
+  return mergeElement(NO_HISTORIES, withChildren(NO_HISTORIES, [history])).children[0];
+}
+
+/** For more writes, an index of the histories is faster than a search for each. */
+const MAX_SEARCHES = 4;
+
+/** Also finds the histories that are added later. */
+function createSearch(
+  histories: readonly XmlElement[],
+  searches: number,
+): (resource: string) => number | undefined {
+  const positions = new Map<string | undefined, number>();
+  let indexed = 0;
+  return resource => {
+    if (searches <= MAX_SEARCHES) {
+      const position = histories.findIndex(
+        history => idOf(history) === resource && history.name === 'lrm_resource',
+      );
+      return position < 0 ? undefined : position;
+    }
+    for (; indexed < histories.length; indexed += 1) {
+      const history = histories[indexed] as XmlElement;
+      if (history.name === 'lrm_resource' && !positions.has(idOf(history)))
+        positions.set(idOf(history), indexed);
+    }
+    return positions.get(resource);
+  };
+}
