@@ -72,7 +72,7 @@ const createPageFile = (page: Page): PackageFile => ({
   content: gzipSync(formatPage(page), { level: 9 }),
 });
 
-async function loadDefinition(command: string): Promise<CommandDefinition> {
+export async function loadDefinition(command: string): Promise<CommandDefinition> {
   const folder = readdirSync(join(SOURCE, 'programs')).includes(`${command}.ts`) ? 'programs' : 'tools';
   const file = join(SOURCE, folder, folder === 'tools' ? `${command.replace('_', '-')}.ts` : `${command}.ts`);
   const { tool } = (await import(file)) as { readonly tool: { readonly definition: CommandDefinition } };
