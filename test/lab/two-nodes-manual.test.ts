@@ -1,0 +1,39 @@
+/** Runs the commands of `docs/two-nodes.md` and `docs/explanations.md`. */
+import assert from 'node:assert/strict';
+import { Cluster } from './cluster.ts';
+import { waitUntil } from './hosts.ts';
+import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+import { readCommands } from './manual.ts';
+
+testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts, context) => {
+  const cluster = new Cluster(hosts);
+  const run = (command: string) => hosts.execute('node1', command);
+  await cluster.start(buildPresentPackage(hosts));
+  await cluster.enableFencing();
+  await run(
+    'crm configure primitive web ocf:heartbeat:Dummy && crm_resource --wait && cibadmin -Q >/root/cib.xml',
+  );
+
+  for (const command of readCommands('explanations.md')) {
+    // An idle cluster plans no action.
+    const output = await run(`cd /root; ${command}\n${command.includes('--why-action') ? 'true' : ''}`);
+    context.diagnostic(`${command}\n${output}`);
+    if (!command.includes('--why-action')) assert.match(output, /web/);
+  }
+
+  await hosts.execute('node2', 'crm cluster stop');
+  await run('systemctl stop pacemaker corosync && crm cluster start');
+  await waitUntil('node2 is unclean', async () =>
+    /name="node2"[^>]* unclean="true"/.test(await cluster.readStatus()),
+  );
+  assert.match(await run('crm_mon -1'), /partition WITHOUT quorum/);
+  assert.equal(await cluster.findNodeOf('web'), undefined);
+  for (const command of readCommands('two-nodes.md')) await run(command);
+  await waitUntil('web runs on node1', async () => (await cluster.findNodeOf('web')) === 'node1');
+
+  await run('crm_attribute -n precious -v 1');
+  await hosts.execute('node2', 'crm cluster start');
+  await cluster.waitUntilOnline();
+  assert.equal(await hosts.execute('node2', 'crm_attribute -n precious -G -q'), '1\n');
+  assert.deepEqual(hosts.readFencedHosts(), []);
+});
