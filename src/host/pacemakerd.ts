@@ -21,6 +21,7 @@ import { ExecutorConnection } from './executor/executor-connection.ts';
 import { readHostProperties } from './host-properties.ts';
 import { ClientListener, type LocalClient } from './ipc/client-listener.ts';
 import { type Command, CommandListener, type CommandResult } from './ipc/command-listener.ts';
+import { openFencerService } from './libqb/fencer-service.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
@@ -75,6 +76,7 @@ export class Pacemakerd {
   #clusterLayer: ClusterLayer | undefined;
   readonly #sbdStatus = new SbdStatus(process.env);
   #sbdLink: SbdLink | undefined;
+  #fencerService: { readonly close: () => void } | undefined;
   readonly #pendingStores: StoreCib[] = [];
   readonly #measureClockOffset = createClockOffsetMeter();
   #isSbdOverdue = false;
@@ -142,6 +144,9 @@ export class Pacemakerd {
     this.#watchClock();
     await this.#clients.listen(paths.clientSocket);
     await this.#commands.listen(paths.commandSocket);
+    // The names of libqb's services belong to the host, like Corosync.
+    if (cluster.infrastructure === 'corosync')
+      this.#fencerService = await openFencerService(this.#clients, this.#options.log);
     this.#executor = new ExecutorConnection(paths.executorSocket, {
       connected: () => this.#loop.post({ kind: 'executor-connected' }),
       disconnected: () => this.#loop.post({ kind: 'executor-disconnected' }),
@@ -278,6 +283,7 @@ export class Pacemakerd {
     if (outcome === 'stopped') for (const store of [this.#attributes, this.#status]) store.clear();
     this.#scheduler.stop();
     this.#commands.close();
+    this.#fencerService?.close();
     this.#clients.close();
     this.#executor?.close();
     if (outcome === 'stopped') this.#clusterLayer?.leave?.();

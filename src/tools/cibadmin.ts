@@ -9,9 +9,9 @@ import { isSectionName } from '../core/cib/sections.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { FEATURE_SET, formatBuildInfo } from '../core/model/version.ts';
-import { attribute, COMMENT, element, idOf, type XmlElement } from '../core/xml/element.ts';
+import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { select, type TreePath } from '../core/xml/select.ts';
+import { formatElementPath, select } from '../core/xml/select.ts';
 import { systemTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
 import { ConnectionError, formatProblem, type Session, withCib } from './session.ts';
@@ -358,23 +358,11 @@ function printPaths(report: Report, cib: XmlElement, xpath: string): ExitCode {
     report.error('Call failed: No such device or address', { bare: true });
     return 'no-such-object';
   }
-  const paths = selection.matches.map(({ path }) => formatPath(cib, path));
+  const paths = selection.matches.map(({ path }) => formatElementPath(cib, path));
   const results = paths.map(id => element('xpath-query-path', { id }));
   if (report.format === 'xml') return printDocument(report, element('xpath-query', {}, results));
   for (const path of paths) report.line(path);
   return 'ok';
-}
-
-function formatPath(cib: XmlElement, path: TreePath): string {
-  let text = `/${cib.name}`;
-  let step = cib;
-  for (const index of path) {
-    step = step.children[index] as XmlElement;
-    const id = idOf(step);
-    const idTest = id === undefined ? '' : `[@id='${id}']`;
-    text += step.name === COMMENT ? '/comment()' : `/${step.name}${idTest}`;
-  }
-  return text;
 }
 
 if (import.meta.main) void main(tool);

@@ -23,6 +23,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   'core/corosync': ['core/base', 'core/model', 'core/cluster'],
   'core/injection': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/history', 'core/transition'],
   'core/messages': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/transition', 'core/cluster'],
+  'core/ipc': ['core/base', 'core/xml', 'core/model', 'core/cib', 'core/messages'],
   'core/daemons': [
     'core/base',
     'core/xml',
@@ -44,6 +45,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/transition',
     'core/cluster',
     'core/messages',
+    'core/ipc',
     'core/daemons/attributes',
     'core/daemons/cib-manager',
     'core/daemons/controller',

@@ -1,4 +1,4 @@
-import type { XmlElement } from './element.ts';
+import { COMMENT, idOf, type XmlElement } from './element.ts';
 import { evaluate } from './xpath/evaluate.ts';
 import { createDocument, type Node, pathOf } from './xpath/node.ts';
 import { parseXPath } from './xpath/parse.ts';
@@ -73,4 +73,17 @@ function toMatch(node: Node): readonly Match[] {
       return [{ element: parent.element, path: pathOf(parent), attribute: { name, value } }];
     }
   }
+}
+
+/** An XPath expression for the element at the path, with the ids of its ancestors. */
+export function formatElementPath(root: XmlElement, path: TreePath): string {
+  let text = `/${root.name}`;
+  let step = root;
+  for (const index of path) {
+    step = step.children[index] as XmlElement;
+    const id = idOf(step);
+    const idTest = id === undefined ? '' : `[@id='${id}']`;
+    text += step.name === COMMENT ? '/comment()' : `/${step.name}${idTest}`;
+  }
+  return text;
 }

@@ -11,7 +11,7 @@ import { linuxNumbers } from '../service/linux-numbers.ts';
 const CREDENTIAL_BYTES = 12;
 const USUAL_GROUP_COUNT = 256;
 
-interface Credentials {
+export interface Credentials {
   readonly pid: number;
   readonly uid: number;
   readonly gid: number;
@@ -67,9 +67,25 @@ export async function authenticate(
   allowedPeers: AllowedPeers,
 ): Promise<ClientIdentity | undefined> {
   libc ??= loadLibc();
-  const { getsockopt, userOf, groupsOf } = await libc;
+  const functions = await libc;
   if (socket.destroyed) return undefined;
-  const { pid, uid, gid } = readCredentials(socket, getsockopt);
+  return identify(readCredentials(socket, functions.getsockopt), allowedPeers, functions);
+}
+
+/** Like `authenticate`, for a library that reads the credentials itself and cannot wait. */
+export async function loadAuthenticator(
+  allowedPeers: AllowedPeers,
+): Promise<(credentials: Credentials) => ClientIdentity | undefined> {
+  libc ??= loadLibc();
+  const functions = await libc;
+  return credentials => identify(credentials, allowedPeers, functions);
+}
+
+function identify(
+  { pid, uid, gid }: Credentials,
+  allowedPeers: AllowedPeers,
+  { userOf, groupsOf }: Libc,
+): ClientIdentity | undefined {
   // No ACL applies to root. Agents run as root, and must not wait for a directory service that the cluster may be starting.
   if (uid === 0) return { user: 'root', groups: [], pid };
   const user = userOf(uid) ?? String(uid);

@@ -1,5 +1,6 @@
 /** A service of libqb's IPC: exchanges texts with programs that use Pacemaker's libraries, such as `sbd`. */
 import koffi from 'koffi';
+import type { Credentials } from '../ipc/peer-credentials.ts';
 import { getPollHandlers, guardCallback } from './event-loop.ts';
 import { libqb } from './library.ts';
 import { type Answer, decodeRequest, encodeAnswer, type HeaderForm, type Request } from './packet.ts';
@@ -17,21 +18,25 @@ const ENOBUFS = 105;
 const EACCES = 13;
 
 export interface IpcHandlers {
-  readonly isAllowed: (client: { readonly uid: number; readonly gid: number }) => boolean;
+  readonly isAllowed: (peer: Credentials) => boolean;
   readonly request: (client: IpcClient, request: Request) => void;
   readonly closed?: (client: IpcClient) => void;
 }
 
 export interface IpcClient {
+  readonly peer: Credentials;
   /**
    * A request must be answered once if it has `wantsResponse`, and not at all otherwise. Resolves to false if the
    * text is too long.
    */
-  readonly respond: (request: Request, text: string) => Promise<boolean>;
+  readonly respond: (request: Pick<Request, 'id' | 'form'>, text: string) => Promise<boolean>;
   readonly sendEvent: (text: string) => Promise<void>;
+  /** After the pending response. */
+  readonly disconnect: () => void;
 }
 
 class Connection implements IpcClient {
+  readonly peer: Credentials;
   readonly #connection: unknown;
   readonly #events: string[] = [];
   /** That of the client's last request. No client gets an event before its first request. */
@@ -42,11 +47,12 @@ class Connection implements IpcClient {
   #isSending = false;
   #isClosed = false;
 
-  constructor(connection: unknown) {
+  constructor(connection: unknown, peer: Credentials) {
+    this.peer = peer;
     this.#connection = connection;
   }
 
-  respond({ id, form }: Request, text: string): Promise<boolean> {
+  respond({ id, form }: Pick<Request, 'id' | 'form'>, text: string): Promise<boolean> {
     const result = this.#lastResponse.then(() => this.#send({ kind: 'response', id, form, text }));
     this.#lastResponse = result;
     return result;
@@ -61,6 +67,15 @@ class Connection implements IpcClient {
       await this.#send({ kind: 'event', id: this.#lastEvent, form: this.form, text: next });
     }
     this.#isSending = false;
+  }
+
+  disconnect(): void {
+    // Never within a callback of libqb, which still uses the connection.
+    void this.#lastResponse.then(() =>
+      setImmediate(() => {
+        if (!this.#isClosed) libqb().disconnect(this.#connection);
+      }),
+    );
   }
 
   close(): void {
@@ -83,6 +98,15 @@ class Connection implements IpcClient {
   }
 }
 
+/** More than the size of `struct qb_ipcs_connection_stats`, which starts with the id of the client's process. */
+const STATISTICS_BYTES = 256;
+
+function readPid(connection: unknown): number {
+  const statistics = Buffer.alloc(STATISTICS_BYTES);
+  libqb().readStatistics(connection, statistics, 0);
+  return statistics.readInt32LE(0);
+}
+
 export class IpcService {
   readonly #service: unknown;
   readonly #clients = new Map<bigint, Connection>();
@@ -91,8 +115,13 @@ export class IpcService {
   constructor(name: string, { isAllowed, request, closed }: IpcHandlers) {
     const { types, create, setBufferSize, setPollHandlers, run } = libqb();
     const accept = guardCallback((connection: unknown, uid: number, gid: number) => {
-      if (!isAllowed({ uid, gid })) return -EACCES;
-      this.#clients.set(koffi.address(connection), new Connection(connection));
+      const peer = { pid: readPid(connection), uid, gid };
+      if (!isAllowed(peer)) return -EACCES;
+      // Only root can give the files of the connection to the client. Else the client gets them as a member of the group.
+      const [ownUser = 0, ownGroup = 0] = [process.getuid?.(), process.getgid?.()];
+      if (ownUser !== 0 && uid !== 0 && uid !== ownUser)
+        libqb().setOwner(connection, ownUser, ownGroup, 0o660);
+      this.#clients.set(koffi.address(connection), new Connection(connection, peer));
       return 0;
     }, -EACCES);
     const receive = guardCallback((connection: unknown, data: unknown, size: bigint) => {

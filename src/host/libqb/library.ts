@@ -39,6 +39,13 @@ function load() {
     setBufferSize: library.func('void qb_ipcs_enforce_buffer_size(void *service, uint32_t size)'),
     run: library.func('int32_t qb_ipcs_run(void *service)'),
     destroy: library.func('void qb_ipcs_destroy(void *service)'),
+    disconnect: library.func('void qb_ipcs_disconnect(void *connection)'),
+    setOwner: library.func(
+      'void qb_ipcs_connection_auth_set(void *connection, uint32_t uid, uint32_t gid, uint32_t mode)',
+    ),
+    readStatistics: library.func(
+      'int32_t qb_ipcs_connection_stats_get(void *connection, uint8_t *statistics, int32_t clear)',
+    ),
     sendResponse: library.func(
       'int64_t qb_ipcs_response_send(void *connection, const uint8_t *data, size_t size)',
     ),

@@ -18,6 +18,9 @@ const VERSION = 1;
 /** The receive buffer of a client with the header `multipart`. It does not depend on that of the connection. */
 const MAX_PART_SIZE = 128 * 1024;
 
+/** After decompression. */
+const MAX_REQUEST_SIZE = 8 * 1024 * 1024;
+
 const FLAGS = {
   compressed: 1,
   wantsResponse: 0x200,
@@ -36,13 +39,14 @@ export interface Request {
   readonly text: string;
 }
 
-/** `undefined` if the packet has another version, is damaged, or is one of several parts: no supported request is so long. */
+/** `undefined` if the packet has another version, is damaged or too long, or is one of several parts: no supported request is so long. */
 export function decodeRequest(bytes: Buffer): Request | undefined {
   const form = readForm(bytes);
   if (form === undefined) return undefined;
   const size = bytes.readUInt32LE(24);
   const flags = bytes.readUInt32LE(form === 'compressing' ? 32 : 28);
   const isCompressed = form === 'compressing' && bytes.readUInt32LE(28) > 0;
+  if (size > MAX_REQUEST_SIZE) return undefined;
   const body = bytes.subarray(HEADER_SIZE);
   const text = isCompressed ? decompress(body, size) : body;
   if (text === undefined || text.length < size || (flags & FLAGS.part) !== 0) return undefined;

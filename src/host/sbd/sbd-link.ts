@@ -76,7 +76,9 @@ export class SbdLink {
       const { IpcService } = await import('../libqb/ipc-service.ts');
       this.#services = new SbdServices({
         openService: (name, handlers) => new IpcService(name, handlers),
-        isAllowed: ({ uid, gid }) => uid === 0 || uid === process.getuid?.() || gid === process.getgid?.(),
+        // No ACL applies here.
+        isAllowed: ({ uid }) => uid === 0 || uid === process.getuid?.(),
+        reportProblem: text => this.#options.log.write('warning', text),
         readCib: () => this.#readCib(),
       });
     } catch (error) {

@@ -8,6 +8,8 @@ const SYNCHRONOUS = 0x1000;
 
 /** `sbd` as a client of the services. */
 class Client implements IpcClient {
+  readonly peer = { pid: 1, uid: 0, gid: 0 };
+  readonly disconnect = () => assert.fail('disconnected');
   readonly responses: string[] = [];
   readonly events: string[] = [];
 
@@ -99,7 +101,10 @@ test('the CIB needs no schema, and a change of it is reported', async () => {
     client.responses[0] ?? '',
     /cib_callid="3".*cib_rc="0".*validate-with="none".*have-quorum="1"/,
   );
-  await request('cib_ro', '<cib-callback cib_op="cib_notify"/>');
+  await request(
+    'cib_ro',
+    '<cib-callback cib_op="cib_notify" cib_notify_type="cib_diff_notify" cib_notify_activate="1"/>',
+  );
   services.reportCibChange();
   services.reportCibChange();
   await new Promise(resolve => setTimeout(resolve, 20));

@@ -6,24 +6,16 @@
  * - `cib_ro`: `sbd` reads the CIB every few seconds and after each notification, and computes the status of the node and
  *   the quorum.
  */
-import { randomUUID } from 'node:crypto';
-import type { XmlElement } from '../../core/xml/element.ts';
-import { attribute, element, withAttribute } from '../../core/xml/element.ts';
+import { performCall } from '../../core/cib/perform-call.ts';
+import { answerDaemonPing, type DaemonState } from '../../core/ipc/controller.ts';
+import { refusal } from '../../core/ipc/exchange.ts';
+import type { ClientReply, ClientRequest, Notification } from '../../core/messages/client.ts';
+import { attribute, element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import { createChannelHandlers, createContext, parseRequest } from '../libqb/channel-handlers.ts';
 import type { IpcClient, IpcHandlers } from '../libqb/ipc-service.ts';
 import type { Request } from '../libqb/packet.ts';
 
-/** States of `pacemakerd` in the answer to a ping. */
-type State = 'wait_for_ping' | 'running' | 'shutdown_complete';
-
-/** Result of an acknowledgement: the answer follows as an event. */
-const ANSWER_FOLLOWS = 112;
-/** Option of a CIB request: the answer is the response, and not an event. */
-const SYNCHRONOUS = 0x1000;
-const EOPNOTSUPP = 95;
-const EMSGSIZE = 90;
-const ENOTCONN = 107;
 const NOTIFICATION_INTERVAL_MS = 1000;
 
 export interface SbdServicesOptions {
@@ -32,6 +24,7 @@ export interface SbdServicesOptions {
   readonly isAllowed: IpcHandlers['isAllowed'];
   /** `undefined` if there is no CIB yet. */
   readonly readCib: () => Promise<XmlElement | undefined>;
+  readonly reportProblem?: (text: string) => void;
 }
 
 type Service = ReturnType<SbdServicesOptions['openService']>;
@@ -40,8 +33,8 @@ export class SbdServices {
   readonly #options: SbdServicesOptions;
   readonly #daemonService: Service;
   #cibService: Service | undefined;
-  readonly #subscribers = new Set<IpcClient>();
-  #state: State = 'running';
+  readonly #subscribers = new Set<(notification: Notification) => void>();
+  #state: DaemonState = 'running';
   /** Called when `sbd` has pinged in a state in which `pacemakerd` waits for it. */
   #pinged: ((client: IpcClient) => void) | undefined;
   #queried: (() => void) | undefined;
@@ -60,8 +53,17 @@ export class SbdServices {
     });
     this.#cibService = openService('cib_ro', {
       isAllowed,
-      request: (client, message) => void this.#handleCibRequest(client, message),
-      closed: client => this.#subscribers.delete(client),
+      ...createChannelHandlers({
+        service: 'cib_ro',
+        connect: (_client, _name, notify) => {
+          this.#subscribers.add(notify);
+          return {
+            request: body => this.#answerRequest(body),
+            close: () => this.#subscribers.delete(notify),
+          };
+        },
+        reportProblem: text => options.reportProblem?.(text),
+      }),
     });
   }
 
@@ -102,10 +104,7 @@ export class SbdServices {
     this.#notificationTimer = setTimeout(() => {
       this.#notificationTimer = undefined;
       this.#lastNotificationAt = performance.now();
-      // Without a patchset, the client reads the CIB again.
-      const notification = { t: 'cib_notify', subt: 'cib_diff_notify', cib_op: 'cib_apply_diff', cib_rc: 0 };
-      for (const client of this.#subscribers)
-        void client.sendEvent(formatXml(element('notify', notification)));
+      for (const notify of this.#subscribers) notify({ topic: 'cib', body: element('diff') });
     }, delay);
   }
 
@@ -121,98 +120,23 @@ export class SbdServices {
   }
 
   #handlePing(client: IpcClient, message: Request): void {
-    const request = parse(message);
-    const isPing = request !== undefined && attribute(request, 'crm_task') === 'ping';
-    acknowledge(client, message, isPing ? ANSWER_FOLLOWS : EOPNOTSUPP);
-    if (!isPing) return;
-    const sender = attribute(request, 'crm_sys_from') ?? '';
-    const ping = element('ping_response', {
-      crm_subsystem: 'pacemakerd',
-      pacemakerd_state: this.#state,
-      'crm-timestamp': Math.floor(Date.now() / 1000),
-      result: 'ok',
-    });
-    const reply = element(
-      'create_reply_adv',
-      {
-        origin: 'handle_ping_request',
-        t: 'crmd',
-        subt: 'response',
-        version: attribute(request, 'version'),
-        reference: attribute(request, 'reference'),
-        crm_task: 'ping',
-        crm_sys_to: sender,
-        crm_sys_from: 'pacemakerd',
-      },
-      [element('crm_xml', {}, [ping])],
-    );
-    void client.sendEvent(formatXml(reply));
-    if (sender.includes('sbd')) this.#pinged?.(client);
-  }
-
-  async #handleCibRequest(client: IpcClient, message: Request): Promise<void> {
-    const request = parse(message);
-    const operation = request === undefined ? undefined : attribute(request, 'cib_op');
-    if (request === undefined) {
-      acknowledge(client, message, EOPNOTSUPP);
-    } else if (operation === 'register') {
-      const reply = { cib_op: 'register', cib_clientid: randomUUID() };
-      await client.respond(message, formatXml(element('cib_common_callback_worker', reply)));
-    } else if (operation === 'cib_notify') {
-      this.#subscribers.add(client);
-      acknowledge(client, message, 0);
-    } else {
-      const cib = operation === 'cib_query' ? await this.#options.readCib() : undefined;
-      await answerCibRequest(client, message, { request, operation, cib });
-      if (operation === 'cib_query') this.#queried?.();
+    const request = parseRequest(message);
+    for (const answer of answerDaemonPing(request, this.#state, createContext('pacemakerd')).answers) {
+      if (answer.kind === 'response' && message.wantsResponse)
+        void client.respond(message, formatXml(answer.body));
+      if (answer.kind !== 'event') continue;
+      void client.sendEvent(formatXml(answer.body));
+      if (attribute(request, 'crm_sys_from')?.includes('sbd')) this.#pinged?.(client);
     }
   }
-}
 
-interface CibRequest {
-  readonly request: XmlElement;
-  readonly operation: string | undefined;
-  readonly cib: XmlElement | undefined;
-}
-
-async function answerCibRequest(
-  client: IpcClient,
-  message: Request,
-  { request, operation, cib }: CibRequest,
-): Promise<void> {
-  const options = Number(attribute(request, 'cib_callopt') ?? 0);
-  const createReply = (errorNumber: number, data: readonly XmlElement[] = []) =>
-    formatXml(
-      element(
-        'cib-reply',
-        {
-          t: 'cib',
-          cib_op: operation,
-          cib_callid: attribute(request, 'cib_callid'),
-          cib_clientid: attribute(request, 'cib_clientid'),
-          cib_callopt: options,
-          cib_rc: -errorNumber,
-        },
-        data,
-      ),
-    );
-  const isQuery = operation === 'cib_query';
-  const errorNumber = isQuery ? (cib === undefined ? ENOTCONN : 0) : operation === 'noop' ? 0 : EOPNOTSUPP;
-  const data = cib === undefined ? [] : [element('cib_calldata', {}, [withoutSchema(cib)])];
-  const reply = createReply(errorNumber, data);
-  if ((options & SYNCHRONOUS) === 0) await client.sendEvent(reply);
-  else if (!(await client.respond(message, reply))) await client.respond(message, createReply(EMSGSIZE));
-}
-
-/** So that clients do not validate the CIB, or refuse one whose schema is newer than their libraries. */
-const withoutSchema = (cib: XmlElement): XmlElement => withAttribute(cib, 'validate-with', 'none');
-
-function parse({ text }: Request): XmlElement | undefined {
-  const parsed = parseXml(text);
-  return parsed.ok ? parsed.root : undefined;
-}
-
-function acknowledge(client: IpcClient, message: Request, status: number): void {
-  if (!message.wantsResponse) return;
-  void client.respond(message, formatXml(element('ack', { function: 'ack', line: 1, status })));
+  /** The channels of `cib_ro` read the CIB of `readCib`, which is also available after the daemons have stopped. */
+  async #answerRequest(request: ClientRequest): Promise<ClientReply> {
+    if (request.kind !== 'cib') return { ok: true };
+    const cib = await this.#options.readCib();
+    this.#queried?.();
+    if (cib === undefined) return refusal('not-connected', 'there is no CIB yet');
+    // So that `sbd` neither validates nor upgrades the CIB.
+    return performCall(withAttribute(cib, 'validate-with', 'none'), request, { validate: () => [] });
+  }
 }

@@ -6,6 +6,7 @@
  * 3. All other effects are returned in their order.
  * 4. Replies to clients that have disconnected are dropped.
  * 5. After a step of the host's clock, `clock-stepped` is delivered before the next event.
+ * 6. Tools on remote nodes are clients, too: see `channels.ts`.
  */
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant, milliseconds } from '../../base/time.ts';
@@ -15,6 +16,7 @@ import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
+import { type Channels, NO_CHANNELS, stepWithChannels } from './channels.ts';
 import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
 
 export type Event = SupervisorEvent;
@@ -32,6 +34,7 @@ export interface State {
   readonly fencer: fencer.State;
   readonly controller: controller.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
+  readonly channels: Channels;
   /** `HostProperties.clockOffset` at the last step. */
   readonly clockOffset: number;
 }
@@ -42,13 +45,17 @@ export const initial: State = {
   fencer: fencer.initial,
   controller: controller.initial,
   clients: new Map(),
+  channels: NO_CHANNELS,
   clockOffset: 0,
 };
 
 /** More deliveries in one step mean that two daemons answer each other endlessly. */
 const MAX_DELIVERIES = 100_000;
 
-export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
+export const step = (state: State, event: Event, env: Env): readonly [State, readonly Effect[]] =>
+  stepWithChannels(stepDaemons, state, event, env);
+
+function stepDaemons(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const [updatedState, replies] = updateClients(state, event);
   const worldEffects: Effect[] = [...replies];
   const clockOffset = env.host.clockOffset ?? 0;
