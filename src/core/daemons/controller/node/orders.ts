@@ -15,6 +15,7 @@ import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { requestMetadata } from './metadata.ts';
+import { findStartParameters } from './start-parameters.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
 
@@ -169,12 +170,7 @@ function stopParameters(
   resource: string,
   orderParameters: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const { running, runningParameters } = turn.state.local;
-  // The resource may have been deleted during its start: then the order has no parameters.
-  const start = [...running.values()].findLast(
-    action => action.resource === resource && action.operation === 'start',
-  );
-  const startParameters = start?.parameters ?? runningParameters.get(resource);
+  const startParameters = findStartParameters(turn.state.local, resource);
   if (startParameters === undefined) return orderParameters;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith('CRM_meta_');
   return Object.fromEntries([

@@ -1,4 +1,5 @@
 /** Situations in which this node gives up its services at once, or has to leave the cluster. */
+
 import { milliseconds, seconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { mayBeActive } from '../../../history/operation-record.ts';
@@ -11,6 +12,7 @@ import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
 import { log, sendToExecutor, type Turn, updateState } from '../turn.ts';
 import { startShutdown } from './shutdown.ts';
+import { findStartParameters } from './start-parameters.ts';
 
 /** The configured timeouts of the stops are not known here. */
 const STOP_TIMEOUT = seconds(120);
@@ -33,7 +35,7 @@ export function handleOwnFencing(turn: Turn, origin: NodeName): void {
 
 /** Stops all services in parallel: there is no time for orderings, and no DC that knows them. */
 function stopServices(turn: Turn): void {
-  const { history, runningParameters, nextCall } = turn.state.local;
+  const { history, nextCall } = turn.state.local;
   for (const [index, [resource, { agent, records }]] of [...(history ?? [])].entries()) {
     if (agent.class === 'stonith' || !mayBeActive([...records.values()])) continue;
     const { class: standard, ...name } = agent;
@@ -49,7 +51,7 @@ function stopServices(turn: Turn): void {
         operation: 'stop',
         interval: milliseconds(0),
         timeout: STOP_TIMEOUT,
-        parameters: runningParameters.get(resource) ?? {},
+        parameters: findStartParameters(turn.state.local, resource) ?? {},
         userData: formatTransitionKey(key),
       },
     });
