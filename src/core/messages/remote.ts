@@ -1,6 +1,7 @@
 /**
  * Messages of Pacemaker Remote, between the holder of a connection and the daemon `pacemaker-remoted`.
- * `remote-codec.ts` has their XML form, `remote-frame.ts` the frames around it.
+ * `remote-request-codec.ts` and `remote-message-codec.ts` have their XML form,
+ * `remote-frame.ts` the frames around it.
  */
 import type { Duration } from '../base/time.ts';
 import type { XmlElement } from '../xml/element.ts';
@@ -47,7 +48,7 @@ export type ChannelOutput =
   | { readonly kind: 'event'; readonly channel: string; readonly body: XmlElement }
   | { readonly kind: 'destroy'; readonly channel: string };
 
-/** From the holder to the daemon. Each request gets one `reply` with its id. */
+/** From the holder to the daemon. Each request except `check` gets one `reply` with its id. */
 export type RemoteRequest = { readonly id: number } & RemoteCommand;
 
 export type RemoteCommand =
@@ -56,7 +57,16 @@ export type RemoteCommand =
       readonly clientName: string;
       readonly version: string;
       readonly providesChannels: boolean;
+      /** Not in Pacemaker: the daemon is to keep each result until `acknowledge`. */
+      readonly keepsResults?: true;
+      /**
+       * Not in Pacemaker: the `clientId` of an earlier connection. A daemon that keeps results refuses the request unless
+       * that was its last holder, so a restart of the daemon and a later holder are never missed.
+       */
+      readonly resumes?: string;
     }
+  /** Only for a daemon that keeps results. */
+  | { readonly kind: 'acknowledge'; readonly resultId: number }
   /** `dropsRecurring`: the resource's recurring operations end with the last connection. */
   | {
       readonly kind: 'register-resource';
@@ -92,6 +102,8 @@ export interface RemoteDaemon {
   readonly uptimeSeconds?: number;
   /** `PCMK_node_start_state` on the remote host. */
   readonly startState?: string;
+  /** The results that are not acknowledged follow this reply. */
+  readonly keepsResults?: true;
 }
 
 export interface RemoteReply {
@@ -124,6 +136,9 @@ export interface RemoteResult {
   readonly changedAtSeconds: number;
   readonly runTime: Duration;
   readonly queueTime: Duration;
+  /** From a daemon that keeps results. */
+  readonly resultId?: number;
+  readonly isResent?: true;
 }
 
 /** From the daemon to the holder. Every connection gets all results. */
@@ -133,6 +148,8 @@ export type RemoteMessage =
   /** Another connection has finished its TLS handshake. */
   | { readonly kind: 'new-client' }
   | { readonly kind: 'channel'; readonly message: ChannelInput }
+  /** A request of a tool that Pacemaker 2.1 has made unreadable: see `remote-repair.ts`. */
+  | { readonly kind: 'unreadable-request'; readonly channel: string }
   | { readonly kind: 'shutdown-request' }
   /** Repeats a reply for all connections. `name` is the request's name in the protocol. */
   | {

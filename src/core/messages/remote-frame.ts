@@ -1,0 +1,98 @@
+/**
+ * Frames of Pacemaker Remote: a header of 40 bytes, then XML and a NUL. The numbers of the header have the sender's byte
+ * order, which the first one shows.
+ */
+
+/** Node.js and browsers have these classes; the types of `core` have neither. */
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
+declare const TextDecoder: new () => { decode(bytes: Uint8Array): string };
+
+const MAGIC = 0xbadadbbd;
+const VERSION = 1;
+const HEADER_SIZE = 40;
+const OFFSET = { version: 4, counter: 8, size: 24, text: 28, compressedSize: 32, textSize: 36 } as const;
+
+/** The protocol has no limit. The largest message is a CIB. */
+export const MAX_FRAME_BYTES = 32 * 1024 * 1024;
+
+/** The two parts must be sent as separate TLS records: Pacemaker reads one record for each event of its socket. */
+export function encodeFrame(text: string, counter: number): readonly [header: Uint8Array, body: Uint8Array] {
+  const body = new TextEncoder().encode(`${text}\0`);
+  const header = new DataView(new ArrayBuffer(HEADER_SIZE));
+  header.setUint32(0, MAGIC, true);
+  header.setUint32(OFFSET.version, VERSION, true);
+  header.setBigUint64(OFFSET.counter, BigInt(counter), true);
+  header.setUint32(OFFSET.size, HEADER_SIZE + body.length, true);
+  header.setUint32(OFFSET.text, HEADER_SIZE, true);
+  header.setUint32(OFFSET.textSize, body.length, true);
+  return [new Uint8Array(header.buffer), body];
+}
+
+export interface ReadFrames {
+  readonly texts: readonly string[];
+  /** What follows the texts is no frame. The connection must be closed. */
+  readonly problem?: string;
+}
+
+interface Header {
+  readonly size: number;
+  readonly textOffset: number;
+}
+
+/** Splits the bytes of one connection into frames. It holds only bytes that have arrived, whatever a header announces. */
+export class FrameReader {
+  /** The start of a frame is in its first `#length` bytes. */
+  #buffer = new Uint8Array(0);
+  #length = 0;
+  #problem: string | undefined;
+
+  read(chunk: Uint8Array): ReadFrames {
+    const texts: string[] = [];
+    if (this.#problem === undefined) {
+      this.#append(chunk);
+      this.#problem = this.#readFrames(texts);
+    }
+    return this.#problem === undefined ? { texts } : { texts, problem: this.#problem };
+  }
+
+  #append(chunk: Uint8Array): void {
+    const length = this.#length + chunk.length;
+    if (length > this.#buffer.length) {
+      const buffer = new Uint8Array(Math.max(length, 2 * this.#buffer.length));
+      buffer.set(this.#buffer);
+      this.#buffer = buffer;
+    }
+    this.#buffer.set(chunk, this.#length);
+    this.#length = length;
+  }
+
+  #readFrames(texts: string[]): string | undefined {
+    while (this.#length >= HEADER_SIZE) {
+      const header = readHeader(this.#buffer);
+      if (typeof header === 'string') return header;
+      const { size, textOffset } = header;
+      if (this.#length < size) break;
+      if (this.#buffer[size - 1] !== 0) return 'the text of a frame does not end with NUL';
+      // An agent's output can be in any encoding, so invalid bytes are replaced.
+      texts.push(new TextDecoder().decode(this.#buffer.subarray(textOffset, size - 1)));
+      this.#buffer = this.#buffer.slice(size, this.#length);
+      this.#length -= size;
+    }
+    return undefined;
+  }
+}
+
+function readHeader(bytes: Uint8Array): Header | string {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_SIZE);
+  const isLittleEndian = view.getUint32(0, true) === MAGIC;
+  const read = (offset: number) => view.getUint32(offset, isLittleEndian);
+  if (read(0) !== MAGIC) return 'the data are no frame of Pacemaker Remote';
+  const size = read(OFFSET.size);
+  const textOffset = read(OFFSET.text);
+  const textSize = read(OFFSET.textSize);
+  if (read(OFFSET.compressedSize) !== 0) return 'compressed frames are not supported';
+  if (size > MAX_FRAME_BYTES) return `a frame has ${size} bytes, the limit is ${MAX_FRAME_BYTES}`;
+  if (textOffset < HEADER_SIZE || textSize === 0 || textOffset + textSize !== size)
+    return `the sizes in the header of a frame do not fit: ${textOffset} + ${textSize} is not ${size}`;
+  return { size, textOffset };
+}

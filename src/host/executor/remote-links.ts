@@ -1,0 +1,63 @@
+/** Performs the executor's effects for links to remote nodes. */
+import { Socket } from 'node:net';
+import type { LinkEffect, LinkEvent, LinkId } from '../../core/daemons/remote-link.ts';
+import { decodeRemoteMessage } from '../../core/messages/remote-message-codec.ts';
+import { encodeRequest } from '../../core/messages/remote-request-codec.ts';
+import { FrameLink } from '../tls/frame-link.ts';
+import { TlsSetupError } from '../tls/gnutls.ts';
+import { readTlsSettings } from '../tls/tls-settings.ts';
+
+type Of<Kind> = Extract<LinkEffect, { readonly kind: Kind }>;
+
+export class RemoteLinks {
+  readonly #links = new Map<LinkId, FrameLink>();
+  readonly #environment: NodeJS.ProcessEnv;
+  readonly #post: (event: LinkEvent) => void;
+
+  constructor(environment: NodeJS.ProcessEnv, post: (event: LinkEvent) => void) {
+    this.#environment = environment;
+    this.#post = post;
+  }
+
+  open({ link, host, port }: Of<'open-link'>): void {
+    const socket = new Socket();
+    const handlers = {
+      opened: () => this.#post({ kind: 'link-opened', link }),
+      frame: (text: string) => this.#handleFrame(link, text),
+      closed: (reason: string) => this.#reportEnd(link, reason),
+    };
+    try {
+      const settings = readTlsSettings(this.#environment);
+      this.#links.set(link, new FrameLink(socket, { role: 'client', settings, handlers }));
+    } catch (error) {
+      if (!(error instanceof TlsSetupError)) throw error;
+      this.#post({ kind: 'link-closed', link, reason: error.message, isLocalProblem: true });
+      return;
+    }
+    socket.connect({ host, port });
+  }
+
+  send({ link, request }: Of<'send-on-link'>): void {
+    this.#links.get(link)?.send(encodeRequest(request));
+  }
+
+  close(link: LinkId): void {
+    this.#links.get(link)?.close();
+    this.#links.delete(link);
+  }
+
+  closeAll(): void {
+    for (const link of this.#links.keys()) this.close(link);
+  }
+
+  #handleFrame(link: LinkId, text: string): void {
+    const decoded = decodeRemoteMessage(text);
+    if (decoded.ok) this.#post({ kind: 'link-message', link, message: decoded.value });
+    else this.#reportEnd(link, `invalid message: ${decoded.problem}`);
+  }
+
+  #reportEnd(link: LinkId, reason: string): void {
+    this.close(link);
+    this.#post({ kind: 'link-closed', link, reason });
+  }
+}

@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, type TestContext, test } from 'node:test';
+import { connect as connectTls } from 'node:tls';
+import { encodeFrame } from '../../core/messages/remote-frame.ts';
+import { FrameLink } from './frame-link.ts';
+import { TlsSession } from './tls-session.ts';
+import { readTlsSettings } from './tls-settings.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'tls-'));
+after(() => rmSync(folder, { recursive: true }));
+
+function createKey(name: string, content: Buffer | string = randomBytes(4096)) {
+  writeFileSync(join(folder, name), content);
+  return { PCMK_authkey_location: join(folder, name) };
+}
+
+/** A server that sends each text back. */
+async function startEcho(t: TestContext, environment: NodeJS.ProcessEnv) {
+  const closed = Promise.withResolvers<string>();
+  const server = createServer(socket => {
+    const link: FrameLink = new FrameLink(socket, {
+      role: 'server',
+      settings: readTlsSettings(environment),
+      handlers: { opened: () => {}, frame: text => link.send(text), closed: closed.resolve },
+    });
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void server.close());
+  return { port: (server.address() as AddressInfo).port, closed: closed.promise, server };
+}
+
+/** Resolves with the answers, or with the reason why the connection has ended. */
+const exchange = (port: number, environment: NodeJS.ProcessEnv, texts = ['<a/>']) =>
+  new Promise<string[] | string>(resolve => {
+    const answers: string[] = [];
+    const link: FrameLink = new FrameLink(connect(port, '127.0.0.1'), {
+      role: 'client',
+      settings: readTlsSettings(environment),
+      handlers: {
+        opened: () => {
+          for (const text of texts) link.send(text);
+        },
+        frame: text => {
+          if (answers.push(text) < texts.length) return;
+          link.close();
+          resolve(answers);
+        },
+        closed: resolve,
+      },
+    });
+  });
+
+test('a key of 4096 bytes carries many frames, and one of several records', async t => {
+  const key = createKey('long');
+  const { port, closed } = await startEcho(t, key);
+  const texts = [...Array.from({ length: 200 }, (_, i) => `<a n="${i}"/>`), 'ä'.repeat(500_000)];
+  assert.deepEqual(await exchange(port, key, texts), texts);
+  assert.equal(await closed, 'the peer has closed the connection');
+});
+
+test('a wrong key names the file at both ends', async t => {
+  const { port, closed } = await startEcho(t, createKey('right'));
+  assert.match(String(await exchange(port, createKey('wrong'))), /same key in \S+\/wrong$/);
+  assert.match(await closed, /same key in \S+\/right$/);
+});
+
+test('a closed port is not reported as a problem of the key', async t => {
+  const key = createKey('unused');
+  const { port, server } = await startEcho(t, key);
+  await once(server.close(), 'close');
+  assert.equal(await exchange(port, key), 'connection refused');
+});
+
+test('OpenSSL connects with TLS 1.2, and bytes that are no frame end the connection', async t => {
+  const psk = randomBytes(256);
+  const { port, closed } = await startEcho(t, createKey('short', psk));
+  const socket = connectTls({
+    host: '127.0.0.1',
+    port,
+    ciphers: 'PSK-AES256-GCM-SHA384',
+    maxVersion: 'TLSv1.2',
+    pskCallback: () => ({ psk, identity: 'lrmd' }),
+    checkServerIdentity: () => undefined,
+  });
+  t.after(() => void socket.destroy());
+  const frame = Buffer.concat(encodeFrame('<a/>', 1));
+  socket.write(frame);
+  const received: Buffer[] = [];
+  socket.on('data', bytes => received.push(bytes));
+  while (Buffer.concat(received).length < frame.length) await once(socket, 'data');
+  assert.deepEqual(Buffer.concat(received), frame);
+  socket.write('x'.repeat(40));
+  assert.equal(await closed, 'the data are no frame of Pacemaker Remote');
+});
+
+test('each call of send is a record of its own', () => {
+  const settings = readTlsSettings(createKey('records'));
+  const toServer: Buffer[] = [];
+  const toClient: Buffer[] = [];
+  const client = new TlsSession('client', settings, bytes => toServer.push(bytes));
+  const server = new TlsSession('server', settings, bytes => toClient.push(bytes));
+  for (let round = 0; round < 4; round += 1) {
+    client.receive(Buffer.concat(toClient.splice(0)));
+    server.receive(Buffer.concat(toServer.splice(0)));
+  }
+  for (const text of ['one', 'two']) client.send(Buffer.from(text));
+  assert.deepEqual(server.receive(Buffer.concat(toServer)).records.map(String), ['one', 'two']);
+  client.free();
+  server.free();
+});
+
+test('a key that cannot be used names the file and the problem', () => {
+  const read = (path: string) => () => readTlsSettings({ PCMK_authkey_location: path });
+  assert.throws(read(join(folder, 'none')), /cannot read the key \S+\/none: the file does not exist/);
+  assert.throws(read(folder), /not a regular file/);
+  assert.throws(read(createKey('empty', '').PCMK_authkey_location), /\/empty: the file is empty/);
+  assert.throws(read(createKey('huge', randomBytes(65_536)).PCMK_authkey_location), /more than 65535 bytes/);
+  const settings = readTlsSettings({ ...createKey('any'), PCMK_tls_priorities: 'NONSENSE' });
+  assert.throws(() => new TlsSession('client', settings, () => {}), /PCMK_tls_priorities \(NONSENSE/);
+});
+
+const openssl = (command: string) =>
+  execFileSync('openssl', command.split(' '), { cwd: folder, stdio: 'pipe' });
+
+/** Without `authority`, the certificate is one. */
+function createCertificate(name: string, authority?: string) {
+  const signer =
+    authority === undefined
+      ? ''
+      : ` -CA ${authority}.pem -CAkey ${authority}.key -addext basicConstraints=CA:FALSE`;
+  openssl(
+    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${signer}`,
+  );
+  return {
+    PCMK_ca_file: join(folder, 'authority.pem'),
+    PCMK_cert_file: join(folder, `${name}.pem`),
+    PCMK_key_file: join(folder, `${name}.key`),
+  };
+}
+
+test('X.509 needs a valid certificate of the authority at both ends', async t => {
+  createCertificate('authority');
+  createCertificate('other');
+  const remote = createCertificate('remote', 'authority');
+  const holder = createCertificate('holder', 'authority');
+  const stranger = createCertificate('stranger', 'other');
+  assert.deepEqual(await exchange((await startEcho(t, remote)).port, holder), ['<a/>']);
+  assert.match(
+    String(await exchange((await startEcho(t, remote)).port, stranger)),
+    /check the certificate \S+stranger.pem/,
+  );
+  assert.match(
+    String(await exchange((await startEcho(t, stranger)).port, holder)),
+    /from an unknown authority/,
+  );
+
+  writeFileSync(join(folder, 'index'), '');
+  writeFileSync(
+    join(folder, 'ca.conf'),
+    '[ca]\ndefault_ca=a\n[a]\ndatabase=index\ndefault_md=default\ndefault_crl_days=1\n',
+  );
+  const authority = 'ca -config ca.conf -cert authority.pem -keyfile authority.key';
+  openssl(`${authority} -revoke holder.pem`);
+  openssl(`${authority} -gencrl -out revoked.pem`);
+  const { port, closed } = await startEcho(t, { ...remote, PCMK_crl_file: join(folder, 'revoked.pem') });
+  assert.match(String(await exchange(port, holder)), /check the certificate/);
+  assert.match(await closed, /certificate is revoked/);
+
+  const open = (change: object) => () =>
+    new TlsSession('client', readTlsSettings({ ...holder, ...change }), () => {});
+  assert.throws(open({ PCMK_key_file: remote.PCMK_key_file }), /cannot use \S+holder.pem with \S+remote.key/);
+  assert.throws(open({ PCMK_ca_file: join(folder, 'ca.conf') }), /cannot use \S+ca.conf/);
+});

@@ -1,0 +1,68 @@
+/** How the cluster and its remote nodes authenticate each other: Pacemaker's environment variables, and their files. */
+import { readFileSync, statSync } from 'node:fs';
+import { TlsSetupError } from './gnutls.ts';
+
+const DEFAULT_KEY_FILE = '/etc/pacemaker/authkey';
+/** TLS has two bytes for the length of a shared key. */
+const MAX_KEY_BYTES = 65_535;
+const MAX_CERTIFICATE_BYTES = 16 * 1024 * 1024;
+
+export interface SecretFile {
+  readonly path: string;
+  readonly content: Buffer;
+}
+
+export type TlsSettings = { readonly priorities: string } & (
+  | { readonly kind: 'shared-key'; readonly key: SecretFile }
+  | {
+      readonly kind: 'certificate';
+      readonly authorities: SecretFile;
+      readonly certificate: SecretFile;
+      readonly key: SecretFile;
+      readonly revocations: SecretFile | undefined;
+    }
+);
+
+/** Reads the files again, so that a new key needs no restart. Throws a `TlsSetupError` that names the file. */
+export function readTlsSettings(environment: NodeJS.ProcessEnv): TlsSettings {
+  const { PCMK_ca_file, PCMK_cert_file, PCMK_key_file, PCMK_crl_file, PCMK_tls_priorities } = environment;
+  if (PCMK_ca_file && PCMK_cert_file && PCMK_key_file) {
+    const read = (path: string, subject: string) => readSecretFile(path, subject, MAX_CERTIFICATE_BYTES);
+    return {
+      kind: 'certificate',
+      priorities: PCMK_tls_priorities || 'NORMAL',
+      authorities: read(PCMK_ca_file, 'the certificate authority'),
+      certificate: read(PCMK_cert_file, 'the certificate'),
+      key: read(PCMK_key_file, 'the private key'),
+      revocations: PCMK_crl_file ? read(PCMK_crl_file, 'the revocation list') : undefined,
+    };
+  }
+  return {
+    kind: 'shared-key',
+    // Pacemaker offers no ECDHE. Where the system's policy forbids finite-field DH, only plain PSK connects to it.
+    priorities: `${PCMK_tls_priorities || 'NORMAL:+ECDHE-PSK'}:+DHE-PSK:+PSK`,
+    key: readSecretFile(environment.PCMK_authkey_location || DEFAULT_KEY_FILE, 'the key', MAX_KEY_BYTES),
+  };
+}
+
+/** What to check if the peer ends the connection before its first message. */
+export const formatAuthenticationAdvice = (settings: TlsSettings): string =>
+  settings.kind === 'shared-key'
+    ? `check that both hosts have the same key in ${settings.key.path}`
+    : `check the certificate ${settings.certificate.path} and the authority ${settings.authorities.path} on both hosts`;
+
+function readSecretFile(path: string, subject: string, maxBytes: number): SecretFile {
+  let problem: string;
+  try {
+    const status = statSync(path);
+    if (!status.isFile()) problem = 'it is not a regular file';
+    else if (status.size === 0) problem = 'the file is empty';
+    else if (status.size > maxBytes) problem = `the file has more than ${maxBytes} bytes`;
+    else return { path, content: readFileSync(path) };
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    problem =
+      code === 'ENOENT' ? 'the file does not exist' : code === 'EACCES' ? 'permission denied' : message;
+  }
+  throw new TlsSetupError(`cannot read ${subject} ${path}: ${problem}`);
+}
