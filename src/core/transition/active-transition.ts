@@ -3,7 +3,7 @@
  *
  * 1. A synapse fires when all its inputs have ended and none of them failed.
  * 2. After an abort, synapses with a lower priority do not fire. Running actions are completed.
- * 3. A transition ends when no action is running and no synapse can fire. Only then may another one begin.
+ * 3. A transition ends when no action is running and no synapse can fire.
  * 4. A graph can have inputs that are not in the graph, because the scheduler found them impossible (as Pacemaker's
  *    does). An activating action with such an input counts as failed from the start. A stop does not wait for it: the
  *    service must be stopped even if another one cannot be.
@@ -56,10 +56,11 @@ export const ACTIVATING_OPERATIONS: ReadonlySet<string> = new Set([
   'migrate_from',
 ]);
 
-/** `prioritize` sorts the synapses: if the limits do not allow all that are due, the first ones fire. */
+/** `prioritize` sorts the synapses: if the limits do not allow all that are due, the first ones fire. `running`: see `continuation.ts`. */
 export function beginTransition(
   graph: TransitionGraph,
   prioritize = (synapses: readonly Synapse[]) => synapses,
+  running: readonly number[] = [],
 ): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const positions = new Map(actions.map((action, position) => [action.id, position]));
@@ -76,6 +77,7 @@ export function beginTransition(
     }
   }
   for (const { id } of findPrematureMonitors(actions)) phases[positions.get(id) ?? 0] = PHASE.failed;
+  for (const id of running) phases[positions.get(id) ?? 0] = PHASE.running;
   return { graph, index: { positions, actions, synapses }, phases, abortPriority: 0, completion: 'done' };
 }
 
@@ -216,7 +218,7 @@ const isSatisfied = ({ actions }: GraphIndex, phases: Uint8Array, position: numb
   phases[position] === PHASE.confirmed ||
   (phases[position] === PHASE.failed && canFail(actions[position] as GraphAction));
 
-const canFail = ({ attributes }: GraphAction): boolean =>
+export const canFail = ({ attributes }: GraphAction): boolean =>
   attributes.some(([name, value]) => name === 'CRM_meta_can_fail' && value === 'true');
 
 function getVerdict(

@@ -33,9 +33,9 @@ export const CONTROLLER_INVARIANT_BUGS = [
       ],
       'join-not-awaited': ['the scheduler runs while a peer is joining', ' && !isAnyNodeJoining', ''],
       'overlapping-transitions': [
-        'the scheduler runs while actions are running',
-        'activeTransition !== undefined || computing',
-        'computing',
+        'the scheduler runs while short actions are running',
+        'activeTransition && findEarlyRun(dcState, activeTransition, turn.env.now)',
+        "activeTransition?.completion === 'restart' ? 'change' : undefined",
       ],
     },
   ),

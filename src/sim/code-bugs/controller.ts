@@ -299,7 +299,7 @@ export const CONTROLLER_BUGS = [
     {
       'start-during-stop': [
         'a new DC starts resources during a stop that the previous DC has ordered',
-        'state.dcState?.hasUnplannedStop === true',
+        'state.dcState?.delayedActions.has(action.id) === true',
         'false',
       ],
     },

@@ -227,10 +227,17 @@ export interface DcState {
   /** Scheduler runs in a row that only the end of the previous transition requested. */
   readonly followUps: number;
   /** The scheduler run in progress. */
-  readonly computing: { readonly effect: EffectId; readonly transition: number } | undefined;
+  readonly computing:
+    | { readonly effect: EffectId; readonly transition: number; readonly inFlightIds?: readonly number[] }
+    | undefined;
   readonly activeTransition: ActiveTransition | undefined;
+  /** The `configuration` element for which the active transition was computed. */
+  readonly plannedConfiguration: XmlElement | undefined;
+  /** The actions that the active transition has from earlier ones, by id. */
+  readonly carried: ReadonlyMap<number, CarriedAction>;
+  readonly recentDispatches: readonly Dispatch[];
   /** Of the active transition, see `dc/unplanned-stops.ts`. */
-  readonly hasUnplannedStop: boolean;
+  readonly delayedActions: ReadonlySet<number>;
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
@@ -250,6 +257,23 @@ export interface DcState {
     | undefined;
   /** When a transition without running actions is replaced. */
   readonly stallDeadline: Instant | undefined;
+}
+
+/** See `dc/carried-actions.ts`. */
+export interface CarriedAction {
+  /** Number of the transition that has planned the action. */
+  readonly since: number;
+  /** The `configuration` element of that plan. */
+  readonly configuration: XmlElement;
+  /** Whether the scheduler must run after the action. */
+  readonly isAwaited: boolean;
+}
+
+/** Actions that have started together. */
+interface Dispatch {
+  readonly ids: readonly number[];
+  /** From when they count as long, see `dc/long-actions.ts`. */
+  readonly longAt: Instant;
 }
 
 export interface Join {
@@ -337,7 +361,10 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   hasAddedListedNodes: false,
   lastTransition: 0,
   followUps: 0,
-  hasUnplannedStop: false,
+  plannedConfiguration: undefined,
+  carried: new Map(),
+  recentDispatches: [],
+  delayedActions: new Set(),
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),

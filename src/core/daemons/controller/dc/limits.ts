@@ -8,8 +8,8 @@
  * 3. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
- * 5. A node gets no more parallel actions than its load allows, and at least one.
- * 6. No resource starts during a stop that the transition does not contain (`unplanned-stops.ts`).
+ * 5. A node gets no more parallel actions than its load allows, and at least one besides its carried ones.
+ * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
  */
 import { sectionOf } from '../../../cib/sections.ts';
 import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
@@ -27,7 +27,7 @@ import { findMigrationsTo } from '../migration/protocol.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
-import { isActivation } from './unplanned-stops.ts';
+import { leaveRoom, listCarriedAgents } from './carried-actions.ts';
 
 /** `ready`: the CIB has the present state of the cluster. */
 export function limitsFor(
@@ -38,21 +38,23 @@ export function limitsFor(
   const { settings } = activeTransition.graph;
   const migrationLimit = Number(settings['migration-limit'] ?? -1);
   const loads = state.dcState?.loads ?? new Map<NodeName, LoadReport>();
+  const carried = listCarriedAgents(state.dcState, activeTransition);
+  const batchLimit = Number(settings['batch-limit'] ?? 0);
   const hasCapacity: Limits['hasRoom'] = (action, running) =>
     findBusyNodes(action).every(busyNode => {
       const runningOnNode = running.filter(
         other => other.kind === 'rsc_op' && findBusyNodes(other).includes(busyNode),
       );
-      if (runningOnNode.length >= getActionLimit(loads.get(busyNode) ?? UNKNOWN_LOAD)) return false;
+      const load = loads.get(busyNode) ?? UNKNOWN_LOAD;
+      const carriedOnNode = carried.filter(other => findBusyNodes(other).includes(busyNode));
+      if (runningOnNode.length >= leaveRoom(getActionLimit(load), carriedOnNode, load.actionLimit))
+        return false;
       if (migrationLimit <= 0 || !isMigration(action)) return true;
       return runningOnNode.filter(isMigration).length < migrationLimit;
     });
+  const levels = [...loads].flatMap(([node, { level }]) => (state.view.peers.has(node) ? level : []));
   return {
-    batch: getBatchLimit(
-      Number(settings['batch-limit'] ?? 0),
-      [...loads].flatMap(([node, { level }]) => (state.view.peers.has(node) ? level : [])),
-      state.view.peers.size,
-    ),
+    batch: leaveRoom(getBatchLimit(batchLimit, levels, state.view.peers.size), carried, batchLimit),
     hasRoom: (action, running) => {
       if (!ready) return false;
       const node = nodeOf(action);
@@ -70,7 +72,7 @@ export function limitsFor(
 /** See invariants 2 to 4 and 6. */
 function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
   if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return true;
-  if (state.dcState?.hasUnplannedStop === true && isActivation(action)) return true;
+  if (state.dcState?.delayedActions.has(action.id) === true) return true;
   return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 

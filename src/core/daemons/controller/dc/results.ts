@@ -31,6 +31,7 @@ import {
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { DcState } from '../state.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
+import { resolveKey } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { requestTransition } from './transition-requests.ts';
@@ -97,7 +98,11 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
   if (magic === undefined || magic.executionStatus === EXECUTION.pending) return;
   const failed = isFailure(record);
   const description = `${record.operationKey} on ${node}`;
-  const action = completeMatchingAction(turn, magic.key, { description, failed, record });
+  const action = completeMatchingAction(turn, resolveKey(turn.state.dcState, magic.key), {
+    description,
+    failed,
+    record,
+  });
   if (failed && countFailure(turn, node, record, { ignored: isFailureIgnored(action) }))
     awaitFailCount(turn, node);
 }
@@ -161,8 +166,9 @@ export function handleAcknowledgement(
   transitionKey: string,
   outcome: OrderOutcome,
 ): void {
-  const key = parseTransitionKey(transitionKey);
   const { dcState } = turn.state;
+  const parsedKey = parseTransitionKey(transitionKey);
+  const key = parsedKey && resolveKey(dcState, parsedKey);
   if (key === undefined || dcState?.activeTransition === undefined) return;
   if (key.run !== dcState.run || key.transition !== dcState.activeTransition.graph.id) return;
   const action = findAction(dcState.activeTransition, key.action);

@@ -114,13 +114,14 @@ test('the scheduler runs only on an agreed CIB with the present quorum and node 
   );
 });
 
-test('an aborted transition ends when its running actions have ended, and starts no further one', () => {
+test('an aborted transition ends when its short actions have ended, and starts no further one', () => {
   const bench = new Bench();
   bench.agent = () => undefined;
   bench.startTransition(createAction(1, 'b', 'stop'), createAction(2, 'c', 'start'));
-  bench.run(1000);
+  bench.run(300);
   const runs = bench.schedulerRuns;
-  bench.configureResource();
+  bench.startTransition();
+  bench.run(300);
   assert.equal(bench.schedulerRuns, runs);
   bench.stepExecutor(bench.node('b'), { kind: 'exited', effect: 1, status: 0, stdout: '', stderr: '' });
   bench.run(1000);

@@ -4,8 +4,8 @@
  * 1. The scheduler runs only when no peer is joining and the ring is not changing, and when the CIB is agreed and has the present node states,
  *    cluster properties and quorum.
  * 2. A computed transition is dropped if a new one has been requested in the meantime.
- * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. Only then does
- *    the next one start.
+ * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. The next one starts
+ *    then, or when only long actions are running: it carries these on (`long-actions.ts`, `carried-actions.ts`).
  * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do.
  */
 
@@ -17,22 +17,26 @@ import {
   putMonitorsLast,
   selectActions,
 } from '../../../transition/active-transition.ts';
+import { listActions, listOpenSynapses } from '../../../transition/continuation.ts';
+import type { TransitionGraph } from '../../../transition/graph.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
 import type { ControllerState, DcState } from '../state.ts';
 import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
+import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchAction } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
+import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
-import { findUnplannedStop } from './unplanned-stops.ts';
+import { findDelayedActions } from './unplanned-stops.ts';
 
 /** While the CIB keeps changing, one scheduler run covers the changes of this time. */
 const SCHEDULER_INTERVAL = milliseconds(100);
@@ -102,7 +106,10 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
     lastInputs: { ...inputs, activeTransition: selection.activeTransition },
   });
   for (const action of selection.actions) dispatchAction(turn, action);
-  if (selection.actions.length > 0) return true;
+  if (selection.actions.length > 0) {
+    recordDispatch(turn, selection.actions);
+    return true;
+  }
   if (selection.verdict !== 'active') finishTransition(turn, selection.activeTransition, selection.verdict);
   else checkForStall(turn, selection.activeTransition, ready);
   return false;
@@ -139,7 +146,15 @@ function finishTransition(
   activeTransition: ActiveTransition,
   verdict: 'complete' | 'incomplete' | 'terminated',
 ): void {
-  updateDcState(turn, { activeTransition: undefined, stallDeadline: undefined, actionDeadlines: new Map() });
+  const { carried = [], computing } = turn.state.dcState ?? {};
+  const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
+  updateDcState(turn, {
+    activeTransition: undefined,
+    carried: new Map(),
+    recentDispatches: [],
+    stallDeadline: undefined,
+    actionDeadlines: new Map(),
+  });
   const { id } = activeTransition.graph;
   const reason = activeTransition.reason === undefined ? '' : `: ${activeTransition.reason}`;
   const level = verdict === 'complete' ? 'info' : verdict === 'incomplete' ? 'notice' : 'err';
@@ -147,6 +162,7 @@ function finishTransition(
   publishTransition(turn, id, verdict);
   if (activeTransition.completion === 'restart')
     requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
+  else if (hasHeldActions) requestTransition(turn, 'the long actions have ended');
   else if (verdict !== 'terminated' && hasRealActions(activeTransition)) requestFollowUp(turn);
   scheduleRecheck(turn, activeTransition);
 }
@@ -163,14 +179,18 @@ function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   });
 }
 
-/** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running. */
+/** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running or only its long actions are. */
 function runScheduler(turn: Turn): void {
   const { dcState, cib, nextEffect } = turn.state;
   if (dcState === undefined || cib === undefined) return;
   const { transitionRequest, activeTransition, computing, notBefore, recheckAt } = dcState;
-  if (activeTransition !== undefined || computing !== undefined) return;
+  if (computing !== undefined || findEarliestRun(dcState) > turn.env.now) return;
+  const earlyRun = activeTransition && findEarlyRun(dcState, activeTransition, turn.env.now);
   const isRecheckDue = recheckAt !== undefined && recheckAt <= turn.env.now;
-  if ((transitionRequest === undefined && !isRecheckDue) || findEarliestRun(dcState) > turn.env.now) return;
+  const isDue =
+    activeTransition === undefined ? transitionRequest !== undefined || isRecheckDue : earlyRun !== undefined;
+  if (!isDue) return;
+  const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
   const intervalStart = instant(Math.max(notBefore, turn.env.now - PROMPT_RUNS * SCHEDULER_INTERVAL));
   const transition = dcState.lastTransition + 1;
   updateDcState(turn, {
@@ -178,7 +198,8 @@ function runScheduler(turn: Turn): void {
     recheckAt: undefined,
     awaitedFailCount: undefined,
     lastTransition: transition,
-    computing: { effect: nextEffect, transition },
+    followUps: dcState.followUps + (earlyRun === 'follow-up' ? 1 : 0),
+    computing: { effect: nextEffect, transition, inFlightIds: inFlight.map(({ id }) => id) },
     notBefore: addDuration(intervalStart, SCHEDULER_INTERVAL),
   });
   updateState(turn, { nextEffect: nextEffect + 1 });
@@ -203,22 +224,40 @@ function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement)
 export function startTransition(turn: Turn, effect: number, { graph, problems }: ComputedTransition): void {
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
-  const { transition } = dcState.computing;
+  const { transition, inFlightIds = [] } = dcState.computing;
   updateDcState(turn, { computing: undefined });
   if (dcState.transitionRequest !== undefined) return;
   for (const problem of problems) log(turn, 'warning', problem.replace(/^warning: /, ''));
-  const count = graph.synapses.length;
-  log(turn, count > 0 ? 'notice' : 'info', `transition ${transition} starts: ${count} actions`);
-  const activeTransition = beginTransition({ ...graph, id: transition }, putMonitorsLast);
-  const unplannedStop = findUnplannedStop(turn.state, activeTransition.index.actions);
-  if (unplannedStop !== undefined) log(turn, 'notice', `starts wait for the result of ${unplannedStop}`);
+  const numbered = { ...graph, id: transition };
+  const previous = dcState.activeTransition;
+  if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
+  const { activeTransition, started } =
+    previous === undefined
+      ? beginAlone(numbered)
+      : carryActions(turn, dcState, { previous, inFlightIds, graph: numbered });
+  log(
+    turn,
+    started.length > 0 ? 'notice' : 'info',
+    `transition ${transition} starts: ${started.length} actions`,
+  );
+  const delayed = findDelayedActions(turn.state, activeTransition.graph.synapses);
+  for (const { operationKey, node } of new Set(delayed.values()))
+    log(turn, 'notice', `dependent actions wait for the result of ${operationKey} on ${node?.name}`);
+  const recheckAt = toDeadline(turn.env, graph.recheckAt);
   updateDcState(turn, {
     activeTransition,
-    hasUnplannedStop: unplannedStop !== undefined,
-    actionDeadlines: new Map(),
+    plannedConfiguration: getConfiguration(turn.state),
+    delayedActions: new Set(delayed.keys()),
+    recheckAt: recheckAt !== undefined && recheckAt > turn.env.now ? recheckAt : undefined,
   });
   publishTransition(turn, transition, 'active');
-  completeRestarts(turn, activeTransition.index.actions);
+  // A held stop has not happened yet.
+  completeRestarts(turn, [...listActions(graph.synapses), ...activeTransition.index.actions]);
+}
+
+function beginAlone(graph: TransitionGraph): Continuation {
+  const activeTransition = beginTransition(graph, putMonitorsLast);
+  return { activeTransition, started: activeTransition.index.actions };
 }
 
 function publishTransition(turn: Turn, transition: number, state: string): void {
@@ -229,15 +268,18 @@ function publishTransition(turn: Turn, transition: number, state: string): void 
 export function dcDeadlines(state: ControllerState): readonly (Instant | undefined)[] {
   const { dcState, view } = state;
   if (dcState === undefined) return [];
-  const isIdle = dcState.activeTransition === undefined && dcState.computing === undefined;
+  const { activeTransition, transitionRequest, computing } = dcState;
+  const mayRun =
+    computing === undefined && (activeTransition !== undefined || transitionRequest !== undefined);
   return [
     findFirstDeadline(dcState.actionDeadlines).at,
     ...[...dcState.fencingRequests.values()].map(({ deadline }) => deadline),
     dcState.stallDeadline,
     ...joinDeadlines(state),
     dcState.retryWriteAt,
-    isIdle && dcState.transitionRequest !== undefined ? findEarliestRun(dcState) : undefined,
-    isIdle ? dcState.recheckAt : undefined,
+    mayRun ? findEarliestRun(dcState) : undefined,
+    findLongAt(dcState),
+    computing === undefined ? dcState.recheckAt : undefined,
     ...view.graceEnds.values(),
   ];
 }

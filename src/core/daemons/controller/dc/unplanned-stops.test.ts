@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
-import { findUnplannedStop } from './unplanned-stops.ts';
+import { findDelayedActions } from './unplanned-stops.ts';
 
 const start = createAction(1, 'c', 'start');
 const otherStart = { ...start, operationKey: 'other_start_0', resource: { ...start.resource, id: 'other' } };
@@ -18,9 +18,13 @@ function createStoppingBench() {
 
 test('a running stop is unplanned unless the transition stops the resource on that node', () => {
   const state = createStoppingBench().controller('a');
-  assert.equal(findUnplannedStop(state, [otherStart]), 'r_stop_0 on b');
-  assert.equal(findUnplannedStop(state, [otherStart, createAction(2, 'c', 'stop')]), 'r_stop_0 on b');
-  assert.equal(findUnplannedStop(state, [otherStart, createAction(2, 'b', 'stop')]), undefined);
+  const findAwaited = (...actions) => {
+    const synapses = [otherStart, ...actions].map(action => ({ actions: [action], inputs: [] }));
+    return findDelayedActions(state, synapses).get(otherStart.id)?.operationKey;
+  };
+  assert.equal(findAwaited(), 'r_stop_0');
+  assert.equal(findAwaited(createAction(2, 'c', 'stop')), 'r_stop_0');
+  assert.equal(findAwaited(createAction(2, 'b', 'stop')), undefined);
 });
 
 test('a new DC starts no resource during a stop that the previous DC has ordered', () => {
@@ -34,6 +38,6 @@ test('a new DC starts no resource during a stop that the previous DC has ordered
   bench.run(1000);
   bench.startTransition(otherStart);
   bench.run(1000);
-  assert.ok(bench.log.some(line => line.includes('starts wait for the result of r_stop_0 on b')));
+  assert.ok(bench.log.some(line => line.includes('dependent actions wait for the result of r_stop_0 on b')));
   assert.ok(!bench.node('c').agentRuns.includes('other start'));
 });

@@ -1,36 +1,65 @@
 /**
- * A stop or demotion that an earlier DC has ordered can still be running. The scheduler counts that resource as active, and
- * may start a database whose file system is being unmounted. The result of the operation aborts the transition.
+ * A stop, demotion or promotion that an earlier DC has ordered can still be running. The scheduler counts that resource
+ * as active or as promoted, and may start a database whose file system is being unmounted. So the changes of
+ * resources that depend on the operation wait. Its result aborts the transition.
  */
 import { findHistoryElement } from '../../../history/node-history.ts';
 import { isPending, readOperationRecords } from '../../../history/operation-record.ts';
-import type { GraphAction } from '../../../transition/graph.ts';
-import { idOf } from '../../../xml/element.ts';
+import { listActions } from '../../../transition/continuation.ts';
+import type { GraphAction, Synapse } from '../../../transition/graph.ts';
+import {
+  createPendingAction,
+  findHeldActions,
+  identifyAction,
+  isFencing,
+} from '../../../transition/held-actions.ts';
+import { attribute, idOf } from '../../../xml/element.ts';
 import { nodeStateOf } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
+import { getConfiguration } from './carried-actions.ts';
 
-/** Describes a running stop or demotion on a peer that is not among the actions. */
-export function findUnplannedStop(
-  { cib, view }: ControllerState,
-  actions: readonly GraphAction[],
-): string | undefined {
-  if (cib === undefined || !actions.some(isActivation)) return undefined;
-  for (const [name, id] of view.members) {
-    if (!view.peers.has(name)) continue;
-    for (const history of findHistoryElement(nodeStateOf(cib, id))?.children ?? []) {
-      const record = readOperationRecords(history).find(
-        record => isPending(record) && (record.operation === 'stop' || record.operation === 'demote'),
-      );
-      if (record === undefined) continue;
-      const isPlanned = actions.some(
-        ({ operation, node, resource }) =>
-          operation === record.operation && node?.name === name && resource?.id === idOf(history),
-      );
-      if (!isPlanned) return `${record.operationKey} on ${name}`;
-    }
-  }
-  return undefined;
+/** The scheduler repeats a pending start or migration, so that the graph has its orderings. */
+const UNREPEATED_OPERATIONS: ReadonlySet<string | undefined> = new Set(['stop', 'demote', 'promote']);
+
+/** Probes, monitors and notifications change nothing. */
+const CHANGE = /^(?:start|stop|promote|demote|migrate_to)$/;
+
+/** The ids of the actions that wait, each with the running operation. */
+export function findDelayedActions(
+  state: ControllerState,
+  synapses: readonly Synapse[],
+): ReadonlyMap<number, GraphAction> {
+  const actions = listActions(synapses);
+  const changes = actions.filter(({ kind, operation }) => kind === 'rsc_op' && CHANGE.test(operation));
+  if (changes.length === 0) return new Map();
+  const planned = new Set(changes.map(identifyAction));
+  // The graph orders the fencing of a node like the end of all its operations.
+  const fenced = new Set(actions.filter(isFencing).map(({ node }) => node?.name));
+  const inFlight = listRunningOperations(state).filter(
+    running => !planned.has(identifyAction(running)) && !fenced.has(running.node?.name),
+  );
+  const held = findHeldActions(synapses, { inFlight, configuration: getConfiguration(state) });
+  const ids = new Set(changes.map(({ id }) => id));
+  return new Map([...held].filter(([id]) => ids.has(id)));
 }
 
-export const isActivation = ({ operation }: GraphAction): boolean =>
-  operation === 'start' || operation === 'promote';
+/** The executor of a node continues while its `pacemakerd` is away. */
+function listRunningOperations({ cib, view }: ControllerState): readonly GraphAction[] {
+  if (cib === undefined) return [];
+  return [...view.members].flatMap(([node, id]) => {
+    const isExpected = view.peers.has(node) || view.graceEnds.has(node);
+    const histories = isExpected ? findHistoryElement(nodeStateOf(cib, id))?.children : undefined;
+    return (histories ?? []).flatMap(history =>
+      readOperationRecords(history)
+        .filter(record => isPending(record) && UNREPEATED_OPERATIONS.has(record.operation))
+        .map(({ operation = '' }) =>
+          createPendingAction({
+            operation,
+            node,
+            resource: idOf(history) ?? '',
+            type: attribute(history, 'type') ?? '',
+          }),
+        ),
+    );
+  });
+}

@@ -1,0 +1,177 @@
+/**
+ * A transition that begins while long actions are running carries these actions on. Invariants:
+ *
+ * 1. There is one transition. A carried action is a part of it, with its id, its deadline and its place in the limits,
+ *    and so are the actions that would have followed it in its own transition.
+ * 2. The new graph is held back by all actions that were open when the scheduler got its input, also by those that have
+ *    ended since (`transition/held-actions.ts`).
+ * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
+ *    action of an aborted transition.
+ */
+import { sectionOf } from '../../../cib/sections.ts';
+import type { TransitionKey } from '../../../history/transition-key.ts';
+import {
+  type ActiveTransition,
+  abortActions,
+  beginTransition,
+  findAction,
+  getActionPhase,
+  getFencingAction,
+  getRunningActions,
+  putMonitorsLast,
+} from '../../../transition/active-transition.ts';
+import { appendSynapses, listActions, listOpenSynapses } from '../../../transition/continuation.ts';
+import type { GraphAction, TransitionGraph } from '../../../transition/graph.ts';
+import { findHeldActions, identifyAction } from '../../../transition/held-actions.ts';
+import { element, type XmlElement } from '../../../xml/element.ts';
+import type { CarriedAction, ControllerState, DcState } from '../state.ts';
+import { log, type Turn, updateDcState } from '../turn.ts';
+
+export const getConfiguration = ({ cib }: ControllerState): XmlElement =>
+  (cib && sectionOf(cib, 'configuration')) ?? element('configuration');
+
+export const isOpen = (transition: ActiveTransition, id: number): boolean =>
+  ['waiting', 'running'].includes(getActionPhase(transition, id));
+
+/** The key of a carried action names an earlier transition. Returns it with the number of the present one. */
+export function resolveKey(dcState: DcState | undefined, key: TransitionKey): TransitionKey {
+  const since = dcState?.carried.get(key.action)?.since;
+  const transition = dcState?.activeTransition?.graph.id;
+  const isCarried = since !== undefined && transition !== undefined && key.transition >= since;
+  return isCarried && key.transition < transition ? { ...key, transition } : key;
+}
+
+/** The carried actions whose agents are running. */
+export const listCarriedAgents = (
+  dcState: DcState | undefined,
+  transition: ActiveTransition,
+): readonly GraphAction[] =>
+  dcState === undefined || dcState.carried.size === 0
+    ? []
+    : getRunningActions(transition).filter(({ id, kind }) => kind === 'rsc_op' && dcState.carried.has(id));
+
+/**
+ * A long action often causes the load that lowers a limit to one action. So the limit is raised until one action fits
+ * beside the carried ones, but not above the configured limit. A limit of 0 or less is none.
+ */
+export function leaveRoom(limit: number, carried: readonly GraphAction[], configured: number): number {
+  if (limit <= 0) return limit;
+  return Math.max(
+    limit,
+    Math.min(carried.length + 1, configured > 0 ? configured : Number.POSITIVE_INFINITY),
+  );
+}
+
+export interface Continuation {
+  readonly activeTransition: ActiveTransition;
+  /** The actions of the new graph that are not held. */
+  readonly started: readonly GraphAction[];
+}
+
+/** Joins the graph with the open actions of `previous`. `inFlightIds` were open when the scheduler got its input. */
+export function carryActions(
+  turn: Turn,
+  dcState: DcState,
+  {
+    previous,
+    inFlightIds,
+    graph,
+  }: {
+    readonly previous: ActiveTransition;
+    readonly inFlightIds: readonly number[];
+    readonly graph: TransitionGraph;
+  },
+): Continuation {
+  const configuration = getConfiguration(turn.state);
+  const findOrigin = (id: number): CarriedAction =>
+    dcState.carried.get(id) ?? {
+      since: previous.graph.id,
+      configuration: dcState.plannedConfiguration ?? configuration,
+      isAwaited: false,
+    };
+  const inFlight = inFlightIds.flatMap(id => findAction(previous, id) ?? []);
+  const earlierConfigurations = inFlightIds.map(id => findOrigin(id).configuration);
+  const held = findHeldActions(graph.synapses, {
+    inFlight,
+    configuration,
+    earlierConfigurations,
+    dc: turn.env.node.name,
+  });
+  const waiting = groupByCause(listActions(graph.synapses), held, inFlight);
+  const isAwaited = (id: number) => previous.abortPriority > 0 || findOrigin(id).isAwaited || waiting.has(id);
+  const open = listOpenSynapses(previous);
+  const carried = new Map(
+    listActions(open).map(({ id }) => [id, { ...findOrigin(id), isAwaited: isAwaited(id) }]),
+  );
+  const independent = graph.synapses.filter(({ actions }) => !actions.some(({ id }) => held.has(id)));
+  const synapses = appendSynapses(open, independent);
+  const running = getRunningActions(previous).map(({ id }) => id);
+  const begun = beginTransition({ ...graph, synapses }, putMonitorsLast, running);
+  const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
+  updateDcState(turn, { carried, fencingRequests: moveFencingRequests(dcState, previous, graph.id) });
+  for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), waiting.get(cause.id));
+  const reason = `${ended?.operationKey} has ended`;
+  return {
+    activeTransition:
+      ended === undefined ? begun : abortActions(begun, { priority: 0, completion: 'restart', reason }),
+    started: listActions(synapses.slice(open.length)).filter(({ kind }) => kind !== 'pseudo_event'),
+  };
+}
+
+/** The held actions by the id of their cause, without those that only repeat an action in flight. */
+function groupByCause(
+  actions: readonly GraphAction[],
+  held: ReadonlyMap<number, GraphAction>,
+  inFlight: readonly GraphAction[],
+): ReadonlyMap<number | undefined, readonly GraphAction[]> {
+  const repeated = new Set(inFlight.map(identifyAction));
+  return Map.groupBy(
+    actions.filter(
+      action =>
+        held.has(action.id) && action.kind !== 'pseudo_event' && !repeated.has(identifyAction(action)),
+    ),
+    ({ id }) => held.get(id)?.id,
+  );
+}
+
+const moveFencingRequests = (
+  { fencingRequests }: DcState,
+  previous: ActiveTransition,
+  transition: number,
+): DcState['fencingRequests'] =>
+  new Map(
+    [...fencingRequests].map(([number, request]) => [
+      number,
+      request.transition === previous.graph.id ? { ...request, transition } : request,
+    ]),
+  );
+
+const MAX_LOGGED_NAMES = 5;
+
+/** Only the first time is a notice: every further scheduler run holds the same actions again. */
+function logWaiting(
+  turn: Turn,
+  cause: GraphAction,
+  origin: CarriedAction,
+  actions: readonly GraphAction[] = [],
+): void {
+  const names = [...new Set(actions.map(describeSubject))].filter(name => name !== describeSubject(cause));
+  if (names.length === 0) return;
+  const more = names.length > MAX_LOGGED_NAMES ? ` and ${names.length - MAX_LOGGED_NAMES} more` : '';
+  const awaited =
+    cause.resource === undefined
+      ? describeSubject(cause)
+      : `the ${cause.operation} of ${cause.resource.id} on ${cause.node?.name}`;
+  log(
+    turn,
+    origin.isAwaited ? 'info' : 'notice',
+    `waiting for ${awaited}: ${names.slice(0, MAX_LOGGED_NAMES).join(', ')}${more}`,
+  );
+}
+
+function describeSubject(action: GraphAction): string {
+  const { resource, operation, node } = action;
+  if (resource !== undefined) return resource.id;
+  if (operation !== 'stonith') return `the shutdown of ${node?.name}`;
+  return `the ${getFencingAction(action) === 'on' ? 'unfencing' : 'fencing'} of ${node?.name}`;
+}

@@ -1,0 +1,66 @@
+/** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for what follows. */
+import { memoize } from '../../../base/memoize.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import {
+  type ActiveTransition,
+  getActionPhase,
+  getRunningActions,
+} from '../../../transition/active-transition.ts';
+import { Families } from '../../../transition/families.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
+import type { XmlElement } from '../../../xml/element.ts';
+import type { DcState } from '../state.ts';
+import { type Turn, updateDcState } from '../turn.ts';
+import { isOpen } from './carried-actions.ts';
+
+/** Most actions end within this time, and a plan with their results is the better one. */
+const LONG_ACTION = seconds(1);
+/** The other follow-ups are left for the end of the transition. */
+const MAX_EARLY_FOLLOW_UPS = 2;
+/** More running actions are a large transition in progress, whose end is worth waiting for. */
+const MAX_RUNNING_AT_FOLLOW_UP = 20;
+
+export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): void {
+  const { now } = turn.env;
+  const recent = turn.state.dcState?.recentDispatches.filter(({ longAt }) => longAt > now) ?? [];
+  const dispatch = { ids: actions.map(({ id }) => id), longAt: addDuration(now, LONG_ACTION) };
+  updateDcState(turn, { recentDispatches: [...recent, dispatch] });
+}
+
+/** From when all running actions count as long. */
+export function findLongAt({ activeTransition, recentDispatches }: DcState): Instant | undefined {
+  if (activeTransition === undefined) return undefined;
+  // The last actions of a dispatch are the most likely ones to be running.
+  const isRunning = (id: number) => getActionPhase(activeTransition, id) === 'running';
+  return recentDispatches.findLast(({ ids }) => ids.findLast(isRunning) !== undefined)?.longAt;
+}
+
+function haveOnlyLongActions(dcState: DcState, transition: ActiveTransition, now: Instant): boolean {
+  return (findLongAt(dcState) ?? now) <= now && getRunningActions(transition).length > 0;
+}
+
+/** Why the scheduler runs during the transition; `undefined` if it does not. */
+export function findEarlyRun(
+  dcState: DcState,
+  transition: ActiveTransition,
+  now: Instant,
+): 'change' | 'follow-up' | undefined {
+  if (!haveOnlyLongActions(dcState, transition, now)) return undefined;
+  const { carried, recheckAt, followUps, plannedConfiguration } = dcState;
+  if (transition.completion === 'restart' || (recheckAt !== undefined && recheckAt <= now)) return 'change';
+  for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';
+  if (followUps >= MAX_EARLY_FOLLOW_UPS || transition.abortPriority > 0 || plannedConfiguration === undefined)
+    return undefined;
+  if (getRunningActions(transition).length > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
+  return hasFinishedFamily(plannedConfiguration)(transition) ? 'follow-up' : undefined;
+}
+
+/** Whether all actions of some family have ended. */
+const hasFinishedFamily = memoize((configuration: XmlElement) => {
+  const families = new Families([configuration]);
+  return memoize((transition: ActiveTransition): boolean => {
+    const actions = transition.index.actions.filter(({ resource }) => resource !== undefined);
+    const byFamily = Map.groupBy(actions, ({ resource }) => families.of(resource?.id ?? ''));
+    return [...byFamily.values()].some(actions => !actions.some(({ id }) => isOpen(transition, id)));
+  });
+});

@@ -1,0 +1,68 @@
+/** Joins the rest of a running transition and the independent part of a new graph to one transition. */
+import { type ActiveTransition, canFail, getActionPhase } from './active-transition.ts';
+import type { GraphAction, Synapse } from './graph.ts';
+
+/**
+ * The synapses that are running, and those that can still fire: after an abort, for example, the notifications about
+ * the running actions. Inputs that have ended are left out.
+ */
+export function listOpenSynapses(transition: ActiveTransition): readonly Synapse[] {
+  const { index, abortPriority } = transition;
+  const hasPhase = ({ actions }: Synapse, phase: string): boolean =>
+    actions.some(({ id }) => getActionPhase(transition, id) === phase);
+  const unmet = new Set(index.actions.filter(action => !isSatisfied(transition, action)).map(({ id }) => id));
+  const synapses = index.synapses
+    .map(({ synapse }) => synapse)
+    .filter(
+      synapse =>
+        hasPhase(synapse, 'running') || (hasPhase(synapse, 'waiting') && synapse.priority >= abortPriority),
+    )
+    .map(synapse => ({ ...synapse, inputs: synapse.inputs.filter(({ id }) => unmet.has(id)) }));
+  const successors = Map.groupBy(
+    synapses.flatMap(synapse => synapse.inputs.map(({ id }) => ({ id, synapse }))),
+    ({ id }) => id,
+  );
+  const missingInputs = new Map(synapses.map(synapse => [synapse, synapse.inputs.length]));
+  const open = synapses.filter(({ inputs }) => inputs.length === 0);
+  // The loop also visits the synapses that it adds.
+  for (const { actions } of open) {
+    for (const { synapse } of actions.flatMap(({ id }) => successors.get(id) ?? [])) {
+      const count = (missingInputs.get(synapse) ?? 0) - 1;
+      missingInputs.set(synapse, count);
+      if (count === 0) open.push(synapse);
+    }
+  }
+  return open;
+}
+
+function isSatisfied(transition: ActiveTransition, action: GraphAction): boolean {
+  const phase = getActionPhase(transition, action.id);
+  return phase === 'confirmed' || (phase === 'failed' && canFail(action));
+}
+
+export const listActions = (synapses: readonly Synapse[]): readonly GraphAction[] =>
+  synapses.flatMap(({ actions }) => actions);
+
+/** The open actions keep their ids, because these are in their transition keys. New actions with the same ids get others. */
+export function appendSynapses(open: readonly Synapse[], added: readonly Synapse[]): readonly Synapse[] {
+  if (open.length === 0) return added;
+  const listIds = (synapses: readonly Synapse[]) =>
+    synapses.flatMap(({ actions, inputs }) => [...actions, ...inputs].map(({ id }) => id));
+  const taken = new Set(listIds(open));
+  const used = new Set([...taken, ...listIds(added)]);
+  const replacements = new Map<number, number>();
+  let free = 1;
+  for (const id of taken) {
+    while (used.has(free)) free += 1;
+    used.add(free);
+    replacements.set(id, free);
+  }
+  const renumber = <Item extends { readonly id: number }>(item: Item): Item =>
+    taken.has(item.id) ? { ...item, id: replacements.get(item.id) } : item;
+  const renumbered = added.map(synapse => ({
+    ...synapse,
+    actions: synapse.actions.map(renumber),
+    inputs: synapse.inputs.map(renumber),
+  }));
+  return [...open, ...renumbered].map((synapse, id) => ({ ...synapse, id }));
+}

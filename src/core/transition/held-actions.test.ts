@@ -1,0 +1,191 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { runScenario } from '../../testing/scheduler-scenario.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { listActions } from './continuation.ts';
+import { createPendingAction, findHeldActions } from './held-actions.ts';
+
+const dummies = (...ids: string[]) =>
+  ids.map(id => `primitive ${id} Dummy op monitor interval=10s`).join(';');
+const BASE = `${dummies('slow', 'web', 'other')}; location web-home web 100: n1; rsc_defaults resource-stickiness=1000`;
+const CRASH = { operations: ['web_monitor_10000@n1=7'] };
+
+const getConfiguration = ({ status }) => sectionOf(status.cib, 'configuration');
+
+/** `start slow n2`, or `off n2`, `on n2`, `do_shutdown n2`. */
+function parseAction(text: string) {
+  const [operation, resource, node, routerNode] = text.split(' ');
+  if (node !== undefined)
+    return { ...createPendingAction({ operation, resource, node, type: 'Dummy' }), routerNode };
+  return {
+    kind: 'crm_event',
+    id: 0,
+    operation: operation === 'do_shutdown' ? operation : 'stonith',
+    node: { name: resource },
+    attributes: [['CRM_meta_stonith_action', operation]],
+  };
+}
+
+/** The subjects of the actions that proceed, and of those that are held. */
+function split(scenario, action = 'start slow n2', situation = {}) {
+  const result = runScenario(scenario);
+  const { synapses } = result.graph;
+  const inFlight = [typeof action === 'string' ? parseAction(action) : action];
+  const held = findHeldActions(synapses, { inFlight, configuration: getConfiguration(result), ...situation });
+  const list = (isHeld: boolean) => {
+    const actions = listActions(synapses).filter(
+      ({ id, kind }) => kind !== 'pseudo_event' && held.has(id) === isHeld,
+    );
+    return [...new Set(actions.map(({ resource, operation }) => resource?.id ?? operation))].sort().join(' ');
+  };
+  return { proceeds: list(false), held: list(true) };
+}
+
+const PROCEEDS = { proceeds: 'web', held: '' };
+const HELD = { proceeds: '', held: 'web' };
+
+test('an unconnected resource proceeds, on any node', () => {
+  for (const node of ['n1', 'n2'])
+    assert.deepEqual(split({ running: BASE, event: CRASH }, `start slow ${node}`), PROCEEDS);
+});
+
+for (const [name, link] of Object.entries({
+  'an ordering': 'order o Mandatory: slow web',
+  'an optional ordering in the other direction': 'order o Optional: web slow',
+  'a serialization': 'order o Serialize: web slow',
+  'a colocation of any score': 'colocation c -5: slow web',
+  'a chain through a third resource': 'order o Optional: slow other; colocation c 5: other web',
+  'a set': 'order o Optional: ( slow other ) web',
+  'a tag': 'tag storage slow other; order o Optional: storage web',
+  'a group': 'group g slow web',
+  'an ordering with its group': 'group g slow other; order o Optional: g web',
+  'an ordering with its clone': 'clone copies slow; order o Optional: copies web',
+}))
+  test(`${name} holds a resource`, () =>
+    assert.deepEqual(split({ running: `${BASE}; ${link}`, event: CRASH }), HELD));
+
+test('a template connects only through a constraint', () => {
+  const running = `${BASE}; rsc_template t Dummy; primitive one @t; primitive two @t`;
+  assert.deepEqual(split({ running, event: CRASH }, 'start one n2'), PROCEEDS);
+  assert.deepEqual(
+    split({ running: `${running}; order o Optional: t web`, event: CRASH }, 'start one n2'),
+    HELD,
+  );
+});
+
+test('a common tag, location or ticket connects nothing', () => {
+  const running = `${BASE}; tag all slow web; location l all 5: n1; rsc_ticket t site: slow web`;
+  assert.deepEqual(split({ running, tickets: ['site'], event: CRASH }), PROCEEDS);
+});
+
+test('a deleted constraint holds until the action that was planned with it has ended', () => {
+  const earlierConfigurations = [
+    getConfiguration(runScenario({ running: `${BASE}; order o Mandatory: web slow` })),
+  ];
+  assert.deepEqual(split({ running: BASE, event: CRASH }, 'stop slow n1', { earlierConfigurations }), HELD);
+});
+
+test('a new resource waits for a deleted one with the same agent, but a recovery does not', () => {
+  const scenario = { running: BASE, change: `${dummies('renamed')}; primitive mail Stateful`, event: CRASH };
+  assert.deepEqual(split(scenario, 'stop deleted n2'), { proceeds: 'mail web', held: 'renamed' });
+});
+
+test('instances of a clone and parts of a bundle hold each other', () => {
+  const clone = { running: `${BASE}; clone copies web`, event: CRASH };
+  assert.deepEqual(split(clone, 'start web:1 n2'), HELD);
+  const running = `${BASE}; bundle box podman image=x replicas=2 network ip-range-start=192.0.2.1; order o Optional: box web`;
+  for (const part of ['box-podman-1', 'box-ip-192.0.2.2', 'box-1'])
+    assert.deepEqual(split({ running, event: CRASH }, `start ${part} n2`), HELD);
+});
+
+test('an action on a remote or guest node and its connection hold each other', () => {
+  const remote = `${BASE}; primitive far ocf:pacemaker:remote; location away slow inf: far`;
+  const stopped = { running: remote, change: 'primitive far ocf:pacemaker:remote meta target-role=Stopped' };
+  assert.equal(split(stopped, 'start other far n1').proceeds, '');
+  const changed = { running: remote, change: 'primitive slow Dummy params fake=1 op monitor interval=10s' };
+  assert.deepEqual(split(changed, 'start far n1'), { proceeds: '', held: 'slow' });
+  assert.deepEqual(split(changed, 'start other far n1'), { proceeds: 'slow', held: '' });
+  const guest = `${BASE}; primitive vm Dummy meta remote-node=far; location away slow inf: far`;
+  assert.deepEqual(split({ ...changed, running: guest }, 'stop vm n1'), { proceeds: '', held: 'slow' });
+});
+
+test('capacity is not taken while an action in flight frees it or takes it unplanned', () => {
+  const running = `${dummies('other')}; location web-home web 100: n1; property placement-strategy=utilization
+    primitive slow Dummy meta target-role=Stopped utilization cpu=0; primitive web Dummy op monitor interval=10s utilization cpu=0`;
+  for (const operation of ['start', 'stop']) {
+    assert.deepEqual(split({ running, event: CRASH }, `${operation} slow n1`), HELD);
+    assert.deepEqual(split({ running, event: CRASH }, `${operation} slow n2`), PROCEEDS);
+    assert.deepEqual(split({ running, event: CRASH }, `${operation} other n1`), PROCEEDS);
+  }
+});
+
+test('a resource waits for an agent that may set an attribute of its rule', () => {
+  const agents = 'primitive net ocf:pacemaker:ping; primitive nic ethmonitor params interface=eth0';
+  const check = (attribute: string, resource: string) =>
+    split(
+      { running: `${BASE}; ${agents}; location r web rule 5: defined ${attribute}`, event: CRASH },
+      `start ${resource} n2`,
+    );
+  assert.deepEqual(check('pingd', 'net'), HELD);
+  assert.deepEqual(check('ethmonitor-eth0', 'nic'), HELD);
+  assert.deepEqual(check('slow-status', 'slow'), HELD);
+  assert.deepEqual(check('pingd', 'slow'), PROCEEDS);
+  assert.deepEqual(check('slowness', 'slow'), PROCEEDS);
+});
+
+const PLACED = `${BASE}; location a slow 100: n1; location b other 100: n2`;
+
+test('fencing proceeds during any action of a resource, and so does the failover of the others', () => {
+  const scenario = { running: PLACED, event: { nodesFailed: ['n2'] } };
+  assert.deepEqual(split(scenario, 'start slow n1'), { proceeds: 'other stonith', held: '' });
+  assert.deepEqual(split(scenario, 'start other n2'), { proceeds: 'stonith', held: 'other' });
+});
+
+test('a fencing in flight is not repeated, and holds the starts that follow it', () => {
+  const scenario = { running: PLACED, event: { nodesFailed: ['n2'] } };
+  assert.deepEqual(split(scenario, 'off n2'), { proceeds: '', held: 'other stonith' });
+});
+
+test('the instances of a held clone are notified of a fencing', () => {
+  const { graph, status } = runScenario({
+    running: `${BASE}; clone copies slow meta notify=true`,
+    event: { nodesFailed: ['n2'] },
+  });
+  const inFlight = [parseAction('start slow n1')];
+  const held = findHeldActions(graph.synapses, { inFlight, configuration: getConfiguration({ status }) });
+  const sent = listActions(graph.synapses).filter(
+    ({ id, resource }) => resource?.id === 'slow' && !held.has(id),
+  );
+  assert.deepEqual(
+    sent.map(({ operationKey }) => operationKey),
+    ['slow_pre_notify_stop_0', 'slow_post_notify_stop_0'],
+  );
+});
+
+test('a node is evacuated during a long action, and shuts down after its own', () => {
+  const edit = (xml: string) =>
+    xml.replace(
+      /<node_state[^>]*uname="n2"[^>]*>/,
+      '$&<transient_attributes id="2"><instance_attributes id="s"><nvpair id="s2" name="shutdown" value="1"/></instance_attributes></transient_attributes>',
+    );
+  const scenario = { running: PLACED, edit };
+  const waits = { proceeds: 'other', held: 'do_shutdown' };
+  assert.deepEqual(split(scenario, 'start slow n1'), { proceeds: 'do_shutdown other', held: '' });
+  assert.deepEqual(split(scenario, 'start slow n2'), waits);
+  assert.deepEqual(split(scenario, 'start slow n1', { dc: 'n2' }), waits);
+  const attributes = [['CRM_meta_migrate_target', 'n2']];
+  assert.deepEqual(split(scenario, { ...parseAction('migrate_to slow n1'), attributes }), waits);
+});
+
+test('an unfencing or a shutdown in flight holds the actions on its node only', () => {
+  for (const operation of ['on', 'do_shutdown']) {
+    assert.deepEqual(split({ running: BASE, event: CRASH }, `${operation} n1`), HELD);
+    assert.deepEqual(split({ running: BASE, event: CRASH }, `${operation} n2`), PROCEEDS);
+  }
+});
+
+test('a node is not unfenced during one of its actions', () => {
+  const scenario = { running: BASE, change: 'primitive disk stonith:fence_scsi meta provides=unfencing' };
+  const count = (action: string) => split(scenario, action).held.includes('stonith');
+  assert.deepEqual([count('start slow n1'), count('start absent n3')], [true, false]);
+});
