@@ -29,7 +29,7 @@ log() {
 fail() {
     status=$1
     shift
-    echo "$OCF_EXIT_REASON_PREFIX$*" >&2
+    echo "$OCF_EXIT_REASON_PREFIX$*" >&"${reason_stream:-2}"
     exit "$status"
 }
 
@@ -58,6 +58,20 @@ cluster_command() {
     fi
 }
 
+# start_trace ACTION: writes the shell's trace to a file, at the same place as the agents of resource-agents do.
+start_trace() {
+    trace_folder=${OCF_RESKEY_trace_dir:-/var/lib/heartbeat/trace_ra}/${0##*/}
+    trace_file=$trace_folder/$OCF_RESOURCE_INSTANCE.$1.$(date +%F.%T)
+    if mkdir -p "$trace_folder" && touch "$trace_file"; then
+        # The exit reason must still reach the executor.
+        exec 8>&2 2>>"$trace_file"
+        reason_stream=8
+        set -x
+    else
+        log "no trace: cannot write $trace_file"
+    fi
+}
+
 # run_action ACTION: calls the function action_ACTION, with an underscore instead of a dash.
 run_action() {
     case ${1:-} in
@@ -68,6 +82,7 @@ run_action() {
         *" ${1:-none} "*) ;;
         *) echo "usage: ${0##*/} {$ACTIONS}" >&2; exit $OCF_ERR_UNIMPLEMENTED ;;
     esac
+    ! is_true "${OCF_RESKEY_trace_ra:-}" || start_trace "$1"
     case $1 in
         *-*) "action_${1%-*}_${1#*-}" ;;
         *) "action_$1" ;;

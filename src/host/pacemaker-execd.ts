@@ -48,8 +48,9 @@ export class PacemakerExecd {
       spawn: effect => this.#agents.spawn(effect),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => this.#alerts.spawn(effect),
-      'kill-group': ({ effect, signal }) => {
-        this.#agents.signal(effect, signal);
+      'kill-group': ({ effect, signal, isTimeout }) => {
+        if (isTimeout) this.#agents.signalAfterRecord(effect, signal);
+        else this.#agents.signal(effect, signal);
         this.#alerts.signal(effect, signal);
       },
       'open-link': () => {},

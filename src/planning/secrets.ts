@@ -1,18 +1,12 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
 import { memoize } from '../core/base/memoize.ts';
-import { HIDDEN_VALUE, hideValues } from '../core/crm-language/hidden-values.ts';
+import { HIDDEN_VALUE, hideValues, isSecret } from '../core/crm-language/hidden-values.ts';
 import { OperationRecord } from '../core/history/operation-record.ts';
 import { readParameters } from '../core/status/attribute-sets.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { getOperationDefinition } from '../core/status/operation-definitions.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
-
-/** `hexadecimal_kg` is the key of IPMI. */
-export const isSecret = (name: string): boolean =>
-  /passw|passphrase|secret|token|community|(?:api|access|private|auth|shared)[_-]?key|(?:^|[_-])(?:pass|pwd|psk|kg)$/i.test(
-    name,
-  );
 
 /** Digests of the parameters of devices that have unfenced a node. */
 const isUnfencingDigest = (pair: XmlElement): boolean =>

@@ -65,6 +65,7 @@ async function runExecutor(folder: string | undefined): Promise<never> {
         folders,
         environment: process.env,
         secretFolder: configuration.paths.secretFolder,
+        logFolder: configuration.paths.logFolder,
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),

@@ -9,6 +9,10 @@ export interface ProcessEntry {
   readonly startTime: string;
   /** `ended`: only the exit status is left, which the parent has not read. */
   readonly state: 'running' | 'stopped' | 'ended';
+  /** The state as `ps` shows it, such as `D`. */
+  readonly stateLetter: string;
+  /** The first 15 characters of the name of its program. */
+  readonly name: string;
 }
 
 /** Returns nothing if the process does not exist, or if this account cannot read the file. */
@@ -34,6 +38,8 @@ export function readProcess(pid: number): ProcessEntry | undefined {
     session: Number(field(6)),
     startTime: field(22),
     state: hasEnded ? 'ended' : field(3) === 'T' ? 'stopped' : 'running',
+    stateLetter: field(3),
+    name: text.slice(text.indexOf('(') + 1, text.lastIndexOf(')')),
   };
 }
 

@@ -1,12 +1,14 @@
 /** The agents that are installed on this host, and their metadata. */
-import { accessSync, constants, readdirSync, statSync } from 'node:fs';
+import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../client/open.ts';
 import type { AgentReference } from '../core/daemons/contract.ts';
-import { defaultAgentFolders, resolveAgent } from '../host/agents/resolve.ts';
+import { type MetadataReading, parseMetadata } from '../core/daemons/executor/mistakes.ts';
+import { explainFailedMetadata } from '../core/daemons/executor/outcome.ts';
+import { defaultAgentFolders, isAccessible, resolveAgent } from '../host/agents/resolve.ts';
 import { findProjectFolder } from '../system/project-folder.ts';
 import { listFencePlugins, readFenceAgentMetadata } from './fence-agents.ts';
-import { runAgent } from './resource/run-agent.ts';
+import { type AgentOutcome, runAgent } from './resource/run-agent.ts';
 
 const METADATA_TIMEOUT_MS = 30_000;
 
@@ -29,15 +31,8 @@ function listNames(folder: string, isIncluded: (path: string) => boolean): reado
 export const isFolder = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 
-function isProgram(path: string): boolean {
-  if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return false;
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
+const isProgram = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isFile() === true && isAccessible(path, constants.X_OK);
 
 const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
 
@@ -102,15 +97,56 @@ export function isAgentInstalled(environment: Environment, agent: AgentReference
   return resolveAgent(agent, getAgentFolders(environment)).kind !== 'none';
 }
 
+/** Why an agent that has a file cannot be executed. */
+export function findDenial(environment: Environment, agent: AgentReference): string | undefined {
+  const resolved = resolveAgent(agent, getAgentFolders(environment));
+  return resolved.kind === 'none' && resolved.reason === 'denied' ? resolved.error : undefined;
+}
+
+/** Why the parameter `trace_ra` has no effect. The shell functions of resource-agents, or those of this project, read it. */
+export function findTraceObstacle(environment: Environment, agent: AgentReference): string | undefined {
+  const resolved = resolveAgent(agent, getAgentFolders(environment));
+  if (resolved.kind === 'none') return undefined;
+  if (resolved.kind === 'systemd') return `"journalctl -u ${agent.type}" shows the output of a systemd unit`;
+  if (resolved.kind !== 'ocf') return 'only OCF agents can';
+  const text = isAccessible(resolved.program, constants.R_OK)
+    ? readFileSync(resolved.program, 'latin1')
+    : undefined;
+  return text === undefined || /^[^#\n]*(?:\.|source)\s+\S*(?:shellfuncs|agent\.sh)|trace_ra/im.test(text)
+    ? undefined
+    : 'it is not a shell script that loads ocf-shellfuncs';
+}
+
+/** The parsed metadata, or the reason why there are none. */
+export async function examineMetadata(
+  agent: AgentReference,
+  environment: Environment,
+): Promise<MetadataReading> {
+  if (agent.standard !== 'stonith') return interpretMetadata(await runMetadataAction(agent, environment));
+  const xml = await readFenceAgentMetadata(agent.type, environment);
+  if (xml !== undefined) return parseMetadata(xml);
+  const resolved = resolveAgent(agent, getAgentFolders(environment));
+  return { ok: false, problem: resolved.kind === 'none' ? resolved.error : 'the action metadata failed' };
+}
+
+export function interpretMetadata(outcome: AgentOutcome): MetadataReading {
+  if (outcome.kind === 'not-run') return { ok: false, problem: outcome.error };
+  if (outcome.kind === 'timed-out')
+    return { ok: false, problem: outcome.record?.summary ?? 'the action meta-data timed out' };
+  return outcome.status === 0
+    ? parseMetadata(outcome.stdout)
+    : { ok: false, problem: explainFailedMetadata(outcome) };
+}
+
+const runMetadataAction = (agent: AgentReference, environment: Environment): Promise<AgentOutcome> =>
+  runAgent({ agent, action: 'meta-data', timeout: METADATA_TIMEOUT_MS, resource: agent.type }, environment);
+
 /** Returns nothing if there is no such agent, or if it prints no metadata. */
 export async function readAgentMetadata(
   agent: AgentReference,
   environment: Environment,
 ): Promise<string | undefined> {
   if (agent.standard === 'stonith') return readFenceAgentMetadata(agent.type, environment);
-  const outcome = await runAgent(
-    { agent, action: 'meta-data', timeout: METADATA_TIMEOUT_MS, resource: agent.type },
-    environment,
-  );
+  const outcome = await runMetadataAction(agent, environment);
   return outcome.kind === 'ended' && outcome.status === 0 ? outcome.stdout : undefined;
 }

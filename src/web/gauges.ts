@@ -1,5 +1,6 @@
 /** The metrics that follow from the present state. */
 
+import { isSecret } from '../core/crm-language/hidden-values.ts';
 import { NODE_STATES } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
@@ -9,7 +10,6 @@ import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resour
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
 import { attribute } from '../core/xml/element.ts';
-import { isSecret } from '../planning/secrets.ts';
 import type { ClusterState } from './cluster.ts';
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | boolean];

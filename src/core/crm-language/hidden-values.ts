@@ -3,6 +3,12 @@ import { attribute, attributePairs, idOf, withAttribute, type XmlElement } from 
 
 export const HIDDEN_VALUE = '******';
 
+/** `hexadecimal_kg` is the key of IPMI. */
+export const isSecret = (name: string): boolean =>
+  /passw|passphrase|secret|token|community|(?:api|access|private|auth|shared)[_-]?key|(?:^|[_-])(?:pass|pwd|psk|kg)$/i.test(
+    name,
+  );
+
 /** A password inside a value: after a key or an option, as in mount options and connection strings, or in a URL. */
 const EMBEDDED_SECRET =
   /((?:pass(?:word|wd|phrase)?|pwd|secret|token)=|--pass(?:word|wd|phrase)? +)("[^"]*"|'[^']*'|[^\s,;&]+)|(:\/\/[^\s:/@]*:)([^\s/]+)(?=@)/gi;
@@ -13,6 +19,8 @@ const replaceEmbedded = (value: string, replace: (secret: string) => string): st
     (_, key?: string, secret?: string, user?: string, password?: string) =>
       `${key ?? user}${replace(secret ?? password ?? '')}`,
   );
+
+export const hideEmbedded = (value: string): string => replaceEmbedded(value, () => HIDDEN_VALUE);
 
 const hasValue = ({ name }: XmlElement): boolean => name === 'nvpair' || name === 'recipient';
 
@@ -29,7 +37,7 @@ export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
   const name = attribute(element, 'name');
   let hidden = value;
   if (value !== undefined && name !== undefined && secrecy.isSecret(name)) hidden = HIDDEN_VALUE;
-  else if (value !== undefined && secrecy.hidesEmbedded) hidden = replaceEmbedded(value, () => HIDDEN_VALUE);
+  else if (value !== undefined && secrecy.hidesEmbedded) hidden = hideEmbedded(value);
   return mapChildren(hidden === value ? element : withAttribute(element, 'value', hidden), child =>
     hideValues(child, secrecy),
   );
@@ -92,7 +100,8 @@ export function restoreHiddenValues(
   return { element: restore(element), unrestored };
 }
 
-const listSecrets = (value: string): readonly string[] =>
+/** The passwords inside a value. */
+export const listSecrets = (value: string): readonly string[] =>
   [...value.matchAll(EMBEDDED_SECRET)].map(match => match[2] ?? match[4] ?? '');
 
 const isHidden = (value: string): boolean =>

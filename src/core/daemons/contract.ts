@@ -229,9 +229,20 @@ export type ExecutorEvent =
       readonly reason: SpawnFailure;
       readonly error: string;
     }
+  /** Can follow `kill-group` with `isTimeout`, before `exited`. */
+  | { readonly kind: 'recorded'; readonly effect: EffectId; readonly record: FlightRecord }
   | { readonly kind: 'tick' }
   /** Requests the effect `exit`, after the end of the running alerts. */
   | { readonly kind: 'shut-down' };
+
+/** What an agent was doing at the end of its timeout, without secrets. */
+export interface FlightRecord {
+  /** For example: stop hung in `umount /srv` (state D) for 58 s. */
+  readonly summary?: string;
+  readonly details: readonly string[];
+  /** The file with the whole record. */
+  readonly file?: string;
+}
 
 /**
  * The agent does not exist, is not executable, no process could be created, or the value of a parameter that is not in the
@@ -269,8 +280,13 @@ export type ExecutorEffect =
    * saved before the next effect is performed.
    */
   | { readonly kind: 'save-active-resource'; readonly resource: string; readonly action?: ExecutorAction }
-  /** Sends a signal to the process group of an agent. */
-  | { readonly kind: 'kill-group'; readonly effect: EffectId; readonly signal: 'TERM' | 'KILL' }
+  /** Sends a signal to the process group of an agent; after a timeout, the world first records its processes. */
+  | {
+      readonly kind: 'kill-group';
+      readonly effect: EffectId;
+      readonly signal: 'TERM' | 'KILL';
+      readonly isTimeout?: true;
+    }
   | {
       readonly kind: 'log';
       readonly level: LogLevel;

@@ -101,6 +101,8 @@ export interface ExecutorResult {
   readonly exitStatus: number;
   readonly exitReason?: string;
   readonly output?: string;
+  /** After an unexpected result: the end of the agent's standard error. */
+  readonly errorOutput?: string;
 
   readonly queuedAt: Instant;
   readonly startedAt: Instant;

@@ -7,7 +7,7 @@ import { isTrue } from '../../core/model/boolean.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { attribute, child, element, type XmlElement } from '../../core/xml/element.ts';
-import { isAgentInstalled, listAgentTypes } from '../../tools/installed-agents.ts';
+import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
 import { formatAgent, getName, listAgentNames, listMetadata, readMetadata } from './installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from './primitives.ts';
@@ -82,6 +82,8 @@ const checksByDraft = new WeakMap<Draft, Map<string, Check>>();
 /** Creates the check for all primitives of one agent, so that the agent runs only once. */
 async function createCheck(session: Session, { agent }: Primitive): Promise<Check> {
   const name = formatAgent(agent);
+  const denial = findDenial(session.environment, agent);
+  if (denial !== undefined) return () => [createError(denial)];
   if (!isAgentInstalled(session.environment, agent)) {
     const hint = suggestName(name, listAgentNames(session)) ?? `"ra list ${agent.standard}" lists the agents`;
     return () => [createError(`agent ${name} is not installed on this host; ${hint}`)];
@@ -93,11 +95,11 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
     const isKnown = service.includes('.') || listAgentTypes(session.environment, 'service').includes(service);
     return () => (isKnown ? [] : [createWarning(`this host has no unit file for ${name}`)]);
   }
-  const metadata = await readMetadata(session, agent);
-  if (metadata === undefined) return () => [createWarning(`agent ${name} prints no valid metadata`)];
+  const reading = await readMetadata(session, agent);
+  if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.problem}`)];
+  const metadata = reading.root;
   return primitive => [
-    ...findMissingParameters(primitive, metadata),
-    ...findUnknownParameters(primitive, metadata),
+    ...findParameterProblems(primitive, metadata),
     ...findUnknownOperations(primitive, metadata),
     ...findShortTimeouts(primitive, metadata),
   ];
@@ -108,10 +110,20 @@ function suggestName(name: string, candidates: readonly string[]): string | unde
   return similar && `did you mean ${similar}?`;
 }
 
+type ParameterNames = Pick<Primitive, 'agent' | 'parameters' | 'inheritedParameters'>;
+
+export const findParameterProblems = (
+  primitive: ParameterNames,
+  metadata: XmlElement,
+): readonly Problem[] => [
+  ...findMissingParameters(primitive, metadata),
+  ...findUnknownParameters(primitive, metadata),
+];
+
 const SET_BY_FENCER = ['action', 'plug', 'port', 'nodename'];
 
 function findMissingParameters(
-  { agent, parameters, inheritedParameters }: Primitive,
+  { agent, parameters, inheritedParameters }: ParameterNames,
   metadata: XmlElement,
 ): readonly Problem[] {
   const names = [
@@ -142,7 +154,10 @@ function isRequired(parameter: XmlElement): boolean {
 /** The shell functions of resource-agents read these for every agent. */
 const COMMON_PARAMETERS = ['trace_ra', 'trace_dir', 'trace_file', 'OCF_CHECK_LEVEL'];
 
-function findUnknownParameters({ agent, parameters }: Primitive, metadata: XmlElement): readonly Problem[] {
+function findUnknownParameters(
+  { agent, parameters }: ParameterNames,
+  metadata: XmlElement,
+): readonly Problem[] {
   const names = listMetadata(metadata, 'parameter').map(getName);
   const isCommon = (name: string) =>
     agent.standard === 'stonith'

@@ -1,12 +1,12 @@
 /** Names and metadata of the agents on this host, as the shell needs them. */
 import type { AgentReference } from '../../core/daemons/contract.ts';
+import type { MetadataReading } from '../../core/daemons/executor/mistakes.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
-import { parseXml } from '../../core/xml/parse.ts';
 import {
+  examineMetadata,
   isAgentInstalled,
   listAgentTypes,
   listProviderNames,
-  readAgentMetadata,
 } from '../../tools/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -49,25 +49,18 @@ export function parseAgent(session: Session, text: string): AgentReference {
 export const formatAgent = ({ standard, provider, type }: AgentReference): string =>
   [standard, provider, type].filter(part => part !== undefined).join(':');
 
-/** Returns nothing if the agent does not exist or has no metadata. */
-export async function readMetadata(
-  { environment }: Session,
-  agent: AgentReference,
-): Promise<XmlElement | undefined> {
-  const parsed = parseXml((await readAgentMetadata(agent, environment)) ?? '');
-  return parsed.ok ? parsed.root : undefined;
-}
+export const readMetadata = ({ environment }: Session, agent: AgentReference): Promise<MetadataReading> =>
+  examineMetadata(agent, environment);
 
-export function listMetadata(
-  metadata: XmlElement | undefined,
-  kind: 'parameter' | 'action',
-): readonly XmlElement[] {
-  const list = metadata && child(metadata, `${kind}s`);
+export function listMetadata(metadata: XmlElement, kind: 'parameter' | 'action'): readonly XmlElement[] {
+  const list = child(metadata, `${kind}s`);
   return list === undefined ? [] : childrenNamed(list, kind);
 }
 
 export const getName = (element: XmlElement): string => attribute(element, 'name') ?? '';
 
 /** Lists the parameters of an agent, for completion. */
-export const listParameterNames = async (session: Session, agentText: string): Promise<readonly string[]> =>
-  listMetadata(await readMetadata(session, parseAgent(session, agentText)), 'parameter').map(getName);
+export async function listParameterNames(session: Session, agentText: string): Promise<readonly string[]> {
+  const metadata = await readMetadata(session, parseAgent(session, agentText));
+  return metadata.ok ? listMetadata(metadata.root, 'parameter').map(getName) : [];
+}

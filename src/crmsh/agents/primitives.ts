@@ -6,6 +6,8 @@ import { expandTemplate } from '../../core/status/templates.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { getName } from './installed.ts';
 
+type NamedValue = readonly [name: string, value: string];
+
 export interface Primitive {
   readonly id: string;
   readonly agent: AgentReference;
@@ -13,6 +15,8 @@ export interface Primitive {
   readonly parameters: readonly string[];
   /** Names of the parameters of its group, clone or bundle, which can be meant for other members. */
   readonly inheritedParameters: readonly string[];
+  /** All values that these parameters can have, with their names. */
+  readonly values: readonly NamedValue[];
   readonly operations: readonly XmlElement[];
   /** For operations without a timeout of their own. */
   readonly defaultTimeout: string;
@@ -26,15 +30,19 @@ export function listPrimitives(cib: XmlElement): readonly Primitive[] {
   const defaultTimeout =
     (defaults && getAttributeValue(defaults, 'meta_attributes', 'timeout')) ?? DEFAULT_TIMEOUT;
   const listEntries = createSetReader(sectionOf(cib, 'configuration') ?? cib);
-  const visit = (parent: XmlElement, inheritedParameters: readonly string[]): readonly Primitive[] => {
+  const visit = (parent: XmlElement, inherited: readonly NamedValue[]): readonly Primitive[] => {
     const resource = expandTemplate(parent, resources);
     if (resource === undefined) return [];
-    const parameters = listEntries(resource, 'instance_attributes').map(getName);
-    if (parent.name !== 'primitive')
-      return parent.children.flatMap(member => visit(member, [...inheritedParameters, ...parameters]));
+    const pairs = listEntries(resource, 'instance_attributes');
+    const values = [
+      ...inherited,
+      ...pairs.map((pair): NamedValue => [getName(pair), attribute(pair, 'value') ?? '']),
+    ];
+    if (parent.name !== 'primitive') return parent.children.flatMap(member => visit(member, values));
     const operations = listEntries(resource, 'operations');
     const id = idOf(parent) ?? '';
-    return [{ id, agent: readAgent(resource), parameters, inheritedParameters, operations, defaultTimeout }];
+    const names = { parameters: pairs.map(getName), inheritedParameters: inherited.map(([name]) => name) };
+    return [{ id, agent: readAgent(resource), ...names, values, operations, defaultTimeout }];
   };
   return resources === undefined ? [] : visit(resources, []);
 }

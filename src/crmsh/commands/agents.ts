@@ -8,6 +8,7 @@ import { runTool } from './tool.ts';
 
 const AGENT_CLASSES = ['lsb', 'ocf', 'service', 'stonith', 'systemd'];
 const VALIDATE_USAGE = '[CLASS:[PROVIDER:]]TYPE [NAME=VALUE …]';
+const TEST_USAGE = '{[CLASS:[PROVIDER:]]TYPE | FILE} [NAME=VALUE …]';
 
 export const AGENTS_LEVEL: Level = {
   name: 'ra',
@@ -66,6 +67,17 @@ export const AGENTS_LEVEL: Level = {
           : validateParameters(session, parseAgent(session, agentText), parameters),
       complete: listAgentNames,
     },
+    test: {
+      usage: TEST_USAGE,
+      summary: 'run all actions of an agent on this host, and name its mistakes',
+      help: `The test really starts and stops the service, without the cluster. FILE is the path of an OCF agent, such as ./MyAgent.
+It refuses a service that already runs, and parameters that may be those of a resource of the cluster; --force overrides both.`,
+      run: async (session, { words: [, agentText, ...parameters] }) =>
+        agentText === undefined
+          ? session.error(`usage: test ${TEST_USAGE}`)
+          : (await import('../agents/conformance/test-agent.ts')).testAgent(session, agentText, parameters),
+      complete: listAgentNames,
+    },
   },
 };
 
@@ -89,8 +101,8 @@ async function printDescription(session: Session, operands: readonly string[]): 
     agentClass === undefined ? first : [agentClass, provider, first].filter(part => part).join(':');
   const agent = parseAgent(session, agentText);
   const metadata = await readMetadata(session, agent);
-  if (metadata === undefined) return session.error(`agent ${agentText} is not installed or has no metadata`);
-  session.write(formatDescription(agent, metadata));
+  if (!metadata.ok) return session.error(`no metadata of ${agentText}: ${metadata.problem}`);
+  session.write(formatDescription(agent, metadata.root));
   return true;
 }
 

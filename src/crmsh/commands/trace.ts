@@ -14,7 +14,11 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
+import { findTraceObstacle } from '../../tools/installed-agents.ts';
+import { formatAgent } from '../agents/installed.ts';
+import { listPrimitives } from '../agents/primitives.ts';
 import type { Command } from '../shell/command.ts';
+import type { Session } from '../shell/session.ts';
 import { changeConfiguration } from './configure/commit.ts';
 import { listResources } from './list-ids.ts';
 
@@ -145,6 +149,20 @@ function isInPromotableClone(cib: XmlElement, resource: string): boolean {
   );
 }
 
+function explainMissingTrace(
+  session: Session,
+  cib: XmlElement,
+  { resource }: TraceSelection,
+): string | undefined {
+  const agent = listPrimitives(cib).find(({ id }) => id === resource)?.agent;
+  if (agent === undefined) return undefined;
+  const obstacle = findTraceObstacle(session.environment, agent);
+  return (
+    obstacle &&
+    `${formatAgent(agent)} cannot write a trace: ${obstacle}; "resource untrace ${resource}" undoes the change`
+  );
+}
+
 const USAGE = 'RSC [OPERATION] [INTERVAL]';
 
 export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
@@ -155,8 +173,14 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
     run: async (session, { words: [command, ...operands] }) => {
       const selection = readSelection(operands);
       if (selection === undefined) return session.error(`usage: ${command} ${USAGE} [FOLDER]`);
-      if (!(await changeConfiguration(session, cib => addTrace(cib, selection)))) return false;
-      session.info(`"resource restart ${selection.resource}" runs all operations once, with traces`);
+      let warning: string | undefined;
+      const isChanged = await changeConfiguration(session, cib => {
+        warning = explainMissingTrace(session, cib, selection);
+        return addTrace(cib, selection);
+      });
+      if (!isChanged) return false;
+      if (warning !== undefined) session.warn(warning);
+      else session.info(`"resource restart ${selection.resource}" runs all operations once, with traces`);
       return true;
     },
     complete: listResources,

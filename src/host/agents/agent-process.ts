@@ -4,8 +4,10 @@ import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
 import { signalGroup } from './process-records.ts';
 
-/** Default limit for stdout, and limit for stderr. Further output is discarded. */
+/** Default limit for stdout, and limit for stderr. Of a longer output, the middle is discarded: the end has the error. */
 const MAX_OUTPUT_BYTES = 64 * 1024;
+const END_BYTES = 16 * 1024;
+const GAP = '\n[...]\n';
 /** Time to read the remaining output after the process has exited. */
 const OUTPUT_GRACE_MS = 20;
 
@@ -46,6 +48,7 @@ export class AgentProcess {
   readonly #stdout: OutputBuffer;
   readonly #stderr: OutputBuffer;
   #isKilled = false;
+  #hasEnded = false;
 
   constructor(program: Program, { exited, failed }: ExitHandlers, spawner?: Spawner) {
     const startWithNode = () => startProcess(program, error => setImmediate(() => failed(error)));
@@ -57,17 +60,16 @@ export class AgentProcess {
     // A write error only means that the program did not read its input. Its exit status decides.
     child.stdin?.on('error', () => {});
     child.stdin?.end(program.input);
-    let hasEnded = false;
     child.once('error', error => {
-      if (hasEnded || child.pid !== undefined) return;
-      hasEnded = true;
+      if (this.#hasEnded || child.pid !== undefined) return;
+      this.#hasEnded = true;
       failed(error);
     });
     child.once('exit', (status, signal) => {
-      if (hasEnded) return;
-      hasEnded = true;
+      if (this.#hasEnded) return;
+      this.#hasEnded = true;
       if (this.#isKilled) this.#signalGroup('SIGKILL');
-      this.#waitForOutput(() => exited({ ...exitStatusOf(status, signal), ...this.#output() }));
+      this.#waitForOutput(() => exited({ ...exitStatusOf(status, signal), ...this.output }));
     });
   }
 
@@ -79,6 +81,13 @@ export class AgentProcess {
   kill(signal: 'TERM' | 'KILL'): void {
     this.#isKilled = true;
     this.#signalGroup(`SIG${signal}`);
+  }
+
+  /** Like `kill`, when `work` has ended. If the program exits before, the rest of its group is killed then. */
+  killAfter(work: Promise<unknown>, signal: 'TERM' | 'KILL'): void {
+    if (this.#hasEnded) this.kill(signal);
+    this.#isKilled = true;
+    void work.finally(() => this.#hasEnded || this.kill(signal));
   }
 
   #signalGroup(signal: NodeJS.Signals): void {
@@ -103,7 +112,8 @@ export class AgentProcess {
     this.#stdout.afterEnd(() => this.#stderr.afterEnd(finish));
   }
 
-  #output(): Pick<ExitResult, 'stdout' | 'stderr'> {
+  /** The output so far. */
+  get output(): Pick<ExitResult, 'stdout' | 'stderr'> {
     return { stdout: this.#stdout.text(), stderr: this.#stderr.text() };
   }
 }
@@ -137,20 +147,25 @@ class OutputBuffer {
   readonly #stream: Readable | null | undefined;
   readonly #chunks: Buffer[] = [];
   #size = 0;
+  #end = Buffer.alloc(0);
+  #hasGap = false;
 
   constructor(stream: Readable | null | undefined, maxBytes = MAX_OUTPUT_BYTES) {
     this.#stream = stream;
     stream?.on('data', (chunk: Buffer) => {
-      const space = maxBytes - this.#size;
-      if (space <= 0) return;
-      const part = chunk.length > space ? chunk.subarray(0, space) : chunk;
-      this.#chunks.push(part);
+      const part = chunk.subarray(0, maxBytes - END_BYTES - this.#size);
+      if (part.length > 0) this.#chunks.push(part);
       this.#size += part.length;
+      if (part.length === chunk.length) return;
+      const end = Buffer.concat([this.#end, chunk.subarray(part.length)]);
+      this.#hasGap ||= end.length > END_BYTES;
+      this.#end = end.subarray(-END_BYTES);
     });
   }
 
   text(): string {
-    return Buffer.concat(this.#chunks).toString('utf8');
+    const end = this.#hasGap ? [Buffer.from(GAP), this.#end.subarray(GAP.length)] : [this.#end];
+    return Buffer.concat([...this.#chunks, ...end]).toString('utf8');
   }
 
   afterEnd(callback: () => void): void {

@@ -2,21 +2,33 @@
 import { unreachable } from '../../core/base/assert.ts';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
-import { AgentProcess, type ExitHandlers, type Program, type Spawner } from './agent-process.ts';
+import {
+  AgentProcess,
+  type ExitHandlers,
+  type ExitResult,
+  type Program,
+  type Spawner,
+} from './agent-process.ts';
 import {
   commonEnvironment,
   type EnvironmentSettings,
   formatFenceInput,
   ocfEnvironment,
 } from './environment.ts';
+import { FlightRecorder, type RecordedAction } from './flight-recorder.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
 import { MetadataCache } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
-import { type AgentFolders, type ResolvedAgent, resolveAgent } from './resolve.ts';
+import type { ProcessOwner } from './process-tree.ts';
+import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
+import { findHeaderMistake } from './script-header.ts';
+import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
+import { toUnitName } from './systemd-unit.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
-type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' }>;
+export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
+type Call = Spawn & RecordedAction;
 
 interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly folders: AgentFolders;
@@ -28,6 +40,10 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly secretFolder: string;
   /** Folder for records of running agents: see `process-records.ts`. Not needed for a single run of an agent. */
   readonly processRecordFolder?: string;
+  /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
+  readonly logFolder?: string;
+  /** The program of an OCF agent that is not installed. */
+  readonly program?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Default: Node.js starts the agents. */
   readonly spawner?: Spawner;
@@ -36,6 +52,7 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
 
 interface RunningAction {
   kill(signal: 'TERM' | 'KILL'): void;
+  killAfterRecord(signal: 'TERM' | 'KILL'): void;
 }
 
 /** The `list` of a large hypervisor is long. The limit is Pacemaker's. */
@@ -50,10 +67,12 @@ export class AgentRunner {
   readonly #running = new Map<EffectId, RunningAction>();
   readonly #metadata = new MetadataCache();
   readonly #secrets: SecretStore;
+  readonly #recorder: FlightRecorder;
 
   constructor(options: AgentRunnerOptions) {
     this.#options = options;
     this.#secrets = new SecretStore(options.secretFolder);
+    this.#recorder = new FlightRecorder(options.logFolder);
     const { environment: inherited, folders, commandFolder, stateFolder, processRecordFolder } = options;
     this.#environmentSettings = {
       ...options,
@@ -85,8 +104,12 @@ export class AgentRunner {
       });
       return;
     }
-    const effect = secrets.ok ? { ...request, parameters: secrets.parameters } : request;
-    const resolved = resolveAgent(effect.agent, this.#options.folders);
+    const { parameters } = secrets.ok ? secrets : request;
+    const hideSecrets = createSecretFilter(request.parameters, parameters);
+    const effect = { ...request, parameters, hideSecrets, startedAt: performance.now() };
+    const { program, folders } = this.#options;
+    const resolved =
+      program === undefined ? resolveAgent(effect.agent, folders) : resolveProgram('ocf', program, [program]);
     switch (resolved.kind) {
       case 'none': {
         const { reason, error } = resolved;
@@ -112,6 +135,23 @@ export class AgentRunner {
   /** Signals the process group of an agent. Does nothing if the agent has exited. */
   signal(effect: EffectId, signal: 'TERM' | 'KILL'): void {
     this.#running.get(effect)?.kill(signal);
+  }
+
+  /** Like `signal`, but first posts the event `recorded` with what the agent is doing. */
+  signalAfterRecord(effect: EffectId, signal: 'TERM' | 'KILL'): void {
+    this.#running.get(effect)?.killAfterRecord(signal);
+  }
+
+  /** Never rejects: the kill must not depend on the record. */
+  async #record(
+    call: Call,
+    owner: ProcessOwner,
+    output?: Pick<ExitResult, 'stdout' | 'stderr'>,
+  ): Promise<void> {
+    const record = await this.#recorder
+      .record(call, owner, output)
+      .catch((error: Error) => ({ details: [`no flight record: ${error.message}`] }));
+    this.#options.post({ kind: 'recorded', effect: call.effect, record });
   }
 
   #postLater(event: AgentEvent): void {
@@ -147,29 +187,45 @@ export class AgentRunner {
     }
   }
 
-  #startUnlessCached(effect: Spawn, program: Program): void {
+  #startUnlessCached(effect: Call, program: Program): void {
     const isMetadata = /^meta-?data$/.test(effect.action) && Object.keys(effect.parameters).length === 0;
     const cached = isMetadata ? this.#metadata.find(JSON.stringify(effect.agent), program.path) : undefined;
     if (typeof cached === 'string') this.#postOutput(effect, cached);
     else this.#start(effect, program, cached);
   }
 
-  #start({ effect }: Spawn, program: Program, storeOutput?: (stdout: string) => void): void {
+  #start(call: Call, program: Program, storeOutput?: (stdout: string) => void): void {
+    const { effect } = call;
     const { post, spawner } = this.#options;
     const handlers: ExitHandlers = {
       exited: result => {
         this.#removeRunning(effect, child.pid);
         if (result.status === 0) storeOutput?.(result.stdout);
-        post({ kind: 'exited', effect, ...result });
+        if (result.status !== undefined) this.#recorder.recordEnd(call);
+        post({ kind: 'exited', effect, ...this.#hideSecrets(call, addHeaderMistake(result, program)) });
       },
       failed: error => {
         this.#removeRunning(effect, undefined);
-        post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: error.message });
+        const message = findHeaderMistake(program.path) ?? error.message;
+        post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: message });
       },
     };
     const child = new AgentProcess(program, handlers, spawner);
-    if (child.pid !== undefined) this.#processRecords?.add(child.pid);
-    this.#running.set(effect, child);
+    const session = child.pid;
+    if (session === undefined) return;
+    this.#processRecords?.add(session);
+    this.#running.set(effect, {
+      kill: signal => child.kill(signal),
+      killAfterRecord: signal => child.killAfter(this.#record(call, { session }, child.output), signal),
+    });
+  }
+
+  /** Metadata, and the list of a fence agent, are data that must not change. */
+  #hideSecrets({ agent, action, hideSecrets }: Call, result: ExitResult): ExitResult {
+    if (this.#options.logFolder === undefined) return result;
+    const { status, stdout, stderr } = result;
+    const isData = status === 0 && (agent.standard === 'stonith' || action === 'meta-data');
+    return { ...result, stdout: isData ? stdout : hideSecrets(stdout), stderr: hideSecrets(stderr) };
   }
 
   #removeRunning(effect: EffectId, pid: number | undefined): void {
@@ -177,18 +233,35 @@ export class AgentRunner {
     if (pid !== undefined) this.#processRecords?.remove(pid);
   }
 
-  #startUnitAction({ effect, action }: Spawn, unit: string): void {
+  /** The end of the action does not end the unit's processes, so only its result waits for the record. */
+  #startUnitAction(call: Call, unit: string): void {
+    const { effect, action } = call;
     const end = new AbortController();
-    this.#running.set(effect, { kill: () => end.abort() });
-    void this.#systemd.run({ agent: unit, action }, end.signal).then(result => {
+    let recording: Promise<void> | undefined;
+    const killAfterRecord = () => {
+      recording = this.#record(call, { unit: toUnitName(unit) });
+      end.abort();
+    };
+    this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
+    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
       this.#running.delete(effect);
-      this.#postLater({ kind: 'exited', effect, ...result });
+      if (!end.signal.aborted) this.#recorder.recordEnd(call);
+      await recording;
+      this.#postLater({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
     });
   }
 
   #postOutput({ effect }: Spawn, stdout: string): void {
     this.#postLater({ kind: 'exited', effect, status: 0, stdout, stderr: '' });
   }
+}
+
+/** With CRLF, `env` does not find the interpreter (127), and a shell refuses an option in the first line (2). */
+function addHeaderMistake(result: ExitResult, { path }: Program): ExitResult {
+  const mistake = result.status === 2 || result.status === 127 ? findHeaderMistake(path) : undefined;
+  return mistake === undefined
+    ? result
+    : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };
 }
 
 function toSpawnFailure({ code }: NodeJS.ErrnoException): 'not-installed' | 'denied' | 'failed' {

@@ -333,3 +333,12 @@ test('fence_legacy runs a plugin of cluster-glue with its parameters in the envi
   assert.equal(fence('action=off\n'), 1);
   assert.deepEqual(takeCalls(), ['-t external/ssh -E -T reset n2 hostlist=n1 n2', '-t null -E -S hostlist=']);
 });
+
+test('with trace_ra, an agent writes a trace, and still prints its exit reason', () => {
+  const parameters = { trace_ra: '1', trace_dir: join(root, 'traces'), fail_start_on: 'n1' };
+  const { stderr } = run('ocf/pacemaker/Dummy', 'start', { ...parameters, state: join(root, 'traced') });
+  assert.match(stderr, /^ocf-exit-reason:start fails on n1.*\n$/);
+  const [name = ''] = readdirSync(join(root, 'traces/Dummy'));
+  assert.match(name, /^thing\.start\.\d{4}-/);
+  assert.match(readFileSync(join(root, 'traces/Dummy', name), 'utf8'), /^\+ is_running$/m);
+});

@@ -88,7 +88,7 @@ function resolveInitScript(type: string, { initScripts }: AgentFolders): Resolve
     : unresolved('not-installed', `invalid agent name lsb:${type}`);
 }
 
-function resolveProgram(
+export function resolveProgram(
   kind: 'ocf' | 'lsb' | 'stonith',
   name: string,
   candidates: readonly string[],
@@ -96,12 +96,15 @@ function resolveProgram(
   for (const candidate of candidates) {
     if (!isAccessible(candidate, constants.F_OK)) continue;
     if (isAccessible(candidate, constants.X_OK)) return { kind, program: candidate };
-    return unresolved('denied', `no permission to execute ${candidate}`);
+    return unresolved(
+      'denied',
+      `no permission to execute ${candidate}: check its mode (chmod +x) and the mount option noexec`,
+    );
   }
   return unresolved('not-installed', `agent ${name} is not installed`);
 }
 
-function isAccessible(path: string, mode: number): boolean {
+export function isAccessible(path: string, mode: number): boolean {
   try {
     accessSync(path, mode);
     return true;

@@ -64,6 +64,18 @@ export class Unit {
     return String(await this.readProperty(state, 'Service.Result'));
   }
 
+  /** A sentence about a failed service, with the end of its main process. */
+  async describeFailure(state: UnitState): Promise<string | undefined> {
+    const failure = await this.readFailure(state);
+    if (failure === undefined) return undefined;
+    const text = `${this.name} has failed (${failure})`;
+    if (!['exit-code', 'signal', 'core-dump'].includes(failure)) return text;
+    const status = Number(await this.readProperty(state, 'Service.ExecMainStatus'));
+    // Another command has failed, such as that of ExecStartPre=.
+    if (status === 0) return text;
+    return `${text} with ${failure === 'exit-code' ? 'exit status' : 'signal'} ${status}`;
+  }
+
   /** systemd gives up on processes that it must not kill (`SendSIGKILL=no`) or cannot kill, and calls the unit failed. */
   async hasSurvivingProcesses(state: UnitState): Promise<boolean> {
     if ((await this.readFailure(state)) !== 'timeout') return false;

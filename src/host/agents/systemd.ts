@@ -13,6 +13,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
+import { readJournal } from './systemd-journal.ts';
 import { removeOverride, toUnitName, Unit, type UnitState, writeOverride } from './systemd-unit.ts';
 
 export interface SystemdResult {
@@ -162,8 +163,14 @@ class UnitAction {
     if (isRunning(state)) return toResult(STATUS.running);
     if (await this.#unit.hasSurvivingProcesses(state))
       return toResult(STATUS.unknown, this.#describeSurvivors());
-    const failure = await this.#unit.readFailure(state);
-    return toResult(STATUS.stopped, failure && `${this.#unit.name} has failed (${failure})`);
+    const failure = await this.#unit.describeFailure(state);
+    if (failure === undefined) return toResult(STATUS.stopped);
+    return this.#addJournal(toResult(STATUS.stopped, failure));
+  }
+
+  /** The lines go to the log. They are no part of the exit reason, which more people can read. */
+  async #addJournal(result: SystemdResult): Promise<SystemdResult> {
+    return { ...result, stdout: await readJournal(this.#unit.name) };
   }
 
   async #start(method: 'StartUnit' | 'RestartUnit'): Promise<SystemdResult> {
@@ -174,7 +181,8 @@ class UnitAction {
     await this.#reload();
     const end = await this.#runJob(method);
     if (isRunning(end.state)) return toResult(EXIT.ok);
-    if (end.refusal?.code !== 'NoSuchUnit') return toResult(EXIT.failed, await this.#explainFailedStart(end));
+    if (end.refusal?.code !== 'NoSuchUnit')
+      return this.#addJournal(toResult(EXIT.failed, await this.#explainFailedStart(end)));
     // The missing unit can also be one that this unit requires.
     return toResult(EXIT.notInstalled, end.refusal.message);
   }
@@ -184,8 +192,8 @@ class UnitAction {
     if (refusal !== undefined) return refusal.message;
     if (result !== undefined && result !== 'done' && result !== 'failed')
       return `the start job of ${name} has ended with the result '${result}'`;
-    const failure = await this.#unit.readFailure(state);
-    if (failure !== undefined) return `${name} has failed (${failure})`;
+    const failure = await this.#unit.describeFailure(state);
+    if (failure !== undefined) return failure;
     return result === 'failed' || state.activeState === 'failed'
       ? `${name} has failed`
       : `${name} is inactive after its start: a condition is not met, or it has ended without RemainAfterExit=yes`;

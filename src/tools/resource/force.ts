@@ -180,8 +180,10 @@ interface ActionResult {
 }
 
 function getActionResult(outcome: AgentOutcome): ActionResult {
-  if (outcome.kind === 'timed-out')
-    return { exitStatus: OCF.unknownError, executionStatus: EXECUTION.timeout };
+  if (outcome.kind === 'timed-out') {
+    const reason = outcome.record?.summary;
+    return { exitStatus: OCF.unknownError, executionStatus: EXECUTION.timeout, ...(reason && { reason }) };
+  }
   if (outcome.kind === 'not-run') {
     return { exitStatus: OCF.notInstalled, executionStatus: EXECUTION.notInstalled, reason: outcome.error };
   }

@@ -1,9 +1,10 @@
 /** Runs an agent on this host like the executor, but without the cluster. */
 
 import type { Environment } from '../../client/open.ts';
-import type { AgentReference, ExecutorEvent } from '../../core/daemons/contract.ts';
+import type { AgentReference, FlightRecord } from '../../core/daemons/contract.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import type { Spawner } from '../../host/agents/agent-process.ts';
+import type { AgentEvent } from '../../host/agents/agent-runner.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
 import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
 import { findNodeFolders } from '../node-folders.ts';
@@ -16,12 +17,14 @@ export interface AgentCall {
   readonly resource?: string;
   /** Milliseconds. */
   readonly timeout: number;
+  /** The program of an OCF agent that is not installed. */
+  readonly program?: string;
 }
 
 export type AgentOutcome =
   | { readonly kind: 'ended'; readonly status: number; readonly stdout: string; readonly stderr: string }
-  | { readonly kind: 'timed-out' }
-  | { readonly kind: 'not-run'; readonly error: string };
+  | { readonly kind: 'timed-out'; readonly record?: FlightRecord }
+  | { readonly kind: 'not-run'; readonly error: string; readonly signal?: string | undefined };
 
 export async function runAgent(call: AgentCall, toolEnvironment: Environment): Promise<AgentOutcome> {
   // The tool has read its standard input, so the commands in an agent cannot read the CIB there.
@@ -35,9 +38,12 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
   const effect = 1;
   const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
   return new Promise(resolve => {
-    const finish = (outcome: AgentOutcome) => {
+    let hasTimedOut = false;
+    const post = (event: AgentEvent) => {
       clearTimeout(timer);
-      resolve(outcome);
+      const outcome = hasTimedOut && event.kind !== 'recorded' ? TIMED_OUT : getOutcome(event);
+      // The signal follows the record.
+      setImmediate(resolve, outcome);
     };
     const agents = new AgentRunner({
       folders: defaultAgentFolders(root, environment),
@@ -47,11 +53,12 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
       // A service that the agent starts belongs to the node.
       environment: folder === undefined ? environment : { ...environment, [NODE_PROCESS_VARIABLE]: folder },
       ...(spawner === undefined ? {} : { spawner }),
-      post: event => finish(getOutcome(event)),
+      ...(call.program === undefined ? {} : { program: call.program }),
+      post,
     });
     const timer = setTimeout(() => {
-      agents.signal(effect, 'KILL');
-      finish({ kind: 'timed-out' });
+      hasTimedOut = true;
+      agents.signalAfterRecord(effect, 'KILL');
     }, call.timeout);
     const { agent, action, parameters = {}, resource = 'undefined' } = call;
     agents.spawn({ kind: 'spawn', effect, agent, action, parameters, resource });
@@ -66,12 +73,13 @@ function loadSpawner(): Promise<Spawner> {
   return posixSpawner;
 }
 
-function getOutcome(
-  event: Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' }>,
-): AgentOutcome {
+const TIMED_OUT: AgentOutcome = { kind: 'timed-out' };
+
+function getOutcome(event: AgentEvent): AgentOutcome {
+  if (event.kind === 'recorded') return { kind: 'timed-out', record: event.record };
   if (event.kind === 'spawn-failed') return { kind: 'not-run', error: event.error };
   const { status, stdout, stderr, signal } = event;
   return status === undefined
-    ? { kind: 'not-run', error: `killed by signal ${signal}` }
+    ? { kind: 'not-run', error: `killed by signal ${signal}`, signal }
     : { kind: 'ended', status, stdout, stderr };
 }

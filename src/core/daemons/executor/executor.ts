@@ -18,10 +18,10 @@ import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../contract.ts';
 import { finishAlert, hasAlerts, reportAlert, startAlerts, submitAlert } from './alerts.ts';
 import { checkClient, endClientCheck, handlePing } from './client-check.ts';
-import { finishMetadataRun, handleMetadataRequest } from './metadata.ts';
+import { finishMetadataRun, handleMetadataExit, handleMetadataRequest } from './metadata.ts';
 import { createSpawnFailure, interpretExit } from './outcome.ts';
 import { cancelRecurring, clearResource, enqueueDueActions, startNextAction, submitAction } from './queue.ts';
-import { endRun, enforceTimeouts } from './run.ts';
+import { endRun, enforceTimeouts, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
 
@@ -81,8 +81,7 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'exited': {
       const run = turn.state.runs.get(event.effect);
-      if (run?.kind === 'metadata')
-        finishMetadataRun(turn, run, event.status === 0 ? event.stdout : undefined);
+      if (run?.kind === 'metadata') handleMetadataExit(turn, run, event);
       else if (run?.kind === 'alert') finishAlert(turn, run, event);
       else if (run !== undefined) endRun(turn, run, interpretExit(run.action, event), event.stderr);
       return;
@@ -97,6 +96,9 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'link-opened':
     case 'link-message':
     case 'link-closed':
+      return;
+    case 'recorded':
+      keepFlightRecord(turn, event.effect, event.record);
       return;
     case 'tick':
       enforceTimeouts(turn);

@@ -2,6 +2,8 @@
 import { addDuration, seconds } from '../../base/time.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { AgentReference } from '../contract.ts';
+import { parseMetadata } from './mistakes.ts';
+import { type AgentExit, explainFailedMetadata } from './outcome.ts';
 import { deleteRun, formatAgentKey, type Run, setRun, type Turn } from './state.ts';
 
 const TIMEOUT = seconds(30);
@@ -34,6 +36,25 @@ function startMetadataRun(turn: Turn, agent: AgentReference): void {
 }
 
 type MetadataRun = Extract<Run, { readonly kind: 'metadata' }>;
+
+/** The cluster runs an agent without valid metadata, too. But it cannot reload the resource or hide its private parameters. */
+export function handleMetadataExit(turn: Turn, run: MetadataRun, exit: AgentExit): void {
+  const { agent, ending } = run;
+  if (exit.status !== 0) {
+    const error = ending === undefined ? explainFailedMetadata(exit) : 'the action meta-data timed out';
+    logProblem(turn, agent, error);
+    finishMetadataRun(turn, run, undefined, error);
+    return;
+  }
+  const reading = parseMetadata(exit.stdout);
+  if (!reading.ok) logProblem(turn, agent, reading.problem);
+  finishMetadataRun(turn, run, exit.stdout);
+}
+
+function logProblem({ effects }: Turn, agent: AgentReference, problem: string): void {
+  const text = `agent ${formatAgentKey(agent).replace('::', ':')}: ${problem}`;
+  effects.push({ kind: 'log', level: 'warning', text });
+}
 
 export function finishMetadataRun(
   turn: Turn,

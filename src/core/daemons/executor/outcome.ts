@@ -7,13 +7,17 @@ import type { ExecutorAction } from '../../messages/executor.ts';
 import { readAgentAction } from '../../model/fence-parameters.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../model/operation-status.ts';
 import type { SpawnFailure } from '../contract.ts';
+import { nameMistake } from './mistakes.ts';
 
 export interface Outcome {
   readonly status: ExecutionStatus;
   readonly exitStatus: number;
   readonly exitReason?: string;
   readonly output?: string;
+  readonly errorOutput?: string;
 }
+
+type AgentOperation = Pick<ExecutorAction, 'agent' | 'operation' | 'asker'>;
 
 export interface AgentExit {
   readonly status?: number;
@@ -38,7 +42,7 @@ export function translateOperation({ agent, operation, asker, parameters }: Exec
     : operation;
 }
 
-export function interpretExit(action: ExecutorAction, exit: AgentExit): Outcome {
+export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome {
   const output = exit.stdout === '' ? {} : { output: exit.stdout };
   if (exit.status === undefined) {
     return {
@@ -54,10 +58,11 @@ export function interpretExit(action: ExecutorAction, exit: AgentExit): Outcome 
   return { status: EXECUTION.done, exitStatus, ...exitReason, ...output };
 }
 
-export const createTimeout = (timeout: Duration): Outcome => ({
+/** `cause`: what the agent was doing. */
+export const createTimeout = (timeout: Duration, cause?: string): Outcome => ({
   status: EXECUTION.timeout,
   exitStatus: OCF.unknownError,
-  exitReason: `Agent did not complete within ${formatTimeout(timeout)}`,
+  exitReason: `Agent did not complete within ${formatTimeout(timeout)}${cause === undefined ? '' : `: ${cleanLine(cause)}`}`,
 });
 
 export const CANCELLED: Outcome = { status: EXECUTION.cancelled, exitStatus: OCF.unknown };
@@ -81,7 +86,7 @@ export function createSpawnFailure(
   }
 }
 
-function convertExitStatus({ agent, operation, asker }: ExecutorAction, status: number): number {
+function convertExitStatus({ agent, operation, asker }: AgentOperation, status: number): number {
   if (isService(agent.standard)) return convertServiceStatus(operation, status);
   // The fencer needs the agent's own exit status: 2 means that the node is off.
   if (agent.standard === 'stonith' && asker !== 'fencer' && status !== OCF.ok) return OCF.unknownError;
@@ -113,18 +118,54 @@ function convertServiceState(status: number): number {
 const convertServiceExit = (status: number): number => (status <= OCF.notRunning ? status : OCF.unknownError);
 
 const OCF_EXIT_REASON = /^ocf-exit-reason:(.*)$/gm;
+/** An exit reason is stored in the CIB, and shown in one line. */
+const MAX_LINE_LENGTH = 500;
+const EXAMINED_LINES = 20;
 
-/** The last `ocf-exit-reason` that the agent printed; for a fence agent that failed, the last line of its errors. */
+/** Without the sequences that set colors, and without characters that XML forbids. */
+const cleanLine = (line: string): string =>
+  line
+    .slice(0, MAX_LINE_LENGTH)
+    .replace(/\p{Cc}\[[\d;]*m/gu, '')
+    .replace(/[\p{Cc}\p{Cs}\u{FFFE}\u{FFFF}]/gu, ' ')
+    .trimEnd();
+
+/** The last lines of an agent's output that are not empty. */
+export const listLastLines = (output: string, count: number): readonly string[] =>
+  output
+    .split('\n')
+    .filter(line => line.trim() !== '')
+    .slice(-count)
+    .map(cleanLine);
+
+/** The last `ocf-exit-reason` that the agent printed. */
+export const findPrintedReason = (stderr: string): string | undefined =>
+  cleanLine([...stderr.matchAll(OCF_EXIT_REASON)].at(-1)?.[1] ?? '').trim() || undefined;
+
+const REGULAR_STATUSES: readonly number[] = [OCF.ok, OCF.runningPromoted, OCF.degraded, OCF.degradedPromoted];
+
+/** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
 function readExitReason(
-  { agent }: ExecutorAction,
-  { stderr }: AgentExit,
+  { agent: { standard }, operation }: AgentOperation,
+  { stderr, status = 0 }: AgentExit,
   exitStatus: number,
 ): string | undefined {
-  const ocfReason = [...stderr.matchAll(OCF_EXIT_REASON)].at(-1)?.[1]?.trim();
-  if (ocfReason !== undefined && ocfReason !== '') return ocfReason;
-  if (agent.standard !== 'stonith' || exitStatus === OCF.ok) return undefined;
-  const lastLine = stderr.trim().split('\n').at(-1)?.trim();
-  return lastLine === undefined || lastLine === '' ? undefined : lastLine;
+  const printed = findPrintedReason(stderr);
+  if (printed !== undefined || REGULAR_STATUSES.includes(exitStatus)) return printed;
+  const errorLines = listLastLines(stderr, EXAMINED_LINES);
+  return standard === 'stonith'
+    ? errorLines.at(-1)?.trim()
+    : nameMistake({ standard, operation, status, errorLines });
+}
+
+export function explainFailedMetadata({ status, signal, stderr }: AgentExit): string {
+  if (status === undefined) return `the action meta-data was ended by signal ${signal}`;
+  const errorLines = listLastLines(stderr, EXAMINED_LINES);
+  const reason =
+    findPrintedReason(stderr) ??
+    nameMistake({ standard: 'ocf', operation: 'meta-data', status, errorLines }) ??
+    errorLines.at(-1);
+  return `the action meta-data failed with exit status ${status}${reason === undefined ? '' : ` (${reason})`}`;
 }
 
 function formatTimeout(length: Duration): string {

@@ -1,15 +1,16 @@
-/** Log entries for the end of an agent's run: its outcome and duration, then what it printed to standard error. */
+/** Log entries for the end of an agent's run: its outcome and duration, then what it printed. */
 import { durationBetween } from '../../base/time.ts';
 import { parseExpectedExitStatus } from '../../history/transition-key.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
-import type { LogLevel } from '../contract.ts';
-import type { Outcome } from './outcome.ts';
+import type { FlightRecord, LogLevel } from '../contract.ts';
+import { listLastLines, type Outcome } from './outcome.ts';
 import type { ActionRun, Run, Turn } from './state.ts';
 
-/** Further lines of one run are left out of the log. */
+/** Earlier lines of each output of a run are left out of the log. */
 const MAX_LINES = 100;
+const MAX_RESULT_CHARACTERS = 4096;
 
 interface RunReport {
   readonly level: LogLevel;
@@ -17,21 +18,25 @@ interface RunReport {
   readonly subject: string;
   readonly outcome: string;
   readonly errorOutput: string;
+  readonly output?: string | undefined;
 }
 
 export function logRun({ effects, now }: Turn, { startedAt }: Run, report: RunReport): void {
   const { level, subject, outcome } = report;
   const duration = durationBetween(startedAt, now);
   effects.push({ kind: 'log', level, text: `${subject}: ${outcome} after ${duration} ms` });
-  const lines = report.errorOutput.split('\n').filter(line => line.trim() !== '');
-  for (const line of lines.slice(0, MAX_LINES)) {
-    effects.push({ kind: 'log', level: 'info', text: `${subject} printed: ${line.trimEnd()}` });
+  for (const output of [report.output ?? '', report.errorOutput]) {
+    const lines = listLastLines(output, Number.POSITIVE_INFINITY);
+    if (lines.length > MAX_LINES) {
+      const text = `${subject} printed ${lines.length - MAX_LINES} lines before these, which are not logged`;
+      effects.push({ kind: 'log', level: 'info', text });
+    }
+    for (const line of lines.slice(-MAX_LINES))
+      effects.push({ kind: 'log', level: 'info', text: `${subject} printed: ${line}` });
   }
-  if (lines.length <= MAX_LINES) return;
-  const text = `${subject} printed ${lines.length - MAX_LINES} more lines, which are not logged`;
-  effects.push({ kind: 'log', level: 'info', text });
 }
 
+/** Standard output is logged only after an unexpected result. */
 export function logActionRun(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
   const { operation, resource } = run.action;
   const { status, exitStatus, exitReason } = outcome;
@@ -44,14 +49,35 @@ export function logActionRun(turn: Turn, run: ActionRun, outcome: Outcome, error
     subject: `${operation} of ${resource}`,
     outcome: exitReason === undefined ? text : `${text}: ${exitReason}`,
     errorOutput,
+    output: isExpected(run.action, outcome) ? undefined : outcome.output,
   });
+}
+
+export function logFlightRecord({ effects }: Turn, { action }: ActionRun, record: FlightRecord): void {
+  const subject = `${action.operation} of ${action.resource} at its timeout`;
+  for (const line of [...record.details, ...describeFile(record)])
+    effects.push({ kind: 'log', level: 'info', text: `${subject}: ${line}` });
+}
+
+const describeFile = (record: FlightRecord | undefined): readonly string[] =>
+  record?.file === undefined ? [] : [`the flight record is in ${record.file}`];
+
+/** `pacemakerd` logs the output of a failed agent, too. */
+export function addErrorOutput(run: ActionRun, outcome: Outcome, stderr: string): Outcome {
+  if (isExpected(run.action, outcome)) return outcome;
+  const lines = [...listLastLines(stderr, MAX_LINES), ...describeFile(run.flightRecord)];
+  const errorOutput = lines.join('\n').slice(-MAX_RESULT_CHARACTERS);
+  return errorOutput === '' ? outcome : { ...outcome, errorOutput };
 }
 
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify', 'list', 'status']);
 
-function selectLevel({ operation, userData }: ExecutorAction, { status, exitStatus }: Outcome): LogLevel {
+function isExpected({ userData }: ExecutorAction, { status, exitStatus }: Outcome): boolean {
   const expected = parseExpectedExitStatus(userData ?? '') ?? OCF.ok;
-  const isExpected = status === EXECUTION.cancelled || (status === EXECUTION.done && exitStatus === expected);
-  if (!isExpected) return 'warning';
-  return READ_ONLY_OPERATIONS.has(operation) ? 'info' : 'notice';
+  return status === EXECUTION.cancelled || (status === EXECUTION.done && exitStatus === expected);
+}
+
+function selectLevel(action: ExecutorAction, outcome: Outcome): LogLevel {
+  if (!isExpected(action, outcome)) return 'warning';
+  return READ_ONLY_OPERATIONS.has(action.operation) ? 'info' : 'notice';
 }

@@ -8,13 +8,13 @@ import {
   shouldRetry,
 } from '../../model/fence-parameters.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
-import type { EffectId } from '../contract.ts';
+import type { EffectId, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
 import { finishMetadataRun } from './metadata.ts';
-import { CANCELLED, createTimeout, type Outcome, translateOperation } from './outcome.ts';
+import { CANCELLED, createTimeout, findPrintedReason, type Outcome, translateOperation } from './outcome.ts';
 import { reportResult } from './result.ts';
-import { logActionRun } from './run-log.ts';
+import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
   type ActionRun,
   deleteRun,
@@ -71,8 +71,10 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
-  const outcome = getFinalOutcome(run, agentOutcome);
-  if (outcome !== undefined) recordOutcome(turn, run, distrustProbe(turn, run.action, outcome), errorOutput);
+  const outcome = getFinalOutcome(run, agentOutcome, errorOutput);
+  if (outcome === undefined) return;
+  const trusted = distrustProbe(turn, run.action, outcome);
+  recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
 }
 
 /** Returns whether the failed monitor of a fence device gets another attempt. */
@@ -119,12 +121,18 @@ function releaseQueue(turn: Turn, name: string, effect: EffectId): void {
 }
 
 /** If the executor ended the run, the outcome is a timeout or a cancellation, regardless of the exit status. */
-function getFinalOutcome({ action, ending }: ActionRun, outcome: Outcome): Outcome | undefined {
+function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string): Outcome | undefined {
+  const { action, ending, flightRecord } = run;
   switch (ending?.reason) {
     case undefined:
       return outcome;
-    case 'timeout':
-      return createTimeout(getTimeout(action));
+    case 'timeout': {
+      const causes = [flightRecord?.summary, findPrintedReason(errorOutput)].filter(
+        cause => cause !== undefined,
+      );
+      const output = outcome.output === undefined ? {} : { output: outcome.output };
+      return { ...createTimeout(getTimeout(action), causes.join('; ') || undefined), ...output };
+    }
     case 'cancelled':
       return CANCELLED;
     case 'dropped':
@@ -175,7 +183,16 @@ export function endRunEarly(turn: Turn, run: Run, reason: Ending['reason']): voi
 
 function sendSignal(turn: Turn, run: Run, ending: Ending): void {
   setRun(turn, { ...run, ending, deadline: addDuration(turn.now, SIGNAL_TIMEOUT) });
-  turn.effects.push({ kind: 'kill-group', effect: run.effect, signal: ending.signal });
+  const { reason, signal } = ending;
+  const isTimeout = reason === 'timeout' && signal === 'TERM' && run.kind === 'action';
+  turn.effects.push({ kind: 'kill-group', effect: run.effect, signal, ...(isTimeout ? { isTimeout } : {}) });
+}
+
+export function keepFlightRecord(turn: Turn, effect: EffectId, flightRecord: FlightRecord): void {
+  const run = turn.state.runs.get(effect);
+  if (run?.kind !== 'action') return;
+  logFlightRecord(turn, run, flightRecord);
+  setRun(turn, { ...run, flightRecord });
 }
 
 /** Sends TERM to each run that exceeds its timeout, then KILL, and finally stops waiting for it. */

@@ -2,7 +2,7 @@
 import { withEntry } from '../../base/map-edits.ts';
 import type { Duration, Instant } from '../../base/time.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
-import type { AgentReference, EffectId, ExecutorEffect } from '../contract.ts';
+import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
 
 export interface ExecutorState {
   readonly connected: boolean;
@@ -76,6 +76,7 @@ export type Run = {
       readonly tries?: number;
       /** Present while no process runs between two attempts: the timeout of the next one, which starts at `deadline`. */
       readonly retryTimeout?: Duration;
+      readonly flightRecord?: FlightRecord;
     }
   | { readonly kind: 'metadata'; readonly agent: AgentReference }
   | { readonly kind: 'alert'; readonly alert: AlertCall }

@@ -74,8 +74,7 @@ const IMPLICIT_OPERATIONS = ['start', 'stop', 'promote', 'demote', 'migrate_to',
 async function raiseTimeouts(session: Session, draft: Draft, primitive: Primitive): Promise<boolean> {
   const { id, agent } = primitive;
   const metadata = await readMetadata(session, agent);
-  if (metadata === undefined)
-    return session.error(`${id}: agent ${formatAgent(agent)} is not installed or has no metadata`);
+  if (!metadata.ok) return session.error(`${id}: no metadata of ${formatAgent(agent)}: ${metadata.problem}`);
   const resource = listObjects(draft.cib).find(
     object => object.kind === 'primitive' && object.id === id,
   )?.element;
@@ -84,7 +83,7 @@ async function raiseTimeouts(session: Session, draft: Draft, primitive: Primitiv
   const source = attribute(operations, 'id-ref') ?? attribute(resource, 'template');
   if (source !== undefined)
     return session.error(`${id} has the operations of ${source}; set the timeouts there`);
-  const raised = listRaisedOperations(primitive, metadata);
+  const raised = listRaisedOperations(primitive, metadata.root);
   if (raised.length === 0) return true;
   const rest = withChildren(
     resource,

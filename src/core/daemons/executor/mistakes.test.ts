@@ -1,0 +1,113 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createAction, ExecutorBench } from '../../../testing/executor-bench.ts';
+import { interpretExit } from './outcome.ts';
+
+test('the exit reason names a common mistake, unless the agent has printed a reason', () => {
+  for (const [operation, status, stderr, reason] of [
+    ['start', 127, '/a/Web: 12: httpd: not found', 'exit status 127: the command httpd was not found'],
+    [
+      'start',
+      127,
+      '/a/Web: line 3: /opt/httpd: No such file or directory',
+      'exit status 127: the command /opt/httpd was not found',
+    ],
+    [
+      'start',
+      127,
+      "/usr/bin/env: 'python': No such file or directory",
+      'exit status 127: the command python was not found',
+    ],
+    ['start', 127, '', 'exit status 127: a command of the agent was not found'],
+    [
+      'start',
+      126,
+      '/a/Web: 3: /opt/httpd: Permission denied',
+      'exit status 126: no permission to execute /opt/httpd',
+    ],
+    ['monitor', 7, '/a/Web: line 9: pidof: command not found\nstopped', 'the command pidof was not found'],
+    [
+      'monitor',
+      3,
+      '',
+      'monitor exited 3, which means "stopped" only for init scripts: an OCF agent must exit 7',
+    ],
+    ['start', 1, 'cat: /a: No such file or directory\nError: user: not found', undefined],
+    ['start', 0, '/a/Web: 12: logger: not found', undefined],
+    ['start', 127, 'a: 1: b: not found\nocf-exit-reason:\u001b[31mno\u0000disk\u001b[0m', 'no disk'],
+  ] as const) {
+    assert.equal(
+      interpretExit(createAction(1, operation), { status, stdout: '', stderr }).exitReason,
+      reason,
+    );
+  }
+  const script = createAction(1, 'monitor', { agent: { standard: 'lsb', type: 'web' } });
+  assert.equal(interpretExit(script, { status: 3, stdout: '', stderr: '' }).exitReason, undefined);
+});
+
+test('the log and the result of a failed action have both outputs', () => {
+  const bench = new ExecutorBench();
+  for (const status of [0, 1]) {
+    bench.request({ kind: 'execute', action: createAction(status, 'start') });
+    bench.feed({
+      kind: 'exited',
+      effect: status + 1,
+      status,
+      stdout: `out ${status}\n`,
+      stderr: `err ${status}\n`,
+    });
+  }
+  assert.deepEqual(
+    bench.messages.flatMap(message => message.split('printed: ')[1] ?? []),
+    ['err 0', 'out 1', 'err 1'],
+  );
+  assert.deepEqual(
+    bench.state.unacknowledged.map(({ errorOutput }) => errorOutput),
+    [undefined, 'err 1'],
+  );
+});
+
+test('the flight record explains a timeout, also if the agent survives SIGKILL', () => {
+  for (const isKilled of [true, false]) {
+    const bench = new ExecutorBench();
+    bench.request({ kind: 'execute', action: createAction(1, 'stop') });
+    bench.advanceTo(20_000);
+    const record = {
+      summary: 'stop hung in `umount /srv` (state D) for 19 s',
+      details: ['load'],
+      file: '/file',
+    };
+    bench.feed({ kind: 'recorded', effect: 1, record });
+    if (isKilled)
+      bench.feed({ kind: 'exited', effect: 1, signal: 'SIGTERM', stdout: 'unmounting', stderr: '' });
+    bench.advanceTo(24_000);
+    const [result] = bench.state.unacknowledged;
+    assert.equal(result.exitReason, `Agent did not complete within 20s: ${record.summary}`);
+    assert.equal(result.output, isKilled ? 'unmounting' : undefined);
+    assert.equal(result.errorOutput, 'the flight record is in /file');
+    assert.ok(bench.messages.includes('info stop of web at its timeout: load'));
+  }
+});
+
+test('each problem of metadata has its own message in the log', () => {
+  const bench = new ExecutorBench();
+  for (const [i, [status, stdout]] of [
+    [0, '<resource-agent/>'],
+    [3, ''],
+    [0, ''],
+    [0, '\n<a>'],
+    [0, '<a/>'],
+  ].entries()) {
+    bench.request({
+      kind: 'metadata',
+      asker: 'controller',
+      request: i,
+      agent: createAction(1, 'start').agent,
+    });
+    bench.feed({ kind: 'exited', effect: i + 1, status, stdout, stderr: '' });
+  }
+  assert.match(
+    bench.messages.join('\n'),
+    /^warning agent ocf:heartbeat:Dummy: .* failed with exit status 3\n.* printed nothing.*\n.* not valid XML: line 2.*\n.* <a> instead of <resource-agent>$/,
+  );
+});

@@ -1,0 +1,60 @@
+/** Names common mistakes of agents, from their exit status and output. */
+import { OCF } from '../../model/operation-status.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import { parseXml } from '../../xml/parse.ts';
+
+/** Exit statuses of shells. */
+const NOT_EXECUTABLE = 126;
+const NOT_FOUND = 127;
+
+/** The messages of dash, bash, BusyBox and env. */
+const MISSING_COMMAND = /: (?:line )?\d+: (?:exec: )?([^\s:]+): (?:command )?not found$/;
+const MISSING_PROGRAM = /: ['‘]?([^\s:'‘’]+)['’]?: (?:No such file or directory|(?:command )?not found)$/;
+const DENIED_PROGRAM = /: ['‘]?([^\s:'‘’]+)['’]?: Permission denied$/;
+
+const findLast = (lines: readonly string[], pattern: RegExp): string | undefined =>
+  lines.map(line => pattern.exec(line)?.[1]).findLast(name => name !== undefined);
+
+/** A command that the shell has not found. The script continues after it, so that any exit status can follow. */
+export const findMissingCommand = (errorLines: readonly string[]): string | undefined =>
+  findLast(errorLines, MISSING_COMMAND);
+
+export interface FailedRun {
+  readonly standard: string;
+  readonly operation: string;
+  /** As the agent has returned it. */
+  readonly status: number;
+  readonly errorLines: readonly string[];
+}
+
+export function nameMistake({ standard, operation, status, errorLines }: FailedRun): string | undefined {
+  if (status === NOT_FOUND) {
+    const command = findLast(errorLines, MISSING_PROGRAM);
+    return `exit status 127: ${command === undefined ? 'a command of the agent' : `the command ${command}`} was not found`;
+  }
+  if (status === NOT_EXECUTABLE) {
+    const command = findLast(errorLines, DENIED_PROGRAM) ?? 'a command of the agent';
+    return `exit status 126: no permission to execute ${command}`;
+  }
+  const command = findMissingCommand(errorLines);
+  if (command !== undefined) return `the command ${command} was not found`;
+  return standard === 'ocf' && operation === 'monitor' && status === OCF.unimplemented
+    ? 'monitor exited 3, which means "stopped" only for init scripts: an OCF agent must exit 7'
+    : undefined;
+}
+
+export type MetadataReading =
+  | { readonly ok: true; readonly root: XmlElement }
+  | { readonly ok: false; readonly problem: string };
+
+/** Parses the output of a successful action `meta-data`. */
+export function parseMetadata(output: string): MetadataReading {
+  const refuse = (problem: string): MetadataReading => ({ ok: false, problem });
+  if (output.trim() === '') return refuse('the action meta-data printed nothing to standard output');
+  const parsed = parseXml(output);
+  if (!parsed.ok) return refuse(`the metadata are not valid XML: line ${parsed.line}: ${parsed.message}`);
+  const { root } = parsed;
+  return root.name === 'resource-agent'
+    ? parsed
+    : refuse(`the metadata begin with <${root.name}> instead of <resource-agent>`);
+}
