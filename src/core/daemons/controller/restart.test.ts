@@ -203,9 +203,11 @@ test('a start that the executor did not survive fails the probe, without a fail 
   assert.deepEqual(bench.attributes('b'), [`#feature-set=${FEATURE_SET}`]);
 });
 
-test('a history in which the resources of the executor are stopped counts as outdated', () => {
+/** The pacemakerd of b restarts, and finds a CIB in which its active resource is stopped. */
+function restartWithOlderHistory({ isSaved }) {
   const { bench } = createRunningBench();
   bench.killSupervisor('b');
+  if (!isSaved) bench.node('b').status.clear();
   bench.run(100);
   // As after a merge with a partition whose older CIB has prevailed.
   const xpath = "//node_state[@uname='b']//lrm_resource[@id='r']";
@@ -224,6 +226,16 @@ test('a history in which the resources of the executor are stopped counts as out
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0']);
   bench.startSupervisor('b');
   bench.run(3000);
+  return bench;
+}
+
+test('the saved history replaces an older one in the CIB', () => {
+  const bench = restartWithOlderHistory({ isSaved: true });
+  assert.deepEqual(bench.history('b'), createRunningBench().bench.history('b'));
+});
+
+test('a history in which the resources of the executor are stopped counts as outdated', () => {
+  const bench = restartWithOlderHistory({ isSaved: false });
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0', 'r_last_failure_0 0:0']);
   assert.deepEqual(bench.node('b').agentRuns.slice(-1), ['r monitor']);
 });
