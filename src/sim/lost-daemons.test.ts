@@ -139,6 +139,17 @@ test('a start that its executor did not survive is followed by a stop', () => {
   assert.deepEqual([cluster.fenced, cluster.actions], [[], ['start b', 'stop b', 'start b']]);
 });
 
+test('that stop also follows on a node whose failures expire at once, because its clock is behind', () => {
+  const cluster = createCluster({
+    text: `${DB}rsc_defaults failure-timeout=20s\n`,
+    prepare: find => find('b').setClock(-3_600_000),
+  });
+  cluster.run(40, () => cluster.actions.length > 0);
+  cluster.find('b').endExecutor();
+  cluster.run(60);
+  assert.deepEqual(cluster.actions, ['start b', 'stop b', 'start b']);
+});
+
 test('a host with only Corosync is fenced after node-pending-timeout, and only then', () => {
   const prepare = find => {
     find('c').startSupervisor = () => {};

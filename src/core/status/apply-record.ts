@@ -1,5 +1,6 @@
 import { lookUp } from '../base/table.ts';
 import { equalsIgnoringCase } from '../base/text.ts';
+import { reportsInterruption } from '../history/interruption.ts';
 import { isLastFailure, isProbe, type OperationRecord } from '../history/operation-record.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { compareRoles, type Role } from '../model/role.ts';
@@ -261,8 +262,12 @@ function hasExpired(result: EvaluatedResult): boolean {
       draft.findings.push({ kind: 'clear-failures-after-fencing', resource, node });
     }
   }
-  return expired && !(isProbe(record) && PROBE_RESULTS.has(result.exitStatus));
+  return expired && !(isProbe(record) && PROBE_RESULTS.has(result.exitStatus)) && !needsStop(result);
 }
+
+/** Another probe would fail again. If the node's clock is behind, that failure would expire at once, and so on. */
+const needsStop = ({ record }: EvaluatedResult): boolean =>
+  reportsInterruption(record.exitReason) && !isLastFailure(record);
 
 /** Exit statuses by which a probe reports the state of a resource, so they are no failures. */
 const PROBE_RESULTS: ReadonlySet<number> = new Set([

@@ -6,6 +6,7 @@
  * 2. After an interrupted action, every probe of the resource fails until a stop has succeeded. The agent may have handed its
  *    work to another process, so that the service appears after a probe has found nothing.
  */
+import { describeInterruption } from '../../history/interruption.ts';
 import { isProbe } from '../../history/operation-record.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
@@ -34,7 +35,7 @@ export function distrustProbe({ state }: Turn, action: ExecutorAction, outcome: 
   return {
     status: EXECUTION.done,
     exitStatus: unfinished === 'promote' ? OCF.failedPromoted : OCF.unknownError,
-    exitReason: `pacemaker-execd ended during ${unfinished}: the resource must be stopped`,
+    exitReason: describeInterruption(unfinished),
   };
 }
 
