@@ -120,9 +120,12 @@ export class UnjustifiedFencingChecker extends Checker {
   }
 
   #isRestartAfterSeparation(dc: SimNode, target: SimNode): boolean {
-    const membership = this.#plans.findLastOf(dc.member.name)?.membership;
-    const isRestarting = membership?.peers.includes(target.member.name) === false;
-    return isRestarting && (this.#outages.wasDisconnected(dc) || this.#outages.wasDisconnected(target));
+    const plan = this.#plans.findLastOf(dc.member.name);
+    if (plan === undefined || plan.membership.peers.includes(target.member.name)) return false;
+    if (this.#outages.wasDisconnected(dc) || this.#outages.wasDisconnected(target)) return true;
+    // The CIB of a third node has prevailed.
+    const state = nodeStateOf(plan.cib, target.member.id);
+    return state !== undefined && attribute(state, 'in_ccm') === 'false' && this.#wasQuorumEndangered();
   }
 
   #checkRun({ id, target }: FenceRun): void {
