@@ -1,4 +1,4 @@
-/** The daemon `pacemaker-execd`: runs the executor machine and connects it to agents, `pacemakerd` and the disk. */
+/** The daemon `pacemaker-execd`: runs the executor machine and connects it to agents, remote nodes, `pacemakerd` and the disk. */
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
@@ -8,6 +8,7 @@ import type { AgentRunner } from './agents/agent-runner.ts';
 import type { AlertRunner } from './agents/alert-runner.ts';
 import { ActiveResourceStore } from './executor/active-resource-store.ts';
 import { ExecutorListener } from './executor/executor-listener.ts';
+import { RemoteLinks } from './executor/remote-links.ts';
 import { BusClient } from './local-bus/bus-client.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
@@ -33,6 +34,7 @@ export class PacemakerExecd {
   readonly #listener: ExecutorListener;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
+  readonly #links = new RemoteLinks(process.env, event => this.#loop.post(event));
   readonly #log: Log;
   readonly #activeResources: ActiveResourceStore;
   readonly #measureClockOffset = createClockOffsetMeter();
@@ -53,14 +55,15 @@ export class PacemakerExecd {
         else this.#agents.signal(effect, signal);
         this.#alerts.signal(effect, signal);
       },
-      'open-link': () => {},
-      'send-on-link': () => {},
-      'close-link': () => {},
+      'open-link': effect => this.#links.open(effect),
+      'send-on-link': effect => this.#links.send(effect),
+      'close-link': ({ link }) => this.#links.close(link),
       'kill-client': () => this.#listener.killClient(),
       log: ({ level, text, fields }) => log.write(level, text, fields),
       exit: () => {
         this.#loop.stop();
         this.#listener.close();
+        this.#links.closeAll();
         this.#bus?.close();
         exit();
       },

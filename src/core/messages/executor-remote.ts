@@ -7,13 +7,14 @@
  * - probe: 0 if the connection is open, else 7.
  * - `start`, `migrate_from`: connect, with an attempt each second until the timeout. The result has `daemon`.
  * - recurring monitor: a poke. It fails at once when the connection is lost.
- * - `migrate_to`: ends the recurring operations on the node, and waits for its other actions, at most for half the timeout.
+ * - `migrate_to`: suspends the recurring operations on the node, and waits for its other actions, at most for half the
+ *   timeout. It fails without an open connection.
  * - `stop`: closes, and always succeeds. After `migrate_to` it waits for the new holder, at most for half the timeout; the
  *   result has `isHandedOver` if that one has connected.
  *
  * An action with `node` runs on that node, by the rules for local actions. The executor keeps the timers of recurring
  * operations and orders each run separately, so no change of a monitor is lost with a connection. They end without a
- * result when the connection ends or moves: the next holder has none until they are ordered again. Other unfinished
+ * result when the connection ends: the next holder has none until they are ordered again. Other unfinished
  * actions, and all actions without an open connection, fail with the status `notConnected`.
  */
 import type { ChannelInput, ChannelOutput } from './remote.ts';

@@ -174,6 +174,8 @@ export interface ConnectionListing extends NodeListing {
   /** The `start` or `migrate_from` of the connection. Absent in the phase `closed`. */
   readonly openedBy?: ExecutorAction;
   readonly daemon?: RemoteDaemon;
+  /** For the executor that takes over. */
+  readonly clientId?: string;
   /** `requested`: the request has no answer yet. */
   readonly shutdown?: 'requested' | 'accepted' | 'refused';
 }

@@ -11,7 +11,7 @@ import { isProbe } from '../../history/operation-record.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { Outcome } from './outcome.ts';
-import type { Turn } from './state.ts';
+import { isConnectionAction, type Turn } from './state.ts';
 
 /** Actions whose work can continue without their agent, and end with an active or promoted service. */
 const NEEDS_STOP_IF_INTERRUPTED = new Set(['start', 'promote', 'migrate_from', 'migrate_to']);
@@ -72,7 +72,8 @@ function deleteActiveResource(turn: Turn, resource: string): void {
 function saveActiveResource(turn: Turn, action: ExecutorAction): void {
   const { resource } = action;
   turn.state = { ...turn.state, activeResources: new Map(turn.state.activeResources).set(resource, action) };
-  turn.effects.push({ kind: 'save-active-resource', resource, action });
+  // A connection ends with this executor.
+  if (!isConnectionAction(action)) turn.effects.push({ kind: 'save-active-resource', resource, action });
 }
 
 /** A fence device has no process that could stay active. */

@@ -11,6 +11,7 @@
  *    a recurring operation is kept as long as the operation: the CIB with that result may be lost.
  * 6. Alert agents run beside all actions. Their end is awaited before the executor exits, up to a limit.
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
+ * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
  */
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
@@ -18,9 +19,19 @@ import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../contract.ts';
 import { finishAlert, hasAlerts, reportAlert, startAlerts, submitAlert } from './alerts.ts';
 import { checkClient, endClientCheck, handlePing } from './client-check.ts';
+import { listNode } from './listing.ts';
 import { finishMetadataRun, handleMetadataExit, handleMetadataRequest } from './metadata.ts';
 import { createSpawnFailure, interpretExit } from './outcome.ts';
 import { cancelRecurring, clearResource, enqueueDueActions, startNextAction, submitAction } from './queue.ts';
+import {
+  continueConnections,
+  findRequestedNode,
+  handleConnectionRequest,
+  handleLinkEvent,
+  handleRequestForNode,
+  listConnections,
+  updateChannels,
+} from './remote/connections.ts';
 import { endRun, enforceTimeouts, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
@@ -47,14 +58,22 @@ export function step(
   const turn: Turn = { state, effects: [], now, clockOffset };
   handleEvent(turn, event);
   for (const name of turn.state.queues.keys()) startNextAction(turn, name);
+  continueConnections(turn, state.runs);
   startAlerts(turn);
   exitWhenDone(turn);
   return [turn.state, turn.effects];
 }
 
 /** Time of the next `tick`. */
-export function deadline({ runs, queues, exitDeadline, pingDeadline }: State): Instant | undefined {
+export function deadline({
+  runs,
+  queues,
+  remoteNodes,
+  exitDeadline,
+  pingDeadline,
+}: State): Instant | undefined {
   let first = earliest(exitDeadline, pingDeadline);
+  for (const node of remoteNodes.values()) first = earliest(first, node.deadline);
   for (const run of runs.values()) first = earliest(first, run.deadline);
   for (const { recurring, delayed } of queues.values()) {
     for (const { nextAt } of recurring.values()) first = earliest(first, nextAt);
@@ -73,12 +92,16 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'connected':
     case 'disconnected':
-      turn.state = { ...turn.state, connected: event.kind === 'connected' };
+      turn.state = { ...turn.state, connected: event.kind === 'connected', isListed: false };
       endClientCheck(turn);
+      updateChannels(turn);
       return;
-    case 'request':
-      handleRequest(turn, event.request);
+    case 'request': {
+      const node = findRequestedNode(event.request);
+      if (node === undefined) handleRequest(turn, event.request);
+      else handleRequestForNode(turn, node, inner => handleRequest(inner, event.request));
       return;
+    }
     case 'exited': {
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'metadata') handleMetadataExit(turn, run, event);
@@ -96,11 +119,14 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'link-opened':
     case 'link-message':
     case 'link-closed':
+      handleLinkEvent(turn, event);
       return;
     case 'recorded':
       keepFlightRecord(turn, event.effect, event.record);
       return;
     case 'tick':
+      // A connection ends its late actions itself: they have no process.
+      continueConnections(turn, turn.state.runs);
       enforceTimeouts(turn);
       enqueueDueActions(turn);
       checkClient(turn);
@@ -156,6 +182,7 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
     case 'node-fenced':
     case 'check-watchdog':
     case 'channel':
+      handleConnectionRequest(turn, request);
       return;
     default:
       ignoreRequest(turn, request);
@@ -169,27 +196,18 @@ function ignoreRequest({ effects }: Turn, request: never): void {
   effects.push({ kind: 'log', level: 'warning', text });
 }
 
-function sendList({ state, effects }: Turn): void {
-  const queues = [...state.queues.values()];
-  const running = [...state.runs.values()].flatMap(run =>
-    run.kind === 'action' && run.action.interval === 0 && run.ending?.reason !== 'dropped'
-      ? [run.action]
-      : [],
-  );
-  const waiting = queues.flatMap(queue => [...queue.waiting, ...queue.delayed]);
-  const recurring = queues.flatMap(queue => [...queue.recurring.values()]);
-  const unacknowledged = new Set(state.unacknowledged);
-  for (const { reported } of recurring) if (reported !== undefined) unacknowledged.add(reported);
-  effects.push({
+function sendList(turn: Turn): void {
+  const { state } = turn;
+  const results = state.unacknowledged.filter(({ action }) => action.node === undefined);
+  turn.effects.push({
     kind: 'reply',
     reply: {
       kind: 'listed',
-      running: [...running, ...waiting.map(({ action }) => action).filter(({ interval }) => interval === 0)],
-      recurring: recurring.map(({ action }) => action),
-      unacknowledged: [...unacknowledged],
-      known: [...state.resourceActions.values()],
-      begun: [...state.activeResources.values()],
+      ...listNode(state, results),
       answersPings: true,
+      connections: listConnections(turn),
     },
   });
+  turn.state = { ...state, isListed: true };
+  updateChannels(turn);
 }

@@ -11,6 +11,8 @@ import {
   formatRecurringKey,
   getQueue,
   getQueueName,
+  isConnectionAction,
+  type QueuedAction,
   type Recurring,
   recordResourceAction,
   setQueue,
@@ -94,8 +96,15 @@ export function startNextAction(turn: Turn, name: string): void {
     const [next, ...waiting] = queue.waiting;
     if (queue.running !== undefined || next === undefined) return;
     setQueue(turn, name, { ...queue, waiting });
-    if (!answerForFenceDevice(turn, name, next.action)) startRun(turn, name, next);
+    if (isConnectionAction(next.action)) startRunWithoutAgent(turn, name, next);
+    else if (!answerForFenceDevice(turn, name, next.action)) startRun(turn, name, next);
   }
+}
+
+function startRunWithoutAgent(turn: Turn, name: string, queued: QueuedAction): void {
+  const withoutEffects: Turn = { ...turn, effects: [] };
+  startRun(withoutEffects, name, queued);
+  turn.state = withoutEffects.state;
 }
 
 /**
@@ -124,10 +133,10 @@ function answerForFenceDevice(turn: Turn, name: string, action: ExecutorAction):
   return false;
 }
 
-export function enqueueDueActions(turn: Turn): void {
+export function enqueueDueActions(turn: Turn, { withoutRecurring = false } = {}): void {
   for (const [name, { recurring, delayed }] of turn.state.queues) {
     for (const [key, operation] of recurring) {
-      if (operation.nextAt === undefined || operation.nextAt > turn.now) continue;
+      if (withoutRecurring || operation.nextAt === undefined || operation.nextAt > turn.now) continue;
       setRecurring(turn, name, key, clearNextRun(operation));
       enqueueAction(turn, name, operation.action);
     }

@@ -2,10 +2,15 @@
 import { withEntry } from '../../base/map-edits.ts';
 import type { Duration, Instant } from '../../base/time.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
+import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
+import type { ConnectionState } from './remote/connection-state.ts';
 
 export interface ExecutorState {
   readonly connected: boolean;
+  /** Whether the connected `pacemakerd` has got the reply `listed`. */
+  readonly isListed: boolean;
+  readonly remoteNodes: ReadonlyMap<string, RemoteNode>;
   readonly nextEffect: EffectId;
   readonly nextResult: number;
   /** By queue name, see `getQueueName`. */
@@ -30,6 +35,16 @@ export interface ExecutorState {
   readonly pingDeadline?: Instant;
   /** Present while the executor is stopping: when it exits, even if alerts are still running. */
   readonly exitDeadline?: Instant;
+}
+
+/** The part of the state that exists once more for each remote node. */
+export type NodeWork = Pick<
+  ExecutorState,
+  'queues' | 'runs' | 'resourceActions' | 'activeResources' | 'metadataRequests'
+>;
+
+export interface RemoteNode extends ConnectionState {
+  readonly work: NodeWork;
 }
 
 /** Actions of one resource. They run one at a time. */
@@ -89,16 +104,22 @@ export interface Ending {
   readonly signal: 'TERM' | 'KILL';
 }
 
-export const INITIAL_STATE: ExecutorState = {
-  connected: false,
-  nextEffect: 1,
-  nextResult: 1,
+export const NO_WORK: NodeWork = {
   queues: new Map(),
   runs: new Map(),
-  unacknowledged: [],
   resourceActions: new Map(),
   activeResources: new Map(),
   metadataRequests: new Map(),
+};
+
+export const INITIAL_STATE: ExecutorState = {
+  ...NO_WORK,
+  connected: false,
+  isListed: false,
+  remoteNodes: new Map(),
+  nextEffect: 1,
+  nextResult: 1,
+  unacknowledged: [],
   waitingAlerts: [],
   droppedAlerts: 0,
   lastAlert: 0,
@@ -117,6 +138,10 @@ const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };
 /** Actions of the fencer never wait in the queue: it has its own limits for each device. */
 export const getQueueName = ({ asker, resource, call }: ExecutorAction): string =>
   asker === 'fencer' ? `fencer ${call}` : resource;
+
+/** No agent runs for it: see `remote/connection-actions.ts`. */
+export const isConnectionAction = ({ asker, agent, node }: ExecutorAction): boolean =>
+  asker === 'controller' && node === undefined && isConnectionAgent(agent);
 
 export const formatRecurringKey = (action: Pick<ExecutorAction, 'operation' | 'interval'>): string =>
   `${action.operation}_${action.interval}`;

@@ -1,0 +1,239 @@
+/**
+ * Runs the actions of a remote node through its daemon. The daemon enforces the timeouts, and runs one action of a resource
+ * at a time, also behind an action of an earlier holder. So a late result alone is no failure: first the daemon is poked.
+ */
+import {
+  addDuration,
+  type Duration,
+  earliest,
+  type Instant,
+  milliseconds,
+  seconds,
+} from '../../../base/time.ts';
+import type { ExecutorAction } from '../../../messages/executor.ts';
+import type { RemoteAction, RemoteAgent, RemoteResult } from '../../../messages/remote.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import type { EffectId } from '../../contract.ts';
+import { finishMetadataRun } from '../metadata.ts';
+import { createTimeout, type Outcome } from '../outcome.ts';
+import { enqueueDueActions, startNextAction } from '../queue.ts';
+import { reportResult } from '../result.ts';
+import { endRun } from '../run.ts';
+import {
+  formatAgentKey,
+  formatRecurringKey,
+  getQueue,
+  NO_WORK,
+  type Queue,
+  type Run,
+  type Turn,
+} from '../state.ts';
+import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
+import type { Call } from './connection-state.ts';
+import { loseConnection } from './link.ts';
+import { readOutcome } from './remote-outcome.ts';
+
+const DEFAULT_TIMEOUT = seconds(20);
+/** The time for ending an agent, and for the way of its result. */
+const RESULT_MARGIN = seconds(10);
+/** For the poke after an overdue result, if the connection has no monitor with a timeout. */
+const DEFAULT_SILENCE = seconds(30);
+/** systemd is still starting or stopping the unit. */
+const PENDING_PAUSE = seconds(1);
+
+type NodeRun = Exclude<Run, { readonly kind: 'alert' }>;
+
+const findRun = ({ work }: Connection, effect: EffectId): NodeRun | undefined => {
+  const run = work.runs.get(effect);
+  return run?.kind === 'alert' ? undefined : run;
+};
+
+const getTimeout = (run: NodeRun): Duration =>
+  (run.kind === 'action' && run.action.timeout) || DEFAULT_TIMEOUT;
+
+const findCheckTime = ({ now }: Turn, run: NodeRun): Instant =>
+  addDuration(addDuration(now, getTimeout(run)), RESULT_MARGIN);
+
+function setCall(connection: Connection, effect: EffectId, call: Call | undefined): void {
+  const calls = new Map(connection.calls);
+  if (call === undefined) calls.delete(effect);
+  else calls.set(effect, call);
+  connection.calls = calls;
+}
+
+/** Starts the actions that are due, and checks the running ones. */
+export function continueCalls(turn: Turn, connection: Connection): void {
+  checkOverdueCalls(turn, connection);
+  if (!isRegistered(connection)) return;
+  changeWork(turn, connection, inner => {
+    // The next holder may be connected already.
+    enqueueDueActions(inner, { withoutRecurring: connection.phase === 'leaving' });
+    for (const name of inner.state.queues.keys()) startNextAction(inner, name);
+  });
+  for (const effect of connection.work.runs.keys()) {
+    const run = findRun(connection, effect);
+    const { sendAt } = connection.calls.get(effect) ?? { sendAt: turn.now };
+    if (run !== undefined && sendAt !== undefined && sendAt <= turn.now) sendCall(turn, connection, run);
+  }
+}
+
+function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
+  const { agent, action } = createOrder(run);
+  const { resource } = action;
+  const { link } = connection;
+  if (link !== undefined && link.resources.get(resource) !== formatAgentKey(agent)) {
+    connection.link = { ...link, resources: new Map(link.resources).set(resource, formatAgentKey(agent)) };
+    sendCommand(turn, connection, { kind: 'register-resource', resource, agent, dropsRecurring: true });
+  }
+  setCall(connection, run.effect, { checkAt: findCheckTime(turn, run) });
+  const purpose = { kind: 'execute', run: run.effect } as const;
+  sendCommand(turn, connection, { kind: 'execute', action, reportsChangesOnly: false }, purpose);
+}
+
+function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly action: RemoteAction } {
+  const once = { interval: milliseconds(0), startDelay: milliseconds(0), timeout: getTimeout(run) };
+  if (run.kind === 'metadata') {
+    // No resource can have this id.
+    const resource = `${formatAgentKey(run.agent).replaceAll(/[:/]/g, '.')}+meta-data`;
+    return { agent: run.agent, action: { ...once, resource, operation: 'meta-data', parameters: {} } };
+  }
+  const { agent, resource, operation, parameters, userData } = run.action;
+  return {
+    agent,
+    action: { ...once, resource, operation, parameters, ...(userData === undefined ? {} : { userData }) },
+  };
+}
+
+/** `code`: the daemon's number of the call, or an error. */
+export function handleCallReply(turn: Turn, connection: Connection, effect: EffectId, code: number): void {
+  const call = connection.calls.get(effect);
+  const run = findRun(connection, effect);
+  if (call === undefined || run === undefined) return;
+  if (code > 0) {
+    setCall(connection, effect, { ...call, number: code });
+    return;
+  }
+  // The resource may have been unregistered.
+  if (connection.link !== undefined) connection.link = { ...connection.link, resources: new Map() };
+  const exitReason = `pacemaker-remoted has refused the action (error ${code})`;
+  if (connection.phase !== 'leaving') {
+    finishCall(turn, connection, run, { status: EXECUTION.error, exitStatus: OCF.unknownError, exitReason });
+    return;
+  }
+  // The daemon obeys the next holder already: that is no change of a monitor's outcome.
+  const { status, exitStatus } = findLastReport(connection, run) ?? createDisconnection(exitReason);
+  finishCall(turn, connection, run, { status, exitStatus, exitReason });
+}
+
+const findLastReport = ({ work }: Connection, run: NodeRun) =>
+  run.kind === 'action'
+    ? work.queues.get(run.queue)?.recurring.get(formatRecurringKey(run.action))?.reported
+    : undefined;
+
+/** Every connection gets all results, also those of other holders. */
+export function handleCallResult(turn: Turn, connection: Connection, result: RemoteResult): void {
+  const { resultId, action } = result;
+  if (resultId !== undefined) sendCommand(turn, connection, { kind: 'acknowledge', resultId });
+  const [effect, call] = [...connection.calls].find(([, { number }]) => number === result.call) ?? [];
+  const run = effect === undefined ? undefined : findRun(connection, effect);
+  if (call === undefined || run === undefined || createOrder(run).action.resource !== action.resource) {
+    if (result.isResent && action.operation !== 'monitor') {
+      const text = `${action.operation} of ${action.resource} ended without a connection (exit status ${result.exitStatus})`;
+      log(turn, connection, 'notice', text);
+    }
+  } else if (result.status !== EXECUTION.pending) {
+    const { outcome, errorOutput } = readOutcome(result);
+    finishCall(turn, connection, run, outcome, errorOutput);
+  } else if (turn.now - run.startedAt < getTimeout(run)) {
+    setCall(connection, run.effect, { sendAt: addDuration(turn.now, PENDING_PAUSE), checkAt: call.checkAt });
+  } else finishCall(turn, connection, run, createTimeout(getTimeout(run)));
+}
+
+function finishCall(
+  turn: Turn,
+  connection: Connection,
+  run: NodeRun,
+  outcome: Outcome,
+  errorOutput = '',
+): void {
+  setCall(connection, run.effect, undefined);
+  changeWork(turn, connection, inner => {
+    if (run.kind === 'action') endRun(inner, run, outcome, errorOutput);
+    else {
+      // If the agent has printed to standard error, Pacemaker's daemon sends only that.
+      const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');
+      finishMetadataRun(inner, run, isXml ? outcome.output : undefined, outcome.exitReason);
+    }
+  });
+}
+
+function checkOverdueCalls(turn: Turn, connection: Connection): void {
+  const { silenceDeadline, calls } = connection;
+  if (silenceDeadline !== undefined) {
+    if (silenceDeadline <= turn.now)
+      loseConnection(turn, connection, 'a result is overdue, and the daemon does not answer');
+    return;
+  }
+  for (const [effect, call] of isRegistered(connection) ? calls : []) {
+    const run = findRun(connection, effect);
+    if (run === undefined || call.checkAt > turn.now) continue;
+    if (call.isOverdue) {
+      finishCall(turn, connection, run, createTimeout(getTimeout(run)));
+      continue;
+    }
+    setCall(connection, effect, { ...call, checkAt: findCheckTime(turn, run), isOverdue: true });
+    if (connection.silenceDeadline === undefined) sendCommand(turn, connection, { kind: 'poke' });
+    connection.silenceDeadline = addDuration(turn.now, findSilenceLimit(turn, connection));
+  }
+}
+
+function findSilenceLimit({ state }: Turn, { node }: Connection): Duration {
+  const timeouts = [...getQueue(state, node).recurring.values()].map(({ action }) => action.timeout);
+  return milliseconds(Math.max(0, ...timeouts)) || DEFAULT_SILENCE;
+}
+
+/** When `continueCalls` has something to do. */
+export function findCallDeadline(connection: Connection): Instant | undefined {
+  const { silenceDeadline, calls, work, phase } = connection;
+  let first = silenceDeadline;
+  if (!isRegistered(connection)) return first;
+  for (const { sendAt, checkAt } of calls.values())
+    first = earliest(first, sendAt, silenceDeadline === undefined ? checkAt : undefined);
+  for (const { recurring, delayed } of work.queues.values()) {
+    if (phase !== 'leaving') for (const { nextAt } of recurring.values()) first = earliest(first, nextAt);
+    for (const { startAt } of delayed) first = earliest(first, startAt);
+  }
+  return first;
+}
+
+const createDisconnection = (exitReason: string): Outcome => ({
+  status: EXECUTION.notConnected,
+  exitStatus: OCF.unknownError,
+  exitReason,
+});
+
+/** Gives a result to each request that still needs one, and deletes the records of the node. */
+export function abandonCalls(turn: Turn, connection: Connection): void {
+  if (connection.work === NO_WORK) return;
+  const reason = `No connection to the remote node ${connection.node}`;
+  changeWork(turn, connection, inner => {
+    const { runs, queues } = inner.state;
+    const times = { queuedAt: turn.now, startedAt: turn.now };
+    const outcome = createDisconnection(reason);
+    for (const run of runs.values()) {
+      if (run.kind === 'metadata') finishMetadataRun(inner, run, undefined, reason);
+      else if (run.kind === 'action' && (run.action.interval === 0 || run.ending !== undefined))
+        endRun(inner, run, outcome);
+    }
+    for (const action of [...queues.values()].flatMap(listUnanswered))
+      reportResult(inner, { action, outcome, ...times });
+  });
+  connection.work = NO_WORK;
+  connection.calls = new Map();
+}
+
+/** The queued actions, and the recurring operations without a first result. */
+const listUnanswered = ({ waiting, delayed, recurring }: Queue): readonly ExecutorAction[] => [
+  ...[...waiting, ...delayed].map(({ action }) => action).filter(({ interval }) => interval === 0),
+  ...[...recurring.values()].filter(({ reported }) => reported === undefined).map(({ action }) => action),
+];

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type ConnectionBench, openConnection } from '../../../../testing/connection-bench.ts';
+import { element } from '../../../xml/element.ts';
+
+const body = element('ack');
+
+function openChannel(bench: ConnectionBench, channel: string): void {
+  bench.receive({ kind: 'channel', message: { kind: 'new', channel, service: 'attrd' } });
+  bench.receive({ kind: 'channel', message: { kind: 'request', channel, id: 1, flags: 0x200, body } });
+}
+
+const listMessages = (messages: ConnectionBench['replies' | 'requests']) =>
+  messages.flatMap(entry =>
+    entry.kind === 'channel' ? `${entry.message.kind} ${entry.message.channel}` : [],
+  );
+
+test('messages pass in both directions until the channel ends, and destroy gets no answer', () => {
+  const bench = openConnection();
+  const response = {
+    kind: 'channel',
+    node: 'far',
+    message: { kind: 'response', channel: 'a', id: 1, body },
+  } as const;
+  openChannel(bench, 'a');
+  bench.request(response);
+  for (const _ of [1, 2]) bench.receive({ kind: 'channel', message: { kind: 'destroy', channel: 'a' } });
+  bench.request(response);
+  assert.deepEqual(listMessages(bench.replies), ['new a', 'request a', 'destroy a']);
+  assert.deepEqual(listMessages(bench.requests), ['response a']);
+});
+
+test('channels end with the connection, and an unreadable request ends only its channel', () => {
+  const bench = openConnection();
+  openChannel(bench, 'a');
+  openChannel(bench, 'b');
+  bench.receive({ kind: 'unreadable-request', channel: 'b' });
+  assert.deepEqual(listMessages(bench.requests), ['destroy b']);
+  bench.closeLink();
+  assert.deepEqual(listMessages(bench.replies).slice(4), ['destroy b', 'destroy a']);
+});
+
+test('during a restart of pacemakerd old channels end, and new ones wait for a limited time', () => {
+  const bench = openConnection();
+  openChannel(bench, 'old');
+  bench.feed({ kind: 'disconnected' });
+  openChannel(bench, 'late');
+  bench.advanceTo(10_000);
+  openChannel(bench, 'new');
+  bench.feed({ kind: 'connected' });
+  bench.replies.length = 0;
+  bench.list();
+  assert.equal(bench.replies[0]?.kind, 'listed');
+  assert.deepEqual(listMessages(bench.replies), ['new new', 'request new']);
+  assert.deepEqual(listMessages(bench.requests), ['destroy old', 'destroy late']);
+});
+
+test('the number of channels is limited', () => {
+  const bench = openConnection();
+  for (let i = 0; i <= 1024; i += 1) openChannel(bench, `c${i}`);
+  assert.equal(listMessages(bench.replies).length, 2048);
+  assert.equal(listMessages(bench.requests)[0], 'destroy c1024');
+});

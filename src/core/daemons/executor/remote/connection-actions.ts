@@ -1,0 +1,169 @@
+/** The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them. */
+import { addDuration, durationBetween, milliseconds } from '../../../base/time.ts';
+import type { ExecutorResult } from '../../../messages/executor.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import type { EffectId } from '../../contract.ts';
+import { listUnfinished } from '../listing.ts';
+import { CANCELLED, type Outcome } from '../outcome.ts';
+import { startNextAction } from '../queue.ts';
+import { endRun } from '../run.ts';
+import { type ActionRun, getQueue, isConnectionAction, setRun, type Turn } from '../state.ts';
+import { abandonCalls } from './calls.ts';
+import { type Connection, isRegistered, isUp, sendCommand } from './connection.ts';
+import { createClosedConnection } from './connection-state.ts';
+import {
+  closeLink,
+  continueAttempts,
+  formatAddress,
+  loseConnection,
+  readAddress,
+  startAttempts,
+} from './link.ts';
+
+type ConnectionOutcome = Outcome & Pick<ExecutorResult, 'daemon' | 'isHandedOver'>;
+
+const OK: Outcome = { status: EXECUTION.done, exitStatus: OCF.ok };
+const NOT_RUNNING: Outcome = { status: EXECUTION.done, exitStatus: OCF.notRunning };
+
+const createError = (exitReason: string, exitStatus: number = OCF.unknownError): Outcome => ({
+  status: EXECUTION.error,
+  exitStatus,
+  exitReason,
+});
+
+function findConnectionRun({ state }: Turn, { node }: Connection): ActionRun | undefined {
+  const { running } = getQueue(state, node);
+  const run = running === undefined ? undefined : state.runs.get(running);
+  return run?.kind === 'action' && isConnectionAction(run.action) ? run : undefined;
+}
+
+/** Performs the queued actions of the connection resource, until one has to wait. */
+export function continueConnectionActions(turn: Turn, connection: Connection): void {
+  for (;;) {
+    startNextAction(turn, connection.node);
+    const run = findConnectionRun(turn, connection);
+    const outcome = run && continueAction(turn, connection, run);
+    if (run === undefined || outcome === undefined) return;
+    endRun(turn, run, outcome);
+  }
+}
+
+/** Called again in each step that concerns the connection, until it returns an outcome. */
+function continueAction(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
+  if (run.ending !== undefined) return CANCELLED;
+  switch (run.action.operation) {
+    case 'start':
+    case 'migrate_from':
+      return continueStart(turn, connection, run);
+    case 'monitor':
+      return run.action.interval === 0 ? probe(turn, connection) : continueMonitor(turn, connection, run);
+    case 'migrate_to':
+      return continueLeaving(turn, connection, run);
+    case 'stop':
+      return continueStop(turn, connection, run);
+    case 'reload':
+    case 'reload-agent':
+    case 'notify':
+      return OK;
+    default:
+      return { status: EXECUTION.done, exitStatus: OCF.unimplemented };
+  }
+}
+
+function close(turn: Turn, connection: Connection): void {
+  closeLink(turn, connection);
+  abandonCalls(turn, connection);
+  Object.assign(connection, createClosedConnection(connection.node));
+}
+
+function continueStart(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
+  if (connection.openingRun !== run.effect) {
+    if (readAddress(run.action) === undefined)
+      return createError(
+        `The parameter port is no number from 1 to 65535: ${run.action.parameters.port}`,
+        OCF.notConfigured,
+      );
+    beginConnection(turn, connection, run);
+  }
+  continueAttempts(turn, connection);
+  const { phase, daemon, attempts, problem } = connection;
+  if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
+  if (attempts !== undefined) return undefined;
+  const reason = `Could not connect to ${formatAddress(connection)}: ${problem?.reason}`;
+  close(turn, connection);
+  // With this exit status the cluster tries another node.
+  return createError(reason, problem?.lasts === 'here' ? OCF.invalidParameter : OCF.unknownError);
+}
+
+function beginConnection(turn: Turn, connection: Connection, { action, effect, deadline }: ActionRun): void {
+  close(turn, connection);
+  // The node is probed again, or has had another holder.
+  const unacknowledged = turn.state.unacknowledged.filter(result => result.action.node !== connection.node);
+  turn.state = { ...turn.state, unacknowledged };
+  connection.phase = 'connecting';
+  connection.openedBy = action;
+  connection.openingRun = effect;
+  startAttempts(turn, connection, durationBetween(turn.now, deadline));
+}
+
+function probe(turn: Turn, connection: Connection): Outcome {
+  if (!isUp(connection)) {
+    close(turn, connection);
+    return NOT_RUNNING;
+  }
+  // The record of `migrate_to` was deleted, so no stop may follow.
+  if (connection.successor === 'expected') connection.phase = 'open';
+  return OK;
+}
+
+const describeLoss = (connection: Connection): string =>
+  `Lost the connection to ${formatAddress(connection)}: ${connection.problem?.reason}`;
+
+function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
+  if (connection.phase === 'lost') return createError(describeLoss(connection));
+  if (!isUp(connection)) return NOT_RUNNING;
+  if (run.deadline <= turn.now) {
+    loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);
+    return { ...createError(describeLoss(connection)), status: EXECUTION.timeout };
+  }
+  const isSent = [...(connection.link?.pending.values() ?? [])].some(
+    purpose => purpose.kind === 'poke' && purpose.run === run.effect,
+  );
+  if (isRegistered(connection) && !isSent)
+    sendCommand(turn, connection, { kind: 'poke' }, { kind: 'poke', run: run.effect });
+  return undefined;
+}
+
+export function handlePokeReply(turn: Turn, connection: Connection, effect: EffectId): void {
+  const run = findConnectionRun(turn, connection);
+  if (run?.effect === effect) endRun(turn, run, OK);
+}
+
+/** Returns whether the first half of the timeout still lasts, and sets the deadline to its end. */
+function waitForHalfTimeout(turn: Turn, run: ActionRun): boolean {
+  const deadline = addDuration(run.startedAt, milliseconds(Math.floor(run.action.timeout / 2)));
+  if (deadline > turn.now) setRun(turn, { ...run, deadline });
+  return deadline > turn.now;
+}
+
+const isBusy = ({ work }: Connection): boolean => listUnfinished(work).length > 0;
+
+function continueLeaving(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
+  // The next holder would not notice that the services may have ended.
+  if (!isUp(connection))
+    return createError(
+      connection.phase === 'lost' ? describeLoss(connection) : 'This node has no connection',
+    );
+  connection.phase = 'leaving';
+  connection.successor ??= 'expected';
+  const mustWait = isBusy(connection) || !isRegistered(connection);
+  return mustWait && waitForHalfTimeout(turn, run) ? undefined : OK;
+}
+
+function continueStop(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
+  const isHandedOver = connection.successor === 'connected';
+  const mustWait = connection.phase === 'leaving' && (!isHandedOver || isBusy(connection));
+  if (mustWait && waitForHalfTimeout(turn, run)) return undefined;
+  close(turn, connection);
+  return isHandedOver ? { ...OK, isHandedOver } : OK;
+}

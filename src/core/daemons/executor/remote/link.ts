@@ -1,0 +1,169 @@
+/** Opens the link of a connection, registers on it, and handles its end. */
+import { addDuration, type Duration, earliest, seconds } from '../../../base/time.ts';
+import type { ExecutorAction } from '../../../messages/executor.ts';
+import { REMOTE_PORT, type RemoteReply } from '../../../messages/remote.ts';
+import { enqueueDueActions } from '../queue.ts';
+import { getQueue, setRecurring, type Turn } from '../state.ts';
+import { reportEndOfChannels } from './channels.ts';
+import { type Connection, isUp, log, sendCommand, sendReply } from './connection.ts';
+import type { Problem } from './connection-state.ts';
+
+/** With 1.2, Pacemaker's daemon would request schema files from the cluster. */
+const PROTOCOL_VERSION = '1.1';
+const ATTEMPT_TIMEOUT = seconds(10);
+const ATTEMPT_PAUSE = seconds(1);
+/** The time for connecting again after a broken link, and the least age of that link. */
+const RESUME_TIME = seconds(3);
+
+interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** `undefined` if the parameter `port` is no port. */
+export function readAddress({ resource, parameters }: ExecutorAction): Address | undefined {
+  const port = parameters.port ? Number(/^\s*\d+\s*$/.exec(parameters.port)?.[0]) : REMOTE_PORT;
+  const host = (parameters.addr || parameters.server || '').trim() || resource;
+  return port > 0 && port < 65_536 ? { host, port } : undefined;
+}
+
+export function formatAddress({ openedBy, node }: Connection): string {
+  const { host, port } = (openedBy && readAddress(openedBy)) ?? { host: node, port: REMOTE_PORT };
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+export function startAttempts({ now }: Turn, connection: Connection, time: Duration): void {
+  connection.attempts = { until: addDuration(now, time), nextAt: now };
+}
+
+/** Starts the next attempt to connect, or gives up the present one. */
+export function continueAttempts(turn: Turn, connection: Connection): void {
+  const { attempts, link, openedBy } = connection;
+  const address = openedBy && readAddress(openedBy);
+  if (attempts === undefined || attempts.nextAt > turn.now || address === undefined) return;
+  if (link !== undefined || attempts.until <= turn.now) {
+    // An attempt that was cut short has less to report than the one before it.
+    const earlier = attempts.until <= turn.now ? connection.problem : undefined;
+    failAttempt(turn, connection, earlier ?? { reason: 'no answer' });
+    return;
+  }
+  const id = turn.state.nextEffect;
+  turn.state = { ...turn.state, nextEffect: id + 1 };
+  connection.link = { id, nextRequest: 1, pending: new Map(), resources: new Map() };
+  connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_TIMEOUT, attempts) };
+  turn.effects.push({ kind: 'open-link', link: id, ...address });
+}
+
+const limitTime = ({ now }: Turn, delay: Duration, { until }: NonNullable<Connection['attempts']>) =>
+  earliest(addDuration(now, delay), until) ?? until;
+
+function failAttempt(turn: Turn, connection: Connection, problem: Problem): void {
+  const { attempts } = connection;
+  closeLink(turn, connection);
+  if (
+    attempts !== undefined &&
+    attempts.until > turn.now &&
+    !attempts.isSingle &&
+    problem.lasts === undefined
+  ) {
+    if (problem.reason !== connection.problem?.reason)
+      log(
+        turn,
+        connection,
+        'notice',
+        `cannot connect to ${formatAddress(connection)} yet: ${problem.reason}`,
+      );
+    connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_PAUSE, attempts) };
+  } else if (isUp(connection)) {
+    loseConnection(turn, connection, problem.reason);
+  } else connection.attempts = undefined;
+  connection.problem = problem;
+}
+
+export function register(turn: Turn, connection: Connection): void {
+  const { node, clientId, daemon } = connection;
+  const command = {
+    kind: 'register',
+    clientName: `pacemaker-remote-${node}`,
+    version: PROTOCOL_VERSION,
+    providesChannels: true,
+    keepsResults: true,
+    ...(daemon?.keepsResults && clientId !== undefined ? { resumes: clientId } : {}),
+  } as const;
+  sendCommand(turn, connection, command, { kind: 'register' });
+}
+
+export function finishRegistration(turn: Turn, connection: Connection, reply: RemoteReply): void {
+  const { link, phase } = connection;
+  if (link === undefined) return;
+  if (reply.code < 0 || reply.daemon === undefined) {
+    const reason = isUp(connection)
+      ? 'the daemon has restarted, or has had another holder'
+      : `the daemon has refused the connection (error ${reply.code}, protocol ${reply.daemon?.version ?? 'unknown'})`;
+    failAttempt(turn, connection, { reason, lasts: 'there' });
+    return;
+  }
+  log(
+    turn,
+    connection,
+    'notice',
+    `connected to ${formatAddress(connection)}${phase === 'connecting' ? '' : ' again'}`,
+  );
+  connection.link = { ...link, registeredAt: turn.now };
+  connection.attempts = undefined;
+  connection.problem = undefined;
+  connection.daemon = reply.daemon;
+  connection.clientId = reply.clientId;
+  if (phase === 'connecting') connection.phase = 'open';
+}
+
+export function handleEndOfLink(turn: Turn, connection: Connection, problem: Problem): void {
+  if (connection.attempts !== undefined) failAttempt(turn, connection, problem);
+  else if (canResume(turn, connection)) resume(turn, connection, problem.reason);
+  else loseConnection(turn, connection, problem.reason);
+}
+
+/** A daemon that keeps results lets the running actions finish. But a request without a reply may not have arrived. */
+function canResume({ now }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
+  if (phase !== 'open' || !daemon?.keepsResults || shutdown !== undefined || link?.registeredAt === undefined)
+    return false;
+  const isUncertain = [...link.pending.values()].some(purpose => {
+    const run = purpose.kind === 'execute' ? work.runs.get(purpose.run) : undefined;
+    return run?.kind === 'action' && run.action.operation !== 'monitor';
+  });
+  return !isUncertain && now - link.registeredAt >= RESUME_TIME;
+}
+
+function resume(turn: Turn, connection: Connection, reason: string): void {
+  log(
+    turn,
+    connection,
+    'warning',
+    `the link to ${formatAddress(connection)} broke, connecting again: ${reason}`,
+  );
+  closeLink(turn, connection);
+  connection.calls = new Map([...connection.calls].filter(([, { number }]) => number !== undefined));
+  connection.attempts = { until: addDuration(turn.now, RESUME_TIME), nextAt: turn.now, isSingle: true };
+}
+
+export function closeLink(turn: Turn, connection: Connection): void {
+  if (connection.link !== undefined) turn.effects.push({ kind: 'close-link', link: connection.link.id });
+  connection.link = undefined;
+  reportEndOfChannels(turn, connection);
+}
+
+/** Makes the monitors of the connection due, so that they fail in this step. */
+export function loseConnection(turn: Turn, connection: Connection, reason: string): void {
+  const { node } = connection;
+  closeLink(turn, connection);
+  connection.phase = 'lost';
+  connection.attempts = undefined;
+  connection.silenceDeadline = undefined;
+  connection.problem = { reason };
+  log(turn, connection, 'warning', `lost the connection to ${formatAddress(connection)}: ${reason}`);
+  sendReply(turn, { kind: 'connection', node, change: { kind: 'lost', reason } });
+  for (const [key, recurring] of getQueue(turn.state, node).recurring) {
+    if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.now });
+  }
+  enqueueDueActions(turn);
+}

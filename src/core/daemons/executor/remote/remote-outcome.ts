@@ -1,0 +1,41 @@
+/** Converts a result of `pacemaker-remoted`, which is outside input, to an outcome. */
+import type { RemoteResult } from '../../../messages/remote.ts';
+import { EXECUTION, type ExecutionStatus, OCF } from '../../../model/operation-status.ts';
+import { listLastLines, type Outcome } from '../outcome.ts';
+
+/** The daemon is never asked to cancel, so `cancelled` must not pass for the answer to such a request. */
+const isFinalStatus = (status: number): status is ExecutionStatus =>
+  status >= EXECUTION.done && status <= EXECUTION.noSecrets && status !== EXECUTION.cancelled;
+
+const REGULAR_EXITS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
+
+export function readOutcome(result: RemoteResult): {
+  readonly outcome: Outcome;
+  readonly errorOutput: string;
+} {
+  const { status, exitStatus } = result;
+  if (!isFinalStatus(status) || exitStatus < 0 || exitStatus > 255) {
+    const exitReason = `pacemaker-remoted has reported the status ${status} with the exit status ${exitStatus}`;
+    return {
+      outcome: { status: EXECUTION.error, exitStatus: OCF.unknownError, exitReason },
+      errorOutput: '',
+    };
+  }
+  const output = restoreLines(result.output ?? '');
+  const [exitReason = ''] = listLastLines(result.exitReason ?? '', 1);
+  const isRegular = status === EXECUTION.done && REGULAR_EXITS.includes(exitStatus);
+  return {
+    outcome: {
+      status,
+      exitStatus,
+      ...(exitReason === '' ? {} : { exitReason }),
+      ...(output === '' || !isRegular ? {} : { output }),
+    },
+    // The daemon sends standard error if there is any, and otherwise standard output.
+    errorOutput: isRegular ? '' : output,
+  };
+}
+
+/** Pacemaker 2.1 writes a line break as `\n`, up to the first character outside ASCII. */
+const restoreLines = (text: string): string =>
+  text.replace(/^\p{ASCII}*/u, start => (start.includes('\n') ? start : start.replaceAll('\\n', '\n')));
