@@ -70,7 +70,9 @@ function encodeContent(message: ControllerMessage): Content {
         },
       };
     case 'join_confirm':
-      return { attributes: { join_id: message.join, incarnation: message.incarnation } };
+      return {
+        attributes: { join_id: message.join, incarnation: message.incarnation, features: message.features },
+      };
     case 'throttle': {
       const { level, actionLimit } = message;
       return { attributes: { 'crm-limit-mode': LOAD_LEVELS[level], 'crm-limit-max': actionLimit } };
@@ -87,10 +89,12 @@ function encodeContent(message: ControllerMessage): Content {
         attributes: { 'transition-key': message.transitionKey, ...encodeOutcome(message.outcome) },
       };
     case 'lrm_delete':
-      return { attributes: { rsc: message.resource, 'transition-key': message.transitionKey } };
+      return {
+        attributes: { rsc: message.resource, on_node: message.node, 'transition-key': message.transitionKey },
+      };
     case 'lrm_fail':
     case 'clear_failcount':
-      return { attributes: { rsc: message.resource } };
+      return { attributes: { rsc: message.resource, on_node: message.node } };
     case 'rm_node_cache':
       return { attributes: { uname: message.node, id: message.id } };
     case 'ping':
@@ -195,7 +199,13 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
     }
     case 'join_confirm': {
       const incarnation = attribute(xml, 'incarnation');
-      return { kind, join, ...(incarnation === undefined ? {} : { incarnation }) };
+      const features = attribute(xml, 'features');
+      return {
+        kind,
+        join,
+        ...(incarnation === undefined ? {} : { incarnation }),
+        ...(features === undefined ? {} : { features }),
+      };
     }
     case 'throttle': {
       const level = findLoadLevel(number('crm-limit-mode'));
@@ -208,6 +218,7 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
 
 function decodeResourceMessage(xml: XmlElement, kind: string): ControllerMessage | undefined {
   const text = (name: string) => attribute(xml, name) ?? '';
+  const remoteNode = text('on_node') === '' ? {} : { node: nodeName(text('on_node')) };
   switch (kind) {
     case 'lrm_invoke': {
       const order = decodeOrder(child(getPayload(xml) ?? xml, 'rsc_op'));
@@ -220,12 +231,13 @@ function decodeResourceMessage(xml: XmlElement, kind: string): ControllerMessage
       return {
         kind,
         resource: resourceId(text('rsc')),
+        ...remoteNode,
         ...(key === undefined ? {} : { transitionKey: key }),
       };
     }
     case 'lrm_fail':
     case 'clear_failcount':
-      return { kind, resource: resourceId(text('rsc')) };
+      return { kind, resource: resourceId(text('rsc')), ...remoteNode };
     case 'rm_node_cache': {
       const id = attribute(xml, 'id');
       return { kind, node: nodeName(text('uname')), ...(id === undefined ? {} : { id: nodeId(id) }) };

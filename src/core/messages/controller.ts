@@ -64,7 +64,7 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   join_request: record({ join: COUNT, featureSet: VERSION, cib: CIB_VERSION }),
   join_ack_nack: record({ join: COUNT, accepted: BOOLEAN, reason: optional(TEXT) }),
   /** To the DC: the node's history in the CIB is up to date, and its executor works. Release 0.1.0 sends no incarnation. */
-  join_confirm: record({ join: COUNT, incarnation: optional(TEXT) }),
+  join_confirm: record({ join: COUNT, incarnation: optional(TEXT), features: optional(TEXT) }),
   /** To the DC: the load of the sender, which limits the actions that it gets. */
   throttle: LOAD_REPORT,
   /** To the DC: requests the shutdown of the sender. */
@@ -75,14 +75,14 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   lrm_invoke: record({ order: RESOURCE_ORDER }),
   /** To the DC: the outcome of an order that is not recorded in the CIB. */
   lrm_ack: record({ transitionKey: TEXT, outcome: ORDER_OUTCOME }),
-  /** Deletes the resource's history on the node, so that it is probed again. */
-  lrm_delete: record({ resource: RESOURCE, transitionKey: optional(TEXT) }),
+  /** Deletes the resource's history on the node, so that it is probed again. `node`: a remote node of the receiver. */
+  lrm_delete: record({ resource: RESOURCE, node: optional(NODE), transitionKey: optional(TEXT) }),
   /** Deletes the record of the resource's last failure on the node. */
-  clear_failcount: record({ resource: RESOURCE }),
+  clear_failcount: record({ resource: RESOURCE, node: optional(NODE) }),
   /** To a node: starts its shutdown, like a local request. */
   start_shutdown: record({}),
   /** Records a failure of the resource on the node, like a failed monitor. */
-  lrm_fail: record({ resource: RESOURCE }),
+  lrm_fail: record({ resource: RESOURCE, node: optional(NODE) }),
   rm_node_cache: record({ node: NODE, id: optional(NODE_ID) }),
   /** Requests the state of the controller, for a client of the sender. */
   ping: record({ reference: PING_REFERENCE }),

@@ -1,4 +1,5 @@
 import { parseInteger } from '../base/integer.ts';
+import { readRemoteState } from '../cib/remote-states.ts';
 import { isTrue, parseBoolean } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, type NodeDraft } from './draft.ts';
@@ -170,4 +171,23 @@ export function readRemoteNodeState(draft: Draft, node: NodeDraft, nodeState: Xm
   if (discovery !== undefined && !isTrue(discovery) && (isGuestNode(node) || draft.options.fencingEnabled)) {
     node.probesAllowed = false;
   }
+  if (hasLostConnection(draft, node, nodeState)) {
+    node.seen = false;
+    fenceNode(
+      draft,
+      node,
+      'its connection ended without a stop (fencing will be revoked if remote connection can be re-established)',
+    );
+  }
+}
+
+/** The history of such a node can lack active resources: it is deleted before they are probed. */
+function hasLostConnection(
+  draft: Draft,
+  { kind, online, maintenance, connection }: NodeDraft,
+  nodeState: XmlElement,
+): boolean {
+  if (kind !== 'remote' || online || maintenance || !draft.options.fencingEnabled) return false;
+  const { isExpectedUp, holder } = readRemoteState(nodeState);
+  return isExpectedUp && holder === undefined && connection?.flags.failed === false;
 }

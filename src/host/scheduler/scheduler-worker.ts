@@ -1,7 +1,7 @@
 /** The worker thread of `scheduler-thread.ts`. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
-import { selectSupportedPart } from '../../core/cib/remote-nodes.ts';
+import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -59,7 +59,7 @@ function computeTransition({
   transition,
 }: Extract<SchedulerRequest, { readonly kind: 'transition' }>): void {
   clearTimeout(idleSave);
-  const supported = selectSupportedPart(shareWithPrevious(cib));
+  const supported = restrictRemoteNodes(shareWithPrevious(cib));
   const { graph, problems, status } = schedule({
     cib: supported.cib,
     now,

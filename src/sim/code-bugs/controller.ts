@@ -161,8 +161,8 @@ export const CONTROLLER_BUGS = [
     {
       'orders-of-any-node': [
         'a node obeys every DC',
-        'if (from === turn.state.dc) acceptOrder',
-        'if (from !== undefined) acceptOrder',
+        'if (from === turn.state.dc) routeOrder',
+        'if (from !== undefined) routeOrder',
       ],
     },
   ),

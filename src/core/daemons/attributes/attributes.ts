@@ -5,7 +5,8 @@
  *    then, too, so that no count is lost.
  * 2. Peers that were separated merge their tables (`merge.ts`) before any of them writes to the CIB.
  * 3. A node that leaves the membership loses its values; a node without a running `pacemakerd` keeps them. Each node
- *    saves the table, so that it also survives a restart of `pacemakerd` on all nodes at once.
+ *    saves the table, so that it also survives a restart of `pacemakerd` on all nodes at once. The values of a
+ *    remote node are deleted by its holder and by the DC (`controller/remote/holder.ts`).
  * 4. Only the first peer by name writes to the CIB: all differences between the CIB and the table at once, and again
  *    only when these writes have a result. Failed writes are repeated after a delay.
  * 5. A failure counts once, although it is reported several times: a new DC reports all failures in the history, and a
@@ -16,6 +17,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds, seconds } from '../../base/time.ts';
+import { isRemoteNode } from '../../cib/remote-nodes.ts';
 import type {
   AttributeFailure,
   AttributeMessage,
@@ -159,6 +161,7 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const hasLostPeer = turn.state.peers.some(peer => !peers.includes(peer));
   turn.state = { ...turn.state, members, peers };
   for (const name of previousNames) {
+    if (isFirst && isRemoteNode(turn.state.cib, name)) continue;
     if (!members.some(member => member.name === name)) applyToTable(turn, { kind: 'purge', node: name });
   }
   const remaining = turn.state.syncedPeers.filter(peer => peers.includes(peer));
@@ -195,7 +198,11 @@ function finishCompleteMerge(turn: Turn): void {
   const { state } = turn;
   const { merge } = state;
   if (merge === undefined || !merging.isComplete(merge, state.peers)) return;
-  const table = merging.computeTable(merge, turn.env.now);
+  const table = merging.computeTable(
+    merge,
+    turn.env.now,
+    state.members.map(({ name }) => name),
+  );
   publishChanges(turn, compareTables(state.table, table));
   const isOutdated = !hasAllTables(state) && merge.responses.every(response => response.isOutdated);
   turn.state = { ...state, merge: undefined, table, syncedPeers: state.peers, isOutdated };

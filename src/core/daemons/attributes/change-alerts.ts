@@ -1,5 +1,7 @@
 /** Alerts for changed attributes. The node that writes the attributes to the CIB sends them, once for the cluster. */
+import { readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { nodeId as toNodeId } from '../../model/names.ts';
 import { createAlerts } from '../alerts.ts';
 import type { Announcement } from '../daemon-messages.ts';
 import { readTransientAttributes } from './cib-writes.ts';
@@ -12,8 +14,13 @@ export function sendChangeAlerts(turn: Turn, { before, after }: CibChange): void
   const { members, peers } = turn.state;
   const isWriter = peers[0] === turn.env.node.name;
   if (!isWriter || before === undefined || sectionOf(after, 'alerts') === undefined) return;
-  for (const { name: node, id: nodeId } of members) {
-    if (!peers.includes(node)) continue;
+  const remoteNodes = [...readRemoteStates(after).values()]
+    .filter(({ isConnected }) => isConnected)
+    .map(({ name }) => ({ name, id: toNodeId(name) }));
+  for (const { name: node, id: nodeId } of [
+    ...members.filter(({ name }) => peers.includes(name)),
+    ...remoteNodes,
+  ]) {
     const oldAttributes = readTransientAttributes(before, nodeId);
     const newAttributes = readTransientAttributes(after, nodeId);
     if (oldAttributes === newAttributes) continue;

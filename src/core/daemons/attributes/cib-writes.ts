@@ -3,10 +3,11 @@
 import { memoize } from '../../base/memoize.ts';
 import type { Instant } from '../../base/time.ts';
 import type { CibCall } from '../../cib/call.ts';
+import { isRemoteNode, listConfiguredRemoteNodes } from '../../cib/remote-nodes.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import { type NodeId, type NodeName, nodeId, nodeName } from '../../model/names.ts';
-import { attribute, child, childrenNamed, element, idOf, walk, type XmlElement } from '../../xml/element.ts';
+import { attribute, child, childrenNamed, element, idOf, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import type { Member } from '../contract.ts';
 import type { Attribute, Table } from './table.ts';
@@ -33,8 +34,11 @@ export function createCibWrites(
     const cibAttributes = readTransientAttributes(cib, id);
     const sets = createSetUpdates(table, node, id, cibAttributes, now);
     if (sets.length > 0) {
+      const remote_node = id === (node as string) && isRemoteNode(cib, node) ? 'true' : undefined;
       updates.push(
-        element('node_state', { id, uname: node }, [element('transient_attributes', { id }, sets)]),
+        element('node_state', { id, uname: node, remote_node }, [
+          element('transient_attributes', { id }, sets),
+        ]),
       );
     }
     deletions.push(...createDeletions(table, node, id, cibAttributes, now));
@@ -203,23 +207,9 @@ export function findNodeIds(
     if (!ids.has(nodeName(name))) ids.set(nodeName(name), nodeId(id));
   };
   for (const node of sectionOf(cib, 'nodes')?.children ?? []) add(node);
-  const resources = sectionOf(cib, 'resources');
-  for (const name of resources === undefined ? [] : findRemoteNodes(resources)) {
+  for (const name of listConfiguredRemoteNodes(cib)) {
     if (!ids.has(name)) ids.set(name, nodeId(name));
   }
   for (const state of sectionOf(cib, 'status')?.children ?? []) add(state);
   return ids;
 }
-
-/** Names of remote nodes (`ocf:pacemaker:remote`) and guest nodes (`remote-node`) in the `resources` section. */
-const findRemoteNodes = memoize((resources: XmlElement): readonly NodeName[] => {
-  const remoteNodes: NodeName[] = [];
-  for (const element of walk(resources)) {
-    if (element.name === 'primitive' && attribute(element, 'type') === 'remote') {
-      if (attribute(element, 'provider') === 'pacemaker') remoteNodes.push(nodeName(idOf(element) ?? ''));
-    } else if (element.name === 'nvpair' && attribute(element, 'name') === 'remote-node') {
-      remoteNodes.push(nodeName(attribute(element, 'value') ?? ''));
-    }
-  }
-  return remoteNodes;
-});

@@ -22,7 +22,7 @@ const createResponse = (syncedPeers: readonly NodeName[], value: string): Attrib
 /** The merged values of the nodes a, b, c and remote. */
 function mergeValues(...responses: readonly AttributeSyncResponse[]): readonly (string | undefined)[] {
   const merge = responses.reduce(addResponse, createMerge('x', new Map()));
-  const values = computeTable(merge, instant(0)).get('size')?.values;
+  const values = computeTable(merge, instant(0), [a, b, c]).get('size')?.values;
   return [a, b, c, remote].map(node => values?.get(node));
 }
 
@@ -36,4 +36,11 @@ test('saved values count only if pacemakerd was restarted on all nodes, and not 
   assert.deepEqual(mergeValues(saved, createResponse([b, c], 'recent')), Array(4).fill('recent'));
   const empty = { ...createResponse([b], ''), isOutdated: true, attributes: [] };
   assert.deepEqual(mergeValues(saved, empty), ['saved', undefined, 'saved', 'saved']);
+});
+
+test('a value of a remote node that the largest partition has deleted does not return', () => {
+  const small = createResponse([a], 'small');
+  const attributes = small.attributes.map(attribute => ({ ...attribute, name: 'other' }));
+  const large = { ...createResponse([b, c], 'large'), attributes };
+  assert.deepEqual(mergeValues(small, large), ['small', undefined, undefined, undefined]);
 });

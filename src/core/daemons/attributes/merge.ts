@@ -39,8 +39,12 @@ export const addResponse = (merge: Merge, response: AttributeSyncResponse): Merg
 export const isComplete = ({ responses }: Merge, peers: readonly NodeName[]): boolean =>
   peers.every(peer => responses.some(({ syncedPeers }) => syncedPeers.includes(peer)));
 
-export function computeTable({ responses, laterMessages }: Merge, now: Instant): Table {
-  let table = mergeResponses(responses);
+export function computeTable(
+  { responses, laterMessages }: Merge,
+  now: Instant,
+  members: readonly NodeName[],
+): Table {
+  let table = mergeResponses(responses, members);
   for (const message of laterMessages) table = applyMessage(table, message, now).table;
   return table;
 }
@@ -50,33 +54,49 @@ export function computeTable({ responses, laterMessages }: Merge, now: Instant):
  * the largest group; among equal ones, from that with the first node by name. A failure counts as recorded if any group
  * has recorded it. Outdated tables count only if there is no other: then `pacemakerd` was restarted on all nodes.
  */
-function mergeResponses(responses: readonly AttributeSyncResponse[]): Table {
+function mergeResponses(responses: readonly AttributeSyncResponse[], members: readonly NodeName[]): Table {
   const recent = responses.filter(({ isOutdated }) => isOutdated !== true);
   const ranked = (recent.length > 0 ? recent : responses).toSorted(
     (left, right) =>
       right.syncedPeers.length - left.syncedPeers.length ||
       compareText(left.syncedPeers[0] ?? '', right.syncedPeers[0] ?? ''),
   );
+  const sources = findSources(ranked, members);
   const table = new Map<string, Attribute>();
   for (const name of new Set(
     ranked.flatMap(({ attributes }) => attributes.map(attribute => attribute.name)),
   )) {
-    table.set(name, mergeAttribute(name, ranked));
+    table.set(name, mergeAttribute(name, ranked, sources));
   }
   return table;
 }
 
-function mergeAttribute(name: string, ranked: readonly AttributeSyncResponse[]): Attribute {
+type Sources = ReadonlyMap<NodeName, AttributeSyncResponse>;
+
+/** All values of a remote node come from one table, so that a smaller group does not bring back a deleted one. */
+function findSources(ranked: readonly AttributeSyncResponse[], members: readonly NodeName[]): Sources {
+  const sources = new Map<NodeName, AttributeSyncResponse>();
+  for (const response of ranked.toReversed()) {
+    for (const [node] of response.attributes.flatMap(({ values, failures }) => [...values, ...failures])) {
+      if (!members.includes(node)) sources.set(node, response);
+    }
+  }
+  return sources;
+}
+
+function mergeAttribute(name: string, ranked: readonly AttributeSyncResponse[], sources: Sources): Attribute {
   const values = new Map<NodeName, string>();
   const failures = new Map<NodeName, readonly string[]>();
   let base: Omit<Attribute, 'values' | 'failures'> | undefined;
   const peers = new Set(ranked.flatMap(({ syncedPeers }) => syncedPeers));
-  for (const { syncedPeers, attributes } of ranked) {
+  for (const response of ranked) {
+    const { syncedPeers, attributes } = response;
     const state = attributes.find(attribute => attribute.name === name);
     if (state === undefined) continue;
     const { name: _, values: stateValues, failures: stateFailures, ...rest } = state;
     base ??= rest;
     for (const [node, value] of stateValues) {
+      if ((sources.get(node) ?? response) !== response) continue;
       if (peers.has(node) ? syncedPeers.includes(node) : !values.has(node)) values.set(node, value);
     }
     for (const [node, failureIds] of stateFailures) {

@@ -5,10 +5,12 @@
  * 1. A change is saved before this node confirms the write.
  * 2. A node is saved as down, with its shutdown locks, only while it is no peer. Any other expected node is saved as pending
  *    and without a history, so that its resources count as unknown until it has joined or was fenced.
+ *    A remote node is saved with its history only while it has no holder.
  * 3. The saved status ranks with the writes that it contains, but never with a configuration that the disk lacks.
  */
 
 import type { Lineage } from '../../cib/lineage.ts';
+import { isRemoteState, readRemoteState } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { isEqualTree } from '../../xml/edit.ts';
 import { attribute, element, withAttribute, withChildren, type XmlElement } from '../../xml/element.ts';
@@ -42,11 +44,17 @@ const formatBase = (cib: XmlElement, { term }: Lineage): string =>
 
 function selectPart(part: XmlElement, peers: readonly string[]): readonly XmlElement[] {
   if (part.name !== 'node_state') return [part];
-  const [id, uname, expected, incarnation] = ['id', 'uname', 'expected', 'incarnation'].map(name =>
-    attribute(part, name),
-  );
-  if (expected === 'member') return [element('node_state', { id, uname, ...PENDING, incarnation })];
-  if (expected !== 'down' || peers.includes(uname ?? '')) return [];
+  const [id, uname, expected, incarnation, features] = [
+    'id',
+    'uname',
+    'expected',
+    'incarnation',
+    'features',
+  ].map(name => attribute(part, name));
+  if (expected === 'member') return [element('node_state', { id, uname, ...PENDING, incarnation, features })];
+  if (isRemoteState(part)) {
+    if (readRemoteState(part).holder !== undefined) return [withChildren(part, [])];
+  } else if (expected !== 'down' || peers.includes(uname ?? '')) return [];
   return [
     withChildren(
       part,

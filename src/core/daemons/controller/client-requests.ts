@@ -3,6 +3,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
 import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
+import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
 import {
@@ -21,9 +22,12 @@ import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
+import { findNodeState } from '../incarnations.ts';
 import { clearFailCounts } from './dc/fail-counts.ts';
-import { nodeStateOf, xpathOfResource } from './node/history.ts';
+import { xpathOfResource } from './node/history.ts';
 import { startShutdown } from './node/shutdown.ts';
+import { findServingPeer } from './remote/conditions.ts';
+import { sendHistoryRequest } from './remote/routing.ts';
 import type { ControllerState } from './state.ts';
 import { multicast, send, type Turn, writeCib } from './turn.ts';
 
@@ -188,11 +192,19 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
     if (isLost(turn, state) || (body.node ?? uname) !== uname) continue;
     for (const resource of resourcesOf(state)) {
       const id = attribute(resource, 'id') ?? '';
-      if (resources !== undefined && !resources.has(stripInstanceNumber(id))) continue;
+      if (
+        resources !== undefined &&
+        !resources.has(stripInstanceNumber(id)) &&
+        !resources.has(findBundle(id))
+      )
+        continue;
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
         continue;
       // A node that was stopped in maintenance mode cannot probe, and its service may continue.
-      if (!turn.state.view.peers.has(nodeName(uname ?? '')) && mayBeActive(readOperationRecords(resource)))
+      if (
+        findServingPeer(turn.state, nodeName(uname ?? '')) === undefined &&
+        mayBeActive(readOperationRecords(resource))
+      )
         continue;
       histories.push({ state, id });
     }
@@ -204,16 +216,18 @@ function deleteHistory(turn: Turn, state: XmlElement, id: string): void {
   const node = nodeName(attribute(state, 'uname') ?? '');
   // Only the instances of a unique clone have their number in the name of the fail count.
   for (const resource of new Set([id, stripInstanceNumber(id)])) clearFailCounts(turn, { resource, node });
-  if (turn.state.view.peers.has(node)) {
-    send(turn, node, { kind: 'lrm_delete', resource: resourceId(id) });
-    return;
-  }
+  if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(id) })) return;
   const xpath = xpathOfResource(attribute(state, 'id') ?? '', id);
   writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
 }
 
-const isLost = ({ state: { view } }: Turn, state: XmlElement): boolean =>
-  !view.peers.has(nodeName(attribute(state, 'uname') ?? '')) && attribute(state, 'expected') === 'member';
+const isLost = (turn: Turn, state: XmlElement): boolean =>
+  findServingPeer(turn.state, nodeName(attribute(state, 'uname') ?? '')) === undefined &&
+  (isRemoteState(state) ? readRemoteState(state).isExpectedUp : attribute(state, 'expected') === 'member');
+
+/** The bundle for which the scheduler would create a container, an address or a connection with this id. */
+const findBundle = (id: string): string =>
+  `bundle ${/^(.+?)-(?:(?:docker-|podman-)?\d+|ip-.+)$/.exec(id)?.[1]}`;
 
 /** Ids of a primitive, or of all primitives in a group, clone or bundle. */
 function primitivesOf(cib: XmlElement, id: string): ReadonlySet<string> {
@@ -221,6 +235,7 @@ function primitivesOf(cib: XmlElement, id: string): ReadonlySet<string> {
   const resources = sectionOf(cib, 'resources');
   for (const element of resources === undefined ? [] : walk(resources)) {
     if (attribute(element, 'id') !== id) continue;
+    if (element.name === 'bundle') primitives.add(`bundle ${id}`);
     for (const descendant of walk(element)) {
       if (descendant.name === 'primitive') primitives.add(attribute(descendant, 'id') ?? '');
     }
@@ -257,27 +272,32 @@ function hasFailCount(state: XmlElement, id: string, { failedOperation, interval
 }
 
 function failResource(turn: Turn, resource: ReturnType<typeof resourceId>, node: NodeName): ClientReply {
-  const { cib, view } = turn.state;
-  if (!view.peers.has(node)) return createRefusal('no-such-object', `node ${node} is not online`);
-  const id = view.members.get(node);
-  const state = cib === undefined || id === undefined ? undefined : nodeStateOf(cib, id);
+  if (findServingPeer(turn.state, node) === undefined)
+    return createRefusal('no-such-object', `node ${node} is not online`);
+  const state = findNodeState(turn.state.cib, node);
   const resources = state === undefined ? [] : resourcesOf(state).map(resource => attribute(resource, 'id'));
   if (!resources.includes(resource)) {
     return createRefusal('no-such-object', `${resource} has no history on ${node}`);
   }
-  send(turn, node, { kind: 'lrm_fail', resource });
+  sendHistoryRequest(turn, node, { kind: 'lrm_fail', resource });
   return { ok: true };
 }
 
 function removeNode(turn: Turn, node: NodeName): ClientReply {
   const { cib, view } = turn.state;
   if (view.members.has(node)) return createRefusal('invalid', `node ${node} is still in the cluster`);
+  const remote = readRemoteStates(cib).get(node);
+  if (remote?.holder !== undefined)
+    return createRefusal(
+      'invalid',
+      `node ${node} is still connected to ${remote.holder}: stop its connection first`,
+    );
   const entry = childrenNamed((cib && sectionOf(cib, 'nodes')) ?? element('nodes'), 'node').find(
     element => attribute(element, 'uname') === node,
   );
-  const id = quoteXPath((entry && attribute(entry, 'id')) ?? '');
+  const id = quoteXPath((entry && attribute(entry, 'id')) ?? node);
   const xpaths = [`/cib/configuration/nodes/node[@id=${id}]`, `/cib/status/node_state[@id=${id}]`];
-  for (const xpath of entry === undefined ? [] : xpaths) {
+  for (const xpath of (entry ?? remote) === undefined ? [] : xpaths) {
     writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
   }
   multicast(turn, { kind: 'rm_node_cache', node });

@@ -1,6 +1,6 @@
 /**
  * The controller elects the DC and joins it. On the DC it runs the transitions (`dc/`); on every node it carries out the
- * DC's orders and records their results (`node/`, `migration/`). Invariants:
+ * DC's orders and records their results (`node/`, `migration/`), also for remote nodes (`remote/`). Invariants:
  *
  * 1. Resources of a lost node are recovered elsewhere only after the fencer has confirmed that the node was fenced
  *    (`dc/fencing.ts`).
@@ -38,6 +38,7 @@ import { findCibChanges } from './dc/cib-changes.ts';
 import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
 import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest, resumeJoinLimits } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
+import { handleRemoteStateChanges } from './dc/remote-states.ts';
 import { failActionsOn, handleAcknowledgement, handleCibChanges } from './dc/results.ts';
 import { requestTransition } from './dc/transition-requests.ts';
 import { continueDcWork, dcDeadlines, startTransition } from './dc/transitions.ts';
@@ -59,7 +60,7 @@ import {
   executorCheckDeadline,
   handleAnswer,
 } from './node/executor-check.ts';
-import { addHistoryRequest, executeHistoryRequests } from './node/history-requests.ts';
+import { executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory } from './node/history-writes.ts';
 import { continueJoin, handleJoinAnswer } from './node/join.ts';
 import { loadCheckDeadline, reportLoad } from './node/load.ts';
@@ -76,13 +77,12 @@ import {
   startShutdown,
 } from './node/shutdown.ts';
 import { handleStorageChange } from './node/storage.ts';
-import {
-  acceptOrder,
-  handleRecordOutcome,
-  rejectOverdueOrders,
-  startWaitingOrders,
-} from './node/waiting-orders.ts';
+import { handleRecordOutcome, rejectOverdueOrders, startWaitingOrders } from './node/waiting-orders.ts';
 import { readOptions } from './options.ts';
+import { routeExecutorReply } from './remote/connections.ts';
+import { continueRemoteNodes } from './remote/holder.ts';
+import { routeHistoryRequest, routeOrder } from './remote/routing.ts';
+import { loadServedHistories, onAllNodes, onNodeOfWrite, servedNodeDeadlines } from './remote/served-node.ts';
 import { type ControllerState, type HistoryRequest, INITIAL_STATE } from './state.ts';
 import {
   type Effect as ControllerEffect,
@@ -156,6 +156,7 @@ export function deadline(state: State): Instant | undefined {
     executorCheckDeadline(state),
     loadCheckDeadline(state),
     ...local.waitingOrders.map(({ deadline }) => deadline),
+    ...servedNodeDeadlines(state),
     ...dcDeadlines(state),
   ];
   return earliest(
@@ -169,6 +170,7 @@ function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
       loadSavedHistory(turn, event.status ?? []);
+      loadServedHistories(turn, event.status ?? []);
       return;
     case 'membership':
       handleMembership(turn, event);
@@ -184,13 +186,13 @@ function handleEvent(turn: Turn, event: Event): void {
       handleExecutorConnection(turn, event.kind);
       return;
     case 'executor-reply':
-      handleExecutorReply(turn, event.reply);
+      routeExecutorReply(turn, event.reply, handleExecutorReply);
       return;
     case 'client-request':
       handleClientRequest(turn, event);
       return;
     case 'cib-write-result':
-      handleWriteOutcome(turn, event);
+      onNodeOfWrite(turn, event.request, node => handleWriteOutcome(node, event));
       return;
     case 'cib-changed':
       handleCibChange(turn, event);
@@ -198,7 +200,7 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'cib-agreed':
       updateState(turn, { cibAgreed: event.agreed, isCibRefused: event.isRefused === true });
       if (!event.agreed) return;
-      updateLocal(turn, { rewriteAt: turn.env.now });
+      onAllNodes(turn, node => updateLocal(node, { rewriteAt: turn.env.now }));
       resumeJoinLimits(turn);
       return;
     case 'cib-storage':
@@ -233,13 +235,8 @@ function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
   resignIfDown(turn);
   startElectionIfDue(turn);
-  reconcileHistory(turn);
-  executeHistoryRequests(turn);
-  trackIncomingMigrations(turn);
-  startWaitingOrders(turn);
-  probeUnrecordedResources(turn);
-  endBurstIfDue(turn);
-  rewriteHistory(turn);
+  continueNodeWork(turn);
+  continueRemoteNodes(turn, continueNodeWork);
   reportLoad(turn);
   checkExecutor(turn);
   continueJoin(turn);
@@ -248,9 +245,20 @@ function continueWork(turn: Turn): void {
   continueDcWork(turn);
 }
 
+/** For this node, and for each remote node that it serves. */
+function continueNodeWork(turn: Turn): void {
+  reconcileHistory(turn);
+  executeHistoryRequests(turn);
+  trackIncomingMigrations(turn);
+  startWaitingOrders(turn);
+  probeUnrecordedResources(turn);
+  endBurstIfDue(turn);
+  rewriteHistory(turn);
+}
+
 function handleTick(turn: Turn): void {
   stepElection(turn, { kind: 'tick' });
-  rejectOverdueOrders(turn);
+  onAllNodes(turn, rejectOverdueOrders);
   const { view } = turn.state;
   const lostPeers = [...view.graceEnds].filter(([, end]) => end <= turn.env.now).map(([name]) => name);
   if (lostPeers.length === 0) return;
@@ -279,6 +287,7 @@ function handleCibChange(
   if (haveOptionsChanged || sectionOf(before, 'resources') !== sectionOf(after, 'resources'))
     checkWatchdog(turn, after);
   if (isFirst) announceNode(turn);
+  handleRemoteStateChanges(turn, before, after);
   if (turn.state.dcState !== undefined) handleCibChanges(turn, findCibChanges(before, after));
 }
 
@@ -399,14 +408,14 @@ type DcOrder = HistoryRequest | Extract<ControllerMessage, { readonly kind: 'lrm
 function handleOrder(turn: Turn, from: NodeName, message: DcOrder): void {
   switch (message.kind) {
     case 'lrm_invoke':
-      if (from === turn.state.dc) acceptOrder(turn, message.order);
+      if (from === turn.state.dc) routeOrder(turn, message.order);
       else log(turn, 'info', `ignoring ${message.order.operationKey}: ${from} is not the DC`);
       return;
     case 'do_shutdown':
       if (from === turn.state.dc) stopController(turn, 'ordered by the DC');
       return;
     default:
-      addHistoryRequest(turn, message);
+      routeHistoryRequest(turn, message);
   }
 }
 

@@ -10,6 +10,7 @@
  * 4. A node without an executor votes as if it had just started. A DC that is recorded as down starts an election when
  *    another node has joined.
  */
+
 import { addDuration, milliseconds } from '../../base/time.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
@@ -19,6 +20,7 @@ import { attribute } from '../../xml/element.ts';
 import { findNodeState } from '../incarnations.ts';
 import { isOverdue, offerJoin } from './dc/joins.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
+import { onAllNodes } from './remote/served-node.ts';
 import { createDcState } from './state.ts';
 import { log, multicast, send, type Turn, updateState } from './turn.ts';
 
@@ -70,7 +72,7 @@ export function startElection(turn: Turn): void {
 function clearDc(turn: Turn): void {
   if (turn.state.dcState !== undefined) log(turn, 'notice', 'this node is no longer the DC');
   updateState(turn, { dc: undefined, join: undefined, dcState: undefined, dcDeadline: undefined });
-  dropWaitingOrders(turn);
+  onAllNodes(turn, dropWaitingOrders);
 }
 
 type Vote = Extract<ControllerMessage, { readonly kind: 'vote' }>;

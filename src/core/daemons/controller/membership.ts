@@ -12,6 +12,7 @@ import { requestTransition } from './dc/transition-requests.ts';
 import { announceNode, startElection, stepElection } from './dc-election.ts';
 import { handleQuorumLoss } from './node/own-fencing.ts';
 import { rejectOrders } from './node/waiting-orders.ts';
+import { onAllNodes } from './remote/served-node.ts';
 import type { ControllerState } from './state.ts';
 import { log, sendAlerts, type Turn, updateDcState, updateState } from './turn.ts';
 
@@ -43,7 +44,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   sendMembershipAlerts(turn, previousView);
   if (previousView.quorate && !view.quorate) {
     // The record of a start would be confirmed by the minority alone.
-    rejectOrders(turn, ({ record }) => record !== undefined, 'the quorum was lost');
+    onAllNodes(turn, node => rejectOrders(node, ({ record }) => record !== undefined, 'the quorum was lost'));
     handleQuorumLoss(turn);
   }
   const { dc } = turn.state;

@@ -1,4 +1,5 @@
 /** State of the controller; its invariants are in `controller.ts`. */
+
 import type { Instant } from '../../base/time.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
@@ -8,6 +9,7 @@ import type { ReloadRules } from '../../history/format-record.ts';
 import type { OperationRecord } from '../../history/operation-record.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
 import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
+import type { RemoteDaemon } from '../../messages/remote.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -49,6 +51,10 @@ export interface ControllerState {
   readonly dcState: DcState | undefined;
   /** Resources of this node. */
   readonly local: LocalState;
+  /** Remote and guest nodes whose connection is on this node, see `remote/holder.ts`. */
+  readonly servedNodes: ReadonlyMap<NodeName, ServedNode>;
+  /** According to the executor's last listing. */
+  readonly supportsRemoteNodes: boolean;
   /** Present once this node has been asked to shut down. */
   readonly shutdown: Shutdown | undefined;
   /** Successful fencings that the CIB does not show yet, by target. Every node has them, because it may become the DC. */
@@ -137,6 +143,27 @@ export interface LocalState {
   readonly rewriteAt: Instant | undefined;
 }
 
+export interface ServedNode {
+  readonly connection: Connection | undefined;
+  /** This node carries out the orders for the node and writes its history. */
+  readonly isHeld: boolean;
+  readonly local: LocalState;
+  readonly pendingWrites: ControllerState['pendingWrites'];
+}
+
+export interface Connection {
+  /** The `incarnation` of the remote node. */
+  readonly id: string;
+  /** The `start` or `migrate_from`. */
+  readonly openedBy: ExecutorAction;
+  readonly daemon: RemoteDaemon | undefined;
+  readonly isLost: boolean;
+  /** Until the request is answered. */
+  readonly isShutdownRequested: boolean;
+  /** The configuration for which the node's watchdog was checked. */
+  readonly checkedConfiguration: XmlElement | undefined;
+}
+
 /** A measurement of this node's load for the DC. */
 interface LoadCheck extends LoadReport {
   readonly join: number;
@@ -193,7 +220,13 @@ export interface IncomingMigration {
 export type History = ReadonlyMap<string, ResourceHistory>;
 
 export interface ResourceHistory {
-  readonly agent: { readonly class: string; readonly provider?: string; readonly type: string };
+  readonly agent: {
+    readonly class: string;
+    readonly provider?: string;
+    readonly type: string;
+    /** For the connection of a guest node: the resource that the node runs in. */
+    readonly container?: string;
+  };
   /** `shutdown-lock`: since when the resource is reserved for this node, in seconds. */
   readonly lock?: string;
   /** By id. */
@@ -283,6 +316,7 @@ export interface Join {
   readonly awaitedUntil?: Instant | undefined;
   /** Present once the join is confirmed. */
   readonly incarnation?: string;
+  readonly features?: string | undefined;
 }
 
 interface FencingRequest {
@@ -331,6 +365,8 @@ export const INITIAL_STATE: ControllerState = {
   election: election.initial,
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,
+  servedNodes: new Map(),
+  supportsRemoteNodes: false,
   unrecordedFencings: new Map(),
   joinLimits: new Map(),
   hasAppliedStartState: false,

@@ -20,7 +20,12 @@ export interface Turn {
   readonly env: DaemonEnv;
   /** Messages of this node to itself, handled within the same step. */
   readonly messagesToSelf: ControllerMessage[];
+  /** This node, while `env.node` is a remote node: see `remote/served-node.ts`. */
+  readonly holder?: NodeName;
 }
+
+/** `on_node` in the records of operations. */
+export const executingNode = ({ holder, env }: Turn): NodeName => holder ?? env.node.name;
 
 export function updateState(turn: Turn, change: Partial<ControllerState>): void {
   turn.state = { ...turn.state, ...change };

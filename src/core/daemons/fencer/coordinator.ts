@@ -8,7 +8,7 @@ import { addTimeoutMargin } from './agent-calls.ts';
 import { WATCHDOG_DEVICE } from './device.ts';
 import { OFFER_INTERVAL } from './device-queries.ts';
 import * as planning from './plan.ts';
-import { startSelfFencing } from './self-fencing.ts';
+import { isPresent, startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
 import { findLevels } from './topology.ts';
 import { getDefaultTimeout, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
@@ -161,7 +161,7 @@ function continueSelfFencing(
   operation: FencingOperation,
 ): void {
   const { target } = operation;
-  const isTargetPeer = turn.state.peers.includes(target);
+  const isTargetPeer = isPresent(turn, target);
   const isOver = selfFencing.until <= turn.env.now;
   if (isTargetPeer && (isOver || !selfFencing.isTargetPeer)) {
     const reason = `${target} has rejoined the cluster or was not reset by its watchdog`;

@@ -2,10 +2,12 @@
  * Fencing by watchdog, the last resort after all devices. If the target still runs `pacemakerd`, that resets its host at
  * once. Else its watchdog does. Invariants:
  *
- * 1. The target counts as fenced only if its `pacemakerd` is away at the end of `fencing-watchdog-timeout`.
+ * 1. The target counts as fenced only if its `pacemakerd`, or the connection of a remote node, is away at the end of `fencing-watchdog-timeout`.
  * 2. If it returns before that time, the fencing fails: perhaps `sbd` found the node healthy again and has not reset it.
  */
+
 import { addDuration } from '../../base/time.ts';
+import { readRemoteStates } from '../../cib/remote-states.ts';
 import type { FenceRun } from '../../messages/fencer.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -42,8 +44,12 @@ export function startSelfFencing(
     client,
     last: false,
   });
-  return { until: addDuration(now, timeout), isTargetPeer: turn.state.peers.includes(target) };
+  return { until: addDuration(now, timeout), isTargetPeer: isPresent(turn, target) };
 }
+
+/** Whether the node runs `pacemakerd`, or is a remote node with a connection. */
+export const isPresent = ({ state: { peers, cib } }: Turn, node: NodeName): boolean =>
+  peers.includes(node) || readRemoteStates(cib).get(node)?.isConnected === true;
 
 /** Without a list of the nodes that have a watchdog, all run `sbd` if this one does. */
 function hasWatchdog({ env }: Turn, cib: XmlElement, target: NodeName): boolean {

@@ -5,8 +5,10 @@
  *   (`no-quorum-policy=freeze`) may have moved to the lost node or may not have stopped there. If the lost node was never
  *   probed, any resource may be active on it. With quorum, the transition fences the lost node first.
  * - On a member that has not joined yet. The transition delays a start until that node has joined, but not a promotion.
+ * - On a remote node whose holder has not written its history yet, after a restart of all `pacemakerd`.
  */
 
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import {
@@ -29,6 +31,8 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
   const role = action.operation === 'promote' ? 'promoted' : 'active';
   // Instances of a clone may be active on several nodes. Only the promoted role is exclusive.
   if (!['start', 'promote'].includes(action.operation) || (isClone && role === 'active')) return false;
+  if (action.resource?.class !== 'stonith' && action.resource?.type !== 'remote' && hasUnknownRemoteNode(cib))
+    return true;
   const id = stripInstanceNumber(action.resource?.id ?? '');
   const nodeStates = childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
   return unreachableNodes(state, cib, nodeStates).some(({ name, nodeState }) => {
@@ -39,6 +43,12 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
     return histories.length === 0 || histories.some(entries => mayHaveRole(role, latestOperations(entries)));
   });
 }
+
+const hasUnknownRemoteNode = (cib: XmlElement): boolean =>
+  [...readRemoteStates(cib).values()].some(
+    ({ holder, isExpectedUp, xml }) =>
+      holder !== undefined && isExpectedUp && findHistoryElement(xml) === undefined,
+  );
 
 interface UnreachableNode {
   readonly name: string;

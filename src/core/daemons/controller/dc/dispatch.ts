@@ -1,4 +1,5 @@
 /** Starts the actions of a transition: sends each to its node or to the fencer, or executes it on the DC. */
+
 import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { formatTransitionKey } from '../../../history/transition-key.ts';
@@ -6,9 +7,12 @@ import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { xpathOfResource } from '../node/history.ts';
+import { findServingPeer } from '../remote/conditions.ts';
+import { sendHistoryRequest } from '../remote/routing.ts';
 import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
+import { applyPseudoAction } from './remote-states.ts';
 import { completeAction } from './results.ts';
 
 /** For actions without `CRM_meta_timeout`. */
@@ -24,6 +28,7 @@ export function dispatchAction(turn: Turn, action: GraphAction): void {
       dispatchClusterAction(turn, action);
       return;
     case 'pseudo_event':
+      applyPseudoAction(turn, action);
       completeAction(turn, action.id, { failed: false });
   }
 }
@@ -37,7 +42,8 @@ function sendResourceOrder(turn: Turn, action: GraphAction): void {
     return;
   }
   setActionDeadline(turn, action);
-  send(turn, nodeName(action.routerNode ?? node.name), {
+  // While a connection moves, the order goes to the node that is the holder now.
+  send(turn, findServingPeer(turn.state, nodeName(node.name)) ?? nodeName(action.routerNode ?? node.name), {
     kind: 'lrm_invoke',
     order: {
       transitionKey,
@@ -112,9 +118,7 @@ function clearFailCount(turn: Turn, action: GraphAction): void {
   const node = action.node === undefined ? undefined : nodeName(action.node.name);
   if (resource !== undefined && node !== undefined) {
     clearFailCounts(turn, { resource, node });
-    if (turn.state.view.peers.has(node)) {
-      send(turn, node, { kind: 'clear_failcount', resource: resourceId(resource) });
-    }
+    sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource: resourceId(resource) });
   }
   completeAction(turn, action.id, { failed: false });
 }
@@ -128,9 +132,8 @@ function deleteHistory(turn: Turn, action: GraphAction): void {
     return;
   }
   const node = nodeName(action.node.name);
-  if (turn.state.view.peers.has(node)) {
+  if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(resource), transitionKey })) {
     setActionDeadline(turn, action);
-    send(turn, node, { kind: 'lrm_delete', resource: resourceId(resource), transitionKey });
     return;
   }
   writeClusterState(turn, { operation: 'delete', xpath: xpathOfResource(action.node.uuid, resource) });

@@ -8,6 +8,7 @@
  */
 
 import { addDuration, milliseconds } from '../../../base/time.ts';
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import {
   isFailure,
@@ -44,10 +45,16 @@ export function confirmFailCount(turn: Turn, node: string): void {
   updateDcState(turn, { awaitedFailCount: nodes.length === 0 ? undefined : { ...awaited, nodes } });
 }
 
-/** Counts the failures in the history of a node that has just joined. */
+/** Counts the failures in the history of a node that has just joined, and in those of the remote nodes that it serves. */
 export function countRecordedFailures(turn: Turn, node: NodeName): void {
-  const { cib, view } = turn.state;
-  const id = view.members.get(node);
+  countFailuresOf(turn, node, turn.state.view.members.get(node));
+  for (const { name, holder } of readRemoteStates(turn.state.cib).values()) {
+    if (holder === node) countFailuresOf(turn, name, name);
+  }
+}
+
+function countFailuresOf(turn: Turn, node: NodeName, id: string | undefined): void {
+  const { cib } = turn.state;
   const resources =
     cib === undefined || id === undefined ? undefined : findHistoryElement(nodeStateOf(cib, id));
   for (const record of resources?.children.flatMap(readOperationRecords) ?? []) {

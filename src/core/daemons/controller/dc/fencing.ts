@@ -7,6 +7,7 @@
  */
 
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
+import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
@@ -163,7 +164,9 @@ const findLastIncarnation = ({ dcState, cib }: ControllerState, node: NodeName):
 /** Whether the node is expected to be down, and has no history. */
 const isRecordedAsFenced = (nodeState: XmlElement | undefined): boolean =>
   nodeState !== undefined &&
-  attribute(nodeState, 'expected') === 'down' &&
+  (isRemoteState(nodeState)
+    ? readRemoteState(nodeState).isFenced
+    : attribute(nodeState, 'expected') === 'down') &&
   child(nodeState, 'lrm') === undefined;
 
 /** Drops the fencings that the CIB shows, and those whose target has joined with another incarnation. */
@@ -172,7 +175,9 @@ export function dropSettledFencings(turn: Turn): void {
   if (unrecordedFencings.size === 0 || !cibAgreed || isRingChanging) return;
   const remaining = [...unrecordedFencings].filter(([target, { incarnation, isManual }]) => {
     const nodeState = findNodeState(cib, target);
-    const isRecorded = isRecordedAsFenced(nodeState) && (!isManual || isConfirmedManually(nodeState));
+    const needsConfirmation = isManual && nodeState !== undefined && !isRemoteState(nodeState);
+    const isRecorded =
+      isRecordedAsFenced(nodeState) && (!needsConfirmation || isConfirmedManually(nodeState));
     return !isRecorded && incarnation === findLastIncarnation(turn.state, target);
   });
   updateState(turn, { unrecordedFencings: new Map(remaining) });

@@ -81,7 +81,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
   // Each join of a node with release 0.1.0 counts as another incarnation.
   const { incarnation = formatIncarnation(turn.state.dcState?.run ?? '', join.id) } = message;
-  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation });
+  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation, features: message.features });
   updateState(turn, { joinLimits: new Map([...turn.state.joinLimits].filter(([name]) => name !== from)) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);

@@ -11,6 +11,7 @@
  * 5. A node gets no more parallel actions than its load allows, and at least one besides its carried ones.
  * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
  */
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
@@ -71,7 +72,7 @@ export function limitsFor(
 
 /** See invariants 2 to 4 and 6. */
 function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
-  if (action.operation === 'promote' && hasOpenProbe(activeTransition, action)) return true;
+  if (action.operation === 'promote' && hasOpenProbe(state, activeTransition, action)) return true;
   if (state.dcState?.delayedActions.has(action.id) === true) return true;
   return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
@@ -123,15 +124,20 @@ const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefin
   [...findMigrationsTo(node, sectionOf(cib, 'status')).values()].some(({ hasEnded }) => !hasEnded);
 
 /**
- * Whether a probe of the clone is outstanding. Probes on remote nodes are left out: their connection may depend on the
- * promotion.
+ * Whether a probe of the clone is outstanding. Probes on remote nodes that are down are left out: their connection may
+ * depend on the promotion.
  */
-function hasOpenProbe(activeTransition: ActiveTransition, { resource }: GraphAction): boolean {
+function hasOpenProbe(
+  { cib }: ControllerState,
+  activeTransition: ActiveTransition,
+  { resource }: GraphAction,
+): boolean {
   const id = stripInstanceNumber(resource?.id ?? '');
   return activeTransition.index.actions.some(
     action =>
       isProbe(action) &&
-      action.routerNode === undefined &&
+      (action.routerNode === undefined ||
+        readRemoteStates(cib).get(action.node?.name ?? '')?.isExpectedUp === true) &&
       stripInstanceNumber(action.resource?.id ?? '') === id &&
       isOpen(activeTransition, action),
   );

@@ -11,6 +11,7 @@
  *    would not fence the node, ends with the `pacemakerd` that has requested it.
  */
 
+import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/names.ts';
@@ -22,6 +23,7 @@ import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import type { ControllerState, DcState } from '../state.ts';
 import { log, type Turn, writeClusterState } from '../turn.ts';
 import { deleteJoins, isOverdue, markOverdue } from './joins.ts';
+import { writeRemoteStates } from './remote-states.ts';
 
 /** `undefined`: the field keeps its value. */
 interface MembershipFields {
@@ -31,6 +33,8 @@ interface MembershipFields {
   readonly join: 'member' | 'down' | 'banned' | undefined;
   readonly expected: 'member' | 'down' | undefined;
   readonly incarnation?: string | undefined;
+  /** Of the last join, see `cib/remote-support.ts`. */
+  readonly features?: string | undefined;
   readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN;
 }
 
@@ -68,6 +72,7 @@ export function writeNodeStates(turn: Turn): boolean {
     deleteUnjoinedNodes(turn, cib, nodes),
     deleteTransientAttributes(turn, cib, nodes),
     deleteFencedHistories(turn, cib, nodes),
+    writeRemoteStates(turn, cib),
     ...nodes.map(
       node => !turn.state.view.peers.has(node.name) && deleteShutdownAttribute(turn, node, CLUSTER_STATE),
     ),
@@ -99,7 +104,7 @@ function nodesOf({ view }: ControllerState, cib: XmlElement): readonly Node[] {
   const addNode = (node: XmlElement) => {
     const [id, name] = [attribute(node, 'id'), attribute(node, 'uname')];
     if (id === undefined || name === undefined || nodes.has(nodeName(name))) return;
-    nodes.set(nodeName(name), nodeId(id));
+    if (id !== name || !isRemoteNode(cib, nodeName(name))) nodes.set(nodeName(name), nodeId(id));
   };
   for (const node of childrenNamed(sectionOf(cib, 'nodes') ?? element('nodes'), 'node')) {
     const type = attribute(node, 'type');
@@ -149,10 +154,20 @@ function computePeerFields(
 ): MembershipFields {
   const online = { in_ccm: 'true', crmd: 'online' } as const;
   const isShuttingDown = shutdownOrders.has(name);
-  const { phase, incarnation } = joins.get(name) ?? {};
+  const {
+    phase,
+    incarnation,
+    features = nodeState && attribute(nodeState, 'features') && '',
+  } = joins.get(name) ?? {};
   switch (phase) {
     case 'confirmed':
-      return { ...online, join: 'member', expected: isShuttingDown ? 'down' : 'member', incarnation };
+      return {
+        ...online,
+        join: 'member',
+        expected: isShuttingDown ? 'down' : 'member',
+        incarnation,
+        features,
+      };
     case 'refused':
       return { ...online, join: 'banned', expected: isShuttingDown ? 'down' : undefined };
     default: {

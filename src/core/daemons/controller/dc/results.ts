@@ -208,7 +208,7 @@ export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
   for (const action of activeTransition.index.actions) {
     if (action.kind !== 'rsc_op' || action.node === undefined) continue;
     if (
-      !nodes.includes(nodeName(action.node.name)) ||
+      !nodes.includes(nodeName(action.routerNode ?? action.node.name)) ||
       getActionPhase(activeTransition, action.id) !== 'running'
     )
       continue;

@@ -3,6 +3,7 @@
  * as active or as promoted, and may start a database whose file system is being unmounted. So the changes of
  * resources that depend on the operation wait. Its result aborts the transition.
  */
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import { isPending, readOperationRecords } from '../../../history/operation-record.ts';
 import { listActions } from '../../../transition/continuation.ts';
@@ -46,8 +47,11 @@ export function findDelayedActions(
 /** The executor of a node continues while its `pacemakerd` is away. */
 function listRunningOperations({ cib, view }: ControllerState): readonly GraphAction[] {
   if (cib === undefined) return [];
-  return [...view.members].flatMap(([node, id]) => {
-    const isExpected = view.peers.has(node) || view.graceEnds.has(node);
+  const remoteStates = readRemoteStates(cib);
+  const remoteNodes = [...remoteStates.values()].map(({ name }) => [name, name] as const);
+  return [...view.members, ...remoteNodes].flatMap(([node, id]) => {
+    const host = remoteStates.get(node)?.holder ?? node;
+    const isExpected = view.peers.has(host) || view.graceEnds.has(host);
     const histories = isExpected ? findHistoryElement(nodeStateOf(cib, id))?.children : undefined;
     return (histories ?? []).flatMap(history =>
       readOperationRecords(history)

@@ -149,3 +149,14 @@ function recordsOfPeers({ state: { cib }, env }: Turn, resource: string): readon
     return history === undefined ? [] : readOperationRecords(history);
   });
 }
+
+/** The nodes that any history names as the target of a migration. */
+export const listMigrationTargets = memoize(
+  (status: XmlElement): ReadonlySet<string | undefined> =>
+    new Set(
+      status.children
+        .flatMap(nodeState => findHistoryElement(nodeState) ?? [])
+        .flatMap(findMigrateToRecords)
+        .map(({ record }) => record.migrationTarget),
+    ),
+);

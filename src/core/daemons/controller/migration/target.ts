@@ -11,7 +11,7 @@ import { writeResourceHistory } from '../node/history-writes.ts';
 import { isConfigured } from '../node/local-probes.ts';
 import { deleteResourceHistory } from '../node/orders.ts';
 import type { IncomingMigration } from '../state.ts';
-import { type Turn, updateLocal } from '../turn.ts';
+import { executingNode, type Turn, updateLocal } from '../turn.ts';
 import {
   changeTimeAfterPeers,
   findMigrationsTo,
@@ -78,7 +78,7 @@ function recordMigration(
     interval: milliseconds(0),
     timeout: milliseconds(0),
     transitionKey,
-    node: turn.env.node.name,
+    node: executingNode(turn),
     call: -1,
     executionStatus: EXECUTION.pending,
     exitStatus: OCF.unknown,

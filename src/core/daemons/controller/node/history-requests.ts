@@ -11,7 +11,7 @@ import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../history
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { hostNow } from '../../host-clock.ts';
 import type { HistoryRequest } from '../state.ts';
-import { type Turn, updateLocal } from '../turn.ts';
+import { executingNode, type Turn, updateLocal } from '../turn.ts';
 import { withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { acknowledgeOrder, deleteResourceHistory, SUCCESS } from './orders.ts';
@@ -35,7 +35,7 @@ function executeHistoryRequest(turn: Turn, request: HistoryRequest): void {
       if (request.transitionKey !== undefined) acknowledgeOrder(turn, request.transitionKey, SUCCESS);
       return;
     case 'lrm_fail':
-      recordSimulatedFailure(turn, request.resource);
+      recordFailure(turn, request.resource, 'Simulated failure');
       return;
     case 'clear_failcount':
       deleteLastFailure(turn, request.resource);
@@ -45,8 +45,8 @@ function executeHistoryRequest(turn: Turn, request: HistoryRequest): void {
   }
 }
 
-/** Records a failure for `crm_resource --fail`, as if a monitor had failed. The resource itself is not touched. */
-function recordSimulatedFailure(turn: Turn, resource: string): void {
+/** Records a failure as if a monitor had failed. The resource itself is not touched. */
+export function recordFailure(turn: Turn, resource: string, exitReason: string): void {
   const { history, nextCall, runningParameters } = turn.state.local;
   const resourceHistory = history?.get(resource);
   if (history === undefined || resourceHistory === undefined) return;
@@ -62,11 +62,11 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     interval: milliseconds(0),
     timeout: milliseconds(0),
     transitionKey,
-    node: turn.env.node.name,
+    node: executingNode(turn),
     call: nextCall,
     executionStatus: EXECUTION.error,
     exitStatus: OCF.unknownError,
-    exitReason: 'Simulated failure',
+    exitReason,
     changedAt: hostNow(turn.env),
     parameters: runningParameters.get(resource) ?? {},
     origin: 'do_update_resource',

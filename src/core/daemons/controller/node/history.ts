@@ -56,8 +56,8 @@ export function withPendingMigrationOnly(history: History, resource: string): Hi
 }
 
 export function formatResource(id: string, { agent, lock, records }: ResourceHistory): XmlElement {
-  const { type, class: standard, provider } = agent;
-  const attributes = { id, type, class: standard, provider, 'shutdown-lock': lock };
+  const { type, class: standard, provider, container } = agent;
+  const attributes = { id, type, class: standard, provider, container, 'shutdown-lock': lock };
   const entries = [...records.values()].map(({ xml }) => xml);
   return element('lrm_resource', attributes, entries);
 }
@@ -85,10 +85,12 @@ export function readResources(elements: readonly XmlElement[]): History {
 
 export function readAgent(resource: XmlElement): ResourceHistory['agent'] {
   const provider = attribute(resource, 'provider');
+  const container = attribute(resource, 'container');
   return {
     class: attribute(resource, 'class') ?? '',
     ...(provider === undefined ? {} : { provider }),
     type: attribute(resource, 'type') ?? '',
+    ...(container === undefined ? {} : { container }),
   };
 }
 

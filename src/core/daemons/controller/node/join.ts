@@ -1,7 +1,10 @@
+import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { versionOf } from '../../../cib/version.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
+import { areServedNodesWritten } from '../remote/holder.ts';
+import { onAllNodes } from '../remote/served-node.ts';
 import type { ControllerState } from '../state.ts';
 import {
   log,
@@ -25,11 +28,17 @@ export function continueJoin(turn: Turn): void {
     log(turn, 'warning', 'lost the connection to pacemaker-execd: this node joins again when it is back');
     updateState(turn, { join: undefined });
     send(turn, dc, { kind: 'join_announce' });
-  } else if (join.phase === 'accepted' && isHistoryWritten(turn.state)) {
+  } else if (join.phase === 'accepted' && isHistoryWritten(turn.state) && areServedNodesWritten(turn.state)) {
     applyStartState(turn);
     if ([...turn.state.pendingWrites.values()].some(({ kind }) => kind === 'start-state')) return;
     updateState(turn, { join: { id: join.id, phase: 'joined' } });
-    send(turn, dc, { kind: 'join_confirm', join: join.id, incarnation: turn.env.host.incarnation });
+    const features = turn.state.supportsRemoteNodes ? { features: REMOTE_FEATURE } : {};
+    send(turn, dc, {
+      kind: 'join_confirm',
+      join: join.id,
+      incarnation: turn.env.host.incarnation,
+      ...features,
+    });
   }
 }
 
@@ -43,7 +52,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
     return;
   }
   updateState(turn, { join: { id: answer.join, phase: 'accepted' } });
-  updateLocal(turn, { rewriteAt: turn.env.now });
+  onAllNodes(turn, node => updateLocal(node, { rewriteAt: turn.env.now }));
   writeNodeAttribute(turn, turn.env.node.name, '#feature-set', FEATURE_SET);
   updateStorageAttributes(turn);
 }

@@ -46,10 +46,14 @@ export function isConfigured(cib: XmlElement | undefined, resource: string): boo
   return resources !== undefined && [...walk(resources)].some(element => attribute(element, 'id') === id);
 }
 
-/** Creates a probe with the parameters of an earlier operation. */
-export const createLocalProbe = (
+export const createLocalProbe = (turn: Turn, action: ExecutorAction): ResourceOrder =>
+  createLocalOrder(turn, action, { operation: 'monitor', expectedExitStatus: OCF.notRunning });
+
+/** Creates an order with the parameters of an earlier operation. */
+export const createLocalOrder = (
   turn: Turn,
   { resource, agent, parameters, timeout }: ExecutorAction,
+  { operation, expectedExitStatus }: { readonly operation: string; readonly expectedExitStatus: number },
 ): ResourceOrder => ({
   node: turn.env.node,
   resource: {
@@ -58,14 +62,14 @@ export const createLocalProbe = (
     ...(agent.provider === undefined ? {} : { provider: agent.provider }),
     type: agent.type,
   },
-  operation: 'monitor',
-  operationKey: formatOperationKey(resource, 'monitor', milliseconds(0)),
+  operation,
+  operationKey: formatOperationKey(resource, operation, milliseconds(0)),
   attributes: { ...parameters, CRM_meta_interval: '0', CRM_meta_timeout: String(timeout) },
   transitionKey: formatTransitionKey({
     // Makes the key unique.
     action: turn.state.local.nextCall,
     transition: LOCAL_TRANSITION,
-    expectedExitStatus: OCF.notRunning,
+    expectedExitStatus,
     run: NO_DC,
   }),
 });

@@ -2,15 +2,17 @@
  * Metadata of agents. It marks the parameters that can change without a restart, and the private ones. The history has
  * digests of the others, by which the scheduler detects changes.
  */
+
 import { instant, milliseconds } from '../../../base/time.ts';
 import { createRecords, lastRecordId, type ReloadRules } from '../../../history/format-record.ts';
 import type { OperationRecord } from '../../../history/operation-record.ts';
 import type { ExecutorAction, ExecutorReply } from '../../../messages/executor.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { parseBoolean } from '../../../model/boolean.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../../xml/element.ts';
 import { parseXml } from '../../../xml/parse.ts';
-import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 
@@ -21,13 +23,21 @@ const formatAgent = ({ standard, provider = '', type }: ExecutorAction['agent'])
 export function requestMetadata(turn: Turn, { agent, call }: ExecutorAction): void {
   const { metadataRequests } = turn.state.local;
   const agentName = formatAgent(agent);
-  if (agent.standard !== 'ocf' || [...metadataRequests.values()].includes(agentName)) return;
+  if (
+    agent.standard !== 'ocf' ||
+    isConnectionAgent(agent) ||
+    [...metadataRequests.values()].includes(agentName)
+  )
+    return;
   updateLocal(turn, { metadataRequests: new Map(metadataRequests).set(call, agentName) });
   sendToExecutor(turn, { kind: 'metadata', asker: 'controller', request: call, agent });
 }
 
 export const reloadRulesOf = (turn: Turn, agent: ExecutorAction['agent']): ReloadRules | undefined =>
-  turn.state.local.reloadRules.get(formatAgent(agent));
+  isConnectionAgent(agent) ? CONNECTION_RULES : turn.state.local.reloadRules.get(formatAgent(agent));
+
+/** The connection to a remote node has no agent that could print metadata. */
+const CONNECTION_RULES: ReloadRules = { restart: ['server', 'port'], private: [] };
 
 const NO_RULES: ReloadRules = { private: [] };
 
@@ -73,7 +83,7 @@ function rewriteStartRecord(turn: Turn, record: OperationRecord, digests: StartD
     interval: milliseconds(0),
     timeout: milliseconds(0),
     transitionKey: record.transitionKey,
-    node: turn.env.node.name,
+    node: executingNode(turn),
     call: record.call,
     executionStatus: EXECUTION.done,
     exitStatus: record.exitStatus ?? OCF.ok,

@@ -5,12 +5,13 @@ import { createRecords } from '../../../history/format-record.ts';
 import { isLastFailure, isPending, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';
-import { send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { executingNode, send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
@@ -207,7 +208,7 @@ export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   const records = createRecords({
     ...action,
     transitionKey: action.userData ?? '',
-    node: turn.env.node.name,
+    node: executingNode(turn),
     call: -1,
     executionStatus: EXECUTION.pending,
     exitStatus: OCF.unknown,
@@ -217,8 +218,11 @@ export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   updateLocal(turn, { history: withRecords(history, action.resource, agentOf(action), records) });
 }
 
-export const agentOf = ({ agent }: ExecutorAction): ResourceHistory['agent'] => ({
+export const agentOf = ({ agent, parameters }: ExecutorAction): ResourceHistory['agent'] => ({
   class: agent.standard,
   ...(agent.provider === undefined ? {} : { provider: agent.provider }),
   type: agent.type,
+  ...(parameters.CRM_meta_container === undefined || !isConnectionAgent(agent)
+    ? {}
+    : { container: parameters.CRM_meta_container }),
 });

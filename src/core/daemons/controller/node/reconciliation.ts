@@ -2,7 +2,8 @@
  * After each connection to the executor, its list of operations is compared with the history. Invariants:
  *
  * 1. The history of a resource is deleted, so that the resource is probed, if it does not fit the executor's list:
- *    a. The executor has no operation of the resource: the history is from before a restart of the executor.
+ *    a. The executor has no operation of the resource: the history is from before a restart of the executor. The history
+ *       of a remote node can be from its previous holder, see `remote/takeover.ts`.
  *    b. A pending operation is neither running nor finished: its result is lost.
  *    c. The history has the resource as stopped, but the executor has started it: newer records are lost, for example
  *       because the older CIB of another partition has prevailed.
@@ -63,13 +64,19 @@ export function reconcileHistory(turn: Turn): void {
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
   const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
   const oldHistory = local.history ?? restoreHistory(recorded, local.savedHistory);
-  const history = withoutOutdatedRecords(oldHistory, listing, results);
+  const history = withoutOutdatedRecords(oldHistory, listing, {
+    results,
+    isRemote: turn.holder !== undefined,
+  });
   resetIncomingMigrations(turn);
   updateLocal(turn, {
     executor: 'ready',
     history,
     nextCall: Math.max(local.nextCall, findHighestCall(oldHistory, listing) + 1),
     runningParameters: new Map([
+      ...listing.recurring
+        .map(({ resource, parameters }) => [resource, parameters] as const)
+        .filter(() => turn.holder !== undefined),
       ...local.runningParameters,
       ...[...listing.known, ...listing.begun.filter(isUnfinishedStart)].map(
         ({ resource, parameters }) => [resource, parameters] as const,
@@ -120,7 +127,7 @@ function probeResourcesWithoutHistory(turn: Turn, { begun, running }: Listing): 
 function withoutOutdatedRecords(
   oldHistory: History,
   { known, running, recurring, begun }: Listing,
-  results: readonly ExecutorResult[],
+  { results, isRemote }: { readonly results: readonly ExecutorResult[]; readonly isRemote: boolean },
 ): History {
   const executorResources = new Set(known.map(({ resource }) => resource));
   const possiblyActive = new Set(begun.map(({ resource }) => resource));
@@ -135,7 +142,7 @@ function withoutOutdatedRecords(
     if (lock !== undefined) continue;
     const resourceRecords = [...records.values()];
     const isOutdated =
-      !executorResources.has(resource) ||
+      (!isRemote && !executorResources.has(resource)) ||
       (possiblyActive.has(resource) && !mayBeActive(resourceRecords)) ||
       resourceRecords.some(isLost);
     history = isOutdated ? withoutResource(history, resource) : withoutRecords(history, resource, isDropped);

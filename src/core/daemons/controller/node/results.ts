@@ -13,7 +13,7 @@ import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { History } from '../state.ts';
-import { sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { executingNode, sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { findBurstEnd } from './burst.ts';
 import { withLock, withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
@@ -77,7 +77,9 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
     sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
     return;
   }
-  if (setsParameters(result)) {
+  // After a move of its connection, only a monitor shows the parameters of a service on a remote node.
+  const isInherited = turn.holder !== undefined && action.interval > 0 && !runningParameters.has(resource);
+  if (setsParameters(result) || isInherited) {
     updateLocal(turn, { runningParameters: new Map(runningParameters).set(resource, action.parameters) });
   }
   const superseded = hasRunningSuccessor(turn, action);
@@ -146,7 +148,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
   return {
     ...action,
     transitionKey: action.userData ?? '',
-    node: turn.env.node.name,
+    node: executingNode(turn),
     executionStatus: result.status,
     exitStatus: result.exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),

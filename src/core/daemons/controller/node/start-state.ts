@@ -3,6 +3,7 @@
 import { sectionOf } from '../../../cib/sections.ts';
 import { mayBeActive } from '../../../history/operation-record.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
+import type { Member } from '../../contract.ts';
 import { log, type Turn, updateState, writeCib } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
 import { deleteShutdownAttribute } from './shutdown.ts';
@@ -19,17 +20,28 @@ export function applyStartState(turn: Turn): void {
   const { cib, shutdown } = turn.state;
   if (shutdown === undefined) deleteShutdownAttribute(turn, turn.env.node, { kind: 'start-state' });
   if (startState === undefined || cib === undefined || shutdown !== undefined || isRestart(turn, cib)) return;
-  const { id, name } = turn.env.node;
-  const nodes = sectionOf(cib, 'nodes');
+  writeStartState(turn, turn.env.node, startState);
+}
+
+export function writeStartState(
+  turn: Turn,
+  { id, name, type }: Member & { readonly type?: 'remote' },
+  startState: 'standby' | 'online',
+): void {
+  const nodes = turn.state.cib && sectionOf(turn.state.cib, 'nodes');
   const node = nodes === undefined ? undefined : child(nodes, 'node', id);
   const { set, pair } = findStandby(node) ?? { set: `nodes-${id}`, pair: `nodes-${id}-standby` };
   const value = startState === 'standby' ? 'on' : 'off';
   const input = element('nodes', {}, [
-    element('node', { id, uname: name }, [
+    element('node', { id, uname: name, type }, [
       element('instance_attributes', { id: set }, [element('nvpair', { id: pair, name: 'standby', value })]),
     ]),
   ]);
-  log(turn, 'notice', `joining the cluster in the state ${startState}, as PCMK_node_start_state requires`);
+  log(
+    turn,
+    'notice',
+    `${type === undefined ? '' : `${name} is `}joining the cluster in the state ${startState}, as PCMK_node_start_state requires`,
+  );
   writeCib(
     turn,
     { operation: 'modify', section: 'nodes', input, allowCreate: true },

@@ -2,11 +2,13 @@
  * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
  * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
  */
+
 import { addDuration, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeName } from '../../../model/names.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
+import { checkConnectionOrder, findServingPeer } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { acknowledgeOrder, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
@@ -33,6 +35,9 @@ export function startWaitingOrders(turn: Turn): void {
 /** Returns the order if it has to wait longer. */
 function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | undefined {
   const { order, record } = waitingOrder;
+  const connection = checkConnectionOrder(turn, order);
+  if (connection === 'busy') return waitingOrder;
+  if (connection === 'unsupported') return void rejectOrder(turn, waitingOrder, 'its executor is too old');
   if (isWrittenAhead(order.operation)) {
     const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
@@ -45,13 +50,15 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
 }
 
 function checkMigrationTarget(
-  { state: { view, cib } }: Turn,
+  { state }: Turn,
   { operation, attributes, resource, transitionKey }: ResourceOrder,
 ): 'offline' | 'unrecorded' | 'ready' {
   if (operation !== 'migrate_to') return 'ready';
   const name = nodeName(attributes.CRM_meta_migrate_target ?? '');
-  const target = view.peers.has(name) ? view.members.get(name) : undefined;
-  if (target === undefined || cib === undefined) return 'offline';
+  const { view, cib } = state;
+  if (findServingPeer(state, name) === undefined || cib === undefined) return 'offline';
+  // The id of a remote node is its name.
+  const target = view.members.get(name) ?? name;
   return isRecordedByTarget(cib, { target, resource: resource.id, transitionKey }) ? 'ready' : 'unrecorded';
 }
 

@@ -1,0 +1,134 @@
+/**
+ * The DC's part of the `node_state` of remote and guest nodes; `remote/holder.ts` has the rules for its fields. Invariants:
+ *
+ * 1. A fenced node is recorded as fenced, and has no history and no attributes, before the next action starts. For a guest
+ *    node, the fencing is the pseudo-action that follows the stop of its container.
+ * 2. The DC clears `holder` only when that node is fenced or has left in order, or if it is lost and nodes are not fenced.
+ */
+import { listClusterNodes } from '../../../cib/cluster-nodes.ts';
+import { isRemoteNode } from '../../../cib/remote-nodes.ts';
+import {
+  createRemoteStateUpdate,
+  DISCONNECTED,
+  type RemoteState,
+  readRemoteStates,
+} from '../../../cib/remote-states.ts';
+import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
+import { attribute, child, type XmlElement } from '../../../xml/element.ts';
+import { quoteXPath } from '../../../xml/xpath/quote.ts';
+import { hostNow } from '../../host-clock.ts';
+import { findNodeState, readIncarnation } from '../../incarnations.ts';
+import { deleteAttributes } from '../remote/daemon-requests.ts';
+import type { ControllerState } from '../state.ts';
+import {
+  deleteNodeAttribute,
+  log,
+  sendAlerts,
+  type Turn,
+  updateDcState,
+  updateState,
+  writeClusterState,
+} from '../turn.ts';
+import { requestTransition } from './transition-requests.ts';
+
+/** Returns whether anything had to be written. */
+export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
+  const { nextRequest, unrecordedFencings } = turn.state;
+  const remotes = readRemoteStates(cib);
+  for (const [name, { incarnation }] of unrecordedFencings) {
+    if (isRemoteNode(cib, name) && remotes.get(name)?.isFenced !== true)
+      recordFencing(turn, name, incarnation);
+  }
+  for (const remote of remotes.values()) {
+    const { name, holder, isFenced, xml } = remote;
+    if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
+    if (!isFenced || child(xml, 'lrm') === undefined) continue;
+    // The condition spares the history of a connection that has started meanwhile.
+    const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;
+    writeClusterState(turn, { operation: 'delete', xpath });
+  }
+  return turn.state.nextRequest !== nextRequest;
+}
+
+/** The incarnation is written, too: the fencing must not count for a connection that is recorded at the same moment. */
+function recordFencing(turn: Turn, name: NodeName, incarnation: string): void {
+  const node_fenced = Math.max(1, Math.floor(hostNow(turn.env) / 1000));
+  deleteAttributes(turn, name);
+  writeClusterState(
+    turn,
+    createRemoteStateUpdate(name, { in_ccm: 'false', node_fenced, expected_up: 'false', incarnation }),
+  );
+}
+
+function isGone({ view, options }: ControllerState, cib: XmlElement, holder: NodeName): boolean {
+  const nodeState = findNodeState(cib, holder);
+  if (nodeState !== undefined) {
+    if (attribute(nodeState, 'crmd') === 'online') return false;
+    return attribute(nodeState, 'expected') === 'down' || !options.fencingEnabled;
+  }
+  const isConfigured = listClusterNodes(cib).some(({ name }) => name === holder);
+  return !view.members.has(holder) && !(isConfigured && options.fencingEnabled && options.startupFencing);
+}
+
+function clearHolder(turn: Turn, { name, xml }: RemoteState): void {
+  deleteNodeAttribute(turn, name, 'shutdown');
+  writeClusterState(turn, createRemoteStateUpdate(name, DISCONNECTED));
+  if (child(xml, 'lrm') === undefined)
+    requestTransition(turn, `the history of ${name} was lost with its holder`);
+}
+
+/** Carries out the pseudo-actions `stonith` and `maintenance_nodes`. The others have no effect. */
+export function applyPseudoAction(
+  turn: Turn,
+  { operation, downed = [], maintenance = [] }: GraphAction,
+): void {
+  const { cib } = turn.state;
+  for (const name of operation === 'stonith' ? downed.map(nodeName) : []) {
+    if (!isRemoteNode(cib, name)) continue;
+    log(turn, 'notice', `the guest node ${name} counts as fenced: its container has ended`);
+    const fencing = { incarnation: readIncarnation(cib, name), isManual: false };
+    updateState(turn, { unrecordedFencings: new Map(turn.state.unrecordedFencings).set(name, fencing) });
+  }
+  for (const { id, maintenance: node_in_maintenance } of maintenance) {
+    // With a `node_state`, a node that was never connected would count as known to be down.
+    if (readRemoteStates(cib).has(id))
+      writeClusterState(turn, createRemoteStateUpdate(id, { node_in_maintenance }));
+  }
+}
+
+/** On every node. The DC and the holder send the alerts. */
+export function handleRemoteStateChanges(
+  turn: Turn,
+  before: XmlElement | undefined,
+  after: XmlElement,
+): void {
+  const previousStates = readRemoteStates(before);
+  for (const remote of before === undefined ? [] : readRemoteStates(after).values()) {
+    const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
+    const previous = previousStates.get(name);
+    if (previous === remote) continue;
+    const isDc = turn.state.dcState !== undefined;
+    if (
+      isConnected !== (previous?.isConnected ?? false) &&
+      (isDc || (holder ?? previous?.holder) === turn.env.node.name)
+    )
+      sendAlerts(turn, {
+        kind: 'node',
+        node: name,
+        nodeId: nodeId(name),
+        state: isConnected ? 'member' : 'lost',
+      });
+    if (
+      incarnation !== previous?.incarnation ||
+      holder !== previous?.holder ||
+      isExpectedUp !== previous?.isExpectedUp
+    )
+      requestNextTransition(turn, `the connection to ${name} has changed`);
+  }
+}
+
+/** The running transition continues: it has usually caused the change. */
+function requestNextTransition(turn: Turn, reason: string): void {
+  updateDcState(turn, { transitionRequest: turn.state.dcState?.transitionRequest ?? reason });
+}

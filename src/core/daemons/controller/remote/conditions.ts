@@ -1,0 +1,46 @@
+/** Conditions on remote nodes for the orders of the DC. */
+import { readRemoteStates } from '../../../cib/remote-states.ts';
+import type { ResourceOrder } from '../../../messages/controller.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import type { ControllerState } from '../state.ts';
+import { log, type Turn } from '../turn.ts';
+import { getServedNode } from './served-node.ts';
+
+/** The peer that writes the history of a node: the node itself, or its holder. */
+export function findServingPeer({ view, cib }: ControllerState, node: NodeName): NodeName | undefined {
+  const peer = readRemoteStates(cib).get(node)?.holder ?? node;
+  return view.peers.has(peer) ? peer : undefined;
+}
+
+/** A start replaces an open connection. */
+export const endsConnection = (operation: string): boolean =>
+  operation === 'stop' || operation === 'start' || operation === 'migrate_from';
+
+/** Whether an operation that does not recur is running on the remote node. */
+export function hasRunningOperation(state: ControllerState, name: NodeName): boolean {
+  for (const { interval } of getServedNode(state, name).local.running.values())
+    if (interval === 0) return true;
+  return false;
+}
+
+/**
+ * For the order of a connection resource. `busy`: it would make an operation on the node fail. `unsupported`: an
+ * executor of an earlier release would run the agent, which connects to nothing.
+ */
+export function checkConnectionOrder(
+  turn: Turn,
+  { resource, operation }: ResourceOrder,
+): 'ready' | 'busy' | 'unsupported' {
+  if (!isConnectionAgent({ ...resource, standard: resource.class })) return 'ready';
+  if (turn.state.supportsRemoteNodes)
+    return endsConnection(operation) && hasRunningOperation(turn.state, nodeName(resource.id))
+      ? 'busy'
+      : 'ready';
+  log(
+    turn,
+    'err',
+    `cannot run ${resource.id}: pacemaker-execd is of a release without remote nodes; restart it`,
+  );
+  return 'unsupported';
+}

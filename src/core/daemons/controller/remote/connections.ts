@@ -1,0 +1,140 @@
+/** Follows the executor's connections to remote nodes, and passes its replies about a remote node to that node's state. */
+
+import { isRecurring } from '../../../history/operation-record.ts';
+import type {
+  ConnectionListing,
+  ExecutorAction,
+  ExecutorReply,
+  ExecutorResult,
+  NodeListing,
+} from '../../../messages/executor.ts';
+import { type ConnectionChange, isConnectionAgent } from '../../../messages/executor-remote.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { withoutRecords } from '../node/history.ts';
+import { writeResourceHistory } from '../node/history-writes.ts';
+import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';
+import type { Connection } from '../state.ts';
+import { log, sendToExecutor, type Turn, updateLocal, updateState } from '../turn.ts';
+import { endsConnection } from './conditions.ts';
+import { getServedNode, onServedNode, updateServedNode } from './served-node.ts';
+import { stopServing } from './takeover.ts';
+
+type ReplyHandler = (turn: Turn, reply: ExecutorReply) => void;
+
+/** `handleReply` gets each reply in the turn of the node that it is about. */
+export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply: ReplyHandler): void {
+  if (reply.kind === 'connection') {
+    handleChange(turn, nodeName(reply.node), reply.change);
+    return;
+  }
+  const node = findNode(reply);
+  if (node === undefined) {
+    if (reply.kind === 'listed') handleListings(turn, reply.connections);
+    if (reply.kind === 'result') followResult(turn, reply.result);
+    handleReply(turn, reply);
+    return;
+  }
+  const { isHeld, local } = getServedNode(turn.state, nodeName(node));
+  if (isHeld || local.listing !== undefined)
+    onServedNode(turn, nodeName(node), inner => handleReply(inner, reply));
+  else if (reply.kind === 'result') acknowledge(turn, [reply.result]);
+}
+
+function findNode(reply: ExecutorReply): string | undefined {
+  if (reply.kind === 'result') return reply.result.action.node;
+  if (reply.kind === 'forgotten') return reply.action.node;
+  return 'node' in reply ? reply.node : undefined;
+}
+
+function acknowledge(turn: Turn, results: NodeListing['unacknowledged']): void {
+  for (const { result } of results) sendToExecutor(turn, { kind: 'acknowledge', result });
+}
+
+const formatConnectionId = ({ userData, call }: ExecutorAction): string => userData ?? String(call);
+
+function handleListings(turn: Turn, listings: readonly ConnectionListing[] | undefined): void {
+  updateState(turn, { supportsRemoteNodes: listings !== undefined });
+  const byName = new Map(listings?.map(listing => [nodeName(listing.node), listing]));
+  for (const name of new Set([...turn.state.servedNodes.keys(), ...byName.keys()])) {
+    const listing = byName.get(name);
+    const connection = listing && readConnection(listing);
+    const previous = getServedNode(turn.state, name).connection;
+    if (previous !== undefined && previous.id !== connection?.id) stopServing(turn, name);
+    updateServedNode(turn, name, { connection });
+    if (listing === undefined) continue;
+    if (connection === undefined) acknowledge(turn, listing.unacknowledged);
+    else onServedNode(turn, name, inner => setListing(inner, listing));
+  }
+}
+
+const setListing = (turn: Turn, listing: NodeListing): void =>
+  updateLocal(turn, {
+    executor: 'listing',
+    listing: { ...listing, kind: 'listed' },
+    metadataRequests: new Map(),
+  });
+
+function readConnection({
+  phase,
+  openedBy,
+  daemon,
+  shutdown,
+}: Omit<ConnectionListing, keyof NodeListing>): Connection | undefined {
+  if (openedBy === undefined || phase === 'connecting' || phase === 'closed') return undefined;
+  return {
+    id: formatConnectionId(openedBy),
+    openedBy,
+    daemon,
+    isLost: phase === 'lost',
+    isShutdownRequested: shutdown === 'requested',
+    checkedConfiguration: undefined,
+  };
+}
+
+export function updateConnection(turn: Turn, name: NodeName, change: Partial<Connection>): void {
+  const { connection } = getServedNode(turn.state, name);
+  if (connection !== undefined) updateServedNode(turn, name, { connection: { ...connection, ...change } });
+}
+
+function handleChange(turn: Turn, name: NodeName, change: ConnectionChange): void {
+  if (change.kind === 'shutdown-requested') {
+    updateConnection(turn, name, { isShutdownRequested: true });
+    return;
+  }
+  log(turn, 'warning', `lost the connection to the node ${name}: ${change.reason}`);
+  updateConnection(turn, name, { isLost: true });
+}
+
+function followResult(turn: Turn, { action, status, exitStatus, daemon }: ExecutorResult): void {
+  if (!isConnectionAgent(action.agent) || status === EXECUTION.cancelled || action.interval > 0) return;
+  const name = nodeName(action.resource);
+  const { operation } = action;
+  const isSuccess = status === EXECUTION.done && exitStatus === OCF.ok;
+  if (operation === 'migrate_to' && isSuccess && getServedNode(turn.state, name).isHeld)
+    onServedNode(turn, name, dropMonitors);
+  if (!endsConnection(operation) && !(operation === 'monitor' && exitStatus === OCF.notRunning)) return;
+  const isOpened = isSuccess && operation !== 'stop';
+  if (!isOpened && !turn.state.servedNodes.has(name)) return;
+  stopServing(turn, name);
+  const opened = { node: name, phase: 'open', openedBy: action, ...(daemon && { daemon }) } as const;
+  updateServedNode(turn, name, { connection: isOpened ? readConnection(opened) : undefined });
+}
+
+/** The executor ends the recurring operations of a connection that moves. The DC orders them from the next holder. */
+function dropMonitors(turn: Turn): void {
+  const actions = [...turn.state.local.running.values()];
+  for (const { userData = '' } of actions.filter(isRecurring)) acknowledgeOrder(turn, userData, SUCCESS);
+  const remaining = actions.filter(action => !isRecurring(action));
+  updateLocal(turn, { running: new Map(remaining.map(action => [action.call, action])) });
+  for (const resource of turn.state.local.history?.keys() ?? []) {
+    const { history = new Map() } = turn.state.local;
+    const next = withoutRecords(
+      history,
+      resource,
+      ({ id, operationKey, interval }) => interval > 0 && id === operationKey,
+    );
+    updateLocal(turn, { history: next });
+    if (next !== history) writeResourceHistory(turn, resource, []);
+  }
+}

@@ -1,0 +1,245 @@
+/**
+ * The cluster node with the connection to a remote or guest node, its holder, carries out the orders for that node and writes
+ * its history. Invariants:
+ *
+ * 1. A node gives orders only while `holder` in the remote node's `node_state` has its name. It sets that field only if it is
+ *    empty. The field is cleared by the holder, or by the DC when the holder is fenced (`dc/remote-states.ts`).
+ * 2. When the connection has moved, the holder names its successor, after its last operation has ended and is recorded.
+ * 3. `incarnation` identifies the connection. A fencing counts only for the incarnation that it names, and ends that connection.
+ * 4. `expected_up` is set before the first order, and cleared only by a fencing or by the stop of a working connection. Until
+ *    then the scheduler either connects again or fences the node.
+ * 5. The node's attributes are deleted when its connection stops or fails. They outlast a move and the loss of the holder.
+ */
+import {
+  createRemoteStateUpdate,
+  DISCONNECTED,
+  type RemoteState,
+  readRemoteStates,
+} from '../../../cib/remote-states.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { lastRecordId } from '../../../history/format-record.ts';
+import { findHistoryElement } from '../../../history/node-history.ts';
+import {
+  isFailure,
+  isLastFailure,
+  isRecurring,
+  type OperationRecord,
+  readOperationRecords,
+} from '../../../history/operation-record.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { type AttributeValues, child } from '../../../xml/element.ts';
+import { findNodeState } from '../../incarnations.ts';
+import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';
+import { recordFailure } from '../node/history-requests.ts';
+import { rejectOrders } from '../node/waiting-orders.ts';
+import type { Connection, ControllerState, LocalState } from '../state.ts';
+import { deleteNodeAttribute, log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
+import { endsConnection, hasRunningOperation } from './conditions.ts';
+import { updateConnection } from './connections.ts';
+import { applyDaemonState, continueDaemonRequests, deleteAttributes } from './daemon-requests.ts';
+import {
+  deleteServedNode,
+  getServedNode,
+  type NodeWork,
+  onServedNode,
+  updateServedNode,
+} from './served-node.ts';
+import { startServing, stopServing } from './takeover.ts';
+
+/** `nodeWork` takes the steps that the state of one node allows. */
+export function continueRemoteNodes(turn: Turn, nodeWork: NodeWork): void {
+  const { cib, cibAgreed, local, servedNodes } = turn.state;
+  if (local.executor !== 'ready') return;
+  for (const [name, node] of servedNodes) {
+    if (node.isHeld && hasWork(turn.state, name, node.local)) onServedNode(turn, name, nodeWork);
+    if (cibAgreed && !isWritingState(turn.state, name)) followConnection(turn, name, nodeWork);
+  }
+  for (const { name, holder } of cibAgreed ? readRemoteStates(cib).values() : []) {
+    if (holder === turn.env.node.name && !servedNodes.has(name)) followConnection(turn, name, nodeWork);
+  }
+}
+
+function hasWork({ cib }: ControllerState, name: NodeName, local: LocalState): boolean {
+  const status = cib && sectionOf(cib, 'status');
+  return (
+    (local.listing ?? local.burst ?? local.rewriteAt) !== undefined ||
+    local.waitingOrders.length + local.historyRequests.length > 0 ||
+    local.unrecordedResources.size + local.incomingMigrations.pending.size > 0 ||
+    (status !== undefined && listMigrationTargets(status).has(name))
+  );
+}
+
+function isWritingState(state: ControllerState, name: NodeName): boolean {
+  for (const { kind } of getServedNode(state, name).pendingWrites.values()) if (kind === 'other') return true;
+  return false;
+}
+
+/** Whether the CIB has the present state of all nodes that this node serves. A join is confirmed only then. */
+export const areServedNodesWritten = ({ servedNodes }: ControllerState): boolean =>
+  [...servedNodes.values()].every(
+    ({ isHeld, local, pendingWrites }) =>
+      pendingWrites.size === 0 && !(isHeld && local.rewriteAt !== undefined),
+  );
+
+function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void {
+  const { connection, isHeld } = getServedNode(turn.state, name);
+  const remote = readRemoteStates(turn.state.cib).get(name);
+  if (connection === undefined) {
+    release(turn, name, remote);
+    return;
+  }
+  const isRecorded = remote?.incarnation === connection.id;
+  const isHolder = remote?.holder === turn.env.node.name;
+  if (isRecorded && remote.isFenced) {
+    endFencedConnection(turn, name, connection);
+  } else if (isRecorded && isHolder && !isHeld) {
+    startServing(turn, name, 'resumed');
+    onServedNode(turn, name, nodeWork);
+  } else if (isHeld && remote?.holder !== undefined && !isHolder) {
+    log(turn, 'warning', `${remote.holder} has taken over the node ${name}`);
+    stopServing(turn, name);
+  }
+  const current = getServedNode(turn.state, name).connection ?? connection;
+  const successor = findSuccessor(turn.state, name, current);
+  if (current.isLost || (successor ?? findEndingOperation(turn.state, current)) !== undefined) {
+    leave(turn, name, { remote, connection: current, successor });
+  } else if (isRecorded && isHolder) {
+    continueServing(turn, remote);
+  } else if (remote?.holder === undefined || isHolder) {
+    claim(turn, name, { remote, connection: current, nodeWork });
+  }
+}
+
+function endFencedConnection(turn: Turn, name: NodeName, { isLost }: Connection): void {
+  if (!isLost) sendToExecutor(turn, { kind: 'node-fenced', node: name });
+  updateConnection(turn, name, { isLost: true });
+  stopServing(turn, name);
+}
+
+function continueServing(turn: Turn, remote: RemoteState): void {
+  const { name, xml } = remote;
+  continueDaemonRequests(turn, remote);
+  const { local, pendingWrites } = getServedNode(turn.state, name);
+  if (child(xml, 'lrm') === undefined && local.rewriteAt === undefined && pendingWrites.size === 0)
+    onServedNode(turn, name, inner => updateLocal(inner, { rewriteAt: inner.env.now }));
+}
+
+interface Claim {
+  readonly remote: RemoteState | undefined;
+  readonly connection: Connection;
+  readonly nodeWork: NodeWork;
+}
+
+/** Also restores the fields of a node that is served already, for example after an older CIB has prevailed. */
+function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Claim): void {
+  const { join } = turn.state;
+  // The history is written only from then on, and must precede the fields: with them it counts as that of this connection.
+  if (join?.phase !== 'accepted' && join?.phase !== 'joined') return;
+  if (getServedNode(turn.state, name).isHeld) {
+    onServedNode(turn, name, inner => updateLocal(inner, { rewriteAt: inner.env.now }));
+  } else if (getServedNode(turn.state, name).pendingWrites.size > 0) {
+    return;
+  } else {
+    const hasMoved = connection.openedBy.operation === 'migrate_from' && remote?.holder !== undefined;
+    log(
+      turn,
+      'notice',
+      hasMoved ? `the connection to ${name} has moved here` : `connected to the node ${name}`,
+    );
+    startServing(turn, name, hasMoved ? 'moved' : 'new');
+    if (!hasMoved) applyDaemonState(turn, name, remote);
+  }
+  onServedNode(turn, name, nodeWork);
+  const fields = { in_ccm: 'true', node_fenced: '0', expected_up: 'true', incarnation: connection.id };
+  writeFields(turn, name, { ...fields, holder: turn.env.node.name });
+}
+
+interface Departure {
+  readonly remote: RemoteState | undefined;
+  readonly connection: Connection;
+  readonly successor: NodeName | undefined;
+}
+
+/** The connection has failed or moved, or it is stopping. */
+function leave(turn: Turn, name: NodeName, { remote, connection, successor }: Departure): void {
+  const { local, connection: present } = getServedNode(turn.state, name);
+  if (local.waitingOrders.length > 0)
+    onServedNode(turn, name, inner => rejectOrders(inner, () => true, `the connection to ${name} is ending`));
+  if (hasRunningOperation(turn.state, name)) return;
+  const ending = findEndingOperation(turn.state, connection);
+  const isHolder = remote?.holder === turn.env.node.name;
+  if (getServedNode(turn.state, name).isHeld || local.listing !== undefined) stopServing(turn, name);
+  if (isHolder && successor !== undefined) writeFields(turn, name, { holder: successor });
+  else if (isHolder)
+    writeDisconnection(turn, name, connection.isLost ? 'failed' : ending === 'stop' ? 'stopped' : 'vanished');
+  if (!connection.isLost || present === undefined) return;
+  updateServedNode(turn, name, { connection: undefined });
+  if (successor === undefined && ending === undefined) recordUnmonitoredLoss(turn, name, connection);
+}
+
+/** The executor has no connection. */
+function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): void {
+  stopServing(turn, name);
+  if (remote?.holder === turn.env.node.name) {
+    const records = readOwnRecords(turn.state, name);
+    const last = records.find(({ id }) => id === lastRecordId(name));
+    const hasFailed = records.some(record => isLastFailure(record) && record.call > (last?.call ?? 0));
+    const isStopped = last?.operation === 'stop' && isSuccess(last);
+    writeDisconnection(turn, name, isStopped ? 'stopped' : hasFailed ? 'failed' : 'vanished');
+  }
+  if (getServedNode(turn.state, name).pendingWrites.size === 0) deleteServedNode(turn, name);
+}
+
+/** `vanished`: the connection has ended with the executor, or is being replaced. */
+function writeDisconnection(turn: Turn, name: NodeName, cause: 'stopped' | 'failed' | 'vanished'): void {
+  if (cause === 'vanished') deleteNodeAttribute(turn, name, 'shutdown');
+  else deleteAttributes(turn, name);
+  writeFields(turn, name, { ...DISCONNECTED, expected_up: cause === 'stopped' ? 'false' : undefined });
+}
+
+const writeFields = (turn: Turn, name: NodeName, fields: AttributeValues): void =>
+  onServedNode(turn, name, inner =>
+    writeCib(inner, createRemoteStateUpdate(name, fields), { kind: 'other' }),
+  );
+
+/** Without a monitor, the connection would count as working for ever. */
+function recordUnmonitoredLoss(turn: Turn, name: NodeName, { openedBy }: Connection): void {
+  const isReported = (record: OperationRecord) =>
+    isRecurring(record)
+      ? !isLastFailure(record) || record.call > openedBy.call
+      : isFailure(record) && record.call > openedBy.call;
+  if (readOwnRecords(turn.state, name).some(isReported)) return;
+  recordFailure(turn, name, 'The connection to the node was lost');
+}
+
+/** The records of the connection resource on this node. */
+const readOwnRecords = ({ local }: ControllerState, name: NodeName): readonly OperationRecord[] => [
+  ...(local.history?.get(name)?.records.values() ?? []),
+];
+
+/** The running operation that ends the connection. */
+function findEndingOperation({ local }: ControllerState, { openedBy }: Connection): string | undefined {
+  for (const { resource, operation, call } of local.running.values()) {
+    if (resource === openedBy.resource && call > openedBy.call && endsConnection(operation)) return operation;
+  }
+  return undefined;
+}
+
+const isSuccess = ({ executionStatus, exitStatus }: OperationRecord): boolean =>
+  executionStatus === EXECUTION.done && exitStatus === OCF.ok;
+
+/** The node to which the connection has moved. Its record is of this move: a pending one has replaced any earlier one. */
+function findSuccessor(
+  { local, cib }: ControllerState,
+  name: NodeName,
+  { openedBy }: Connection,
+): NodeName | undefined {
+  const departure = local.history?.get(name)?.records.get(migrateToKey(name));
+  if (departure === undefined || departure.call < openedBy.call || !isSuccess(departure)) return undefined;
+  const target = nodeName(departure.migrationTarget ?? '');
+  const resources = findHistoryElement(findNodeState(cib, target));
+  const history = resources && child(resources, 'lrm_resource', name);
+  const arrival = history && readOperationRecords(history).find(({ id }) => id === migrateFromKey(name));
+  return arrival !== undefined && isSuccess(arrival) ? target : undefined;
+}

@@ -1,0 +1,37 @@
+/** Orders and requests for a remote node go to its holder. */
+import type { ResourceOrder } from '../../../messages/controller.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { addHistoryRequest } from '../node/history-requests.ts';
+import { acknowledgeOrder } from '../node/orders.ts';
+import { acceptOrder } from '../node/waiting-orders.ts';
+import type { HistoryRequest } from '../state.ts';
+import { send, type Turn } from '../turn.ts';
+import { findServingPeer } from './conditions.ts';
+import { onServedNode } from './served-node.ts';
+
+/** Returns false if no peer serves the node. */
+export function sendHistoryRequest(turn: Turn, node: NodeName, request: HistoryRequest): boolean {
+  const peer = findServingPeer(turn.state, node);
+  if (peer !== undefined) send(turn, peer, peer === node ? request : { ...request, node });
+  return peer !== undefined;
+}
+
+export function routeHistoryRequest(turn: Turn, request: HistoryRequest): void {
+  const { node } = request;
+  if (node === undefined) {
+    addHistoryRequest(turn, request);
+  } else if (findServingPeer(turn.state, node) === turn.env.node.name) {
+    onServedNode(turn, node, inner => addHistoryRequest(inner, request));
+  } else if (!sendHistoryRequest(turn, node, request) && request.kind === 'lrm_delete') {
+    const reason = `no node has a connection to ${node}`;
+    if (request.transitionKey !== undefined)
+      acknowledgeOrder(turn, request.transitionKey, { kind: 'lost', reason });
+  }
+}
+
+/** An order for a remote node waits until this node is its holder. `holder.ts` rejects it if there is no connection. */
+export function routeOrder(turn: Turn, order: ResourceOrder): void {
+  const { name } = order.node;
+  if (name === turn.env.node.name) acceptOrder(turn, order);
+  else onServedNode(turn, name, inner => acceptOrder(inner, order));
+}

@@ -1,0 +1,132 @@
+/**
+ * The history of a remote node when its holder changes. Invariants:
+ *
+ * 1. After a move of the connection the history continues, with its call ids.
+ * 2. After any other start the history is deleted, so that the DC probes the resources. The history of a resource stays if it
+ *    may be active and the DC would not probe it, or if it has a shutdown lock.
+ * 3. A start, promotion or migration without a result from the daemon becomes a failed probe, so that the resource is
+ *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
+ */
+import { milliseconds } from '../../../base/time.ts';
+import { createRecords, lastRecordId } from '../../../history/format-record.ts';
+import { findHistoryElement } from '../../../history/node-history.ts';
+import { isLastFailure, isPending, mayBeActive, OperationRecord } from '../../../history/operation-record.ts';
+import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { hostNow } from '../../host-clock.ts';
+import { nodeStateOf, readResources } from '../node/history.ts';
+import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
+import { saveHistory } from '../node/saved-history.ts';
+import { rejectOrders } from '../node/waiting-orders.ts';
+import { type History, INITIAL_STATE, type Listing, type ResourceHistory } from '../state.ts';
+import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { isProbedByDc } from './discovery.ts';
+import { onServedNode, updateServedNode } from './served-node.ts';
+
+const EMPTY_LISTING: Listing = {
+  kind: 'listed',
+  running: [],
+  recurring: [],
+  unacknowledged: [],
+  known: [],
+  begun: [],
+};
+
+/** `resumed`: the connection is that of the previous `pacemakerd`, which has saved the history. */
+export type Takeover = 'resumed' | 'moved' | 'new';
+
+export function startServing(turn: Turn, name: NodeName, takeover: Takeover): void {
+  updateServedNode(turn, name, { isHeld: true });
+  onServedNode(turn, name, inner => {
+    const { cib, local } = inner.state;
+    updateLocal(inner, { executor: 'listing', listing: local.listing ?? EMPTY_LISTING });
+    if (takeover === 'resumed' || cib === undefined) return;
+    const recorded = readResources(findHistoryElement(nodeStateOf(cib, name))?.children ?? []);
+    updateLocal(inner, {
+      history: takeover === 'moved' ? recorded : selectKeptHistory(inner, cib, recorded),
+    });
+  });
+}
+
+function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
+  const kept = new Map<string, ResourceHistory>();
+  for (const [resource, history] of recorded) {
+    const records = [...history.records.values()];
+    const interrupted = findInterruption(resource, history);
+    const needsRecord = mayBeActive(records) && !isProbedByDc(cib, resource, turn.env.node.name);
+    // No result and no probe will replace a pending record.
+    const cause = interrupted ?? (needsRecord ? records.find(isPendingAction) : undefined);
+    if (cause !== undefined)
+      kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
+    else if (needsRecord || history.lock !== undefined) kept.set(resource, history);
+  }
+  return kept;
+}
+
+const isPendingAction = (record: OperationRecord): boolean => isPending(record) && record.interval === 0;
+
+const REASON = 'The connection to the node ended during an operation: the resource must be stopped';
+
+/** The operation without a result, or the failure that an earlier holder has made of it while no stop has ended since. */
+function findInterruption(resource: string, { records }: ResourceHistory): OperationRecord | undefined {
+  const all = [...records.values()];
+  const pending = all.find(
+    record =>
+      (isPending(record) || record.executionStatus === EXECUTION.notConnected) &&
+      !isLastFailure(record) &&
+      (isWrittenAhead(record.operation ?? '') || record.operation === 'migrate_from'),
+  );
+  const last = records.get(lastRecordId(resource));
+  const isUnresolved = last !== undefined && (last.exitReason === REASON || isPending(last));
+  const earlier = all.find(record => isLastFailure(record) && record.exitReason === REASON);
+  return pending ?? (isUnresolved ? earlier : undefined);
+}
+
+/** A failed probe, which has no fail count. */
+function createFailure(turn: Turn, resource: string, cause: OperationRecord): ResourceHistory['records'] {
+  const mayBePromoted = cause.operation === 'promote' || cause.exitStatus === OCF.failedPromoted;
+  const key = { action: 0, transition: LOCAL_TRANSITION, expectedExitStatus: OCF.notRunning, run: NO_DC };
+  const records = createRecords({
+    resource,
+    operation: 'monitor',
+    interval: milliseconds(0),
+    transitionKey: formatTransitionKey(key),
+    node: executingNode(turn),
+    call: 1,
+    executionStatus: EXECUTION.done,
+    exitStatus: mayBePromoted ? OCF.failedPromoted : OCF.unknownError,
+    exitReason: REASON,
+    changedAt: hostNow(turn.env),
+    origin: 'do_update_resource',
+  });
+  return new Map(
+    records.map(({ id = '', xml }) => [
+      id,
+      new OperationRecord(withAttribute(xml, 'op-digest', cause.digest)),
+    ]),
+  );
+}
+
+/** Ends the orders for the node, and drops its state. Its history stays in the CIB. */
+export function stopServing(turn: Turn, name: NodeName): void {
+  if (!turn.state.servedNodes.has(name)) return;
+  const reason = `${turn.env.node.name} does not have the connection to ${name}`;
+  onServedNode(turn, name, inner => {
+    rejectOrders(inner, () => true, reason);
+    const { running, cancelling, historyRequests, listing, unsavedResults, nextCall } = inner.state.local;
+    const orders = [
+      ...[...running.values()].map(({ userData }) => userData),
+      ...cancelling.values(),
+      ...historyRequests.map(request => (request.kind === 'lrm_delete' ? request.transitionKey : undefined)),
+    ];
+    for (const key of orders) if (key !== undefined) acknowledgeOrder(inner, key, { kind: 'lost', reason });
+    const results = [...unsavedResults, ...(listing?.unacknowledged.map(({ result }) => result) ?? [])];
+    for (const result of results) sendToExecutor(inner, { kind: 'acknowledge', result });
+    updateLocal(inner, { history: new Map() });
+    saveHistory(inner);
+    updateLocal(inner, { ...INITIAL_STATE.local, nextCall });
+  });
+  updateServedNode(turn, name, { isHeld: false });
+}
