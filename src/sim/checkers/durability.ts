@@ -50,9 +50,16 @@ export class DurabilityChecker extends Checker {
     const change = { counter, value, lacksMajority, needsClocks };
     this.#changes = [...this.#changes, change];
     if (needsClocks && this.#wasClockSet) this.#drop('lost-disk-and-clocks', other => other === change);
+    this.hostChanged();
     // A disk can be lost between its node's report and the reply to the client.
     if (value <= (this.#lostValues.get(counter) ?? 0))
       this.#drop('lost-disks', other => other === change && !this.#isOnMajority(change, nodes));
+  }
+
+  override hostChanged(): void {
+    const { nodes } = this.#world;
+    if (nodes.length === 2 && nodes.every(({ isCutOff }) => isCutOff))
+      this.#drop('mutual-fencing', change => findHolders(change, nodes).length < nodes.length);
   }
 
   override faultInjected(kind: FaultKind): void {
