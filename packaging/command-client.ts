@@ -1,4 +1,4 @@
-/** Compiles `run-in-pacemakerd.c`. */
+/** Compiles `run-in-pacemakerd.c` and `remoted-parent.c`. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,18 +19,22 @@ const OPTIONS = [
   '-fstack-protector-strong',
 ];
 
-/** Returns the program. */
-export function compileCommandClient(socketPath: string): Uint8Array {
+export const compileCommandClient = (socketPath: string): Uint8Array =>
+  compileProgram(COMMAND_CLIENT, {
+    SOCKET_PATH: socketPath,
+    PROTOCOL_VERSION: FORMAT_VERSIONS['command socket'],
+  });
+
+export const compileRemotedParent = (daemonPath: string): Uint8Array =>
+  compileProgram('remoted-parent', { DAEMON_PATH: daemonPath });
+
+function compileProgram(name: string, macros: Readonly<Record<string, string | number>>): Uint8Array {
   const folder = mkdtempSync(join(tmpdir(), 'command-client-'));
   try {
-    const [source, program] = [
-      join(import.meta.dirname, `${COMMAND_CLIENT}.c`),
-      join(folder, COMMAND_CLIENT),
-    ];
+    const [source, program] = [join(import.meta.dirname, `${name}.c`), join(folder, name)];
     const words = [
       ...OPTIONS,
-      `-DSOCKET_PATH=${JSON.stringify(socketPath)}`,
-      `-DPROTOCOL_VERSION=${FORMAT_VERSIONS['command socket']}`,
+      ...Object.entries(macros).map(([macro, value]) => `-D${macro}=${JSON.stringify(value)}`),
       '-o',
       program,
       source,

@@ -2,11 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
-import { DOCUMENT_FOLDER, listFiles, type PackageFile, PROGRAM_FOLDER } from './file-list.ts';
-import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION } from './platforms.ts';
+import { documentFolderOf, listFiles, type PackageFile, PROGRAM_FOLDER } from './file-list.ts';
+import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
+import { ROLES, type Role } from './roles.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
 
 const DEPENDENCIES = [
@@ -22,36 +23,57 @@ const DEPENDENCIES = [
   'pacemaker-common',
 ];
 
-const PROVIDED = ['pacemaker', 'pacemaker-cli-utils'].flatMap(name =>
-  [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} (= ${version})`),
-);
+const formatProvided = (names: readonly string[]): string =>
+  names
+    .flatMap(name => [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} (= ${version})`))
+    .join(', ');
+
+const RELATIONS: Readonly<Record<Role, string>> = {
+  cluster: `Depends: ${DEPENDENCIES.join(', ')}
+Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2, libgnutls30
+Provides: ${formatProvided(['pacemaker', 'pacemaker-cli-utils'])}
+Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
+Replaces: pacemaker, pacemaker-cli-utils`,
+  // Without systemd, because the image of a container has none.
+  remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
+Recommends: pacemaker-resource-agents, resource-agents
+Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli-utils'])}
+Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
+Replaces: pacemaker, pacemaker-cli-utils, pacemaker-remote`,
+};
+
+/** Relative to this file. */
+const SOURCES: Readonly<
+  Record<Role, { readonly unit: string; readonly scripts: string; readonly overrides: string }>
+> = {
+  cluster: { unit: 'systemd/pacemaker.service', scripts: 'deb', overrides: 'lintian-overrides' },
+  remote: {
+    unit: 'remote/pacemaker_remote.service',
+    scripts: 'remote/deb',
+    overrides: 'remote/lintian-overrides',
+  },
+};
 
 const CONTROL = (
-  { version, processor, maintainer }: PackageOptions,
+  { role, version, processor, maintainer }: PackageOptions,
   size: number,
-): string => `Package: pacemaker-ts
+): string => `Package: ${ROLES[role].name}
 Version: ${version}
 Architecture: ${processor.deb}
 Maintainer: ${maintainer}
 Installed-Size: ${Math.ceil(size / 1024)}
 Section: admin
 Priority: optional
-Depends: ${DEPENDENCIES.join(', ')}
-Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
-Provides: ${PROVIDED.join(', ')}
-Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
-Replaces: pacemaker, pacemaker-cli-utils
-Description: cluster resource manager for highly available services
- Keeps services running on one of several machines, and recovers them when a
- machine or an application fails. It takes the place of Pacemaker, with the same
- configuration, agents and command-line tools.
+${RELATIONS[role]}
+Description: ${[ROLES[role].summary, ...ROLES[role].description].join('\n ')}
 `;
 
 const CHANGELOG = ({
+  role,
   version,
   maintainer,
   date,
-}: PackageOptions): string => `pacemaker-ts (${version}) stable; urgency=medium
+}: PackageOptions): string => `${ROLES[role].name} (${version}) stable; urgency=medium
 
   * See CHANGELOG.md in this folder.
 
@@ -59,30 +81,33 @@ const CHANGELOG = ({
 `;
 
 const listDebianFiles = (options: PackageOptions): readonly PackageFile[] => [
-  { target: `${DOCUMENT_FOLDER}/changelog.gz`, content: gzipSync(CHANGELOG(options), { level: 9 }) },
   {
-    target: '/usr/share/lintian/overrides/pacemaker-ts',
-    source: join(import.meta.dirname, 'lintian-overrides'),
+    target: `${documentFolderOf(options.role)}/changelog.gz`,
+    content: gzipSync(CHANGELOG(options), { level: 9 }),
+  },
+  {
+    target: `/usr/share/lintian/overrides/${ROLES[options.role].name}`,
+    source: join(import.meta.dirname, SOURCES[options.role].overrides),
   },
   // See deb/postinst.
   {
-    target: `${PROGRAM_FOLDER}/pacemaker.service`,
-    source: join(import.meta.dirname, 'systemd/pacemaker.service'),
+    target: `${PROGRAM_FOLDER}/${basename(SOURCES[options.role].unit)}`,
+    source: join(import.meta.dirname, SOURCES[options.role].unit),
   },
 ];
 
 /** Returns the path of the package. */
 export async function buildDeb(options: PackageOptions): Promise<string> {
-  const { outputFolder, stagingFolder, version, compression, processor } = options;
+  const { role, outputFolder, stagingFolder, version, compression, processor } = options;
   const root = join(stagingFolder, 'deb');
   const hostFolders = {
     daemons: ['/usr/lib/pacemaker'],
     pamRules: ['@include common-auth', '@include common-account'],
   };
-  const files = [...(await listFiles(hostFolders)), ...listDebianFiles(options)];
+  const files = [...(await listFiles(role, hostFolders)), ...listDebianFiles(options)];
   stageFiles(files, root);
   writeControlFiles(root, files, options);
-  const path = join(outputFolder, `pacemaker-ts_${version}_${processor.deb}.deb`);
+  const path = join(outputFolder, `${ROLES[role].name}_${version}_${processor.deb}.deb`);
   const compressor = compression === 'fast' ? ['-Zzstd', '-z1'] : ['-Zxz'];
   execFileSync('dpkg-deb', ['--root-owner-group', ...compressor, '--build', root, path], {
     stdio: 'inherit',
@@ -101,8 +126,8 @@ function writeControlFiles(root: string, files: readonly PackageFile[], options:
   mkdirSync(folder);
   const size = targets.reduce((sum, target) => sum + statSync(join(root, target)).size, 0);
   writeFileSync(join(folder, 'control'), CONTROL(options, size));
-  writeLines('conffiles', targets.filter(isConfiguration));
+  if (targets.some(isConfiguration)) writeLines('conffiles', targets.filter(isConfiguration));
   writeLines('md5sums', targets.filter(target => !isConfiguration(target)).map(formatSum));
-  const scripts = join(import.meta.dirname, 'deb');
+  const scripts = join(import.meta.dirname, SOURCES[options.role].scripts);
   for (const name of readdirSync(scripts)) cpSync(join(scripts, name), join(folder, name));
 }

@@ -3,16 +3,17 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { pathsOf } from '../src/core/model/node-paths.ts';
 import { COMMANDS_IN_PACEMAKERD } from '../src/programs/run-tool.ts';
-import { COMMAND_CLIENT, compileCommandClient } from './command-client.ts';
+import { COMMAND_CLIENT, compileCommandClient, compileRemotedParent } from './command-client.ts';
 import { COPYRIGHT, formatOtherLicences } from './licences.ts';
 import { listDocumentation } from './manual/documentation.ts';
+import { ROLES, type Role } from './roles.ts';
 import { formatSettingsFile, LOG_ROTATION } from './settings-file.ts';
 
 const ROOT = join(import.meta.dirname, '..');
 
 /** Folder of the programs on the host, with the same layout as the project's folder. */
 export const PROGRAM_FOLDER = '/usr/lib/pacemaker-ts';
-export const DOCUMENT_FOLDER = '/usr/share/doc/pacemaker-ts';
+export const documentFolderOf = (role: Role): string => `/usr/share/doc/${ROLES[role].name}`;
 const UNIT_FOLDER = '/usr/lib/systemd/system';
 
 /** An installed file: a copy of `source`, a new file with `content`, or a symbolic link to `link`. */
@@ -32,7 +33,11 @@ export interface HostFolders {
   readonly pamRules: readonly string[];
 }
 
-const DAEMONS = ['pacemakerd', 'pacemaker-execd'];
+const REMOTED = 'pacemaker-remoted';
+const DAEMONS: Readonly<Record<Role, readonly string[]>> = {
+  cluster: ['pacemakerd', 'pacemaker-execd'],
+  remote: [REMOTED],
+};
 
 /** Programs for `npm start`, which are not installed. */
 const DEMO_PROGRAMS = ['pacemaker-demo', 'pacemaker-bus', 'fence-bus', 'web-server'];
@@ -45,12 +50,12 @@ const UNUSED_PACKAGE_FILES =
   /\.(?:map|md|d\.[cm]?ts|cc|hh|inc|S|asm|def)$|^node_modules\/(?:koffi\/(?:doc|lib|vendor)|@koromix\/[^/]+\/musl_[^/]+|fast-xml-parser\/src\/(?:cli|v6))\/|\/(?:cnoke|trampolines)\.cjs$/;
 
 /** All files, sorted by target. Requires the bundles of `npm run build`. */
-export async function listFiles(folders: HostFolders): Promise<readonly PackageFile[]> {
-  const commands = listCommands();
+export async function listFiles(role: Role, folders: HostFolders): Promise<readonly PackageFile[]> {
+  const commands = listCommands(role);
   const files = [
-    ...listPrograms(commands, folders.daemons),
+    ...listPrograms(role, commands, folders.daemons),
     ...(await listDocumentation(commands.filter(name => name !== 'crm'))),
-    ...listRuntime(),
+    ...listRuntime(role),
     ...copyFolder('agents').filter(({ source }) => !DEMO_AGENTS.test(source.slice(ROOT.length + 1))),
     // pcs and crmsh look for fence agents there.
     ...['fence_watchdog', 'fence_legacy'].map(name => ({
@@ -58,8 +63,9 @@ export async function listFiles(folders: HostFolders): Promise<readonly PackageF
       link: `../lib/pacemaker-ts/agents/fence/${name}`,
     })),
     ...copyFolder('schema'),
-    ...listConfiguration(folders),
-    ...listDocuments(),
+    ...(role === 'cluster' ? listClusterConfiguration(folders) : listRemoteFiles()),
+    ...listSettings(folders),
+    ...listDocuments(role),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
 }
@@ -79,7 +85,8 @@ function copyFolder(folder: string): readonly CopiedFile[] {
 }
 
 /** The manual, in the layout of the project so that its links work, and the licences. */
-function listDocuments(): readonly PackageFile[] {
+function listDocuments(role: Role): readonly PackageFile[] {
+  const folder = documentFolderOf(role);
   const manual = copyFolder('docs').map(({ source }) => relative(ROOT, source));
   const bundled = JSON.parse(
     readFileSync(join(ROOT, 'dist/bundled-packages.json'), 'utf8'),
@@ -87,27 +94,43 @@ function listDocuments(): readonly PackageFile[] {
   const loaded = [...findPackages(RUNTIME_PACKAGES)].map(name => `node_modules/${name}`);
   return [
     ...['README.md', 'ARCHITECTURE.md', 'CHANGELOG.md', 'LICENSE', ...manual].map(path =>
-      copyFile(path, `${DOCUMENT_FOLDER}/${path}`),
+      copyFile(path, `${folder}/${path}`),
     ),
-    { target: `${DOCUMENT_FOLDER}/copyright`, content: COPYRIGHT },
+    { target: `${folder}/copyright`, content: COPYRIGHT },
     {
-      target: `${DOCUMENT_FOLDER}/third-party-licenses`,
+      target: `${folder}/third-party-licenses`,
       content: formatOtherLicences([...bundled, ...loaded]),
     },
   ];
 }
 
-const listCommands = (): readonly string[] =>
-  readdirSync(join(ROOT, 'bin')).filter(name => name !== 'launch' && !DEMO_PROGRAMS.includes(name));
+/** `name` is a command, or another part of `dist`. Both packages have the tools and the shell. */
+function belongsTo(role: Role, name: string): boolean {
+  if (DEMO_PROGRAMS.includes(name)) return false;
+  if (name === REMOTED) return role === 'remote';
+  return role === 'cluster' || !/^pacemaker|-worker$|^page$/.test(name);
+}
+
+const listCommands = (role: Role): readonly string[] =>
+  readdirSync(join(ROOT, 'bin')).filter(name => name !== 'launch' && belongsTo(role, name));
 
 /** Daemons that Pacemaker has, too: shells expect them in a folder of their own. */
 const PACEMAKER_DAEMON = /^pacemaker-(?:attrd|based|controld|execd|fenced|schedulerd)$/;
 
 /** The bundles, and the commands that start them. */
-function listPrograms(commands: readonly string[], daemonFolders: readonly string[]): readonly PackageFile[] {
+function listPrograms(
+  role: Role,
+  commands: readonly string[],
+  daemonFolders: readonly string[],
+): readonly PackageFile[] {
   const isInstalled = ({ source }: CopiedFile): boolean =>
     !source.startsWith(join(ROOT, 'dist/bin/')) &&
-    !DEMO_PROGRAMS.some(program => source.includes(`/${program}.cjs`));
+    belongsTo(
+      role,
+      relative(ROOT, source)
+        .replace(/^dist\/(?:program\/|output\/)?/, '')
+        .replace(/[./].*/, ''),
+    );
   return [
     ...copyFolder('dist').filter(isInstalled),
     copyFile('bin/launch'),
@@ -122,14 +145,16 @@ function listPrograms(commands: readonly string[], daemonFolders: readonly strin
       target: `${PROGRAM_FOLDER}/bin/${name}`,
       link: COMMANDS_IN_PACEMAKERD.has(name) ? COMMAND_CLIENT : 'launch',
     })),
-    ...commands.flatMap(name =>
-      PACEMAKER_DAEMON.test(name)
-        ? daemonFolders.map(folder => ({
-            target: `${folder}/${name}`,
-            link: relative(folder, `${PROGRAM_FOLDER}/bin/${name}`),
-          }))
-        : { target: commandPath(name), link: `../lib/pacemaker-ts/bin/${name}` },
-    ),
+    ...commands
+      .filter(name => name !== REMOTED)
+      .flatMap(name =>
+        PACEMAKER_DAEMON.test(name)
+          ? daemonFolders.map(folder => ({
+              target: `${folder}/${name}`,
+              link: relative(folder, `${PROGRAM_FOLDER}/bin/${name}`),
+            }))
+          : { target: commandPath(name), link: `../lib/pacemaker-ts/bin/${name}` },
+      ),
   ];
 }
 
@@ -140,12 +165,12 @@ function listPrograms(commands: readonly string[], daemonFolders: readonly strin
 const commandPath = (name: string): string => (name === 'crm' ? '/usr/bin/crm' : `/usr/sbin/${name}`);
 
 /** Node.js and the packages that are not in the bundles. */
-function listRuntime(): readonly PackageFile[] {
+function listRuntime(role: Role): readonly PackageFile[] {
   const node = 'node_modules/node/bin';
   return [
     copyFile(`${node}/node`),
     // Process lists and `killall` show the name of the file that was executed.
-    ...DAEMONS.map(name => ({ target: `${PROGRAM_FOLDER}/${node}/${name}`, link: 'node' })),
+    ...DAEMONS[role].map(name => ({ target: `${PROGRAM_FOLDER}/${node}/${name}`, link: 'node' })),
     ...[...findPackages(RUNTIME_PACKAGES)]
       .flatMap(name => copyFolder(`node_modules/${name}`))
       .filter(({ source }) => !UNUSED_PACKAGE_FILES.test(source.slice(ROOT.length + 1))),
@@ -169,17 +194,29 @@ function findPackages(names: readonly string[]): ReadonlySet<string> {
   return found;
 }
 
-function listConfiguration({ settingsFile, pamRules }: HostFolders): readonly PackageFile[] {
+function listClusterConfiguration({ pamRules }: HostFolders): readonly PackageFile[] {
   const units = readdirSync(join(ROOT, 'packaging/systemd'));
   return [
     ...units.map(name => copyFile(`packaging/systemd/${name}`, `${UNIT_FOLDER}/${name}`)),
     copyFile('packaging/corosync-access.conf', '/etc/corosync/uidgid.d/pacemaker'),
     { target: '/etc/pam.d/pacemaker-web', content: `${pamRules.join('\n')}\n` },
-    ...(settingsFile === undefined
-      ? []
-      : [
-          { target: settingsFile, content: formatSettingsFile() },
-          { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
-        ]),
   ];
 }
+
+/** Bundles start the daemon by its path. */
+const listRemoteFiles = (): readonly PackageFile[] => [
+  copyFile('packaging/remote/pacemaker_remote.service', `${UNIT_FOLDER}/pacemaker_remote.service`),
+  {
+    target: `/usr/sbin/${REMOTED}`,
+    content: compileRemotedParent(`${PROGRAM_FOLDER}/bin/${REMOTED}`),
+    mode: 0o755,
+  },
+];
+
+const listSettings = ({ settingsFile }: HostFolders): readonly PackageFile[] =>
+  settingsFile === undefined
+    ? []
+    : [
+        { target: settingsFile, content: formatSettingsFile() },
+        { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
+      ];

@@ -1,6 +1,6 @@
 /**
- * Builds packages for servers into `packages/`. Options: `--format deb|rpm|tar` (several; default: deb), `--fast` compresses
- * less, `--output FOLDER`, and `--version VERSION` in place of the version in package.json. `DEBFULLNAME` and
+ * Builds packages for servers into `packages/`. Options: `--format deb|rpm|tar` (several; default: deb), `--role remote` for
+ * remote nodes, `--fast` compresses less, `--output FOLDER`, and `--version VERSION` in place of the version in package.json. `DEBFULLNAME` and
  * `DEBEMAIL` name the maintainer.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -26,6 +26,7 @@ async function main(): Promise<void> {
     options: {
       fast: { type: 'boolean' },
       version: { type: 'string' },
+      role: { type: 'string', default: 'cluster' },
       output: { type: 'string' },
       format: { type: 'string', multiple: true },
     },
@@ -36,12 +37,15 @@ async function main(): Promise<void> {
   const formats = values.format ?? ['deb'];
   const unknown = formats.find(name => !BUILDERS.some(({ format }) => format === name));
   if (unknown !== undefined) throw new Error(`unknown format ${unknown}: use deb, rpm or tar`);
+  const { role } = values;
+  if (role !== 'cluster' && role !== 'remote') throw new Error(`unknown role ${role}: use cluster or remote`);
   const processor = findProcessor();
   const { DEBFULLNAME = 'pacemaker-ts contributors', DEBEMAIL = 'pacemaker-ts@localhost' } = process.env;
   // The folders of the package get their permissions from it.
   process.umask(0o022);
   const stagingFolder = mkdtempSync(join(tmpdir(), 'package-'));
   const options: PackageOptions = {
+    role,
     version: values.version ?? version,
     processor,
     maintainer: `${DEBFULLNAME} <${DEBEMAIL}>`,

@@ -38,5 +38,13 @@ export const LIBRARIES: Readonly<Record<string, string>> = {
   'libstdc++.so.6': 'libstdc++6',
 };
 
+/** A remote node has neither Corosync nor the web page. A cluster node needs GnuTLS only if the cluster has remote nodes. */
+export const REMOTE_LIBRARIES: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(
+    Object.entries(LIBRARIES).filter(([name]) => !/^lib(cfg|cmap|cpg|quorum|pam)\./.test(name)),
+  ),
+  'libgnutls.so.30': 'libgnutls30',
+};
+
 /** The release of Pacemaker whose scheduler and options of tools are implemented. pcs 0.12 requires at least 3.0. */
 export const NEWEST_PACEMAKER_VERSION = '3.0.2';

@@ -3,8 +3,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
-import { DOCUMENT_FOLDER, listFiles } from './file-list.ts';
-import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION } from './platforms.ts';
+import { documentFolderOf, listFiles } from './file-list.ts';
+import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
+import { ROLES, type Role } from './roles.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
 
 /** Names of libraries and files instead of packages, wherever the distributions name their packages differently. */
@@ -20,10 +21,23 @@ const REQUIREMENTS = [
   'pacemaker-schemas',
 ];
 
-/** The pcs of RHEL requires the last two names. */
-const PROVIDED = ['pacemaker', 'pacemaker-cli', 'pcmk-cluster-manager'].flatMap(name =>
-  [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} = ${version}`),
-);
+const formatProvided = (names: readonly string[]): string =>
+  names
+    .flatMap(name => [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} = ${version}`))
+    .join(', ');
+
+const RELATIONS: Readonly<Record<Role, string>> = {
+  // The pcs of RHEL requires pacemaker-cli and pcmk-cluster-manager.
+  cluster: `Requires: ${REQUIREMENTS.join(', ')}
+Requires(post): sed, pam
+Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2, libgnutls.so.30()(64bit)
+Provides: ${formatProvided(['pacemaker', 'pacemaker-cli', 'pcmk-cluster-manager'])}, user(hacluster), group(haclient)`,
+  remote: `Requires: glibc >= ${MINIMUM_VERSIONS.glibc}, ${Object.keys(REMOTE_LIBRARIES)
+    .map(name => `${name}()(64bit)`)
+    .join(', ')}, logrotate
+Recommends: resource-agents
+Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli', 'pcmk-cluster-manager'])}, user(hacluster), group(haclient)`,
+};
 
 /** As in Pacemaker's packages. pcs expects them before the first start of the cluster. */
 const DATA_FOLDERS = {
@@ -34,11 +48,15 @@ const DATA_FOLDERS = {
   '/var/log/pacemaker': '770,hacluster,haclient',
 };
 
-const SCRIPTS = `%pre
+const CREATE_ACCOUNT = `%pre
 # The numbers are those of Pacemaker's packages, so that they are the same on all nodes.
 getent group haclient >/dev/null || groupadd -r -g 189 haclient || groupadd -r haclient
 account='-r -g haclient -d /var/lib/pacemaker -s /sbin/nologin hacluster'
-getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $account
+getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $account`;
+
+const RELOAD_UNITS = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi';
+
+const CLUSTER_SCRIPTS = `${CREATE_ACCOUNT}
 # The removal of Pacemaker's package, later in the same transaction, disables the unit.
 if [ -L /etc/systemd/system/multi-user.target.wants/pacemaker.service ]; then touch /run/pacemaker-was-enabled; fi
 
@@ -68,16 +86,28 @@ if [ $1 = 0 ]; then
 fi
 
 %postun
-if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi`;
+${RELOAD_UNITS}`;
+
+/** A restart would stop the resources of the node. So the running daemon continues after an upgrade. */
+const REMOTE_SCRIPTS = `${CREATE_ACCOUNT}
+
+%post
+${RELOAD_UNITS}
+
+%preun
+if [ $1 = 0 ] && [ -d /run/systemd/system ]; then systemctl disable --now pacemaker_remote.service || :; fi
+
+%postun
+${RELOAD_UNITS}`;
 
 const SPECIFICATION = (
-  { version, maintainer, date }: PackageOptions,
+  { role, version, maintainer, date }: PackageOptions,
   root: string,
   files: readonly string[],
-): string => `Name: pacemaker-ts
+): string => `Name: ${ROLES[role].name}
 Version: ${version}
 Release: 1
-Summary: Cluster resource manager for highly available services
+Summary: ${ROLES[role].summary.replace(/^./, letter => letter.toUpperCase())}
 License: GPL-2.0-or-later
 Group: Productivity/Clustering/HA
 Packager: ${maintainer}
@@ -86,23 +116,18 @@ AutoReqProv: no
 %global __os_install_post %{nil}
 %global debug_package %{nil}
 %global _build_id_links none
-Requires: ${REQUIREMENTS.join(', ')}
+${RELATIONS[role]}
 Requires(pre): /usr/sbin/groupadd, /usr/sbin/useradd, coreutils
-Requires(post): sed, pam
-Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2
-Provides: ${PROVIDED.join(', ')}, user(hacluster), group(haclient)
 Conflicts: pacemaker, pacemaker-cli, pacemaker-remote
 
 %description
-Keeps services running on one of several machines, and recovers them when a
-machine or an application fails. It takes the place of Pacemaker, with the same
-configuration, agents and command-line tools.
+${ROLES[role].description.join('\n')}
 
 %install
 cp -a ${root}/. %{buildroot}/
 cd %{buildroot} && mkdir -p .${Object.keys(DATA_FOLDERS).join(' .')}
 
-${SCRIPTS}
+${role === 'cluster' ? CLUSTER_SCRIPTS : REMOTE_SCRIPTS}
 
 %files
 %defattr(-,root,root)
@@ -110,7 +135,7 @@ ${formatFileList(files)}
 
 %changelog
 * ${date.toDateString()} ${maintainer} - ${version}-1
-- See CHANGELOG.md in ${DOCUMENT_FOLDER}.
+- See CHANGELOG.md in ${documentFolderOf(role)}.
 `;
 
 function formatFileList(files: readonly string[]): string {
@@ -131,9 +156,9 @@ function classifyFile(file: string): string {
 
 /** Returns the path of the package. */
 export async function buildRpm(options: PackageOptions): Promise<string> {
-  const { outputFolder, stagingFolder, version, compression, processor } = options;
+  const { role, outputFolder, stagingFolder, version, compression, processor } = options;
   const root = join(stagingFolder, 'rpm-root');
-  const files = await listFiles({
+  const files = await listFiles(role, {
     // Some releases of SUSE use the second.
     daemons: ['/usr/libexec/pacemaker', '/usr/lib/pacemaker'],
     settingsFile: '/etc/sysconfig/pacemaker',
@@ -156,5 +181,5 @@ export async function buildRpm(options: PackageOptions): Promise<string> {
   execFileSync('rpmbuild', ['-bb', '--quiet', '--nodeps', ...definitions, specification], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
-  return join(outputFolder, `pacemaker-ts-${version}-1.${processor.rpm}.rpm`);
+  return join(outputFolder, `${ROLES[role].name}-${version}-1.${processor.rpm}.rpm`);
 }

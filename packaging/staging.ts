@@ -3,8 +3,10 @@ import { chmodSync, copyFileSync, mkdirSync, symlinkSync, writeFileSync } from '
 import { dirname, join } from 'node:path';
 import type { PackageFile } from './file-list.ts';
 import type { Processor } from './platforms.ts';
+import type { Role } from './roles.ts';
 
 export interface PackageOptions {
+  readonly role: Role;
   readonly version: string;
   readonly processor: Processor;
   /** Name and mail address. */

@@ -2,11 +2,12 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { listFiles } from './file-list.ts';
+import { ROLES } from './roles.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
 
 /** Returns the path of the archive. */
 export async function buildTarball(options: PackageOptions): Promise<string> {
-  const { outputFolder, stagingFolder, version, compression } = options;
+  const { role, outputFolder, stagingFolder, version, compression } = options;
   const root = join(stagingFolder, 'tar-root');
   const folders = {
     daemons: ['/usr/lib/pacemaker'],
@@ -14,8 +15,8 @@ export async function buildTarball(options: PackageOptions): Promise<string> {
     // Not every distribution has a file to include.
     pamRules: ['auth required pam_unix.so', 'account required pam_unix.so'],
   };
-  stageFiles(await listFiles(folders), root);
-  const path = join(outputFolder, `pacemaker-ts-${version}-linux-${process.arch}.tar.gz`);
+  stageFiles(await listFiles(role, folders), root);
+  const path = join(outputFolder, `${ROLES[role].name}-${version}-linux-${process.arch}.tar.gz`);
   const compressor = compression === 'fast' ? 'gzip -1' : 'gzip -9';
   const owner = ['--owner=0', '--group=0', '--numeric-owner', '--sort=name'];
   execFileSync('tar', ['-C', root, ...owner, '-I', compressor, '-cf', path, '.'], { stdio: 'inherit' });

@@ -17,6 +17,8 @@ import type { NodeConfiguration } from './node-configuration.ts';
 const LEFTOVER_POLL_MS = 50;
 const ROUNDS_BEFORE_WARNING = 40;
 
+type Listener = Pick<ExecutorListener, 'listen' | 'reply' | 'killClient' | 'close'>;
+
 export interface PacemakerExecdOptions {
   readonly configuration: NodeConfiguration;
   readonly log: Log;
@@ -24,6 +26,8 @@ export interface PacemakerExecdOptions {
   readonly clientAccount?: { readonly uid: number; readonly gid: number };
   readonly agents: (post: (event: ExecutorEvent) => void) => AgentRunner;
   readonly alerts: (post: (event: ExecutorEvent) => void) => AlertRunner;
+  /** Replaces the socket for `pacemakerd`: `pacemaker-remoted` has its executor in the same process. */
+  readonly createListener?: (post: (event: ExecutorEvent) => void) => Listener;
   /** Ends the process. */
   readonly exit: () => void;
 }
@@ -31,7 +35,7 @@ export interface PacemakerExecdOptions {
 export class PacemakerExecd {
   readonly #configuration: NodeConfiguration;
   readonly #clientAccount: PacemakerExecdOptions['clientAccount'];
-  readonly #listener: ExecutorListener;
+  readonly #listener: Listener;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
   readonly #links = new RemoteLinks(process.env, event => this.#loop.post(event));
@@ -41,7 +45,15 @@ export class PacemakerExecd {
   readonly #loop: Loop<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
   #bus: BusClient | undefined;
 
-  constructor({ configuration, log, clientAccount, agents, alerts, exit }: PacemakerExecdOptions) {
+  constructor({
+    configuration,
+    log,
+    clientAccount,
+    agents,
+    alerts,
+    createListener,
+    exit,
+  }: PacemakerExecdOptions) {
     this.#configuration = configuration;
     this.#clientAccount = clientAccount;
     this.#log = log;
@@ -81,7 +93,9 @@ export class PacemakerExecd {
       performers,
       env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset() }),
     });
-    this.#listener = new ExecutorListener(event => this.#loop.post(event));
+    this.#listener =
+      createListener?.(event => this.#loop.post(event)) ??
+      new ExecutorListener(event => this.#loop.post(event));
     this.#agents = agents(event => this.#loop.post(event));
     this.#alerts = alerts(event => this.#loop.post(event));
   }

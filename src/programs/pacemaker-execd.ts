@@ -1,13 +1,8 @@
-import { join } from 'node:path';
 import { exitNumber } from '../core/model/exit-code.ts';
-import { AgentRunner } from '../host/agents/agent-runner.ts';
-import { AlertRunner } from '../host/agents/alert-runner.ts';
-import { PosixSpawner } from '../host/agents/posix-spawn.ts';
-import { defaultAgentFolders } from '../host/agents/resolve.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { PacemakerExecd } from '../host/pacemaker-execd.ts';
 import { startService } from '../host/service/daemon-service.ts';
-import { findCommandFolder, findProjectFolder } from '../system/project-folder.ts';
+import { createRunners } from '../host/service/runners.ts';
 import { defineCommand } from '../tools/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
 
@@ -42,34 +37,11 @@ export const tool: Tool<typeof definition.options> = {
 async function runExecutor(folder: string | undefined): Promise<never> {
   const configuration = readNodeConfiguration(folder);
   const { log, system } = await startService('pacemaker-execd', configuration);
-  // Inherited by agents and services, as in Pacemaker: their files are not readable for everybody.
-  process.umask(0o026);
-  const projectFolder = findProjectFolder();
-  const folders = defaultAgentFolders(projectFolder, process.env);
-  const { ocfRoot } = folders;
-  const stateFolder = configuration.paths.agentStateFolder;
-  const settings = {
-    commandFolder: findCommandFolder(),
-    stateFolder,
-    usesHostLog: system !== undefined,
-    spawner: new PosixSpawner(),
-  };
-  const account = system?.account === undefined ? {} : { account: system.account };
   const daemon = new PacemakerExecd({
     configuration,
     log,
     ...(system?.account === undefined ? {} : { clientAccount: system.account }),
-    agents: post =>
-      new AgentRunner({
-        ...settings,
-        folders,
-        environment: process.env,
-        secretFolder: configuration.paths.secretFolder,
-        logFolder: configuration.paths.logFolder,
-        processRecordFolder: join(stateFolder, 'actions'),
-        post,
-      }),
-    alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),
+    ...createRunners(configuration, system),
     exit: () => process.exit(exitNumber('ok')),
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {

@@ -51,6 +51,14 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/daemons/controller',
     'core/daemons/fencer',
   ],
+  'core/daemons/remoted': [
+    'core/daemons',
+    'core/base',
+    'core/xml',
+    'core/model',
+    'core/messages',
+    'core/ipc',
+  ],
   'core/report': [
     'core/base',
     'core/xml',

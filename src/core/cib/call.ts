@@ -64,7 +64,7 @@ export type CibOutcome =
 
 export type CibFailure = Extract<CibOutcome, { readonly ok: false }>;
 
-const MESSAGES: Readonly<Record<CibRefusal, string>> = {
+export const REFUSAL_TEXTS: Readonly<Record<CibRefusal, string>> = {
   'no-such-object': 'No such device or address',
   exists: 'File exists',
   invalid: 'Invalid argument',
@@ -81,4 +81,4 @@ const MESSAGES: Readonly<Record<CibRefusal, string>> = {
 export const refuse = (
   refusal: CibRefusal,
   details: { readonly output?: XmlElement; readonly problems?: readonly Problem[] } = {},
-): CibFailure => ({ ok: false, refusal, message: MESSAGES[refusal], ...details });
+): CibFailure => ({ ok: false, refusal, message: REFUSAL_TEXTS[refusal], ...details });

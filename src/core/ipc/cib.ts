@@ -27,7 +27,7 @@ import {
 } from './exchange.ts';
 
 /** Bits of `cib_callopt`. */
-const OPTIONS = {
+export const CIB_OPTIONS = {
   xpath: 0x2,
   multiple: 0x4,
   allowCreate: 0x8,
@@ -36,7 +36,7 @@ const OPTIONS = {
   dryRun: 0x200,
 } as const;
 
-const OPERATIONS: Readonly<Record<string, CibOperation>> = {
+export const CIB_OPERATIONS: Readonly<Record<string, CibOperation>> = {
   cib_query: 'query',
   cib_create: 'create',
   cib_modify: 'modify',
@@ -72,12 +72,12 @@ export function translateCibMessage(
       return finish(acknowledgement('invalid'));
   }
   if (access === 'read' && operation !== 'cib_query') return answer(refusal('denied', 'cib_ro is read-only'));
-  if (operation === 'cib_commit_transact' && !(options & OPTIONS.dryRun))
+  if (operation === 'cib_commit_transact' && !(options & CIB_OPTIONS.dryRun))
     return commitTransaction(unwrap(message, 'cib_calldata')?.children ?? [], answer, MAX_ATTEMPTS);
   const call = readCall(message);
   if (call === undefined)
     return answer(refusal('unsupported', `the CIB manager has no operation ${operation}`));
-  if (call.operation === 'query' && call.xpath !== undefined && options & OPTIONS.pathsOnly)
+  if (call.operation === 'query' && call.xpath !== undefined && options & CIB_OPTIONS.pathsOnly)
     return queryPaths(call.xpath, answer);
   return performWithSchema(call, answer);
 }
@@ -87,16 +87,16 @@ const readOptions = (message: XmlElement): number => readNumber(message, 'cib_ca
 /** `undefined` for an operation that is not supported. */
 function readCall(message: XmlElement): CibCall | undefined {
   const options = readOptions(message);
-  const operation = lookUp(OPERATIONS, attribute(message, 'cib_op') ?? '');
-  if (operation === undefined || (operation !== 'query' && options & OPTIONS.dryRun)) return undefined;
+  const operation = lookUp(CIB_OPERATIONS, attribute(message, 'cib_op') ?? '');
+  if (operation === undefined || (operation !== 'query' && options & CIB_OPTIONS.dryRun)) return undefined;
   const [section, input] = [attribute(message, 'cib_section'), unwrap(message, 'cib_calldata')];
   return {
-    operation: operation === 'delete' && options & OPTIONS.multiple ? 'delete-all' : operation,
-    ...(options & OPTIONS.xpath ? { xpath: section ?? '' } : {}),
-    ...(options & OPTIONS.xpath || section === undefined || section === 'all' ? {} : { section }),
+    operation: operation === 'delete' && options & CIB_OPTIONS.multiple ? 'delete-all' : operation,
+    ...(options & CIB_OPTIONS.xpath ? { xpath: section ?? '' } : {}),
+    ...(options & CIB_OPTIONS.xpath || section === undefined || section === 'all' ? {} : { section }),
     ...(input === undefined ? {} : { input }),
-    ...(options & OPTIONS.noChildren ? { noChildren: true } : {}),
-    ...(options & OPTIONS.allowCreate ? { allowCreate: true } : {}),
+    ...(options & CIB_OPTIONS.noChildren ? { noChildren: true } : {}),
+    ...(options & CIB_OPTIONS.allowCreate ? { allowCreate: true } : {}),
   };
 }
 

@@ -126,3 +126,9 @@ export const wrap = (wrapper: string, content: XmlElement | undefined): readonly
 /** The children of a reply's output. */
 export const listOutput = (reply: ClientReply): readonly XmlElement[] =>
   (reply.ok ? reply.output?.children : undefined) ?? [];
+
+/** Flags of a message on a remote node. Without `proxied`, Pacemaker's controller would block until the response. */
+export const MESSAGE_FLAGS = { proxied: 0x100, wantsResponse: 0x200 } as const;
+
+export const formatMessageFlags = ({ wantsResponse }: { readonly wantsResponse: boolean }): number =>
+  MESSAGE_FLAGS.proxied | (wantsResponse ? MESSAGE_FLAGS.wantsResponse : 0);

@@ -1,6 +1,6 @@
 /** The service `stonith-ng`. */
 import type { ClientReply, FencerRequest, Refusal } from '../messages/client.ts';
-import { attribute, element, idOf, type XmlElement } from '../xml/element.ts';
+import { type AttributeValues, attribute, element, idOf, type XmlElement } from '../xml/element.ts';
 import {
   type Answer,
   acknowledgement,
@@ -118,7 +118,7 @@ function fence(call: Call, target: string | undefined): Exchange {
 }
 
 /** Values of `st_state`. */
-const STATES = { pending: 1, success: 2, failed: 4 } as const;
+export const FENCING_STATES = { pending: 1, success: 2, failed: 4 } as const;
 
 function queryHistory(call: Call, target: string | undefined): Exchange {
   if (call.options & OPTIONS.clearHistory)
@@ -147,18 +147,24 @@ function formatHistoryEntry(event: XmlElement): XmlElement {
   return element('st_execute', {
     ...describeFencing(event),
     st_date: attribute(event, 'completed') ?? 0,
-    st_state: status === 'success' || status === 'failed' ? STATES[status] : STATES.pending,
+    st_state: status === 'success' || status === 'failed' ? FENCING_STATES[status] : FENCING_STATES.pending,
     'exit-reason': attribute(event, 'exit-reason'),
   });
 }
 
-const describeFencing = (event: XmlElement) => ({
-  st_target: attribute(event, 'target'),
-  st_device_action: attribute(event, 'action'),
-  st_origin: attribute(event, 'origin'),
-  st_delegate: attribute(event, 'delegate'),
-  st_clientname: attribute(event, 'client'),
-});
+/** Pacemaker's names for the attributes of a `fence_event`. */
+export const FENCING_FIELDS = {
+  st_target: 'target',
+  st_device_action: 'action',
+  st_origin: 'origin',
+  st_delegate: 'delegate',
+  st_clientname: 'client',
+} as const;
+
+const describeFencing = (event: XmlElement): AttributeValues =>
+  Object.fromEntries(
+    Object.entries(FENCING_FIELDS).map(([theirs, ours]) => [theirs, attribute(event, ours)]),
+  );
 
 function queryDevices(call: Call, target: string | undefined): Exchange {
   const timeout = readSeconds(call.message, 'st_timeout');

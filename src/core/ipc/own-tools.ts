@@ -22,7 +22,7 @@ export const formatOwnMessage = (
   name?: string,
 ): XmlElement => element('message', { src: name, json: encodeMessage(content) });
 
-export const decodeOwnMessage = (message: XmlElement) => decodeMessage(attribute(message, 'json') ?? '');
+const decodeOwnMessage = (message: XmlElement) => decodeMessage(attribute(message, 'json') ?? '');
 
 export function translateOwnMessage(message: XmlElement, { remoteNode }: Context): Exchange {
   const answer = (reply: ClientReply) => finish({ kind: 'response', body: formatOwnMessage(reply) });
@@ -49,3 +49,16 @@ export const formatOwnEvent = (notification: Notification): Answer => ({
   kind: 'event',
   body: formatOwnMessage(notification),
 });
+
+/** The holder is trusted like `pacemakerd` on a cluster node. */
+export function readOwnReply(message: XmlElement): ClientReply {
+  const decoded = decodeOwnMessage(message);
+  return decoded.ok && decoded.value instanceof Object
+    ? (decoded.value as ClientReply)
+    : refusal('failed', 'the reply of the cluster is invalid');
+}
+
+export function readOwnNotification(message: XmlElement): Notification | undefined {
+  const decoded = decodeOwnMessage(message);
+  return decoded.ok && decoded.value instanceof Object ? (decoded.value as Notification) : undefined;
+}

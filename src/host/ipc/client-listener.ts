@@ -73,6 +73,10 @@ export class ClientListener {
     this.#receivers.get(client)?.notify(notification);
   }
 
+  disconnect(client: ClientId): void {
+    this.#receivers.get(client)?.end();
+  }
+
   connectLocally(
     identity: ClientIdentity,
     notify: (notification: Notification) => void = () => undefined,

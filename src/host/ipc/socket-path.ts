@@ -1,5 +1,5 @@
 import { existsSync, openSync, unlinkSync } from 'node:fs';
-import type { Server } from 'node:net';
+import { connect, type Server } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 
 /** Size of the kernel's buffer for the path of a Unix socket, including the final zero byte. */
@@ -31,3 +31,12 @@ export function listenAt(server: Server, path: string, access?: typeof FOR_ALL_A
     server.listen({ path: socketPath(path), ...access }, resolve);
   });
 }
+
+export const isListening = (path: string): Promise<boolean> =>
+  new Promise(resolve => {
+    const socket = connect(socketPath(path), () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.on('error', () => resolve(false));
+  });

@@ -3,9 +3,10 @@ import { randomUUID } from 'node:crypto';
 import { unreachable } from '../../core/base/assert.ts';
 import { instant } from '../../core/base/time.ts';
 import * as channel from '../../core/ipc/channel.ts';
+import { answerDaemonPing, type DaemonState } from '../../core/ipc/controller.ts';
 import type { Context } from '../../core/ipc/exchange.ts';
 import type { Notification } from '../../core/messages/client.ts';
-import { element, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import type { LocalClient } from '../ipc/client-listener.ts';
@@ -43,7 +44,18 @@ export function parseRequest({ text }: Request): XmlElement {
   return parsed.ok ? parsed.root : element('invalid');
 }
 
-export const createContext = (id: string): Context => ({
+/** The service `pacemakerd`. Returns the name of the sender, if the message is a ping. */
+export function answerPing(client: IpcClient, message: Request, state: DaemonState): string | undefined {
+  const request = parseRequest(message);
+  for (const answer of answerDaemonPing(request, state, createContext('pacemakerd')).answers) {
+    if (answer.kind === 'response' && message.wantsResponse)
+      void client.respond(message, formatXml(answer.body));
+    if (answer.kind === 'event') void client.sendEvent(formatXml(answer.body));
+  }
+  return attribute(request, 'crm_task') === 'ping' ? attribute(request, 'crm_sys_from') : undefined;
+}
+
+const createContext = (id: string): Context => ({
   remoteNode: undefined,
   id,
   now: instant(Date.now()),

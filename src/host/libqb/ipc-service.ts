@@ -19,6 +19,8 @@ const EACCES = 13;
 
 export interface IpcHandlers {
   readonly isAllowed: (peer: Credentials) => boolean;
+  /** An errno with which an allowed client is refused now. */
+  readonly findObstacle?: (peer: Credentials) => number | undefined;
   readonly request: (client: IpcClient, request: Request) => void;
   readonly closed?: (client: IpcClient) => void;
 }
@@ -112,11 +114,13 @@ export class IpcService {
   readonly #clients = new Map<bigint, Connection>();
 
   /** Throws if the name is in use. */
-  constructor(name: string, { isAllowed, request, closed }: IpcHandlers) {
+  constructor(name: string, { isAllowed, findObstacle, request, closed }: IpcHandlers) {
     const { types, create, setBufferSize, setPollHandlers, run } = libqb();
     const accept = guardCallback((connection: unknown, uid: number, gid: number) => {
       const peer = { pid: readPid(connection), uid, gid };
       if (!isAllowed(peer)) return -EACCES;
+      const obstacle = findObstacle?.(peer);
+      if (obstacle !== undefined) return -obstacle;
       // Only root can give the files of the connection to the client. Else the client gets them as a member of the group.
       const [ownUser = 0, ownGroup = 0] = [process.getuid?.(), process.getgid?.()];
       if (ownUser !== 0 && uid !== 0 && uid !== ownUser)

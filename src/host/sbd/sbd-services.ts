@@ -7,12 +7,11 @@
  *   the quorum.
  */
 import { performCall } from '../../core/cib/perform-call.ts';
-import { answerDaemonPing, type DaemonState } from '../../core/ipc/controller.ts';
+import type { DaemonState } from '../../core/ipc/controller.ts';
 import { refusal } from '../../core/ipc/exchange.ts';
 import type { ClientReply, ClientRequest, Notification } from '../../core/messages/client.ts';
-import { attribute, element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
-import { formatXml } from '../../core/xml/format.ts';
-import { createChannelHandlers, createContext, parseRequest } from '../libqb/channel-handlers.ts';
+import { element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
+import { answerPing, createChannelHandlers } from '../libqb/channel-handlers.ts';
 import type { IpcClient, IpcHandlers } from '../libqb/ipc-service.ts';
 import type { Request } from '../libqb/packet.ts';
 
@@ -120,14 +119,7 @@ export class SbdServices {
   }
 
   #handlePing(client: IpcClient, message: Request): void {
-    const request = parseRequest(message);
-    for (const answer of answerDaemonPing(request, this.#state, createContext('pacemakerd')).answers) {
-      if (answer.kind === 'response' && message.wantsResponse)
-        void client.respond(message, formatXml(answer.body));
-      if (answer.kind !== 'event') continue;
-      void client.sendEvent(formatXml(answer.body));
-      if (attribute(request, 'crm_sys_from')?.includes('sbd')) this.#pinged?.(client);
-    }
+    if (answerPing(client, message, this.#state)?.includes('sbd')) this.#pinged?.(client);
   }
 
   /** The channels of `cib_ro` read the CIB of `readCib`, which is also available after the daemons have stopped. */

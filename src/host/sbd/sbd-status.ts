@@ -44,7 +44,7 @@ function findSbdProcess(): number | undefined {
 /** Commands of the same program that only access a disk or the watchdog, for example for a fence agent. */
 const OTHER_COMMAND = /\0(?:create|dump|allocate|list|message|ping|(?:query|test)-watchdog)\0/;
 
-function isSbd(pid: number): boolean {
+export function isSbd(pid: number): boolean {
   if (readText(`/proc/${pid}/comm`).trim() !== 'sbd') return false;
   // Empty for a process that has ended.
   const commandLine = readText(`/proc/${pid}/cmdline`);

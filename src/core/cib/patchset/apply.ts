@@ -39,7 +39,7 @@ export function applyPatchset(
   return result;
 }
 
-const CONDITION = 'if-configuration';
+export const CONDITION = 'if-configuration';
 
 /** Restricts a patchset to the configuration of a CIB. Unlike a source version, this permits changes of the status. */
 export const requireConfiguration = (patchset: XmlElement, cib: XmlElement): XmlElement =>

@@ -79,5 +79,7 @@ function isExpected({ userData }: ExecutorAction, { status, exitStatus }: Outcom
 
 function selectLevel(action: ExecutorAction, outcome: Outcome): LogLevel {
   if (!isExpected(action, outcome)) return 'warning';
+  // In `pacemaker-remoted`: our holder orders each run of a recurring monitor separately.
+  if (action.interval === 0 && Number(action.parameters.CRM_meta_interval) > 0) return 'debug';
   return READ_ONLY_OPERATIONS.has(action.operation) ? 'info' : 'notice';
 }

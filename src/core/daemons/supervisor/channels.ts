@@ -8,6 +8,7 @@
  */
 import { unreachable } from '../../base/assert.ts';
 import * as channel from '../../ipc/channel.ts';
+import { MESSAGE_FLAGS } from '../../ipc/exchange.ts';
 import type { ChannelInput, ChannelOutput } from '../../messages/remote.ts';
 import { type NodeName, nodeName } from '../../model/names.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
@@ -27,8 +28,6 @@ export interface Channels {
 export const NO_CHANNELS: Channels = { open: new Map(), count: 0 };
 
 export const MAX_CHANNELS_OF_NODE = 500;
-/** In the flags of a message: the tool waits for a response. */
-const WANTS_RESPONSE = 0x200;
 
 interface WithChannels {
   readonly channels: Channels;
@@ -80,7 +79,7 @@ function receiveMessage(turn: Turn, node: NodeName, message: ChannelInput): void
   const [client] = siblings.find(([, { id }]) => id === address.id) ?? [];
   if (message.kind === 'request') {
     const { id, flags, body } = message;
-    const wantsResponse = (flags & WANTS_RESPONSE) !== 0;
+    const wantsResponse = (flags & MESSAGE_FLAGS.wantsResponse) !== 0;
     if (client === undefined) send(turn, node, { kind: 'destroy', channel: address.id });
     else stepChannel(turn, client, { kind: 'message', message: { id, wantsResponse, body } });
     return;

@@ -1,0 +1,308 @@
+/**
+ * The daemon of a remote node, without its executor: it takes orders from a cluster node, and passes the requests of tools to it.
+ * Invariants:
+ *
+ * 1. Only the holder gives orders: the connection that has registered last. No earlier one becomes the holder again.
+ * 2. A holder can resume only if this run of the daemon has had no other holder since.
+ * 3. Each request except `check` gets one reply. The reply to an action precedes its result.
+ * 4. Results for a holder that keeps results stay until they are acknowledged, and follow the next registration.
+ * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
+ *    stops a resource itself.
+ */
+import { unreachable } from '../../base/assert.ts';
+import type { Instant } from '../../base/time.ts';
+import type { ExecutorReply } from '../../messages/executor.ts';
+import type { ChannelInput, RemoteReply, RemoteRequest } from '../../messages/remote.ts';
+import { parseDuration } from '../../model/interval.ts';
+import type { SupervisorEvent } from '../contract.ts';
+import {
+  handleClientRequest,
+  handleHolderMessage,
+  handleLibraryMessage,
+  loseChannelsOf,
+  removeClient,
+} from './channels.ts';
+import {
+  cancel,
+  dropRecurring,
+  execute,
+  registerResource,
+  reportResult,
+  unregisterResource,
+} from './resources.ts';
+import {
+  CODES,
+  createNumber,
+  type LinkId,
+  log,
+  type RemotedEffect,
+  type RemotedEnv,
+  type RemotedState,
+  send,
+  sendToAll,
+  type Turn,
+  update,
+} from './state.ts';
+
+export type State = RemotedState;
+export type Effect = RemotedEffect;
+export type Env = RemotedEnv;
+
+export type Event =
+  | { readonly kind: 'started' }
+  | { readonly kind: 'request'; readonly link: LinkId; readonly request: RemoteRequest }
+  | { readonly kind: 'link-closed'; readonly link: LinkId }
+  | { readonly kind: 'executor-reply'; readonly reply: ExecutorReply }
+  /** From a program that uses Pacemaker's libraries. */
+  | { readonly kind: 'library-message'; readonly message: ChannelInput }
+  | Extract<SupervisorEvent, { readonly kind: `client-${string}` | 'shut-down' | 'tick' }>;
+
+export const initial: State = {
+  startedAt: undefined,
+  links: [],
+  holder: undefined,
+  lastCall: 0,
+  lastNumber: 0,
+  resources: new Map(),
+  recurring: [],
+  unfinished: new Map(),
+  keptResults: [],
+  channels: new Map(),
+  clients: new Map(),
+  isShuttingDown: false,
+};
+
+/** With 1.2, the holder would expect a request for its schema files. */
+const PROTOCOL_VERSION = '1.1';
+/** Connections of holders that have lost their power never end by themselves. */
+export const MAX_LINKS = 8;
+/** Pacemaker reads a call's number as a signed integer of 32 bits. */
+const MAX_CALL = 2 ** 31 - 1;
+
+export const deadline = (): Instant | undefined => undefined;
+
+export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
+  const turn: Turn = { state, effects: [], env };
+  handleEvent(turn, event);
+  if (turn.state.isShuttingDown && turn.state.holder?.link === undefined)
+    turn.effects.push({ kind: 'exit', outcome: 'stopped', reason: 'no cluster node is connected' });
+  return [turn.state, turn.effects];
+}
+
+function handleEvent(turn: Turn, event: Event): void {
+  switch (event.kind) {
+    case 'started':
+      update(turn, { startedAt: turn.env.now });
+      return;
+    case 'request':
+      handleRequest(turn, event.link, event.request);
+      return;
+    case 'link-closed':
+      removeLink(turn, event.link);
+      return;
+    case 'executor-reply':
+      if (event.reply.kind === 'result') reportResult(turn, event.reply.result);
+      return;
+    case 'library-message':
+      handleLibraryMessage(turn, event.message);
+      return;
+    case 'client-connected':
+      update(turn, { clients: new Map(turn.state.clients).set(event.client, event.identity.name) });
+      return;
+    case 'client-request':
+      handleClientRequest(turn, event, event.body);
+      return;
+    case 'client-disconnected':
+      removeClient(turn, event.client);
+      return;
+    case 'shut-down':
+      update(turn, { isShuttingDown: true });
+      requestShutdown(turn);
+      return;
+    case 'tick':
+      return;
+    default:
+      unreachable(event);
+  }
+}
+
+function requestShutdown(turn: Turn): void {
+  const link = turn.state.holder?.link;
+  if (link === undefined) return;
+  log(turn, 'notice', 'waiting until the cluster has stopped the resources of this node');
+  send(turn, link, { kind: 'shutdown-request' });
+}
+
+function removeLink(turn: Turn, link: LinkId): void {
+  const { links, holder } = turn.state;
+  update(turn, { links: links.filter(other => other !== link) });
+  loseChannelsOf(turn, link);
+  if (holder?.link !== link) return;
+  update(turn, { holder: { ...holder, link: undefined } });
+  dropRecurring(turn);
+}
+
+function closeLink(turn: Turn, link: LinkId): void {
+  turn.effects.push({ kind: 'close-link', link });
+  removeLink(turn, link);
+}
+
+type Answer = Omit<RemoteReply, 'kind' | 'id' | 'call'>;
+
+/** Earlier holders may still send these. They change no resource. */
+const OPEN_TO_ALL: ReadonlySet<string> = new Set<RemoteRequest['kind']>([
+  'poke',
+  'acknowledge',
+  'channel',
+  'resource-info',
+  'list-recurring',
+]);
+
+/** Pacemaker repeats the reply to these requests for all connections. Its monitor of the connection waits for the last. */
+const NOTIFICATIONS: Readonly<Partial<Record<RemoteRequest['kind'], string>>> = {
+  'register-resource': 'lrmd_rsc_register',
+  'unregister-resource': 'lrmd_rsc_unregister',
+  poke: 'lrmd_rsc_poke',
+};
+
+function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
+  const call = (turn.state.lastCall % MAX_CALL) + 1;
+  update(turn, { lastCall: call });
+  const reply = (answer: Answer) => send(turn, link, { kind: 'reply', id: request.id, call, ...answer });
+  if (request.kind === 'register') {
+    register(turn, link, request, reply);
+    return;
+  }
+  const { holder, links } = turn.state;
+  const isAllowed = holder?.link === link || (links.includes(link) && OPEN_TO_ALL.has(request.kind));
+  if (request.kind === 'check') {
+    if (isAllowed) checkWatchdog(turn, request.watchdogTimeout);
+  } else if (isAllowed) {
+    const answer = performRequest(turn, link, request, call);
+    reply(answer);
+    const name = NOTIFICATIONS[request.kind];
+    const subject = 'resource' in request ? { resource: request.resource } : {};
+    if (name !== undefined)
+      sendToAll(turn, { kind: 'notification', name, code: answer.code, call, ...subject });
+  } else {
+    log(
+      turn,
+      'warning',
+      `refused the request ${request.kind} of connection ${link}, which is not the holder`,
+    );
+    reply({ code: CODES.notHolder });
+  }
+}
+
+type RequestOf<Kind> = Extract<RemoteRequest, { readonly kind: Kind }>;
+
+function register(
+  turn: Turn,
+  link: LinkId,
+  request: RequestOf<'register'>,
+  reply: (answer: Answer) => void,
+): void {
+  const { holder: previous, links, startedAt, keptResults, isShuttingDown } = turn.state;
+  const { now, incarnation, startState } = turn.env;
+  const { resumes, providesChannels } = request;
+  if (links.includes(link) || (resumes !== undefined && resumes !== previous?.id)) {
+    log(turn, 'warning', `connection ${link} cannot continue an earlier registration`);
+    reply({ code: CODES.stale });
+    return;
+  }
+  const keepsResults = request.keepsResults === true;
+  const id = resumes ?? `${incarnation}-${createNumber(turn)}`;
+  update(turn, {
+    holder: { link, id, keepsResults, providesChannels },
+    keptResults: keepsResults ? keptResults : [],
+  });
+  if (resumes === undefined) sendToAll(turn, { kind: 'new-client' });
+  else if (previous?.link !== undefined) closeLink(turn, previous.link);
+  update(turn, { links: [...turn.state.links, link] });
+  for (const oldest of turn.state.links.slice(0, -MAX_LINKS)) closeLink(turn, oldest);
+  log(
+    turn,
+    'notice',
+    `connection ${link} ${resumes === undefined ? 'is the holder now' : 'resumes as the holder'}`,
+  );
+  const daemon = {
+    version: PROTOCOL_VERSION,
+    uptimeSeconds: Math.floor((now - (startedAt ?? now)) / 1000),
+    ...(startState === undefined ? {} : { startState }),
+    ...(keepsResults ? { keepsResults } : {}),
+  };
+  reply({ code: CODES.ok, clientId: id, daemon });
+  for (const result of turn.state.keptResults) send(turn, link, { ...result, isResent: true });
+  if (isShuttingDown) requestShutdown(turn);
+}
+
+function performRequest(
+  turn: Turn,
+  link: LinkId,
+  request: Exclude<RemoteRequest, RequestOf<'register' | 'check'>>,
+  call: number,
+): Answer {
+  const { resources, recurring, keptResults, isShuttingDown } = turn.state;
+  switch (request.kind) {
+    case 'register-resource':
+      return { code: registerResource(turn, request.resource, request) };
+    case 'unregister-resource':
+      return { code: unregisterResource(turn, request.resource) };
+    case 'resource-info': {
+      const { resource } = request;
+      const agent = resources.get(resource)?.agent;
+      return agent === undefined
+        ? { code: CODES.notRegistered }
+        : { code: CODES.ok, registered: { resource, agent } };
+    }
+    case 'execute':
+      return { code: execute(turn, request.action, call) };
+    case 'cancel':
+      return { code: cancel(turn, request) };
+    case 'list-recurring':
+      return {
+        code: CODES.ok,
+        recurring: recurring.filter(({ resource }) => resource === (request.resource ?? resource)),
+      };
+    case 'acknowledge':
+      update(turn, { keptResults: keptResults.filter(({ resultId }) => resultId !== request.resultId) });
+      return { code: CODES.ok };
+    case 'channel':
+      handleHolderMessage(turn, link, request.message);
+      return { code: CODES.ok };
+    case 'shutdown-answer':
+      if (isShuttingDown && !request.isAccepted)
+        turn.effects.push({
+          kind: 'exit',
+          outcome: 'stopped',
+          reason: 'the cluster leaves the resources of this node running',
+        });
+      return { code: CODES.ok };
+    case 'poke':
+      return { code: CODES.ok };
+    // The alerts of a remote node run on its holder.
+    case 'alert':
+    case 'unknown':
+      return { code: CODES.unsupported };
+    default:
+      return unreachable(request);
+  }
+}
+
+/** The cluster counts a lost node as fenced after this time. So the node must not run resources without a faster watchdog. */
+function checkWatchdog(turn: Turn, option: string | undefined): void {
+  const fencingTimeout = parseDuration(option ?? '0');
+  if (fencingTimeout === 0) return;
+  const watchdogTimeout = turn.env.readWatchdogTimeout();
+  const isAutomatic = fencingTimeout === undefined || fencingTimeout < 0;
+  if (watchdogTimeout !== undefined && (isAutomatic || fencingTimeout >= watchdogTimeout)) return;
+  const problem =
+    watchdogTimeout === undefined
+      ? 'sbd does not watch this host'
+      : `the watchdog needs ${watchdogTimeout / 1000} s`;
+  turn.effects.push({
+    kind: 'exit',
+    outcome: 'fatal',
+    reason: `stonith-watchdog-timeout is ${option}, but ${problem}`,
+  });
+}

@@ -1,0 +1,124 @@
+/** The orders of the holder about resources, and their results. The executor runs the agents. */
+import { durationBetween, milliseconds } from '../../base/time.ts';
+import type { ExecutorResult } from '../../messages/executor.ts';
+import type { RemoteAction, RemoteAgent, RemoteOperation, RemoteResult } from '../../messages/remote.ts';
+import { CODES, createNumber, log, sendToAll, type Turn, update, without } from './state.ts';
+
+export const MAX_KEPT_RESULTS = 5000;
+const MAX_UNFINISHED_ACTIONS = 10_000;
+
+export function registerResource(
+  turn: Turn,
+  resource: string,
+  entry: { readonly agent: RemoteAgent; readonly dropsRecurring: boolean },
+): number {
+  const present = turn.state.resources.get(resource)?.agent;
+  const isSame = (['standard', 'provider', 'type'] as const).every(
+    key => present?.[key] === entry.agent[key],
+  );
+  if (!isSame) cancelMatching(turn, action => action.resource === resource);
+  update(turn, { resources: new Map(turn.state.resources).set(resource, entry) });
+  return CODES.ok;
+}
+
+export function unregisterResource(turn: Turn, resource: string): number {
+  const { resources, recurring, unfinished } = turn.state;
+  update(turn, {
+    resources: without(resources, resource),
+    recurring: recurring.filter(action => action.resource !== resource),
+  });
+  turn.effects.push({ kind: 'send-to-executor', request: { kind: 'forget', resource } });
+  return [...unfinished.values()].includes(resource) ? CODES.inProgress : CODES.ok;
+}
+
+const isSameOperation = (left: RemoteOperation, right: RemoteOperation): boolean =>
+  left.resource === right.resource && left.operation === right.operation && left.interval === right.interval;
+
+/** Returns the number of the call, or an error. */
+export function execute(turn: Turn, action: RemoteAction, call: number): number {
+  const { resources, recurring, unfinished } = turn.state;
+  const { resource, operation, interval } = action;
+  const agent = resources.get(resource)?.agent;
+  if (agent === undefined) return CODES.notRegistered;
+  if (unfinished.size + recurring.length >= MAX_UNFINISHED_ACTIONS) return CODES.busy;
+  if (interval > 0)
+    update(turn, { recurring: [...recurring.filter(other => !isSameOperation(other, action)), action] });
+  else update(turn, { unfinished: new Map(unfinished).set(call, resource) });
+  if (operation === 'stop' && interval === 0) cancelMatching(turn, other => other.resource === resource);
+  const request = { kind: 'execute', action: { ...action, asker: 'controller', call, agent } } as const;
+  turn.effects.push({ kind: 'send-to-executor', request });
+  return call;
+}
+
+export function cancel(turn: Turn, operation: RemoteOperation): number {
+  if (!turn.state.resources.has(operation.resource)) return CODES.notRegistered;
+  return cancelMatching(turn, action => isSameOperation(action, operation)) ? CODES.ok : CODES.unsupported;
+}
+
+/** After the end of the holder's connection. */
+export function dropRecurring(turn: Turn): void {
+  const { resources } = turn.state;
+  cancelMatching(turn, ({ resource }) => resources.get(resource)?.dropsRecurring === true);
+}
+
+function cancelMatching(turn: Turn, isMatch: (action: RemoteAction) => boolean): boolean {
+  const matches = turn.state.recurring.filter(isMatch);
+  update(turn, { recurring: turn.state.recurring.filter(action => !isMatch(action)) });
+  for (const { resource, operation, interval } of matches)
+    turn.effects.push({
+      kind: 'send-to-executor',
+      request: { kind: 'cancel', resource, operation, interval },
+    });
+  return matches.length > 0;
+}
+
+export function reportResult(turn: Turn, result: ExecutorResult): void {
+  turn.effects.push({ kind: 'send-to-executor', request: { kind: 'acknowledge', result: result.result } });
+  update(turn, { unfinished: without(turn.state.unfinished, result.action.call) });
+  const message = convertResult(turn, result);
+  if (turn.state.holder?.keepsResults !== true) {
+    sendToAll(turn, message);
+    return;
+  }
+  const kept = { ...message, resultId: createNumber(turn) };
+  const keptResults = [...turn.state.keptResults, kept];
+  if (keptResults.length > MAX_KEPT_RESULTS)
+    log(turn, 'warning', `dropped the oldest result: more than ${MAX_KEPT_RESULTS} are not acknowledged`);
+  update(turn, { keptResults: keptResults.slice(-MAX_KEPT_RESULTS) });
+  sendToAll(turn, kept);
+}
+
+function convertResult({ state }: Turn, result: ExecutorResult): RemoteResult {
+  const { action, status, exitStatus, exitReason, output, queuedAt, startedAt, endedAt, changedAt } = result;
+  const {
+    resource,
+    operation,
+    interval,
+    timeout,
+    startDelay = milliseconds(0),
+    userData,
+    parameters,
+  } = action;
+  return {
+    kind: 'result',
+    call: action.call,
+    action: {
+      resource,
+      operation,
+      interval,
+      timeout,
+      startDelay,
+      parameters,
+      ...(userData === undefined ? {} : { userData }),
+    },
+    status,
+    exitStatus,
+    ...(exitReason === undefined ? {} : { exitReason }),
+    ...(output === undefined ? {} : { output }),
+    isResourceDeleted: !state.resources.has(resource),
+    startedAtSeconds: Math.floor(startedAt / 1000),
+    changedAtSeconds: Math.floor((changedAt ?? startedAt) / 1000),
+    runTime: milliseconds(Math.round(durationBetween(startedAt, endedAt))),
+    queueTime: milliseconds(Math.round(durationBetween(queuedAt, startedAt))),
+  };
+}

@@ -1,0 +1,42 @@
+/** How the daemons with an executor run agents. */
+import { join } from 'node:path';
+import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
+import { AgentRunner } from '../agents/agent-runner.ts';
+import { AlertRunner } from '../agents/alert-runner.ts';
+import { PosixSpawner } from '../agents/posix-spawn.ts';
+import { defaultAgentFolders } from '../agents/resolve.ts';
+import type { NodeConfiguration } from '../node-configuration.ts';
+import type { PacemakerExecdOptions } from '../pacemaker-execd.ts';
+import type { SystemService } from './system-service.ts';
+
+export function createRunners(
+  configuration: NodeConfiguration,
+  system: SystemService | undefined,
+): Pick<PacemakerExecdOptions, 'agents' | 'alerts'> {
+  // Inherited by agents and services, as in Pacemaker: their files are not readable for everybody.
+  process.umask(0o026);
+  const projectFolder = findProjectFolder();
+  const folders = defaultAgentFolders(projectFolder, process.env);
+  const { ocfRoot } = folders;
+  const stateFolder = configuration.paths.agentStateFolder;
+  const settings = {
+    commandFolder: findCommandFolder(),
+    stateFolder,
+    usesHostLog: system !== undefined,
+    spawner: new PosixSpawner(),
+  };
+  const account = system?.account === undefined ? {} : { account: system.account };
+  return {
+    agents: post =>
+      new AgentRunner({
+        ...settings,
+        folders,
+        environment: process.env,
+        secretFolder: configuration.paths.secretFolder,
+        logFolder: configuration.paths.logFolder,
+        processRecordFolder: join(stateFolder, 'actions'),
+        post,
+      }),
+    alerts: post => new AlertRunner({ ...settings, ...account, inherited: process.env, ocfRoot }, post),
+  };
+}

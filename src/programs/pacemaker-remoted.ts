@@ -1,0 +1,114 @@
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { parseEnv } from 'node:util';
+import { REMOTE_PORT } from '../core/messages/remote.ts';
+import { exitNumber } from '../core/model/exit-code.ts';
+import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
+import type { Log } from '../host/log.ts';
+import type { NodeConfiguration } from '../host/node-configuration.ts';
+import { PacemakerRemoted } from '../host/remoted/pacemaker-remoted.ts';
+import { startService } from '../host/service/daemon-service.ts';
+import { releaseMemory } from '../host/service/release-memory.ts';
+import { createRunners } from '../host/service/runners.ts';
+import { gnutls } from '../host/tls/gnutls.ts';
+import { readTlsSettings } from '../host/tls/tls-settings.ts';
+import { defineCommand } from '../tools/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
+
+const definition = defineCommand({
+  name: 'pacemaker-remoted',
+  summary:
+    'pacemaker-remoted - runs resources for a cluster on a host or in a container that is not a member',
+  groups: OUTPUT_GROUP,
+  options: {
+    ...COMMON_OPTIONS,
+    logfile: {
+      short: 'l',
+      takes: 'value',
+      valueName: 'FILE',
+      help: 'Write the detailed log to this file, as with PCMK_logfile',
+    },
+    port: {
+      short: 'p',
+      takes: 'value',
+      valueName: 'PORT',
+      help: `Listen on this TCP port, as with PCMK_remote_port (default: ${REMOTE_PORT})`,
+    },
+  },
+  notes:
+    'PCMK_remote_address restricts the daemon to one address of the host. The key is /etc/pacemaker/authkey, or the file\nin PCMK_authkey_location. SIGTERM makes the cluster stop the resources of this node; then the daemon exits.\n',
+});
+
+export const tool: Tool<typeof definition.options> = {
+  definition,
+  formats: ['text', 'xml'],
+  perform: ({ values }) => {
+    if (process.env.PCMK_remote_pid1 !== undefined) loadContainerSettings();
+    if (values.logfile !== undefined) process.env.PCMK_logfile = values.logfile;
+    return runRemoted(parsePort(values.port ?? process.env.PCMK_remote_port));
+  },
+};
+
+const CONTAINER_SETTINGS = '/etc/pacemaker/pcmk-init.env';
+
+/** A container has no init system that reads /etc/default/pacemaker. Variables that are set keep their values. */
+function loadContainerSettings(): void {
+  const settings = existsSync(CONTAINER_SETTINGS) ? parseEnv(readFileSync(CONTAINER_SETTINGS, 'utf8')) : {};
+  for (const [name, value] of Object.entries({ PCMK_logfile: '/var/log/pcmk-init.log', ...settings }))
+    process.env[name] ??= value;
+}
+
+function parsePort(text: string | undefined): number {
+  if (!text) return REMOTE_PORT;
+  if (/^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new ToolError('usage', `Invalid port: ${text}`);
+}
+
+/** Does not resolve: the process ends after a signal. */
+async function runRemoted(port: number): Promise<never> {
+  const folder = process.env[NODE_FOLDER_VARIABLE];
+  const configuration: NodeConfiguration = {
+    paths: pathsOf(folder),
+    folder,
+    localBus: undefined,
+    logLevel: 'info',
+  };
+  const { log, system } = await startService('pacemaker-remoted', configuration);
+  // `sbd` must find the parent by this name, and not this process: see packaging/remoted-parent.c.
+  if (process.env.PCMK_remote_watched !== undefined) writeFileSync('/proc/self/comm', 'pacemaker-execd');
+  const daemon = new PacemakerRemoted({
+    configuration,
+    log,
+    ...createRunners(configuration, system),
+    exit: outcome => {
+      process.exitCode = exitNumber(outcome === 'stopped' ? 'ok' : 'fatal');
+      // Gives the ends of the connections one turn of the event loop to be sent.
+      setImmediate(() => process.exit());
+    },
+  });
+  for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());
+  try {
+    gnutls();
+    await daemon.start({ port, host: process.env.PCMK_remote_address || undefined });
+  } catch (error) {
+    log.write('crit', `cannot start: ${describeError(error)}`);
+    throw new ToolError('config', `Cannot start: ${describeError(error)}`);
+  }
+  checkKey(log);
+  system?.ready();
+  if (system !== undefined) releaseMemory();
+  log.write('notice', `ready on port ${port}`);
+  return new Promise<never>(() => {});
+}
+
+const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** The daemon continues, because it reads the files again for each connection. */
+function checkKey(log: Log): void {
+  try {
+    readTlsSettings(process.env);
+  } catch (error) {
+    log.write('err', `no cluster node can connect yet: ${describeError(error)}`);
+  }
+}
+
+if (import.meta.main) void main(tool);
