@@ -8,6 +8,8 @@ export type Scope = 'crm_config' | 'nodes' | 'status' | 'rsc_defaults' | 'op_def
 export interface NodeReference {
   readonly id: string;
   readonly name: string;
+  /** A remote or guest node has no element in the section `nodes` until it gets a permanent attribute. */
+  readonly needsElement?: boolean;
 }
 
 export interface AttributeLocation {
@@ -118,8 +120,10 @@ export function createNvpairUpdate(location: AttributeLocation, change: NvpairCh
   const set = element(tag, { id: setId }, [pair]);
   const id = location.node?.id;
   switch (location.scope) {
-    case 'nodes':
-      return element('nodes', {}, [element('node', { id }, [set])]);
+    case 'nodes': {
+      const description = location.node?.needsElement ? { uname: location.node.name, type: 'remote' } : {};
+      return element('nodes', {}, [element('node', { id, ...description }, [set])]);
+    }
     case 'status': {
       const attributes = element('transient_attributes', { id }, [set]);
       return element('status', {}, [element('node_state', { id }, [attributes])]);
@@ -141,8 +145,9 @@ export function findNode(cib: XmlElement, givenName: string): NodeReference | un
   const state = (sectionOf(cib, 'status')?.children ?? []).find(
     state => state.name === 'node_state' && (attribute(state, 'uname') ?? idOf(state)) === name,
   );
-  if (state !== undefined) return { id: idOf(state) ?? name, name };
-  return isRemoteNode(cib, name) ? { id: name, name } : undefined;
+  if (state !== undefined)
+    return { id: idOf(state) ?? name, name, needsElement: attribute(state, 'remote_node') === 'true' };
+  return isRemoteNode(cib, name) ? { id: name, name, needsElement: true } : undefined;
 }
 
 /** Whether the configuration has a connection resource of this name, or a guest node in a `remote-node` attribute. */

@@ -70,3 +70,10 @@ test('the last of --name and --promotion selects the attribute', async () => {
   assert.match((await runCrmAttribute(...args, '-p', 'db', '-n', 'a')).cib, /name="a" value="3"/);
   assert.match((await runCrmAttribute(...args, '-n', 'a', '-p', 'db')).cib, /name="master-db" value="3"/);
 });
+
+test('the first permanent attribute of a remote node creates its element', async () => {
+  const connection = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
+  const cib = CIB.replace('<resources/>', `<resources>${connection}</resources>`);
+  const result = await runToolOnCib(tool, cib, '-N', 'far', '-l', 'forever', '-n', 'rack', '-v', '1');
+  assert.match(result.cib, /<node id="far" uname="far" type="remote">/);
+});
