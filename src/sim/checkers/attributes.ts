@@ -36,7 +36,14 @@ export class AttributeChecker extends Checker {
     else {
       verdicts.judge('attributes');
       this.#requiredValues.set(this.#world.node(index).member.name, Number(request.value));
+      this.hostChanged();
     }
+  }
+
+  /** A node that fabric fencing has cut off stays a member, but the DC records it as down. */
+  override hostChanged(): void {
+    for (const node of this.#requiredValues.keys())
+      if (this.#world.findNode(node)?.isCutOff) this.nodeLeft(node);
   }
 
   override daemonInterrupted(index: number): void {
