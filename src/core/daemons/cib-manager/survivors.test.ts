@@ -195,3 +195,21 @@ test('a single CIB manager of three does not confirm a change while the others r
   cluster.settle();
   assert.deepEqual(cluster.replies.get(1), { ok: true });
 });
+
+test('nor without fencing, or if it has no record of the others: it confirms when a majority is back', () => {
+  const cluster = startCibCluster(1, 3);
+  const [first, second] = cluster.nodes as [Node, Node];
+  cluster.request(first, 1, addNode('old'));
+  cluster.settle();
+  for (const node of cluster.nodes) cluster.stop(node);
+  cluster.hostsHaveQuorum = true;
+  cluster.start(first);
+  cluster.settle();
+  cluster.request(first, 2, addNode('new'));
+  cluster.settle();
+  assert.equal(cluster.replies.get(2), undefined);
+  cluster.start(second);
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(2), { ok: true });
+  assert.ok(hasMatch(second.disk.cib, "//node[@id='new']"));
+});

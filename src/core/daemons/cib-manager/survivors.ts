@@ -6,6 +6,7 @@
  * 1. Survivors store a term of their own before they confirm a client's change.
  * 2. They start no term while an absent node is still to be fenced. So the loser of a fencing race has none.
  * 3. When all absent nodes are known to be off, they start the term at once, which also protects the status.
+ * 4. While the absent nodes have a majority of the votes, a change waits until enough of them are back or known to be off.
  */
 
 import { memoize } from '../../base/memoize.ts';
@@ -44,6 +45,8 @@ export function findTermNeed(turn: Turn): TermNeed {
   if (uncertain.length === 0) return { kind: lineage.term > 0 ? 'at-once' : 'for-change' };
   // Quorum counts hosts. If it rests on hosts without `pacemakerd`, the absent nodes can have the CIB of a majority.
   const isOutvoted = view.members.length > view.peers.length && hasMajority(absent, view.configuredNodes);
+  // A cluster without a term has no confirmed change, and is often configured on its first node.
+  if (isOutvoted && lineage.term > 0) return { kind: 'after-fencing', targets: uncertain };
   const rivals = isOutvoted ? uncertain : uncertain.filter(name => !view.members.includes(name));
   const targets = rivals.filter(name => isExpectedUp(findNodeState(cib, name)));
   if (targets.length > 0 && canFence(cib, hostNow(turn.env))) return { kind: 'after-fencing', targets };
