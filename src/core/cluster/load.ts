@@ -3,7 +3,7 @@
  * Pacemaker.
  */
 
-import { COUNT, oneOf, record, type TypeOf } from '../base/shape.ts';
+import { BOOLEAN, COUNT, oneOf, optional, record, type TypeOf } from '../base/shape.ts';
 
 /** Each level leaves the node fewer actions. */
 const LEVELS = ['normal', 'low', 'medium', 'high', 'extreme'] as const;
@@ -49,6 +49,8 @@ export const LOAD_REPORT = record({
   level: oneOf(...LEVELS),
   /** Maximum number of parallel actions without load. */
   actionLimit: COUNT,
+  /** The node reads `lrm_invoke_all`, and applies this limit itself. Release 0.1.0 does not. */
+  queuesOrders: optional(BOOLEAN),
 });
 export type LoadReport = TypeOf<typeof LOAD_REPORT>;
 

@@ -52,7 +52,7 @@ export interface ClockStepped {
 
 /** A message to another daemon of this node, or to all others. The receiver gets `body` as an event. */
 type DaemonMessage =
-  | { readonly kind: 'send-to-cib'; readonly body: CibWrite }
+  | { readonly kind: 'send-to-cib'; readonly body: CibWrite | CibFlush }
   | {
       readonly kind: 'send-to-attributes';
       readonly body: AttributeWrite | AttributeFailure | ClearNode | ClientStatusWrite;
@@ -87,6 +87,11 @@ export interface CibWrite {
   readonly body: CibRequest;
   /** Until then the write may wait for others, to share their message. */
   readonly sendBy?: Instant | undefined;
+}
+
+/** The writes that wait for others are sent now. */
+export interface CibFlush {
+  readonly kind: 'cib-flush';
 }
 
 export interface CibWriteResult {

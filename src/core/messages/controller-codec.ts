@@ -11,9 +11,16 @@ import {
   attributePairs,
   child,
   element,
+  withAttributes,
   type XmlElement,
 } from '../xml/element.ts';
-import type { ControllerMessage, OrderOutcome, PingReference, ResourceOrder } from './controller.ts';
+import type {
+  ControllerMessage,
+  OrderOutcome,
+  PingReference,
+  QueuedOrder,
+  ResourceOrder,
+} from './controller.ts';
 
 export function encodeControllerMessage(message: ControllerMessage): XmlElement {
   const { attributes, payload } = encodeContent(message);
@@ -74,16 +81,30 @@ function encodeContent(message: ControllerMessage): Content {
         attributes: { join_id: message.join, incarnation: message.incarnation, features: message.features },
       };
     case 'throttle': {
-      const { level, actionLimit } = message;
-      return { attributes: { 'crm-limit-mode': LOAD_LEVELS[level], 'crm-limit-max': actionLimit } };
+      const { level, actionLimit, queuesOrders: queues } = message;
+      return { attributes: { 'crm-limit-mode': LOAD_LEVELS[level], 'crm-limit-max': actionLimit, queues } };
     }
     case 'join_announce':
     case 'req_shutdown':
     case 'do_shutdown':
     case 'start_shutdown':
+    case 'lrm_recall':
       return { attributes: {} };
+    default:
+      return encodeResourceContent(message);
+  }
+}
+
+type ResourceMessage = Extract<ControllerMessage, { readonly kind: `lrm_${string}` | 'clear_failcount' | 'rm_node_cache' | `ping${string}` }>;
+
+function encodeResourceContent(message: Exclude<ResourceMessage, { readonly kind: 'lrm_recall' }>): Content {
+  switch (message.kind) {
     case 'lrm_invoke':
       return { attributes: {}, payload: encodeOrder(message.order) };
+    case 'lrm_invoke_all':
+      return encodeOrders(message.orders, message.queued);
+    case 'lrm_returned':
+      return { attributes: { recalled: message.isRecalled }, payload: encodeKeys(message.transitionKeys) };
     case 'lrm_ack':
       return {
         attributes: { 'transition-key': message.transitionKey, ...encodeOutcome(message.outcome) },
@@ -123,6 +144,15 @@ const encodeOutcome = (outcome: OrderOutcome): AttributeValues =>
   outcome.kind === 'lost'
     ? { lost: outcome.reason }
     : { 'op-status': outcome.status, 'rc-code': outcome.exitStatus };
+
+function encodeOrders(orders: readonly ResourceOrder[], queued: readonly QueuedOrder[]): Content {
+  const ranked = queued.map(({ order, rank, isAwaited }) =>
+    withAttributes(encodeOrder(order), { rank, awaited: isAwaited || undefined }),
+  );
+  return { attributes: {}, payload: element('orders', {}, [...orders.map(encodeOrder), ...ranked]) };
+}
+
+const encodeKeys = (keys: readonly string[]): XmlElement => element('orders', {}, keys.map(key => element('order', { key })));
 
 function encodeOrder({ node, resource, ...order }: ResourceOrder): XmlElement {
   return element(
@@ -179,6 +209,7 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
     case 'req_shutdown':
     case 'do_shutdown':
     case 'start_shutdown':
+    case 'lrm_recall':
       return { kind };
     case 'join_offer':
       return { kind, join, featureSet: text('crm_feature_set') };
@@ -209,7 +240,8 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
     }
     case 'throttle': {
       const level = findLoadLevel(number('crm-limit-mode'));
-      return { kind, level, actionLimit: number('crm-limit-max') };
+      const queue = text('queues') === 'true' ? { queuesOrders: true } : {};
+      return { kind, level, actionLimit: number('crm-limit-max'), ...queue };
     }
     default:
       return decodeResourceMessage(xml, kind);
@@ -223,6 +255,12 @@ function decodeResourceMessage(xml: XmlElement, kind: string): ControllerMessage
     case 'lrm_invoke': {
       const order = decodeOrder(child(getPayload(xml) ?? xml, 'rsc_op'));
       return order === undefined ? undefined : { kind, order };
+    }
+    case 'lrm_invoke_all':
+      return decodeOrders(listOrders(xml));
+    case 'lrm_returned': {
+      const transitionKeys = listOrders(xml).map(order => attribute(order, 'key') ?? '');
+      return { kind, transitionKeys, isRecalled: text('recalled') === 'true' };
     }
     case 'lrm_ack':
       return { kind, transitionKey: text('transition-key'), outcome: decodeOutcome(xml) };
@@ -247,6 +285,21 @@ function decodeResourceMessage(xml: XmlElement, kind: string): ControllerMessage
     default:
       return undefined;
   }
+}
+
+const listOrders = (xml: XmlElement): readonly XmlElement[] =>
+  child(getPayload(xml) ?? xml, 'orders')?.children ?? [];
+
+function decodeOrders(elements: readonly XmlElement[]): ControllerMessage | undefined {
+  const orders: ResourceOrder[] = [];
+  const queued: QueuedOrder[] = [];
+  for (const xml of elements) {
+    const [order, rank] = [decodeOrder(xml), attribute(xml, 'rank')];
+    if (order === undefined) return undefined;
+    if (rank === undefined) orders.push(order);
+    else queued.push({ order, rank: Number(rank), isAwaited: attribute(xml, 'awaited') === 'true' });
+  }
+  return { kind: 'lrm_invoke_all', orders, queued };
 }
 
 function decodePing(xml: XmlElement): ControllerMessage | undefined {

@@ -6,6 +6,7 @@ import {
   BOOLEAN,
   COUNT,
   dictionary,
+  list,
   number,
   oneOf,
   optional,
@@ -16,7 +17,7 @@ import {
   VERSION,
   variants,
 } from '../base/shape.ts';
-import type { Duration } from '../base/time.ts';
+import { type Duration, seconds } from '../base/time.ts';
 import { CIB_VERSION } from '../cib/version.ts';
 import { LOAD_REPORT } from '../cluster/load.ts';
 import type { NodeId, NodeName, ResourceId } from '../model/names.ts';
@@ -53,6 +54,20 @@ const RESOURCE_ORDER = record({
 });
 export type ResourceOrder = TypeOf<typeof RESOURCE_ORDER>;
 
+const QUEUED_ORDER = record({
+  order: RESOURCE_ORDER,
+  /** Orders with a lower rank start first. */
+  rank: COUNT,
+  /** Other actions wait for the result. */
+  isAwaited: BOOLEAN,
+});
+export type QueuedOrder = TypeOf<typeof QUEUED_ORDER>;
+
+/** A node returns the queued orders that it has not started within this time. */
+export const MAX_QUEUE_TIME = seconds(60);
+/** Longest wait of a result for further ones. */
+export const MAX_RESULT_DELAY = seconds(10);
+
 export const CONTROLLER_MESSAGE = variants('kind', {
   /** A candidate for DC. All nodes compare only the values in these messages, so that they get the same result. */
   vote: record({ round: COUNT, featureSet: VERSION, uptime: number<Duration>({ minimum: 0 }) }),
@@ -73,6 +88,12 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   do_shutdown: record({}),
   /** From the DC: orders a resource action on the node. */
   lrm_invoke: record({ order: RESOURCE_ORDER }),
+  /** From the DC, to a node with `queuesOrders`: orders that start at once, and those for its queue. */
+  lrm_invoke_all: record({ orders: list(RESOURCE_ORDER), queued: list(QUEUED_ORDER) }),
+  /** From the DC: the node returns its queued orders. */
+  lrm_recall: record({}),
+  /** To the DC: queued orders that have not started, and will not. `isRecalled`: this answers `lrm_recall`. */
+  lrm_returned: record({ transitionKeys: list(TEXT), isRecalled: BOOLEAN }),
   /** To the DC: the outcome of an order that is not recorded in the CIB. */
   lrm_ack: record({ transitionKey: TEXT, outcome: ORDER_OUTCOME }),
   /** Deletes the resource's history on the node, so that it is probed again. `node`: a remote node of the receiver. */

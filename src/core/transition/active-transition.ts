@@ -246,6 +246,16 @@ export function recordResult(
   return { ...activeTransition, phases };
 }
 
+/** Running actions that have not started are waiting again. */
+export function returnActions(activeTransition: ActiveTransition, ids: readonly number[]): ActiveTransition {
+  const phases = activeTransition.phases.slice();
+  for (const id of ids) {
+    const position = activeTransition.index.positions.get(id);
+    if (position !== undefined && phases[position] === PHASE.running) phases[position] = PHASE.waiting;
+  }
+  return { ...activeTransition, phases };
+}
+
 const isEnded = (phase: number | undefined): boolean => phase === PHASE.confirmed || phase === PHASE.failed;
 
 const STRENGTH: Readonly<Record<Completion, number>> = { done: 0, wait: 1, restart: 2 };

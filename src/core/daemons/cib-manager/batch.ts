@@ -6,14 +6,16 @@
  * 2. Writes of clients wait until all earlier writes are answered. Those of daemons do not: a slow disk must not delay the
  *    recovery of services.
  * 3. If several clients were writing, a write waits shortly for the next writes of the others. A single client never waits.
+ * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
  */
 import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
 import { estimateLength } from '../../xml/length.ts';
+import { readHistoryWrite } from './history-series.ts';
 import type { Request } from './state.ts';
 import type { Turn } from './turn.ts';
 
-/** Writes in one message, and the length of their data at which no further one is added. */
-const MAX_BATCH = { writes: 100, characters: 256 * 1024 };
+/** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
+const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };
 /** Time between a reply and the next write of a script, which starts a command for each. */
 const WRITER_INTERVAL = milliseconds(50);
 
@@ -31,6 +33,12 @@ export function takeBatch(turn: Turn): readonly Request[] {
   return batch;
 }
 
+export function endWaiting(turn: Turn): void {
+  turn.set({
+    unsent: turn.state.unsent.map(request => ({ ...request, sendBy: request.sendBy && turn.env.now })),
+  });
+}
+
 /** Called when `answered` writes of clients have got their reply. */
 export function expectWriters(turn: Turn, answered: number): void {
   const count = Math.min(answered + turn.state.unsent.filter(isOfClient).length, MAX_BATCH.writes);
@@ -42,6 +50,7 @@ function findDueTime(turn: Turn): Instant | undefined {
   const { unsent, pending, expectedWriters } = turn.state;
   if (turn.agreed === undefined || unsent.length === 0 || isMessageInFlight(turn)) return undefined;
   const { now } = turn.env;
+  if (unsent.length >= MAX_BATCH.histories && !unsent.some(isOfClient)) return now;
   const isComplete = expectedWriters === undefined || unsent.length >= expectedWriters.count;
   let dueAt: Instant | undefined;
   for (const request of unsent) {
@@ -53,13 +62,25 @@ function findDueTime(turn: Turn): Instant | undefined {
 
 function selectBatch(requests: readonly Request[]): readonly Request[] {
   let characters = 0;
-  const end = requests.findIndex(({ body: { input } }, index) => {
-    const isFull = index >= MAX_BATCH.writes || characters >= MAX_BATCH.characters;
-    characters += input === undefined ? 0 : estimateLength(input);
-    return isFull;
+  let others = 0;
+  const delayedResources = new Set<string>();
+  const end = requests.findIndex(({ body, identity, sendBy }, index) => {
+    if (index >= MAX_BATCH.histories || others >= MAX_BATCH.writes || characters >= MAX_BATCH.characters)
+      return true;
+    const history = readHistoryWrite(body, identity);
+    const key = history && `${history.nodeId} ${history.resource}`;
+    if (key === undefined ? delayedResources.size > 0 && isDeletion(body) : delayedResources.has(key))
+      return true;
+    if (key === undefined) others += 1;
+    else if (sendBy !== undefined) delayedResources.add(key);
+    characters += body.input === undefined ? 0 : estimateLength(body.input);
+    return false;
   });
   return end < 0 ? requests : requests.slice(0, end);
 }
+
+const isDeletion = ({ operation }: Request['body']): boolean =>
+  operation !== 'modify' && operation !== 'create';
 
 function isMessageInFlight({ state: { pending, nextCall } }: Turn): boolean {
   const lastWrite = pending.get(nextCall - 1);

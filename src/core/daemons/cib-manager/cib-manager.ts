@@ -23,8 +23,17 @@ import type { CibMessage } from '../../messages/cib.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { SupervisorEnv } from '../contract.ts';
-import type { Announcement, CibWrite, ClientEvent, EventOf, PeerEvent, Tick } from '../daemon-messages.ts';
+import type {
+  Announcement,
+  CibFlush,
+  CibWrite,
+  ClientEvent,
+  EventOf,
+  PeerEvent,
+  Tick,
+} from '../daemon-messages.ts';
 import * as agreement from './agreement.ts';
+import { endWaiting } from './batch.ts';
 import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from './confirmation.ts';
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
 import { addMissingStatus, finishStore } from './local-cib.ts';
@@ -45,6 +54,7 @@ export type Event =
   | PeerEvent<'cib'>
   | ClientEvent<CibRequest>
   | CibWrite
+  | CibFlush
   | Announcement
   | Tick;
 
@@ -101,6 +111,9 @@ function handleEvent(turn: Turn, event: Event): void {
       handleRequest(turn, { requester, body, identity: DAEMON_IDENTITIES[from], sendBy });
       break;
     }
+    case 'cib-flush':
+      endWaiting(turn);
+      break;
     case 'cib-stored':
       clearStorageProblem(turn, event.effect);
       finishStore(turn, event.effect);

@@ -35,6 +35,7 @@ import type {
 import { ruleTime } from '../host-clock.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
+import { handleReturnedOrders } from './dc/dispatch.ts';
 import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
 import { handleJoinAnnounce, handleJoinConfirm, handleJoinRequest, resumeJoinLimits } from './dc/joins.ts';
 import { handleLoadReport } from './dc/limits.ts';
@@ -66,6 +67,7 @@ import { continueJoin, handleJoinAnswer } from './node/join.ts';
 import { loadCheckDeadline, reportLoad } from './node/load.ts';
 import { addUnrecordedResource, probeUnrecordedResources } from './node/local-probes.ts';
 import { handleMetadata } from './node/metadata.ts';
+import { addQueuedOrders, continueOrderQueue, handleRecall, orderQueueDeadline } from './node/order-queue.ts';
 import { checkWatchdog } from './node/own-fencing.ts';
 import { handleExecutorConnection, reconcileHistory } from './node/reconciliation.ts';
 import { handleCancellation, handleResult } from './node/results.ts';
@@ -153,6 +155,7 @@ export function deadline(state: State): Instant | undefined {
     shutdown === undefined ? undefined : executorStartDeadline(state),
     local.rewriteAt,
     local.burst?.until,
+    orderQueueDeadline(local),
     executorCheckDeadline(state),
     loadCheckDeadline(state),
     ...local.waitingOrders.map(({ deadline }) => deadline),
@@ -235,6 +238,7 @@ function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
   resignIfDown(turn);
   startElectionIfDue(turn);
+  continueOrderQueue(turn);
   continueNodeWork(turn);
   continueRemoteNodes(turn, continueNodeWork);
   reportLoad(turn);
@@ -397,6 +401,16 @@ function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): 
       return;
     case 'lrm_ack':
       handleAcknowledgement(turn, from, message.transitionKey, message.outcome);
+      return;
+    case 'lrm_invoke_all':
+      for (const order of message.orders) handleOrder(turn, from, { kind: 'lrm_invoke', order });
+      if (from === turn.state.dc) addQueuedOrders(turn, message.queued);
+      return;
+    case 'lrm_recall':
+      if (from === turn.state.dc) handleRecall(turn);
+      return;
+    case 'lrm_returned':
+      handleReturnedOrders(turn, from, message);
       return;
     default:
       handleOrder(turn, from, message);

@@ -14,6 +14,7 @@ import type { NodeName } from '../../model/names.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { EffectId } from '../contract.ts';
+import { EMPTY_ORDER_QUEUE, type OrderQueue } from './node/order-queue-state.ts';
 import { DEFAULT_OPTIONS, type Options } from './options.ts';
 
 export interface ControllerState {
@@ -132,6 +133,7 @@ export interface LocalState {
   readonly historyRequests: readonly HistoryRequest[];
   /** Orders that cannot start yet. */
   readonly waitingOrders: readonly WaitingOrder[];
+  readonly orderQueue: OrderQueue;
   /** By agent, from its latest metadata. */
   readonly reloadRules: ReadonlyMap<string, ReloadRules>;
   /** Agents whose metadata was requested from the executor, by request number. */
@@ -188,6 +190,8 @@ export type HistoryRequest = Extract<
 export interface WaitingOrder {
   readonly order: ResourceOrder;
   readonly deadline: Instant;
+  /** It also waits until the node's limit of parallel actions allows it, see `node/order-queue.ts`. */
+  readonly isQueued: boolean;
   /** Present once the history has the pending operation, see `node/write-ahead.ts`. */
   readonly record:
     | { readonly isConfirmed: boolean; readonly replaced: OperationRecord | undefined }
@@ -241,6 +245,8 @@ export interface DcState {
   readonly joins: ReadonlyMap<NodeName, Join>;
   /** The last report of each node that has joined. */
   readonly loads: ReadonlyMap<NodeName, LoadReport>;
+  /** Nodes that may have queued orders, see `dc/queues.ts`. */
+  readonly queues: ReadonlyMap<NodeName, 'filled' | 'recalled'>;
   /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
   readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
   /** Nodes whose `pacemakerd` restarted. Results of orders sent before the restart will not arrive. */
@@ -341,6 +347,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   incomingMigrations: { pending: new Map() },
   historyRequests: [],
   waitingOrders: [],
+  orderQueue: EMPTY_ORDER_QUEUE,
   reloadRules: new Map(),
   metadataRequests: new Map(),
   unsavedResults: [],
@@ -390,6 +397,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   lastJoinId: 0,
   joins: new Map(),
   loads: new Map(),
+  queues: new Map(),
   shutdownOrders: new Map(),
   restartedPeers: new Set(),
   transitionRequest: 'a new DC was elected',

@@ -1,28 +1,109 @@
 /** Starts the actions of a transition: sends each to its node or to the fencer, or executes it on the DC. */
-
-import { withEntry } from '../../../base/map-edits.ts';
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
-import { formatTransitionKey } from '../../../history/transition-key.ts';
-import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
-import { getActionAttribute } from '../../../transition/active-transition.ts';
+import { formatTransitionKey, parseTransitionKey } from '../../../history/transition-key.ts';
+import {
+  type ControllerMessage,
+  MAX_QUEUE_TIME,
+  MAX_RESULT_DELAY,
+  type QueuedOrder,
+  type ResourceOrder,
+} from '../../../messages/controller.ts';
+import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
+import {
+  type ActiveTransition,
+  getActionAttribute,
+  getRunningActions,
+  returnActions,
+} from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
+import type { ControllerState } from '../state.ts';
 import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import { resolveKey } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
 import { applyPseudoAction } from './remote-states.ts';
+import { findActionLimit, findQueuePlaces, nodeOf, setQueueState } from './queues.ts';
 import { completeAction } from './results.ts';
+import { requestTransition } from './transition-requests.ts';
 
 /** For actions without `CRM_meta_timeout`. */
 const DEFAULT_TIMEOUT = 20_000;
 const DEFAULT_CLUSTER_DELAY = 60_000;
 
-export function dispatchAction(turn: Turn, action: GraphAction): void {
+interface Orders {
+  readonly orders: ResourceOrder[];
+  readonly queued: QueuedOrder[];
+}
+
+/** The actions already count as running. All orders for a node share one message. */
+export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): void {
+  const activeTransition = turn.state.dcState?.activeTransition;
+  if (activeTransition === undefined || actions.length === 0) return;
+  const messages = new Map<NodeName, Orders>();
+  const queuedActions = findQueuedActions(turn.state, activeTransition, actions);
+  for (const action of actions) {
+    // While a connection moves, the order goes to the node that is the holder now.
+    const node = findServingPeer(turn.state, nodeName(action.node?.name ?? '')) ?? nodeOf(action);
+    const order = action.kind === 'rsc_op' ? createOrder(turn, action) : undefined;
+    if (order === undefined || node === undefined) {
+      // Such an action can send a message, which must not overtake the orders before it.
+      sendOrders(turn, messages);
+      dispatchOtherAction(turn, action);
+      continue;
+    }
+    const place = queuedActions.has(action)
+      ? findQueuePlaces(activeTransition.index).get(action.id)
+      : undefined;
+    const message = messages.get(node) ?? { orders: [], queued: [] };
+    messages.set(node, message);
+    if (place === undefined) message.orders.push(order);
+    else message.queued.push({ order, ...place });
+    setActionDeadline(turn, action, place === undefined ? 0 : MAX_QUEUE_TIME + MAX_RESULT_DELAY);
+  }
+  sendOrders(turn, messages);
+}
+
+/** The new actions that exceed the limit of their node. */
+function findQueuedActions(
+  state: ControllerState,
+  activeTransition: ActiveTransition,
+  actions: readonly GraphAction[],
+): ReadonlySet<GraphAction> {
+  const isOrder = ({ kind }: GraphAction) => kind === 'rsc_op';
+  const running = Map.groupBy(getRunningActions(activeTransition).filter(isOrder), nodeOf);
+  const queued = [...Map.groupBy(actions.filter(isOrder), nodeOf)].flatMap(([node, added]) => {
+    const excess = node === undefined ? 0 : (running.get(node)?.length ?? 0) - findActionLimit(state, activeTransition, node);
+    return excess > 0 ? added.slice(-excess) : [];
+  });
+  return new Set(queued);
+}
+
+function sendOrders(turn: Turn, messages: Map<NodeName, Orders>): void {
+  for (const [node, { orders, queued }] of messages) {
+    if (queued.length > 0) setQueueState(turn, node, 'filled');
+    if (
+      queued.length > 0 ||
+      (orders.length > 1 && turn.state.dcState?.loads.get(node)?.queuesOrders === true)
+    )
+      send(turn, node, { kind: 'lrm_invoke_all', orders, queued });
+    else for (const order of orders) send(turn, node, { kind: 'lrm_invoke', order });
+  }
+  messages.clear();
+}
+
+function dispatchOtherAction(turn: Turn, action: GraphAction): void {
   switch (action.kind) {
     case 'rsc_op':
-      sendResourceOrder(turn, action);
+      log(
+        turn,
+        'err',
+        `${action.operationKey} cannot run: the transition names no node or no resource for it`,
+      );
+      completeAction(turn, action.id, { failed: true });
       return;
     case 'crm_event':
       dispatchClusterAction(turn, action);
@@ -33,27 +114,42 @@ export function dispatchAction(turn: Turn, action: GraphAction): void {
   }
 }
 
-function sendResourceOrder(turn: Turn, action: GraphAction): void {
+function createOrder(turn: Turn, action: GraphAction): ResourceOrder | undefined {
   const transitionKey = transitionKeyOf(turn, action);
   const { node, resource } = action;
-  if (transitionKey === undefined || node === undefined || resource === undefined) {
-    log(turn, 'err', `${action.operationKey} cannot run: the transition names no node or no resource for it`);
-    completeAction(turn, action.id, { failed: true });
-    return;
-  }
-  setActionDeadline(turn, action);
-  // While a connection moves, the order goes to the node that is the holder now.
-  send(turn, findServingPeer(turn.state, nodeName(node.name)) ?? nodeName(action.routerNode ?? node.name), {
-    kind: 'lrm_invoke',
-    order: {
-      transitionKey,
-      operation: action.operation,
-      operationKey: action.operationKey,
-      node: { name: nodeName(node.name), id: nodeId(node.uuid) },
-      resource,
-      attributes: Object.fromEntries(action.attributes),
-    },
+  if (transitionKey === undefined || node === undefined || resource === undefined) return undefined;
+  return {
+    transitionKey,
+    operation: action.operation,
+    operationKey: action.operationKey,
+    node: { name: nodeName(node.name), id: nodeId(node.uuid) },
+    resource,
+    attributes: Object.fromEntries(action.attributes),
+  };
+}
+
+type Returned = Extract<ControllerMessage, { readonly kind: 'lrm_returned' }>;
+
+export function handleReturnedOrders(
+  turn: Turn,
+  from: NodeName,
+  { transitionKeys, isRecalled }: Returned,
+): void {
+  const { dcState } = turn.state;
+  if (isRecalled && dcState?.queues.get(from) === 'recalled') setQueueState(turn, from, undefined);
+  const activeTransition = dcState?.activeTransition;
+  if (dcState === undefined || activeTransition === undefined) return;
+  const { id } = activeTransition.graph;
+  const keys = transitionKeys
+    .flatMap(text => parseTransitionKey(text) ?? [])
+    .filter(key => key.run === dcState.run && resolveKey(dcState, key).transition === id);
+  const ids = keys.map(({ action }) => action);
+  updateDcState(turn, {
+    activeTransition: returnActions(activeTransition, ids),
+    actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
   });
+  // Their own transition may have been aborted.
+  if (keys.some(({ transition }) => transition !== id)) requestTransition(turn, `${from} has returned carried actions`);
 }
 
 function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
@@ -67,15 +163,16 @@ function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
   });
 }
 
-/** The result has to arrive within the action's timeout plus `cluster-delay`. */
-function setActionDeadline(turn: Turn, action: GraphAction): void {
+/** The result has to arrive within the action's timeout plus `cluster-delay`, and the time in its node's queue. */
+function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
   const { dcState } = turn.state;
   const setting = /^(\d+)(ms)?/.exec(dcState?.activeTransition?.graph.settings['cluster-delay'] ?? '');
   const clusterDelay =
     setting === null ? DEFAULT_CLUSTER_DELAY : Number(setting[1]) * (setting[2] === 'ms' ? 1 : 1000);
   const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? DEFAULT_TIMEOUT);
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay') ?? 0);
-  const deadline = addDuration(turn.env.now, milliseconds(timeout + startDelay + clusterDelay));
+  const start = addDuration(turn.env.now, milliseconds(queueTime));
+  const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));
   updateDcState(turn, {
     actionDeadlines: withEntry(dcState?.actionDeadlines ?? new Map(), action.id, deadline),
   });

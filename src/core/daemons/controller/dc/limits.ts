@@ -8,12 +8,11 @@
  * 3. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
- * 5. A node gets no more parallel actions than its load allows, and at least one besides its carried ones.
+ * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
  * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
  */
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import { type NodeName, nodeName, stripInstanceNumber } from '../../../model/names.ts';
 import {
@@ -28,7 +27,7 @@ import { findMigrationsTo } from '../migration/protocol.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
-import { leaveRoom, listCarriedAgents } from './carried-actions.ts';
+import { createCapacityCheck, findBatchLimit, nodeOf } from './queues.ts';
 
 /** `ready`: the CIB has the present state of the cluster. */
 export function limitsFor(
@@ -36,26 +35,9 @@ export function limitsFor(
   activeTransition: ActiveTransition,
   ready: boolean,
 ): Limits {
-  const { settings } = activeTransition.graph;
-  const migrationLimit = Number(settings['migration-limit'] ?? -1);
-  const loads = state.dcState?.loads ?? new Map<NodeName, LoadReport>();
-  const carried = listCarriedAgents(state.dcState, activeTransition);
-  const batchLimit = Number(settings['batch-limit'] ?? 0);
-  const hasCapacity: Limits['hasRoom'] = (action, running) =>
-    findBusyNodes(action).every(busyNode => {
-      const runningOnNode = running.filter(
-        other => other.kind === 'rsc_op' && findBusyNodes(other).includes(busyNode),
-      );
-      const load = loads.get(busyNode) ?? UNKNOWN_LOAD;
-      const carriedOnNode = carried.filter(other => findBusyNodes(other).includes(busyNode));
-      if (runningOnNode.length >= leaveRoom(getActionLimit(load), carriedOnNode, load.actionLimit))
-        return false;
-      if (migrationLimit <= 0 || !isMigration(action)) return true;
-      return runningOnNode.filter(isMigration).length < migrationLimit;
-    });
-  const levels = [...loads].flatMap(([node, { level }]) => (state.view.peers.has(node) ? level : []));
+  const hasCapacity = createCapacityCheck(state, activeTransition);
   return {
-    batch: leaveRoom(getBatchLimit(batchLimit, levels, state.view.peers.size), carried, batchLimit),
+    batch: findBatchLimit(state, activeTransition),
     hasRoom: (action, running) => {
       if (!ready) return false;
       const node = nodeOf(action);
@@ -77,27 +59,12 @@ function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, ac
   return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 
-/** Nodes report their load before they join. */
-const UNKNOWN_LOAD: LoadReport = { level: 'normal', actionLimit: 1 };
-
-/** The nodes that have work with the action: for a migration both. */
-function findBusyNodes(action: GraphAction): readonly NodeName[] {
-  if (isMigration(action) && action.routerNode === undefined) {
-    const partners = ['CRM_meta_migrate_source', 'CRM_meta_migrate_target'].flatMap(
-      name => getActionAttribute(action, name) ?? [],
-    );
-    if (partners.length > 0) return partners.map(nodeName);
-  }
-  const node = nodeOf(action);
-  return node === undefined ? [] : [node];
-}
-
 type ThrottleMessage = Extract<ControllerMessage, { readonly kind: 'throttle' }>;
 
-export function handleLoadReport(turn: Turn, from: NodeName, { level, actionLimit }: ThrottleMessage): void {
+export function handleLoadReport(turn: Turn, from: NodeName, { kind: _, ...report }: ThrottleMessage): void {
   const { dcState } = turn.state;
   if (dcState === undefined) return;
-  updateDcState(turn, { loads: new Map(dcState.loads).set(from, { level, actionLimit }) });
+  updateDcState(turn, { loads: new Map(dcState.loads).set(from, report) });
 }
 
 const hasJoined = ({ view, dcState }: ControllerState, node: NodeName): boolean =>
@@ -145,12 +112,3 @@ function hasOpenProbe(
 
 const isOpen = (activeTransition: ActiveTransition, { id }: GraphAction): boolean =>
   ['waiting', 'running'].includes(getActionPhase(activeTransition, id));
-
-const isMigration = ({ operation }: GraphAction): boolean =>
-  operation === 'migrate_to' || operation === 'migrate_from';
-
-/** The node that executes the action: for a resource on a remote node, the node with its connection. */
-const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined => {
-  const name = routerNode ?? node?.name;
-  return name === undefined ? undefined : nodeName(name);
-};

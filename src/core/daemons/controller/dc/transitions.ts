@@ -26,13 +26,14 @@ import type { ControllerState, DcState } from '../state.ts';
 import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
-import { dispatchAction } from './dispatch.ts';
+import { dispatchActions } from './dispatch.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
+import { hasUnansweredRecall, recallQueuedOrders } from './queues.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
@@ -55,6 +56,7 @@ export function continueDcWork(turn: Turn): void {
     const ready = prepareCib(turn);
     if (ready) sendShutdownOrders(turn);
     if (advanceTransition(turn, ready)) continue;
+    recallQueuedOrders(turn, ready);
     if (ready) runScheduler(turn);
     return;
   }
@@ -105,7 +107,7 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
     activeTransition: selection.activeTransition,
     lastInputs: { ...inputs, activeTransition: selection.activeTransition },
   });
-  for (const action of selection.actions) dispatchAction(turn, action);
+  dispatchActions(turn, selection.actions);
   if (selection.actions.length > 0) {
     recordDispatch(turn, selection.actions);
     return true;
@@ -185,6 +187,7 @@ function runScheduler(turn: Turn): void {
   if (dcState === undefined || cib === undefined) return;
   const { transitionRequest, activeTransition, computing, notBefore, recheckAt } = dcState;
   if (computing !== undefined || findEarliestRun(dcState) > turn.env.now) return;
+  if (activeTransition !== undefined && hasUnansweredRecall(dcState)) return;
   const earlyRun = activeTransition && findEarlyRun(dcState, activeTransition, turn.env.now);
   const isRecheckDue = recheckAt !== undefined && recheckAt <= turn.env.now;
   const isDue =

@@ -48,6 +48,11 @@ export function writeResourceHistory(
   }
 }
 
+/** Ends the wait of all writes for further ones. */
+export function sendWaitingWrites(turn: Turn): void {
+  turn.effects.push({ kind: 'send-to-cib', body: { kind: 'cib-flush' } });
+}
+
 /** Whether the CIB has a history of the resource, once all pending writes are done. */
 function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resource: string): boolean {
   const lastWrite = [...pendingWrites.values()].findLast(

@@ -1,7 +1,7 @@
 /** This node reports its load to the DC: when it joins, and when the load or a limit has changed. */
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
-import { computeLoadLevel, type LoadLevel } from '../../../cluster/load.ts';
-import type { ControllerState } from '../state.ts';
+import { computeLoadLevel, getActionLimit, type LoadLevel } from '../../../cluster/load.ts';
+import type { ControllerState, LocalState } from '../state.ts';
 import { log, send, type Turn, updateLocal } from '../turn.ts';
 
 const CHECK_INTERVAL = seconds(30);
@@ -26,8 +26,12 @@ export function reportLoad(turn: Turn): void {
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;
   updateLocal(turn, { lastLoadCheck: { join: join.id, options, nextAt, level, actionLimit } });
   if (isSameJoin && last?.level === level && last.actionLimit === actionLimit) return;
-  send(turn, dc, { kind: 'throttle', level, actionLimit });
+  send(turn, dc, { kind: 'throttle', level, actionLimit, queuesOrders: true });
 }
+
+/** How many further operations this node may start now. */
+export const countFreeSlots = ({ lastLoadCheck, running }: LocalState): number =>
+  (lastLoadCheck === undefined ? 1 : getActionLimit(lastLoadCheck)) - running.size;
 
 function measureLevel(turn: Turn, lastLevel: LoadLevel): LoadLevel {
   const { processors, measureLoad } = turn.env.host;

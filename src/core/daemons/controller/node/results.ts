@@ -14,10 +14,11 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { History } from '../state.ts';
 import { executingNode, sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
-import { findBurstEnd } from './burst.ts';
+import { findSendTime } from './burst.ts';
 import { withLock, withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
+import { expireOrderQueue } from './order-queue.ts';
 import { acknowledgeOrder, agentOf, SUCCESS } from './orders.ts';
 import { findShutdownTime } from './shutdown.ts';
 
@@ -95,7 +96,8 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   const lock = findShutdownLock(turn, result);
   if (lock !== undefined) newHistory = withLock(newHistory, resource, lock);
   updateLocal(turn, { history: newHistory });
-  const sendBy = records.some(isFailure) ? undefined : findBurstEnd(turn);
+  if (records.some(isFailure)) expireOrderQueue(turn);
+  const sendBy = records.some(isFailure) ? undefined : findSendTime(turn, action);
   writeResourceHistory(turn, resource, [result.result], { sendBy });
 }
 

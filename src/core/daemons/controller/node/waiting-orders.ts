@@ -2,8 +2,7 @@
  * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
  * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
  */
-
-import { addDuration, seconds } from '../../../base/time.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeName } from '../../../model/names.ts';
@@ -11,15 +10,20 @@ import { isRecordedByTarget } from '../migration/protocol.ts';
 import { checkConnectionOrder, findServingPeer } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
+import { countFreeSlots } from './load.ts';
 import { acknowledgeOrder, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
 import { hasRecord, recordOrder, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
 const EXTRA_WAITING_TIME = seconds(10);
 
+export function createWaitingOrder(order: ResourceOrder, start: Instant): WaitingOrder {
+  const deadline = addDuration(addDuration(start, timeoutOf(order)), EXTRA_WAITING_TIME);
+  return { order, deadline, isQueued: false, record: undefined };
+}
+
 export function acceptOrder(turn: Turn, order: ResourceOrder): void {
-  const deadline = addDuration(addDuration(turn.env.now, timeoutOf(order)), EXTRA_WAITING_TIME);
-  const waitingOrder: WaitingOrder = { order, deadline, record: undefined };
+  const waitingOrder = createWaitingOrder(order, turn.env.now);
   updateLocal(turn, { waitingOrders: [...turn.state.local.waitingOrders, waitingOrder] });
   startWaitingOrders(turn);
 }
@@ -45,6 +49,7 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
     if (!record.isConfirmed || target === 'unrecorded') return waitingOrder;
   }
+  if (waitingOrder.isQueued && countFreeSlots(turn.state.local) <= 0) return waitingOrder;
   executeOrder(turn, order);
   return undefined;
 }

@@ -7,6 +7,7 @@
  * 3. The operation does not run if its record was deleted or replaced meanwhile.
  * 4. The record of an operation that will not run is withdrawn, and the record that it has replaced returns.
  */
+import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
 import { lastRecordId } from '../../../history/format-record.ts';
 import { isPending, type OperationRecord } from '../../../history/operation-record.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
@@ -23,13 +24,20 @@ const findRecord = (
 ): OperationRecord | undefined =>
   state.local.history?.get(id)?.records.get(operation === 'migrate_to' ? migrateToKey(id) : lastRecordId(id));
 
+/** The records of queued orders are written in groups, which share a message. */
+const afterThisStep = ({ env }: Turn, { isQueued }: WaitingOrder): Instant | undefined =>
+  isQueued ? addDuration(env.now, milliseconds(1)) : undefined;
+
 /** Returns the order with its record, or unchanged if it cannot be recorded yet. */
 export function recordOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder {
   const { order } = waitingOrder;
   if (isOperationRunning(turn.state.local, order.resource.id)) return waitingOrder;
   const replaced = order.operation === 'migrate_to' ? undefined : findRecord(turn, order);
   addPendingRecord(turn, createExecutorAction(turn, order));
-  writeResourceHistory(turn, order.resource.id, [], { order: order.transitionKey });
+  writeResourceHistory(turn, order.resource.id, [], {
+    order: order.transitionKey,
+    sendBy: afterThisStep(turn, waitingOrder),
+  });
   return { ...waitingOrder, record: { isConfirmed: false, replaced } };
 }
 
@@ -38,7 +46,8 @@ export function hasRecord(turn: Turn, order: ResourceOrder): boolean {
   return record !== undefined && isPending(record) && record.transitionKey === order.transitionKey;
 }
 
-export function withdrawRecord(turn: Turn, { order, record }: WaitingOrder): void {
+export function withdrawRecord(turn: Turn, waitingOrder: WaitingOrder): void {
+  const { order, record } = waitingOrder;
   const { id } = order.resource;
   const { history } = turn.state.local;
   const agent = history?.get(id)?.agent;
@@ -51,5 +60,5 @@ export function withdrawRecord(turn: Turn, { order, record }: WaitingOrder): voi
   updateLocal(turn, {
     history: restored.get(id)?.records.size === 0 ? withoutResource(history, id) : restored,
   });
-  writeResourceHistory(turn, id, []);
+  writeResourceHistory(turn, id, [], { sendBy: afterThisStep(turn, waitingOrder) });
 }

@@ -1,0 +1,153 @@
+/**
+ * The DC sends a node more orders than may run at the same time (`dc/queues.ts`). The node starts them in the order of their
+ * ranks, within its own limit of parallel actions. Invariants:
+ *
+ * 1. A queued order starts only under the conditions in which it arrived: the same join, membership and configuration, a
+ *    working executor, and no failure on this node since. Otherwise the node returns all its queued orders.
+ * 2. So it does when the DC recalls them, and after `MAX_QUEUE_TIME`.
+ * 3. The DC gets the returned orders after the CIB has withdrawn their pending records, and has all earlier results.
+ * 4. Starts are recorded ahead (`write-ahead.ts`) in groups: as many as the node has started in the time of one burst.
+ */
+import { withEntry } from '../../../base/map-edits.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { MAX_QUEUE_TIME, type QueuedOrder } from '../../../messages/controller.ts';
+import type { ControllerState, LocalState } from '../state.ts';
+import { send, type Turn, updateLocal } from '../turn.ts';
+import { endBurst, findBurstDuration, shortenBurst } from './burst.ts';
+import { sendWaitingWrites } from './history-writes.ts';
+import { countFreeSlots } from './load.ts';
+import type { OrderQueue } from './order-queue-state.ts';
+import { isWrittenAhead } from './orders.ts';
+import { createWaitingOrder, startWaitingOrders } from './waiting-orders.ts';
+import { withdrawRecord } from './write-ahead.ts';
+
+/** The DC refills an empty queue within this time. The node then counts as busy without a break. */
+const MAX_BREAK = seconds(1);
+const MAX_RECORDED_AHEAD = 250;
+/** Of a burst. If the next group is recorded before the burst ends, the results need no message of their own. */
+const GROUP_SHARE = 0.75;
+
+function updateQueue(turn: Turn, change: Partial<OrderQueue>): void {
+  updateLocal(turn, { orderQueue: { ...turn.state.local.orderQueue, ...change } });
+}
+
+export function addQueuedOrders(turn: Turn, added: readonly QueuedOrder[]): void {
+  if (added.length === 0) return;
+  const { now } = turn.env;
+  const { orders, period, activeAt } = turn.state.local.orderQueue;
+  updateQueue(turn, { orders: [...orders, ...added].sort((left, right) => left.rank - right.rank) });
+  if (period !== undefined) return;
+  const returnAt = addDuration(now, MAX_QUEUE_TIME);
+  updateQueue(turn, { period: { conditions: readConditions(turn.state), returnAt } });
+  if (activeAt === undefined || addDuration(activeAt, MAX_BREAK) < now)
+    updateQueue(turn, { busySince: now, activations: undefined });
+}
+
+const readConditions = ({ join, view, isRingChanging, cib, local }: ControllerState): readonly unknown[] => [
+  join,
+  view,
+  isRingChanging,
+  cib && sectionOf(cib, 'configuration'),
+  local.executor,
+];
+
+export function handleRecall(turn: Turn): void {
+  returnQueuedOrders(turn);
+  sendWaitingWrites(turn);
+  updateQueue(turn, { isRecalled: true, lastWrite: turn.state.nextRequest - 1 });
+}
+
+/** After a failure, the DC usually aborts the transition. */
+export function expireOrderQueue(turn: Turn): void {
+  const { period } = turn.state.local.orderQueue;
+  if (period !== undefined) updateQueue(turn, { period: { ...period, returnAt: turn.env.now } });
+}
+
+/** Runs before `startWaitingOrders`. */
+export function continueOrderQueue(turn: Turn): void {
+  const { period } = turn.state.local.orderQueue;
+  if (period !== undefined) {
+    const hasChanged = readConditions(turn.state).some((value, i) => value !== period.conditions[i]);
+    if (hasChanged || period.returnAt <= turn.env.now) returnQueuedOrders(turn);
+    else startQueuedOrders(turn);
+  }
+  sendReturnedOrders(turn);
+}
+
+export const orderQueueDeadline = ({ orderQueue }: LocalState): Instant | undefined =>
+  orderQueue.period?.returnAt;
+
+function startQueuedOrders(turn: Turn): void {
+  do startWaitingOrders(turn);
+  while (takeOrders(turn));
+  const { orderQueue, waitingOrders } = turn.state.local;
+  if (orderQueue.orders.length > 0 || waitingOrders.some(({ isQueued }) => isQueued)) return;
+  // The results let the DC send further orders.
+  updateQueue(turn, { period: undefined, activeAt: turn.env.now, unawaited: new Map() });
+  sendWaitingWrites(turn);
+  shortenBurst(turn);
+}
+
+const isActivation = (queued: QueuedOrder | undefined): boolean =>
+  queued !== undefined && isWrittenAhead(queued.order.operation);
+
+/** Moves the next orders to the waiting ones. Returns whether there were any. */
+function takeOrders(turn: Turn): boolean {
+  const { orderQueue, waitingOrders } = turn.state.local;
+  const { orders } = orderQueue;
+  const free = countFreeSlots(turn.state.local) - waitingOrders.length;
+  if (free <= 0 || orders.length === 0) return false;
+  let count = Math.min(free, orders.length);
+  const limit = Math.min(orders.length, count + countRecordedAhead(turn));
+  if (isActivation(orders[count - 1])) while (count < limit && isActivation(orders[count])) count += 1;
+  const taken = orders.slice(0, count);
+  let { unawaited } = orderQueue;
+  for (const { order, isAwaited } of taken)
+    if (!isAwaited) unawaited = withEntry(unawaited, order.transitionKey, true);
+  updateQueue(turn, { orders: orders.slice(count), unawaited });
+  countActivations(turn, taken.filter(isActivation).length);
+  // The message with these records also has the results so far.
+  if (count > free) endBurst(turn);
+  const start = addDuration(turn.env.now, MAX_QUEUE_TIME);
+  const added = taken.map(({ order }) => ({ ...createWaitingOrder(order, start), isQueued: true }));
+  updateLocal(turn, { waitingOrders: [...waitingOrders, ...added] });
+  return true;
+}
+
+function countActivations(turn: Turn, added: number): void {
+  const { count = 0, since = turn.env.now } = turn.state.local.orderQueue.activations ?? {};
+  if (added > 0) updateQueue(turn, { activations: { count: count + added, since } });
+}
+
+function countRecordedAhead(turn: Turn): number {
+  const { count = 0, since = turn.env.now } = turn.state.local.orderQueue.activations ?? {};
+  const share = Math.min(1, (GROUP_SHARE * findBurstDuration(turn)) / Math.max(1, turn.env.now - since));
+  return Math.min(MAX_RECORDED_AHEAD, Math.floor(count * share));
+}
+
+function returnQueuedOrders(turn: Turn): void {
+  const { orderQueue, waitingOrders } = turn.state.local;
+  if (orderQueue.period === undefined) return;
+  const taken = waitingOrders.filter(({ isQueued }) => isQueued);
+  updateLocal(turn, { waitingOrders: waitingOrders.filter(({ isQueued }) => !isQueued) });
+  for (const waitingOrder of taken) withdrawRecord(turn, waitingOrder);
+  endBurst(turn);
+  const keys = [...taken, ...orderQueue.orders].map(({ order }) => order.transitionKey);
+  const returned = [...orderQueue.returned, ...keys];
+  updateQueue(turn, { orders: [], period: undefined, activeAt: undefined, unawaited: new Map(), returned });
+  sendWaitingWrites(turn);
+  updateQueue(turn, { lastWrite: turn.state.nextRequest - 1 });
+}
+
+function sendReturnedOrders(turn: Turn): void {
+  const { dc, local, pendingWrites } = turn.state;
+  const { returned, isRecalled, lastWrite } = local.orderQueue;
+  if (returned.length === 0 && !isRecalled) return;
+  const isWritten = ![...pendingWrites].some(
+    ([request, { kind }]) => kind === 'history' && request <= lastWrite,
+  );
+  if (dc !== undefined && !isWritten) return;
+  updateQueue(turn, { returned: [], isRecalled: false });
+  if (dc !== undefined) send(turn, dc, { kind: 'lrm_returned', transitionKeys: returned, isRecalled });
+}
