@@ -7,6 +7,15 @@ import { parseXml } from '../xml/parse.ts';
 import type { ControllerMessage } from './controller.ts';
 import { decodePeerMessage, encodePeerMessage } from './peer-codec.ts';
 
+const PROBE = {
+  transitionKey: '5:7:7:u',
+  operation: 'monitor',
+  operationKey: 'db_monitor_0',
+  node: { name: nodeName('b'), id: nodeId('2') },
+  resource: { id: 'db', class: 'systemd', type: 'db' },
+  attributes: {},
+};
+
 const messages: readonly ControllerMessage[] = [
   { kind: 'vote', round: 3, featureSet: '3.16.1', uptime: milliseconds(61_234) },
   { kind: 'no-vote', round: 3, owner: nodeName('b') },
@@ -17,6 +26,18 @@ const messages: readonly ControllerMessage[] = [
   { kind: 'join_ack_nack', join: 2, accepted: false, reason: 'too old' },
   { kind: 'join_confirm', join: 2 },
   { kind: 'throttle', level: 'high', actionLimit: 16 },
+  { kind: 'throttle', level: 'normal', actionLimit: 4, queuesOrders: true },
+  {
+    kind: 'lrm_invoke_all',
+    orders: [PROBE],
+    queued: [
+      { order: PROBE, rank: 0, isAwaited: false },
+      { order: PROBE, rank: 7, isAwaited: true },
+    ],
+  },
+  { kind: 'lrm_recall' },
+  { kind: 'lrm_returned', transitionKeys: ['4:7:0:u', '5:7:0:u'], isRecalled: true },
+  { kind: 'lrm_returned', transitionKeys: [], isRecalled: false },
   { kind: 'req_shutdown' },
   { kind: 'do_shutdown' },
   {

@@ -95,7 +95,10 @@ function encodeContent(message: ControllerMessage): Content {
   }
 }
 
-type ResourceMessage = Extract<ControllerMessage, { readonly kind: `lrm_${string}` | 'clear_failcount' | 'rm_node_cache' | `ping${string}` }>;
+type ResourceMessage = Extract<
+  ControllerMessage,
+  { readonly kind: `lrm_${string}` | 'clear_failcount' | 'rm_node_cache' | `ping${string}` }
+>;
 
 function encodeResourceContent(message: Exclude<ResourceMessage, { readonly kind: 'lrm_recall' }>): Content {
   switch (message.kind) {
@@ -152,7 +155,12 @@ function encodeOrders(orders: readonly ResourceOrder[], queued: readonly QueuedO
   return { attributes: {}, payload: element('orders', {}, [...orders.map(encodeOrder), ...ranked]) };
 }
 
-const encodeKeys = (keys: readonly string[]): XmlElement => element('orders', {}, keys.map(key => element('order', { key })));
+const encodeKeys = (keys: readonly string[]): XmlElement =>
+  element(
+    'orders',
+    {},
+    keys.map(key => element('order', { key })),
+  );
 
 function encodeOrder({ node, resource, ...order }: ResourceOrder): XmlElement {
   return element(

@@ -6,7 +6,7 @@ import { nodeId } from '../../../model/names.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { type Turn, updateState } from '../turn.ts';
-import { dispatchAction } from './dispatch.ts';
+import { dispatchActions } from './dispatch.ts';
 
 /** The DC starts this action; `isPeerLost`: the node `b` has left the cluster. */
 function dispatch(action: GraphAction, { clusterDelay = '60s', isPeerLost = false } = {}): Turn {
@@ -19,7 +19,7 @@ function dispatch(action: GraphAction, { clusterDelay = '60s', isPeerLost = fals
   const turn = createDcTurn({ activeTransition });
   const view = { ...turn.state.view, members: new Map([[a, nodeId('1')]]), peers: new Set([a]) };
   if (isPeerLost) updateState(turn, { view });
-  dispatchAction(turn, action);
+  dispatchActions(turn, [action]);
   return turn;
 }
 

@@ -130,22 +130,29 @@ type QueuePlace = Omit<QueuedOrder, 'order'>;
  * follows the probes of the others: all nodes wait for these. A result counts as awaited if more than a monitor follows it.
  * That of a probe does not: a start waits for the probes on all nodes, which are equally busy.
  */
-export const findQueuePlaces = memoize(({ synapses, actions }: ActiveTransition['index']): ReadonlyMap<number, QueuePlace> => {
-  const isProbeAt = (position: number) => isProbe(actions[position] as GraphAction);
-  const awaited = new Set(
-    synapses.flatMap(({ synapse, inputs }) => (synapse.actions.every(({ operation }) => operation === 'monitor') ? [] : inputs)),
-  );
-  const places = new Map<number, QueuePlace>();
-  for (const [place, { actions: positions, inputs }] of synapses.entries()) {
-    for (const position of positions) {
-      const { id, operation } = actions[position] as GraphAction;
-      const isFirstStart = operation === 'start' && inputs.length > 0 && inputs.every(isProbeAt);
-      const isLate = isFirstStart || (operation === 'monitor' && !isProbeAt(position));
-      places.set(id, { rank: isLate ? synapses.length + place : place, isAwaited: awaited.has(position) && !isProbeAt(position) });
+export const findQueuePlaces = memoize(
+  ({ synapses, actions }: ActiveTransition['index']): ReadonlyMap<number, QueuePlace> => {
+    const isProbeAt = (position: number) => isProbe(actions[position] as GraphAction);
+    const awaited = new Set(
+      synapses.flatMap(({ synapse, inputs }) =>
+        synapse.actions.every(({ operation }) => operation === 'monitor') ? [] : inputs,
+      ),
+    );
+    const places = new Map<number, QueuePlace>();
+    for (const [place, { actions: positions, inputs }] of synapses.entries()) {
+      for (const position of positions) {
+        const { id, operation } = actions[position] as GraphAction;
+        const isFirstStart = operation === 'start' && inputs.length > 0 && inputs.every(isProbeAt);
+        const isLate = isFirstStart || (operation === 'monitor' && !isProbeAt(position));
+        places.set(id, {
+          rank: isLate ? synapses.length + place : place,
+          isAwaited: awaited.has(position) && !isProbeAt(position),
+        });
+      }
     }
-  }
-  return places;
-});
+    return places;
+  },
+);
 
 export function setQueueState(
   turn: Turn,

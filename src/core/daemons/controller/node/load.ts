@@ -4,6 +4,7 @@ import { computeLoadLevel, getActionLimit, type LoadLevel } from '../../../clust
 import type { ControllerState, LocalState } from '../state.ts';
 import { log, send, type Turn, updateLocal } from '../turn.ts';
 
+const NO_JOIN = 0;
 const CHECK_INTERVAL = seconds(30);
 /** For each processor, if neither the cluster nor the host has a limit. */
 const ACTIONS_PER_PROCESSOR = 2;
@@ -14,9 +15,13 @@ const ACTIONS_PER_PROCESSOR = 2;
  */
 export function reportLoad(turn: Turn): void {
   const { dc, join, local, options } = turn.state;
-  if (dc === undefined || (join?.phase !== 'accepted' && join?.phase !== 'joined')) return;
-  const { host, now } = turn.env;
   const last = local.lastLoadCheck;
+  if (dc === undefined || (join?.phase !== 'accepted' && join?.phase !== 'joined')) {
+    // Each DC counts its joins from 1, so the next join can have the same number.
+    if (last !== undefined && last.join !== NO_JOIN) updateLocal(turn, { lastLoadCheck: { ...last, join: NO_JOIN } });
+    return;
+  }
+  const { host, now } = turn.env;
   const isDue = last !== undefined && last.nextAt <= now;
   const isSameJoin = last?.join === join.id;
   if (isSameJoin && last?.options === options && !isDue) return;

@@ -9,7 +9,7 @@ export interface OrderQueue {
   readonly period: { readonly conditions: readonly unknown[]; readonly returnAt: Instant } | undefined;
   /** Since when the node has queued orders, apart from short breaks. */
   readonly busySince: Instant | undefined;
-  /** When the queue last became empty because its orders have started. */
+  /** When the queue last became empty. */
   readonly activeAt: Instant | undefined;
   /** The starts and promotions in that time, and when the first one began. */
   readonly activations: { readonly count: number; readonly since: Instant } | undefined;

@@ -135,7 +135,13 @@ function returnQueuedOrders(turn: Turn): void {
   endBurst(turn);
   const keys = [...taken, ...orderQueue.orders].map(({ order }) => order.transitionKey);
   const returned = [...orderQueue.returned, ...keys];
-  updateQueue(turn, { orders: [], period: undefined, activeAt: undefined, unawaited: new Map(), returned });
+  updateQueue(turn, {
+    orders: [],
+    period: undefined,
+    activeAt: turn.env.now,
+    unawaited: new Map(),
+    returned,
+  });
   sendWaitingWrites(turn);
   updateQueue(turn, { lastWrite: turn.state.nextRequest - 1 });
 }
