@@ -88,7 +88,10 @@ test('a new DC gets the limits of all nodes', () => {
   dc.powerOff();
   cluster.runUntilIdle(() => cluster.fenced.length > 0);
   const { loads } = cluster.dc.supervisor.process.state.controller.dcState;
-  assert.deepEqual([...loads.values()].map(({ actionLimit }) => actionLimit), [5, 5]);
+  assert.deepEqual(
+    [...loads.values()].map(({ actionLimit }) => actionLimit),
+    [5, 5],
+  );
   cluster.measureStart(12);
   assert.equal(peaks.cluster, 10);
 });

@@ -76,7 +76,10 @@ function findQueuedActions(
   const isOrder = ({ kind }: GraphAction) => kind === 'rsc_op';
   const running = Map.groupBy(getRunningActions(activeTransition).filter(isOrder), nodeOf);
   const queued = [...Map.groupBy(actions.filter(isOrder), nodeOf)].flatMap(([node, added]) => {
-    const excess = node === undefined ? 0 : (running.get(node)?.length ?? 0) - findActionLimit(state, activeTransition, node);
+    const excess =
+      node === undefined
+        ? 0
+        : (running.get(node)?.length ?? 0) - findActionLimit(state, activeTransition, node);
     return excess > 0 ? added.slice(-excess) : [];
   });
   return new Set(queued);
@@ -149,7 +152,8 @@ export function handleReturnedOrders(
     actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
   });
   // Their own transition may have been aborted.
-  if (keys.some(({ transition }) => transition !== id)) requestTransition(turn, `${from} has returned carried actions`);
+  if (keys.some(({ transition }) => transition !== id))
+    requestTransition(turn, `${from} has returned carried actions`);
 }
 
 function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {

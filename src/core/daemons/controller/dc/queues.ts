@@ -33,15 +33,30 @@ const UNKNOWN_LOAD: LoadReport = { level: 'normal', actionLimit: 1 };
 const findOwnLimit = ({ dcState }: ControllerState, node: NodeName): number =>
   getActionLimit(dcState?.loads.get(node) ?? UNKNOWN_LOAD);
 
-export function findActionLimit(state: ControllerState, activeTransition: ActiveTransition, node: NodeName): number {
+export function findActionLimit(
+  state: ControllerState,
+  activeTransition: ActiveTransition,
+  node: NodeName,
+): number {
   const { dcState } = state;
-  const carried = listCarriedAgents(dcState, activeTransition).filter(action => findBusyNodes(action).includes(node));
-  return leaveRoom(findOwnLimit(state, node), carried, (dcState?.loads.get(node) ?? UNKNOWN_LOAD).actionLimit);
+  const carried = listCarriedAgents(dcState, activeTransition).filter(action =>
+    findBusyNodes(action).includes(node),
+  );
+  return leaveRoom(
+    findOwnLimit(state, node),
+    carried,
+    (dcState?.loads.get(node) ?? UNKNOWN_LOAD).actionLimit,
+  );
 }
 
-export function findBatchLimit({ dcState, view }: ControllerState, activeTransition: ActiveTransition): number {
+export function findBatchLimit(
+  { dcState, view }: ControllerState,
+  activeTransition: ActiveTransition,
+): number {
   const configured = Number(activeTransition.graph.settings['batch-limit'] ?? 0);
-  const levels = [...(dcState?.loads ?? [])].flatMap(([node, { level }]) => (view.peers.has(node) ? level : []));
+  const levels = [...(dcState?.loads ?? [])].flatMap(([node, { level }]) =>
+    view.peers.has(node) ? level : [],
+  );
   const carried = listCarriedAgents(dcState, activeTransition);
   return leaveRoom(getBatchLimit(configured, levels, view.peers.size), carried, configured);
 }
@@ -77,7 +92,11 @@ export function createCapacityCheck(
   const share = Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
   const counts = new Map<NodeName, { actions: number; migrations: number; readonly limit: number }>();
   const countOn = (node: NodeName) => {
-    const count = counts.get(node) ?? { actions: 0, migrations: 0, limit: findActionLimit(state, activeTransition, node) };
+    const count = counts.get(node) ?? {
+      actions: 0,
+      migrations: 0,
+      limit: findActionLimit(state, activeTransition, node),
+    };
     counts.set(node, count);
     return count;
   };
@@ -185,4 +204,5 @@ export function recallQueuedOrders(turn: Turn, ready: boolean): void {
 }
 
 /** Whether some of the running actions have not started, and will return. */
-export const hasUnansweredRecall = ({ queues }: DcState): boolean => [...queues.values()].includes('recalled');
+export const hasUnansweredRecall = ({ queues }: DcState): boolean =>
+  [...queues.values()].includes('recalled');

@@ -18,7 +18,8 @@ export function reportLoad(turn: Turn): void {
   const last = local.lastLoadCheck;
   if (dc === undefined || (join?.phase !== 'accepted' && join?.phase !== 'joined')) {
     // Each DC counts its joins from 1, so the next join can have the same number.
-    if (last !== undefined && last.join !== NO_JOIN) updateLocal(turn, { lastLoadCheck: { ...last, join: NO_JOIN } });
+    if (last !== undefined && last.join !== NO_JOIN)
+      updateLocal(turn, { lastLoadCheck: { ...last, join: NO_JOIN } });
     return;
   }
   const { host, now } = turn.env;
