@@ -211,8 +211,10 @@ test('orders that wait behind starts of minutes do not time out, and are not sho
   world.agentBehaviour = run => ({ ...behave(run), start: 100_000 });
   let peak = 0;
   cluster.observers.add(() => (peak = Math.max(peak, world.now % 1000 < 10 ? countPending() : 0)));
-  const { transitions } = cluster.measureStart(15);
-  assert.deepEqual([starts.length, transitions, peak], [15, 2, 3]);
+  const problems = [];
+  world.note = line => line.includes('no result from') && problems.push(line);
+  cluster.measureStart(15);
+  assert.deepEqual([starts.length, problems, peak], [15, [], 3]);
 });
 
 test('a node that has not announced its queue gets single orders, within its limit', () => {

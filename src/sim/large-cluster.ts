@@ -77,7 +77,7 @@ export class LargeCluster extends SteeredCluster {
     this.#resources = Array.from({ length: count }, (_, i) => `r${i + 1}`);
     const input = element('resources', {}, this.#resources.map(createPrimitive));
     const request = { kind: 'cib', operation: 'create', section: 'resources', input } as const;
-    assert(this.request(this.world.node(0), request).ok, 'the resources are accepted');
+    assert(this.request(this.dc ?? this.world.node(0), request).ok, 'the resources are accepted');
   }
 
   measureStart(count: number): Work {

@@ -25,8 +25,8 @@ import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.
 import { resolveKey } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
-import { applyPseudoAction } from './remote-states.ts';
 import { findActionLimit, findQueuePlaces, nodeOf, setQueueState } from './queues.ts';
+import { applyPseudoAction } from './remote-states.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
