@@ -1,6 +1,7 @@
 /** The daemon `pacemakerd`: runs the supervisor machine and connects it to disk, clients, executor, bus and scheduler. */
 
 import { randomInt } from 'node:crypto';
+import { basename } from 'node:path';
 import { Random } from '../core/base/random.ts';
 import { listClusterNodes } from '../core/cib/cluster-nodes.ts';
 import type {
@@ -17,6 +18,7 @@ import type { NodeName } from '../core/model/names.ts';
 import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
+import { EventStore } from './event-store.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
 import { readHostProperties } from './host-properties.ts';
 import { ClientListener, type LocalClient } from './ipc/client-listener.ts';
@@ -71,6 +73,7 @@ export class Pacemakerd {
   readonly #scheduler: SchedulerThread;
   readonly #attributes: AttributeStore;
   readonly #status: StatusStore;
+  readonly #events: EventStore;
   readonly #reloadCopy: ReloadCopy;
   #executor: ExecutorConnection | undefined;
   #clusterLayer: ClusterLayer | undefined;
@@ -113,6 +116,7 @@ export class Pacemakerd {
     const { attributeFolder, statusFolder } = configuration.paths;
     this.#attributes = new AttributeStore(describeFolder(attributeFolder, 'the transient attributes', log));
     this.#status = new StatusStore(describeFolder(statusFolder, 'the parts of the status', log));
+    this.#events = new EventStore(configuration.paths.eventFolder, (level, text) => log.write(level, text));
     this.#reloadCopy = new ReloadCopy(configuration.paths.reloadFile, log);
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener(command => this.#runCommand(command));
@@ -122,8 +126,10 @@ export class Pacemakerd {
         if (reply.kind === 'transition') this.#loop.post({ ...reply, kind: 'transition-computed' });
         else this.#loop.post({ ...reply, kind: 'device-placement-computed' });
       },
-      inputSaved: ({ transition, path }) =>
-        log.write('notice', `Calculated transition ${transition}, saving inputs in ${path}`),
+      inputSaved: ({ transition, path }) => {
+        log.write('info', `Calculated transition ${transition}, saving inputs in ${path}`);
+        this.#loop.post({ kind: 'input-saved', transition, file: basename(path) });
+      },
       inputNotSaved: ({ transition, error }) =>
         log.write('warning', `cannot save the inputs of transition ${transition}: ${error}`),
       crashed: error => log.write('crit', `the scheduler crashed: ${error}`),
@@ -140,6 +146,7 @@ export class Pacemakerd {
       ...loadCib(disk),
       attributes: this.#attributes.read(),
       status: this.#status.read(),
+      events: this.#events.read(),
     });
     this.#watchClock();
     await this.#clients.listen(paths.clientSocket);
@@ -230,6 +237,7 @@ export class Pacemakerd {
       'store-cib': effect => void this.#store(effect),
       'save-attributes': ({ attributes }) => this.#attributes.save(attributes),
       'save-status': ({ name, content }) => this.#status.save(name, content),
+      'save-events': ({ added, all }) => this.#events.save(added, all),
       'compute-transition': effect => this.#scheduler.compute({ ...effect, kind: 'transition' }),
       'compute-device-placement': effect =>
         this.#scheduler.compute({
@@ -281,6 +289,7 @@ export class Pacemakerd {
     this.#loop.stop();
     // The attributes and the status of a node end when it leaves the cluster.
     if (outcome === 'stopped') for (const store of [this.#attributes, this.#status]) store.clear();
+    this.#events.close();
     this.#scheduler.stop();
     this.#commands.close();
     this.#fencerService?.close();

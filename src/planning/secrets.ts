@@ -1,6 +1,6 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
 import { memoize } from '../core/base/memoize.ts';
-import { HIDDEN_VALUE, hideValues, isSecret } from '../core/crm-language/hidden-values.ts';
+import { HIDDEN_VALUE, hideValues, SECRECY } from '../core/crm-language/hidden-values.ts';
 import { OperationRecord } from '../core/history/operation-record.ts';
 import { readParameters } from '../core/status/attribute-sets.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
@@ -26,7 +26,6 @@ const hideInBranch: (branch: XmlElement) => XmlElement = memoize(branch => {
   if (!['cib', 'status', 'node_state'].includes(branch.name)) return hideValues(branch, SECRECY);
   return withChildren(branch, branch.children.map(hideInBranch));
 });
-const SECRECY = { isSecret, hidesEmbedded: true };
 
 /** Replaces passwords by asterisks. A loaded text with asterisks keeps the present values. Histories stay as they are. */
 export const hideSecrets = (cib: XmlElement): XmlElement => hideInBranch(cib);

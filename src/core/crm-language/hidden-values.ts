@@ -31,6 +31,9 @@ export interface Secrecy {
   readonly hidesEmbedded?: boolean;
 }
 
+/** For all that leaves a server. */
+export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true };
+
 /** Returns the same element if it has no secret. */
 export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
   const value = hasValue(element) ? attribute(element, 'value') : undefined;

@@ -12,6 +12,7 @@ import type { Problem } from '../cib/call.ts';
 import type { Lineage } from '../cib/lineage.ts';
 import type { HostLoad } from '../cluster/load.ts';
 import type { ConfiguredNode } from '../cluster/votes.ts';
+import type { ClusterEvent, Decision } from '../events/event.ts';
 import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
@@ -79,6 +80,7 @@ export type SupervisorEvent =
       readonly lineage?: Lineage;
       readonly attributes?: readonly AttributeState[];
       readonly status?: readonly XmlElement[];
+      readonly events?: readonly ClusterEvent[];
       readonly problems: readonly string[];
     }
   /**
@@ -94,6 +96,8 @@ export type SupervisorEvent =
       readonly configuredNodes: readonly ConfiguredNode[];
       /** How long a member may be without `pacemakerd` before it counts as lost. Default: 10 seconds. */
       readonly restartTime?: Duration;
+      /** How long the cluster layer needs to notice the failure of a host. Default: no time. */
+      readonly detectionTime?: Duration;
     }
   /** While `isPending`, the last membership may be wrong: nodes have left or joined, and the next one is not complete yet. */
   | { readonly kind: 'ring-change'; readonly isPending: boolean }
@@ -114,6 +118,7 @@ export type SupervisorEvent =
   /** The CIB is not on disk. `reason` is the system's error. */
   | { readonly kind: 'cib-not-stored'; readonly effect: EffectId; readonly reason: string }
   | { readonly kind: 'transition-computed'; readonly effect: EffectId; readonly result: ComputedTransition }
+  | { readonly kind: 'input-saved'; readonly transition: number; readonly file: string }
   | {
       readonly kind: 'device-placement-computed';
       readonly effect: EffectId;
@@ -132,6 +137,7 @@ export interface CibBackup {
 
 export interface ComputedTransition {
   readonly graph: TransitionGraph;
+  readonly decisions?: readonly Decision[];
   readonly problems: readonly string[];
 }
 
@@ -165,6 +171,12 @@ export type SupervisorEffect =
    * must be saved before the next effect is performed.
    */
   | { readonly kind: 'save-status'; readonly name: string; readonly content: XmlElement | undefined }
+  /** Saves the record of events for all later runs. Nothing waits for it. `all` includes `added`. */
+  | {
+      readonly kind: 'save-events';
+      readonly added: readonly ClusterEvent[];
+      readonly all: readonly ClusterEvent[];
+    }
   /** The event `cib-stored` follows when the CIB is safely on disk, or `cib-not-stored`. */
   | {
       readonly kind: 'store-cib';

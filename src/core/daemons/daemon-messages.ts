@@ -59,6 +59,7 @@ type DaemonMessage =
     }
   | { readonly kind: 'send-to-fencer'; readonly body: FenceOrder | ClearNode }
   | { readonly kind: 'send-to-controller'; readonly body: FenceOutcome }
+  | { readonly kind: 'send-to-recorder'; readonly body: ConfigurationWrite }
   | {
       readonly kind: 'send-write-result';
       readonly to: Exclude<DaemonName, 'cib'>;
@@ -112,6 +113,15 @@ export interface ClientStatusWrite {
   /** The node of the client. */
   readonly origin: NodeName;
   readonly request: CibCall;
+  readonly before: XmlElement;
+  readonly after: XmlElement;
+}
+
+/** A write has changed the configuration. Sent on every node, for each write. */
+export interface ConfigurationWrite {
+  readonly identity: ClientIdentity;
+  readonly origin: NodeName;
+  readonly isByCluster: boolean;
   readonly before: XmlElement;
   readonly after: XmlElement;
 }

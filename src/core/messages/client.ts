@@ -112,7 +112,14 @@ const FENCER_REQUEST = variants('operation', {
   'clear-history': record({ target: optional(NODE) }),
 });
 
-const TOPIC = oneOf('cib', 'attributes', 'fencing', 'membership', 'transition');
+const EVENTS_REQUEST = variants('operation', {
+  /** The events from this order on. A notification of the topic `events` has in `from` that of the first new one. */
+  query: record({ from: optional(COUNT) }),
+  /** Records what the user is about to request, and why; or that it has failed. */
+  'add-request': record({ text: TEXT, details: TEXT, subjects: list(TEXT), hasFailed: optional(BOOLEAN) }),
+});
+
+const TOPIC = oneOf('cib', 'attributes', 'fencing', 'membership', 'transition', 'events');
 export type Topic = TypeOf<typeof TOPIC>;
 
 /** Every request of a client. `parseClientRequest` checks it whole, before a daemon gets it. */
@@ -121,6 +128,7 @@ const CLIENT_REQUEST = variants('kind', {
   attribute: ATTRIBUTE_REQUEST,
   controller: CONTROLLER_REQUEST,
   fencer: FENCER_REQUEST,
+  events: EVENTS_REQUEST,
   subscribe: record({ topics: list(TOPIC) }),
 });
 export type ClientRequest = TypeOf<typeof CLIENT_REQUEST>;
@@ -129,6 +137,7 @@ type RequestOf<Kind extends ClientRequest['kind']> = Extract<ClientRequest, { re
 export type CibRequest = RequestOf<'cib'>;
 export type AttributeRequest = RequestOf<'attribute'>;
 export type ControllerRequest = RequestOf<'controller'>;
+export type EventsRequest = RequestOf<'events'>;
 export type FencerRequest = RequestOf<'fencer'>;
 
 /**

@@ -1,6 +1,6 @@
 /** Encodes messages between nodes as XML. The codec of each daemon encodes the content. */
 import { unreachable } from '../base/assert.ts';
-import { attribute, element, type XmlElement } from '../xml/element.ts';
+import { attribute, child, element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
 import { decodeAttributeMessage, encodeAttributeMessage } from './attributes-codec.ts';
@@ -9,6 +9,17 @@ import { decodeControllerMessage, encodeControllerMessage } from './controller-c
 import { decodeFencerMessage, encodeFencerMessage } from './fencer-codec.ts';
 import { decodeMessage } from './json.ts';
 import { PEER_MESSAGE, type PeerMessage } from './peer.ts';
+import { decodeRecorderMessage, encodeRecorderMessage } from './recorder.ts';
+
+/**
+ * Releases without a recorder log a warning for each message that they cannot read. They read only the first child, so
+ * a message for the recorder follows this one, which has no effect: the acknowledgement of no order.
+ */
+const FOR_EARLIER_RELEASES = encodeControllerMessage({
+  kind: 'lrm_ack',
+  transitionKey: 'none',
+  outcome: { kind: 'lost', reason: 'a message for the recorder' },
+});
 
 export function encodePeerMessage(message: PeerMessage): XmlElement {
   switch (message.to) {
@@ -20,6 +31,11 @@ export function encodePeerMessage(message: PeerMessage): XmlElement {
       return element('message', { to: message.to }, [encodeCibMessage(message.body)]);
     case 'fencer':
       return element('message', { to: message.to }, [encodeFencerMessage(message.body)]);
+    case 'recorder':
+      return element('message', { to: 'controller' }, [
+        FOR_EARLIER_RELEASES,
+        encodeRecorderMessage(message.body),
+      ]);
     default:
       return unreachable(message);
   }
@@ -44,8 +60,9 @@ export function parsePeerMessage(payload: string): ParsedMessage {
 }
 
 export function decodePeerMessage(xml: XmlElement): ParsedMessage {
-  const [content] = xml.children;
-  const to = attribute(xml, 'to') ?? '';
+  const forRecorder = child(xml, 'recorder');
+  const content = forRecorder ?? xml.children[0];
+  const to = forRecorder === undefined ? (attribute(xml, 'to') ?? '') : 'recorder';
   const body = content === undefined ? undefined : decodeBody(to, content);
   if (body === undefined) return { ok: false, problem: 'it is unknown; a newer release may have sent it' };
   const problem = PEER_MESSAGE.check({ to, body });
@@ -64,6 +81,8 @@ function decodeBody(to: string, content: XmlElement): PeerMessage['body'] | unde
       return decodeCibMessage(content);
     case 'fencer':
       return decodeFencerMessage(content);
+    case 'recorder':
+      return decodeRecorderMessage(content);
     default:
       return undefined;
   }

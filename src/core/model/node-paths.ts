@@ -7,6 +7,8 @@ export interface NodePaths {
   readonly commandSocket: string;
   readonly executorSocket: string;
   readonly cibFolder: string;
+  /** The record of events: see `host/event-store.ts`. */
+  readonly eventFolder: string;
   readonly logFolder: string;
   /** Saved scheduler inputs (`pe-input-*.bz2` …). */
   readonly schedulerInputFolder: string;
@@ -47,6 +49,7 @@ const SYSTEM_PATHS: NodePaths = {
   commandSocket: '/run/crm/commands.socket',
   executorSocket: '/run/crm/pacemaker-execd.socket',
   cibFolder: '/var/lib/pacemaker/cib',
+  eventFolder: '/var/lib/pacemaker/events',
   logFolder: '/var/log/pacemaker',
   schedulerInputFolder: '/var/lib/pacemaker/pengine',
   agentStateFolder: '/run/resource-agents',
@@ -70,6 +73,7 @@ export function pathsOf(folder: string | undefined): NodePaths {
     commandSocket: `${folder}/commands.socket`,
     executorSocket: `${folder}/pacemaker-execd.socket`,
     cibFolder: `${folder}/cib`,
+    eventFolder: `${folder}/events`,
     logFolder: `${folder}/log`,
     schedulerInputFolder: `${folder}/pengine`,
     agentStateFolder: `${folder}/run`,

@@ -8,8 +8,9 @@ import { element, withChildren, type XmlElement } from '../../core/xml/element.t
 import { parseReportTime } from '../../tools/report/report-time.ts';
 import { readCibFile } from '../../tools/simulate/cib-source.ts';
 import { ToolError } from '../../tools/tool.ts';
-import type { HistoryEvent } from '../history/events.ts';
+import { listEvents } from '../history/events.ts';
 import { formatLocalTime } from '../history/local-time.ts';
+import { describeRecord, queryRecord, readReportRecord } from '../history/record.ts';
 import {
   collectHistory,
   createLastHour,
@@ -18,7 +19,7 @@ import {
   type Period,
   type SchedulerInput,
 } from '../history/source.ts';
-import { listIncidents } from '../history/story.ts';
+import { type Chronicle, describeLogs, type Step } from '../history/story.ts';
 import { formatIncident, toJson } from '../history/story-text.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
@@ -32,8 +33,8 @@ interface HistoryState {
   period: Period | undefined;
   history: History | undefined;
   excluded: readonly RegExp[];
-  /** Number of events that `latest` has shown. */
-  shownEventCount: number;
+  /** The lines that `latest` has shown. */
+  shownEvents: ReadonlySet<string>;
 }
 
 const states = new WeakMap<Session, HistoryState>();
@@ -44,7 +45,7 @@ function getState(session: Session): HistoryState {
     period: undefined,
     history: undefined,
     excluded: [],
-    shownEventCount: 0,
+    shownEvents: new Set<string>(),
   };
   states.set(session, state);
   return state;
@@ -60,7 +61,33 @@ async function loadHistory(session: Session): Promise<History | undefined> {
   return state.history;
 }
 
-/** Creates a command that works with the history. */
+/** The events of a running cluster come from the local node. Prints errors. */
+async function loadChronicle(session: Session): Promise<Chronicle | undefined> {
+  const { source, period } = getState(session);
+  if (source === undefined) {
+    const events = await queryRecord(session);
+    return events && describeRecord(events, period ?? createLastHour());
+  }
+  const history = await loadHistory(session);
+  if (history === undefined) return undefined;
+  const events = readReportRecord(session, history.folder);
+  return events.length > 0
+    ? describeRecord(events, period ?? { from: instant(0) })
+    : describeLogs(listEvents(history.lines));
+}
+
+const createEventCommand = (
+  description: Omit<Command, 'run'>,
+  run: (session: Session, chronicle: Chronicle, operands: readonly string[]) => boolean,
+): Command => ({
+  ...description,
+  run: async (session, { words: [, ...operands] }) => {
+    const chronicle = await loadChronicle(session);
+    return chronicle !== undefined && run(session, chronicle, operands);
+  },
+});
+
+/** Creates a command that works with the files of all nodes. */
 const createCommand = (
   description: Omit<Command, 'run'>,
   run: (session: Session, history: History, operands: readonly string[]) => boolean | Promise<boolean>,
@@ -82,22 +109,15 @@ function printLines(session: Session, lines: readonly { readonly text: string }[
   return true;
 }
 
-const formatEvent = ({ time, node, text }: HistoryEvent): { readonly text: string } => ({
+const formatEvent = ({ time, node, text }: Step): { readonly text: string } => ({
   text: `${formatLocalTime(time).slice(4, 19)} ${node}: ${text}`,
 });
 
-const printEvents = (
-  session: Session,
-  { events }: History,
-  isSelected: (event: HistoryEvent) => boolean = () => true,
-): boolean => printLines(session, events.filter(isSelected).map(formatEvent));
-
-function isAboutResource(event: HistoryEvent, ids: readonly string[]): boolean {
-  return event.kind === 'operation' && ids.includes(event.resource.replace(/:\d+$/, ''));
+function printEventsOf(session: Session, { lines }: Chronicle, names: readonly string[]): boolean {
+  const isSelected = (subject: string): boolean =>
+    names.includes(subject) || names.includes(subject.replace(/:\d+$/, ''));
+  return printLines(session, lines.filter(({ subjects }) => subjects.some(isSelected)).map(formatEvent));
 }
-
-const isAboutNode = (event: HistoryEvent, names: readonly string[]): boolean =>
-  'target' in event ? names.includes(event.target) : names.includes(event.node) && event.kind === 'problem';
 
 // Scheduler inputs
 
@@ -202,7 +222,7 @@ function readPeriod(session: Session, words: readonly string[]): Period | undefi
 
 /** Discards the history, so that the next command reads it again. */
 function changeState(session: Session, changes: Partial<HistoryState>): boolean {
-  Object.assign(getState(session), { history: undefined, shownEventCount: 0 }, changes);
+  Object.assign(getState(session), { history: undefined, shownEvents: new Set<string>() }, changes);
   return true;
 }
 
@@ -256,23 +276,23 @@ const SETTINGS: Level['commands'] = {
 export const HISTORY_LEVEL: Level = {
   name: 'history',
   commands: {
-    story: createCommand(
+    story: createEventCommand(
       {
         usage: '[json]',
         summary: 'tell what happened, what the cluster did, and how long services were away',
         aliases: ['incidents'],
         complete: () => ['json'],
       },
-      (session, { events }, [format]) => {
-        const incidents = listIncidents(events);
+      (session, { incidents }, [format]) => {
         if (format === 'json') session.write(toJson(incidents));
         else if (incidents.length === 0) session.info('nothing has happened in this period');
         else session.write(incidents.map(formatIncident).join('\n'));
         return true;
       },
     ),
-    info: createCommand({ usage: '', summary: 'show source, period and nodes' }, (session, history) => {
-      const { lines, nodes, events, inputs, folder } = history;
+    info: createCommand({ usage: '', summary: 'show source, period and nodes' }, async (session, history) => {
+      const { lines, nodes, inputs, folder } = history;
+      const events = (await loadChronicle(session))?.lines ?? [];
       const formatTime = (index: number): string => {
         const line = lines.at(index);
         return line === undefined ? '-' : formatLocalTime(line.time);
@@ -283,19 +303,22 @@ export const HISTORY_LEVEL: Level = {
       session.writeLine(`Events: ${events.length}, scheduler inputs: ${inputs.length}`);
       return true;
     }),
-    events: createCommand({ usage: '', summary: 'show all events' }, (session, history) =>
-      printEvents(session, history),
+    events: createEventCommand({ usage: '', summary: 'show all events' }, (session, { lines }) =>
+      printLines(session, lines.map(formatEvent)),
     ),
     latest: {
       usage: '',
       summary: 'collect the history again, and show the events since the last time',
       run: async session => {
-        const { shownEventCount } = getState(session);
+        const { shownEvents } = getState(session);
         changeState(session, {});
-        const history = await loadHistory(session);
-        if (history === undefined) return false;
-        getState(session).shownEventCount = history.events.length;
-        return printLines(session, history.events.slice(shownEventCount).map(formatEvent));
+        const lines = (await loadChronicle(session))?.lines.map(formatEvent);
+        if (lines === undefined) return false;
+        getState(session).shownEvents = new Set(lines.map(({ text }) => text));
+        return printLines(
+          session,
+          lines.filter(({ text }) => !shownEvents.has(text)),
+        );
       },
     },
     log: createCommand(
@@ -303,13 +326,13 @@ export const HISTORY_LEVEL: Level = {
       (session, { lines }, names) =>
         printLines(session, names.length === 0 ? lines : lines.filter(({ node }) => names.includes(node))),
     ),
-    node: createCommand(
+    node: createEventCommand(
       { usage: 'NODE …', summary: 'show the events of nodes', complete: listNodes },
-      (session, history, names) => printEvents(session, history, event => isAboutNode(event, names)),
+      printEventsOf,
     ),
-    resource: createCommand(
+    resource: createEventCommand(
       { usage: 'RSC …', summary: 'show the events of resources', complete: listResources },
-      (session, history, ids) => printEvents(session, history, event => isAboutResource(event, ids)),
+      printEventsOf,
     ),
     peinputs: createCommand(
       { usage: '', summary: 'list the scheduler inputs', aliases: ['transitions'], otherWords: ['v'] },

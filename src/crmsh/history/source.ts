@@ -1,4 +1,4 @@
-/** Where the history comes from: the logs and scheduler inputs of all nodes now, or those in a report. */
+/** The logs and scheduler inputs of all nodes now, or those in a report. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,6 @@ import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { collectNodes, findReportNodes } from '../../tools/report/collect-nodes.ts';
 import { ToolError } from '../../tools/tool.ts';
 import type { Session } from '../shell/session.ts';
-import { type HistoryEvent, listEvents } from './events.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';
 
 export interface Period {
@@ -27,7 +26,6 @@ export interface History {
   readonly folder: string;
   readonly nodes: readonly string[];
   readonly lines: readonly LogLine[];
-  readonly events: readonly HistoryEvent[];
   readonly inputs: readonly SchedulerInput[];
 }
 
@@ -100,7 +98,6 @@ function readHistory(folder: string, period: Period): History {
     folder,
     nodes,
     lines,
-    events: listEvents(lines),
     inputs: nodes.flatMap(node => listInputs(folder, node)).sort((left, right) => left.time - right.time),
   };
 }

@@ -1,4 +1,5 @@
 import type { Instant } from '../../core/base/time.ts';
+import type { Absence } from '../../core/events/absences.ts';
 import { formatLocalTime } from './local-time.ts';
 import type { Incident } from './story.ts';
 
@@ -6,11 +7,16 @@ const formatDay = (time: Instant): string => formatLocalTime(time).slice(0, 19);
 const formatClock = (time: Instant): string => formatLocalTime(time).slice(11, 19);
 const formatLength = (from: Instant, to: Instant): string => `${((to - from) / 1000).toFixed(1)} s`;
 
+function formatAbsence({ resource, from, to, isUncertain, isMigration }: Absence): string {
+  if (to === undefined) return `${resource}: ${isUncertain ? 'possibly ' : ''}since ${formatClock(from)}`;
+  return `${resource}: ${formatLength(from, to)}, ${isMigration ? 'live migration' : `until ${formatClock(to)}`}`;
+}
+
 const MAX_CAUSES = 5;
 
 /** Lines with a title each: `away      web: 4.2 s, until 12:33:25`. */
 export function formatIncident(incident: Incident): string {
-  const { begin, end, causes, actions, absences, inputs, isComplete } = incident;
+  const { begin, end, causes, decisions, actions, absences, inputs, isComplete } = incident;
   const hiddenCount = causes.length - MAX_CAUSES;
   const section = (title: string, lines: readonly string[]): readonly string[] =>
     lines.map((line, index) => `  ${(index === 0 ? title : '').padEnd(8)} ${line}\n`);
@@ -20,18 +26,12 @@ export function formatIncident(incident: Incident): string {
       ...causes.slice(0, MAX_CAUSES),
       ...(hiddenCount > 0 ? [`and ${hiddenCount} more events; "history events" shows all`] : []),
     ]),
+    ...section('decided', decisions),
     ...section(
       'done',
       actions.map(({ time, node, text }) => `${formatClock(time)} ${node}: ${text}`),
     ),
-    ...section(
-      'away',
-      absences.map(({ resource, from, to }) =>
-        to === undefined
-          ? `${resource}: since ${formatClock(from)}`
-          : `${resource}: ${formatLength(from, to)}, until ${formatClock(to)}`,
-      ),
-    ),
+    ...section('away', absences.map(formatAbsence)),
     ...section(
       'why',
       inputs.map(name => `history transition ${name}`),
@@ -43,21 +43,28 @@ export function formatIncident(incident: Incident): string {
 export function toJson(incidents: readonly Incident[]): string {
   const formatTime = (time: Instant | undefined) =>
     time === undefined ? null : new Date(time).toISOString();
-  const data = incidents.map(({ begin, end, causes, actions, absences, inputs, isComplete }) => ({
+  const data = incidents.map(({ begin, end, causes, decisions, actions, absences, inputs, isComplete }) => ({
     begin: formatTime(begin),
     end: formatTime(end),
     complete: isComplete,
     causes,
-    actions: actions.map(({ time, node, resource, operation, ok, text }) => ({
-      time: formatTime(time),
-      node,
+    decisions,
+    others: actions.flatMap(({ time, node, resource, text }) =>
+      resource === undefined ? { time: formatTime(time), node, text } : [],
+    ),
+    actions: actions
+      .filter(({ resource }) => resource !== undefined)
+      .map(({ time, node, resource, operation, ok, text }) => ({
+        time: formatTime(time),
+        node,
+        resource,
+        operation,
+        ok,
+        text,
+      })),
+    absences: absences.map(({ resource, from, to, isUncertain = false }) => ({
       resource,
-      operation,
-      ok,
-      text,
-    })),
-    absences: absences.map(({ resource, from, to }) => ({
-      resource,
+      uncertain: isUncertain,
       from: formatTime(from),
       to: formatTime(to),
       seconds: to === undefined ? null : (to - from) / 1000,

@@ -1,24 +1,36 @@
 /**
  * The story of a cluster: a sequence of incidents. An incident begins with an event that disturbs the cluster, and ends when a
  * transition is complete. It says what happened, what the cluster did, and how long each service was away.
+ * This file reads it from the logs in a report without a record of events.
  */
 import type { Instant } from '../../core/base/time.ts';
+import type { Absence } from '../../core/events/absences.ts';
 import type { HistoryEvent } from './events.ts';
 
 type OperationEvent = Extract<HistoryEvent, { readonly kind: 'operation' }>;
 
-interface Absence {
-  readonly resource: string;
-  readonly from: Instant;
-  /** Absent if the resource did not return during the incident. */
-  readonly to?: Instant;
+/** Something that the cluster has done or observed. Only an operation of a resource has the optional fields. */
+export interface Step {
+  readonly time: Instant;
+  readonly node: string;
+  readonly text: string;
+  readonly resource?: string;
+  readonly operation?: string;
+  readonly ok?: boolean;
+}
+
+/** The history in words. */
+export interface Chronicle {
+  readonly lines: readonly (Step & { readonly subjects: readonly string[] })[];
+  readonly incidents: readonly Incident[];
 }
 
 export interface Incident {
   readonly begin: Instant;
   readonly end: Instant;
   readonly causes: readonly string[];
-  readonly actions: readonly OperationEvent[];
+  readonly decisions: readonly string[];
+  readonly actions: readonly Step[];
   readonly absences: readonly Absence[];
   /** The scheduler inputs of the transitions: `NODE/FILE`. */
   readonly inputs: readonly string[];
@@ -27,6 +39,16 @@ export interface Incident {
 
 const nameOfInput = ({ node, file }: { readonly node: string; readonly file: string }): string =>
   `${node}/${file.slice(file.lastIndexOf('/') + 1)}`;
+
+function listSubjects(event: HistoryEvent): readonly string[] {
+  if (event.kind === 'operation') return [event.resource];
+  return 'target' in event ? [event.target] : event.kind === 'problem' ? [event.node] : [];
+}
+
+export const describeLogs = (events: readonly HistoryEvent[]): Chronicle => ({
+  lines: events.map(event => ({ ...event, subjects: listSubjects(event) })),
+  incidents: listIncidents(events),
+});
 
 export function listIncidents(events: readonly HistoryEvent[]): readonly Incident[] {
   const absences = findAbsences(events.filter(event => event.kind === 'operation'));
@@ -81,6 +103,7 @@ function describeIncident(
     begin,
     end,
     causes: [...new Set(texts.length > 0 ? texts : requests)],
+    decisions: [],
     actions: actions.filter(event => !isDisturbance(event)),
     absences: absences.filter(({ from }) => from >= begin && from <= end),
     inputs: events.flatMap(event => (event.kind === 'input' ? nameOfInput(event) : [])),

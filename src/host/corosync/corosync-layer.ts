@@ -64,7 +64,11 @@ export class CorosyncLayer implements ClusterLayer {
       machine: { initial: createInitial(), step: processGroup.step, deadline: processGroup.deadline },
       performers: {
         transmit: ({ frame }) => this.#transmit(frame),
-        membership: ({ membership }) => handlers.membership(membership),
+        membership: ({ membership }) =>
+          handlers.membership({
+            ...membership,
+            detectionTime: milliseconds(this.#configuration.detectionTime),
+          }),
         'ring-change': ({ isPending }) => handlers.ringChange(isPending),
         message: ({ from, payload }) => handlers.message(from, payload),
         log: ({ level, text }) => log.write(level, `cluster layer: ${text}`),

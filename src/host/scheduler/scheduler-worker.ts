@@ -2,6 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
 import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
+import { describeDecisions } from '../../core/report/decisions.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -60,15 +61,20 @@ function computeTransition({
 }: Extract<SchedulerRequest, { readonly kind: 'transition' }>): void {
   clearTimeout(idleSave);
   const supported = restrictRemoteNodes(shareWithPrevious(cib));
-  const { graph, problems, status } = schedule({
+  const plan = schedule({
     cib: supported.cib,
     now,
     timeZone: localTimeZone,
     transition,
     previousHistories,
   });
+  const { graph, problems, status } = plan;
   previousHistories = status.nodeHistories;
-  post({ kind: 'transition', effect, result: { graph, problems: [...supported.problems, ...problems] } });
+  post({
+    kind: 'transition',
+    effect,
+    result: { graph, decisions: describeDecisions(plan), problems: [...supported.problems, ...problems] },
+  });
   const input = { cib: supported.cib, now, problems, options: status.options.values };
   const save = () => runWithLock(lock, () => saveInput(transition, input));
   if (graph.synapses.length > 0) save();

@@ -51,8 +51,9 @@ export class SystemService {
   continueAsClusterUser(): () => void {
     const resetHost = prepareHostReset(parseResetOptions(readHostOption('PCMK_panic_action', process.env)));
     if (this.account === undefined) return resetHost;
-    const { cibFolder, schedulerInputFolder } = this.#paths;
-    for (const folder of [cibFolder, schedulerInputFolder]) this.#prepareDataFolder(folder, this.account);
+    const { cibFolder, eventFolder, schedulerInputFolder } = this.#paths;
+    for (const folder of [cibFolder, eventFolder, schedulerInputFolder])
+      this.#prepareDataFolder(folder, this.account);
     allowGroup(this.account.gid);
     dropPrivileges(this.account);
     return resetHost;

@@ -148,7 +148,8 @@ function drawPlan(random: Random, behaviour: AgentBehaviour, draft: PlanTemplate
     ...(hangs ? {} : { exitsAfter: duration }),
     ...(effect !== undefined && takesEffect ? { takesEffectAfter: random.below(duration), effect } : {}),
     ignoresTerm,
-    outcome: () => ({ status: fails ? OCF.unknownError : status() }),
+    outcome: () =>
+      fails ? { status: OCF.unknownError, stdout: 'No space left on device\n' } : { status: status() },
   };
 }
 

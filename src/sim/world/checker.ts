@@ -1,4 +1,4 @@
-import type { EventOf } from '../../core/daemons/daemon-messages.ts';
+import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
@@ -32,6 +32,7 @@ export class Checker {
   messageSent(_node: NodeName, _message: PeerMessage): void {}
   /** The `pacemakerd` of a node sends a message to one node. */
   messageSentTo(_node: NodeName, _message: PeerMessage): void {}
+  logged(_node: NodeName, _entry: EffectOf<'log'>): void {}
   /** The power, the connections or the processes of some host may have changed. */
   hostChanged(): void {}
   /** A daemon or the Corosync of a node ends or begins to hang. */

@@ -59,6 +59,7 @@ export function describeSupervisorEffect(effect: SupervisorEffect): string | und
       return `${effect.kind}: ${effect.reason}`;
     case 'notify':
     case 'save-attributes':
+    case 'save-events':
     case 'save-status':
       return undefined;
     case 'kill-executor':

@@ -2,6 +2,7 @@ import type { Random } from '../../core/base/random.ts';
 import { type Instant, instant } from '../../core/base/time.ts';
 import type { Protocol } from '../../core/cluster/process-frames.ts';
 import type { Member } from '../../core/daemons/contract.ts';
+import type { ClusterEvent } from '../../core/events/event.ts';
 import type { AttributeState } from '../../core/messages/attributes.ts';
 import type { ExecutorAction } from '../../core/messages/executor.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -57,6 +58,8 @@ export class SimNode {
   attributes: readonly AttributeState[] = [];
   /** Likewise the parts of the status, by name. */
   readonly status = new Map<string, XmlElement>();
+  /** The record of events on the disk. */
+  events: readonly ClusterEvent[] = [];
   /** Number of power losses. Events that were scheduled before a power loss are dropped. */
   #powerCycles = 0;
   #lastPid = 0;

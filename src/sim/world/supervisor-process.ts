@@ -1,5 +1,5 @@
 import { assert } from '../../core/base/assert.ts';
-import { durationBetween } from '../../core/base/time.ts';
+import { durationBetween, milliseconds } from '../../core/base/time.ts';
 import type { Problem } from '../../core/cib/call.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type {
@@ -24,6 +24,7 @@ import { WATCHDOG_TIMEOUT } from './watchdog.ts';
 type ReplyCallback = (reply: ClientReply | 'lost') => void;
 type Of<Kind extends SupervisorEffect['kind']> = Extract<SupervisorEffect, { readonly kind: Kind }>;
 
+const EVENT_WRITE_DELAY = 1000;
 const PROCESSORS = 2;
 const LOAD_PERIOD = 7 * 60_000;
 
@@ -91,7 +92,12 @@ export class SupervisorProcess {
         clock,
       },
       schedule: (delay, run) => node.schedule(delay, run),
-      membership: membership => this.handle({ kind: 'membership', ...membership }),
+      membership: membership =>
+        this.handle({
+          kind: 'membership',
+          ...membership,
+          detectionTime: milliseconds(world.network.times.detectionTime),
+        }),
       ringChange: isPending => this.handle({ kind: 'ring-change', isPending }),
       message: (from, message) =>
         this.handle({ kind: 'message', from, message: world.toReceivedMessage(message) }),
@@ -116,6 +122,7 @@ export class SupervisorProcess {
       kind: 'started',
       ...contents,
       attributes: this.#node.attributes,
+      events: this.#node.events,
       status: [...this.#node.status.values()],
     });
     this.layer.connect();
@@ -274,14 +281,18 @@ const PERFORMERS: Performers = {
     if (content === undefined) node.status.delete(name);
     else node.status.set(name, content);
   },
+  'save-events': (process, node, { all }) =>
+    process.schedule(EVENT_WRITE_DELAY, () => {
+      node.events = all;
+    }),
   'compute-transition': (process, node, { effect, cib, now, transition }) => {
     node.world.notifyCheckers(watcher => watcher.transitionRequested(node.member.name, node.index));
     const { membership } = process;
     process.schedule(node.random.within(5, 80), () => {
-      const { graph, problems } = node.world.schedule({ cib, now, transition });
-      const plan = membership && { dc: node.member.name, cib, membership, graph };
+      const result = node.world.schedule({ cib, now, transition });
+      const plan = membership && { dc: node.member.name, cib, membership, graph: result.graph };
       if (plan !== undefined) node.world.notifyCheckers(checker => checker.transitionComputed(plan));
-      process.handle({ kind: 'transition-computed', effect, result: { graph, problems } });
+      process.handle({ kind: 'transition-computed', effect, result });
     });
   },
   'compute-device-placement': (process, node, { effect, cib, now }) => {
@@ -290,9 +301,11 @@ const PERFORMERS: Performers = {
       process.handle({ kind: 'device-placement-computed', effect, placement });
     });
   },
-  log: () => {},
+  log: (_process, node, effect) =>
+    node.world.notifyCheckers(checker => checker.logged(node.member.name, effect)),
   exit: (process, node, { outcome }) => {
     assert(node.supervisor === process, 'an ended process cannot exit');
+    node.events = process.process.state.recorder.record.events;
     if (outcome === 'stopped') process.layer.leave();
     if (outcome === 'fatal') node.endSupervisorForGood();
     else node.endSupervisor(outcome === 'stopped');

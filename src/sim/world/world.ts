@@ -7,6 +7,7 @@ import type { ComputedTransition, DevicePlacement, Member } from '../../core/dae
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { decodePeerMessage, encodePeerMessage } from '../../core/messages/peer-codec.ts';
 import { type NodeName, nodeId, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
+import { describeDecisions } from '../../core/report/decisions.ts';
 import { placeDevices, placeDevicesByNode } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -202,9 +203,10 @@ export class World {
   }
 
   schedule(input: { cib: XmlElement; now: Instant; transition: number }): ComputedTransition {
-    const { graph, problems, status } = schedule({ ...input, previousHistories: this.#previousHistories });
+    const plan = schedule({ ...input, previousHistories: this.#previousHistories });
+    const { graph, problems, status } = plan;
     this.#previousHistories = status.nodeHistories;
-    return { graph, problems };
+    return { graph, problems, decisions: describeDecisions(plan) };
   }
 
   /** Cached by configuration: the simulated configurations have no rules that depend on time. */

@@ -32,6 +32,7 @@ export function createCollectScript(options: CollectOptions): string {
     to: toSeconds(to),
     is_history: isHistory ? 'yes' : '',
     cib_folder: paths.cibFolder,
+    event_folder: paths.eventFolder,
     input_folder: paths.schedulerInputFolder,
     mask: maskedNames.map(createMask).join(';'),
     analysis: ['[^a-z](crit|error|emerg|alert): ', ...logPatterns].join('|'),
@@ -48,6 +49,8 @@ function createMask(pattern: string): string {
     `s/(name="[^"]*(${name})${end}[^>]* value=")[^"]*/\\1****/gI`,
     `s/( value=")[^"]*("[^>]* name="[^"]*(${name})${end})/\\1****\\2/gI`,
     `s/^([[:blank:]]*(${name})[[:blank:]]*[:=]).*/\\1 ****/I`,
+    // A parameter in crm syntax, inside a JSON text.
+    `s/((${name})[^ ="]*=)(\\\\"[^"]*"|[^ ,;"\\\\]+)/\\1****/gI`,
   ].join(';');
 }
 
@@ -100,6 +103,13 @@ collect_inputs() {
   rmdir pengine 2>/dev/null
 }
 
+collect_events() {
+  awk -v from="$from" -v to="$to" 'match($0, /"time":[0-9]+/) {
+    time = substr($0, RSTART + 7, RLENGTH - 7) / 1000; if (time >= from && time < to + 1) print
+  }' "$event_folder/events.jsonl" 2>/dev/null | mask >events.jsonl
+  [ -s events.jsonl ] || rm -f events.jsonl
+}
+
 collect_host() {
   { date; uname -a; cat /etc/os-release; pacemakerd --features; corosync -v; } >sysinfo.txt 2>&1
   if command -v dpkg-query >/dev/null; then dpkg-query -W; else rpm -qa 2>/dev/null; fi |
@@ -138,6 +148,7 @@ collect_logs() {
 }
 
 collect_inputs
+collect_events
 if [ -z "$is_history" ]; then collect_status; collect_host; fi
 collect_logs
 find . -type f -empty ! -name RUNNING ! -name STOPPED -exec rm {} +

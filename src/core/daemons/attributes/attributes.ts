@@ -273,7 +273,10 @@ function logChanges({ effects }: Turn, before: Table, { table, changes }: Update
     const change = [previous, value].map(text => text.slice(0, MAX_LOGGED_LENGTH)).join(' -> ');
     effects.push({
       kind: 'log',
-      level: 'notice',
+      // The record of events has the cluster's own attributes in plain words.
+      level: /^(?:#|fail-count-|last-failure-|(?:shutdown|standby|maintenance)$)/.test(name)
+        ? 'info'
+        : 'notice',
       text: `Setting ${name}[${node}] in ${setName}: ${change}${delay}`,
     });
   }

@@ -158,7 +158,7 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
     startAgreement(turn, result);
     return;
   }
-  turn.log('notice', `replacing the local CIB with that of ${winner}`, { round });
+  turn.log('info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
   const isForeign = !candidates.has(turn.self);
   turn.set({ agreement: { kind: 'awaiting-cib', result, fingerprint, isForeign } });

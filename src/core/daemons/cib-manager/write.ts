@@ -224,6 +224,10 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
       } as const;
       turn.effects.push({ kind: 'send-to-attributes', body });
     }
+    if (isPersistent) {
+      const body = { identity: write.identity, origin: from, isByCluster: !isChange, before, after };
+      turn.effects.push({ kind: 'send-to-recorder', body });
+    }
   }
   if (from === turn.self)
     recordOutcome(turn, write.call, outcome, { target, isChange: needsDisk && hasChange });

@@ -49,7 +49,7 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   }
   const { dc } = turn.state;
   if (dc !== undefined && !view.peers.has(dc)) {
-    log(turn, 'notice', `lost the DC ${dc}`);
+    log(turn, 'info', `lost the DC ${dc}`);
     startElection(turn);
   } else if (turn.state.election.kind !== 'none') {
     stepElection(turn, { kind: 'peers' });

@@ -46,7 +46,7 @@ export function handleFenceRequest(
     mergedRequests: [],
   };
   setOperation(turn, operation);
-  log(turn, 'notice', `${action} of ${target} was requested by ${client} on ${from}`);
+  log(turn, 'info', `${action} of ${target} was requested by ${client} on ${from}`);
   const query = { target, action, timeout, requester: { kind: 'operation', id, coordinator: from } } as const;
   const crossed = turn.state.pendingRequests.get(id)?.crossedResult;
   if (from !== localNode) {
@@ -194,7 +194,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   updateState(turn, { operations: withoutKey(turn.state.operations, entry.id), history });
   const { id, target, action, ok, origin, client, delegate, completedAt } = entry;
   const refusal = entry.refusal ?? 'failed';
-  log(turn, ok ? 'notice' : 'err', formatResult(entry));
+  log(turn, 'info', formatResult(entry));
   const isManual = delegate === MANUAL_CONFIRMATION;
   const targetIncarnation = isManual
     ? findConfirmedIncarnation(turn, target)

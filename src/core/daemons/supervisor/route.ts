@@ -12,6 +12,7 @@ import type { ClientId, SupervisorEffect, SupervisorEvent } from '../contract.ts
 import type * as controller from '../controller/controller.ts';
 import type { Announcement, DaemonName, EventOf } from '../daemon-messages.ts';
 import type * as fencer from '../fencer/fencer.ts';
+import type * as recorder from '../recorder/recorder.ts';
 
 export type Delivery =
   | { readonly to: 'cib'; readonly event: cibManager.Event }
@@ -53,7 +54,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
         { to: 'controller', event },
       ];
     case 'message':
-      return [routeMessage(event)];
+      return routeMessage(event);
     case 'executor-connected':
     case 'executor-disconnected':
       return [
@@ -64,6 +65,7 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
       return routeReply(event);
     case 'client-request':
       return routeRequest(event, clients.get(event.client)?.identity);
+    case 'input-saved':
     case 'client-connected':
     case 'client-disconnected':
       return [];
@@ -86,17 +88,19 @@ export function routeClockStep(step: Duration): readonly Delivery[] {
   ];
 }
 
-function routeMessage({ from, message }: EventOf<'message'>): Delivery {
+function routeMessage({ from, message }: EventOf<'message'>): readonly Delivery[] {
   const kind = 'message';
   switch (message.to) {
     case 'cib':
-      return { to: 'cib', event: { kind, from, body: message.body } };
+      return [{ to: 'cib', event: { kind, from, body: message.body } }];
     case 'attributes':
-      return { to: 'attributes', event: { kind, from, body: message.body } };
+      return [{ to: 'attributes', event: { kind, from, body: message.body } }];
     case 'controller':
-      return { to: 'controller', event: { kind, from, body: message.body } };
+      return [{ to: 'controller', event: { kind, from, body: message.body } }];
     case 'fencer':
-      return { to: 'fencer', event: { kind, from, body: message.body } };
+      return [{ to: 'fencer', event: { kind, from, body: message.body } }];
+    case 'recorder':
+      return [];
     default:
       return unreachable(message);
   }
@@ -141,6 +145,7 @@ function routeRequest(
       return [{ to: 'controller', event: { kind, client, request, identity, body } }];
     case 'fencer':
       return [{ to: 'fencer', event: { kind, client, request, identity, body } }];
+    case 'events':
     case 'subscribe':
       return [];
     default:
@@ -162,7 +167,11 @@ const passToWorld = (...effects: readonly SupervisorEffect[]): RoutedEffect => (
   worldEffects: effects,
 });
 
-export function routeEffect(effect: DaemonEffect, from: DaemonName, { clients }: Clients): RoutedEffect {
+export function routeEffect(
+  effect: DaemonEffect | recorder.Effect,
+  from: DaemonName | 'recorder',
+  { clients }: Clients,
+): RoutedEffect {
   switch (effect.kind) {
     case 'send-to-cib':
       return deliverToDaemons({ to: 'cib', event: effect.body });
@@ -172,6 +181,8 @@ export function routeEffect(effect: DaemonEffect, from: DaemonName, { clients }:
       return deliverToDaemons({ to: 'fencer', event: effect.body });
     case 'send-to-controller':
       return deliverToDaemons({ to: 'controller', event: effect.body });
+    case 'send-to-recorder':
+      return deliverToDaemons();
     case 'send-write-result':
       return deliverToDaemons({ to: effect.to, event: effect.body });
     case 'announce':
@@ -208,7 +219,7 @@ function publishCibChange(change: Announcement, clients: Clients['clients']): re
   return body === undefined ? [] : publish({ topic: 'cib', body }, clients);
 }
 
-function routeAnnouncement(event: Announcement, from: DaemonName): readonly Delivery[] {
+function routeAnnouncement(event: Announcement, from: DaemonName | 'recorder'): readonly Delivery[] {
   const all: readonly Delivery[] = [
     { to: 'cib', event },
     { to: 'attributes', event },

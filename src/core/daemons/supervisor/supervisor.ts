@@ -7,6 +7,7 @@
  * 4. Replies to clients that have disconnected are dropped.
  * 5. After a step of the host's clock, `clock-stepped` is delivered before the next event.
  * 6. Tools on remote nodes are clients, too: see `channels.ts`.
+ * 7. The recorder observes each step at its end. Its effects come first, so that a decision is sent before its orders.
  */
 import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant, milliseconds } from '../../base/time.ts';
@@ -16,6 +17,7 @@ import * as cibManager from '../cib-manager/cib-manager.ts';
 import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from '../contract.ts';
 import * as controller from '../controller/controller.ts';
 import * as fencer from '../fencer/fencer.ts';
+import * as recorder from '../recorder/recorder.ts';
 import { type Channels, NO_CHANNELS, stepWithChannels } from './channels.ts';
 import { type DaemonEffect, type Delivery, routeClockStep, routeEffect, routeEvent } from './route.ts';
 
@@ -33,6 +35,7 @@ export interface State {
   readonly attributes: attributes.State;
   readonly fencer: fencer.State;
   readonly controller: controller.State;
+  readonly recorder: recorder.State;
   readonly clients: ReadonlyMap<ClientId, Client>;
   readonly channels: Channels;
   /** `HostProperties.clockOffset` at the last step. */
@@ -44,6 +47,7 @@ export const initial: State = {
   attributes: attributes.initial,
   fencer: fencer.initial,
   controller: controller.initial,
+  recorder: recorder.initial,
   clients: new Map(),
   channels: NO_CHANNELS,
   clockOffset: 0,
@@ -61,6 +65,7 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
   const clockOffset = env.host.clockOffset ?? 0;
   const clockStep = milliseconds(clockOffset - state.clockOffset);
   const queue: Delivery[] = [...routeClockStep(clockStep), ...routeEvent(event, updatedState)];
+  const daemonEffects: DaemonEffect[] = [];
   let currentState = clockStep === 0 ? updatedState : { ...updatedState, clockOffset };
   for (let i = 0; i < queue.length; i += 1) {
     assert(i < MAX_DELIVERIES, 'two daemons answer each other endlessly');
@@ -68,12 +73,40 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
     const [next, effects] = deliver(currentState, delivery, env);
     currentState = next;
     for (const effect of effects) {
+      daemonEffects.push(effect);
       const routed = routeEffect(effect, delivery.to, currentState);
       queue.push(...routed.deliveries);
       worldEffects.push(...routed.worldEffects);
     }
   }
-  return [currentState, worldEffects];
+  const identity = event.kind === 'client-request' ? state.clients.get(event.client)?.identity : undefined;
+  const observation = {
+    input: event,
+    effects: daemonEffects,
+    identity,
+    dc: currentState.controller.dc,
+    clockStep,
+  };
+  const [recordedState, recorderEffects] = stepRecorder(currentState, observation, env);
+  return [recordedState, recorderEffects.length === 0 ? worldEffects : [...recorderEffects, ...worldEffects]];
+}
+
+/** An error in the recorder costs events, and never the work of the other daemons. */
+function stepRecorder(state: State, event: recorder.Event, env: Env): readonly [State, readonly Effect[]] {
+  try {
+    const [next, effects] = recorder.step(state.recorder, event, env);
+    const worldEffects = effects.flatMap(effect => routeEffect(effect, 'recorder', state).worldEffects);
+    return [next === state.recorder ? state : { ...state, recorder: next }, worldEffects];
+  } catch (error) {
+    const text = `${recorder.FAILURE_TEXT}: ${(error instanceof Error && error.stack) || error}`.replace(
+      /\n\s*/g,
+      ' ',
+    );
+    return [
+      { ...state, recorder: recorder.dropPendingWork(state.recorder) },
+      [{ kind: 'log', level: 'err', text }],
+    ];
+  }
 }
 
 /** Time of the next `tick`. */
@@ -83,6 +116,7 @@ export const deadline = (state: State): Instant | undefined =>
     attributes.deadline(state.attributes),
     fencer.deadline(state.fencer),
     controller.deadline(state.controller),
+    recorder.deadline(state.recorder),
   );
 
 function updateClients(state: State, event: Event): readonly [State, readonly Effect[]] {

@@ -54,7 +54,7 @@ export function requestFencing(turn: Turn, action: GraphAction): void {
       ...(fencingAction === 'on' ? { unfencingAttributes: getUnfencingAttributes(action) } : {}),
     }),
   });
-  log(turn, 'notice', `requesting fencing of ${target} (${fencingAction})`);
+  log(turn, 'info', `requesting fencing of ${target} (${fencingAction})`);
   turn.effects.push({
     kind: 'send-to-fencer',
     body: {
@@ -93,7 +93,11 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
     if (isCurrent) completeAction(turn, actionId, { failed: false });
     return;
   }
-  log(turn, 'warning', `fencing of ${target} failed: ${outcome.message}`);
+  log(
+    turn,
+    outcome.refusal === 'timeout' ? 'warning' : 'info',
+    `fencing of ${target} failed: ${outcome.message}`,
+  );
   if (isCurrent) completeAction(turn, actionId, { failed: true });
   if (outcome.refusal === 'no-device' || failureCount >= turn.state.options.maxFencingAttempts) {
     waitForChange(turn, target);

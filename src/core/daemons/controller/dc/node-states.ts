@@ -61,7 +61,7 @@ export function writeNodeStates(turn: Turn): boolean {
     const origin = { 'crm-debug-origin': 'do_state_transition' };
     updates.push(element('node_state', { id, uname: name, in_ccm, crmd, ...origin, ...others }));
     if (in_ccm === 'false' && isRecordedAsMember(nodeState)) {
-      log(turn, 'notice', `node ${name} has left the cluster`);
+      log(turn, 'info', `node ${name} has left the cluster`);
     }
   }
   if (updates.length > 0) {

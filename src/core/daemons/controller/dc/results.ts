@@ -133,7 +133,7 @@ function completeMatchingAction(
     completeAction(turn, key.action, { failed: countsAsFailure });
     if (countsAsFailure) {
       const priority = (findSynapse(activeTransition, key.action)?.priority ?? 0) + 1;
-      log(turn, 'notice', `${description} failed`);
+      log(turn, 'info', `${description} failed`);
       abortTransition(turn, priority, `${description} failed`);
     }
   }

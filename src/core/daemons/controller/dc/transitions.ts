@@ -159,7 +159,7 @@ function finishTransition(
   });
   const { id } = activeTransition.graph;
   const reason = activeTransition.reason === undefined ? '' : `: ${activeTransition.reason}`;
-  const level = verdict === 'complete' ? 'info' : verdict === 'incomplete' ? 'notice' : 'err';
+  const level = verdict === 'terminated' ? 'err' : 'info';
   log(turn, level, `transition ${id} is ${verdict}${reason}`);
   publishTransition(turn, id, verdict);
   if (activeTransition.completion === 'restart')
@@ -224,13 +224,12 @@ function addQuorumLoss({ view, hasHadQuorum }: ControllerState, cib: XmlElement)
   return withAttribute(cib, 'no-quorum-panic', '1');
 }
 
-export function startTransition(turn: Turn, effect: number, { graph, problems }: ComputedTransition): void {
+export function startTransition(turn: Turn, effect: number, { graph }: ComputedTransition): void {
   const { dcState } = turn.state;
   if (dcState?.computing === undefined || dcState.computing.effect !== effect) return;
   const { transition, inFlightIds = [] } = dcState.computing;
   updateDcState(turn, { computing: undefined });
   if (dcState.transitionRequest !== undefined) return;
-  for (const problem of problems) log(turn, 'warning', problem.replace(/^warning: /, ''));
   const numbered = { ...graph, id: transition };
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
@@ -238,14 +237,10 @@ export function startTransition(turn: Turn, effect: number, { graph, problems }:
     previous === undefined
       ? beginAlone(numbered)
       : carryActions(turn, dcState, { previous, inFlightIds, graph: numbered });
-  log(
-    turn,
-    started.length > 0 ? 'notice' : 'info',
-    `transition ${transition} starts: ${started.length} actions`,
-  );
+  log(turn, 'info', `transition ${transition} starts: ${started.length} actions`);
   const delayed = findDelayedActions(turn.state, activeTransition.graph.synapses);
-  for (const { operationKey, node } of new Set(delayed.values()))
-    log(turn, 'notice', `dependent actions wait for the result of ${operationKey} on ${node?.name}`);
+  for (const { operation, resource, node } of new Set(delayed.values()))
+    log(turn, 'notice', `dependent actions wait for the ${operation} of ${resource?.id} on ${node?.name}`);
   const recheckAt = toDeadline(turn.env, graph.recheckAt);
   updateDcState(turn, {
     activeTransition,

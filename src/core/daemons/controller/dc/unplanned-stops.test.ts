@@ -38,6 +38,6 @@ test('a new DC starts no resource during a stop that the previous DC has ordered
   bench.run(1000);
   bench.startTransition(otherStart);
   bench.run(1000);
-  assert.ok(bench.log.some(line => line.includes('dependent actions wait for the result of r_stop_0 on b')));
+  assert.ok(bench.log.some(line => line.includes('dependent actions wait for the stop of r on b')));
   assert.ok(!bench.node('c').agentRuns.includes('other start'));
 });

@@ -85,7 +85,7 @@ function isAnyResourceActive(turn: Turn): boolean {
 /** On the DC: sets the node attribute `shutdown`, by which the scheduler stops the node's resources. */
 export function handleShutdownRequest(turn: Turn, node: NodeName): void {
   if (turn.state.dcState === undefined) return;
-  log(turn, 'notice', `${node} requests its shutdown`);
+  log(turn, 'info', `${node} requests its shutdown`);
   writeNodeAttribute(turn, node, 'shutdown', String(Math.floor(hostNow(turn.env) / 1000)));
 }
 

@@ -1,0 +1,84 @@
+/** Events for the agents of this node: one that takes unusually long, and the output of one that has failed. */
+import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
+import { isFailure } from '../../history/operation-record.ts';
+import { parseExpectedExitStatus } from '../../history/transition-key.ts';
+import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
+import { isPromotable, isProvidedElsewhere } from './services.ts';
+import { type RunningAction, type State, type Turn, toPrintableLine } from './state.ts';
+
+const MIN_SLOW_MS = 10_000;
+/** An operation is slow after this multiple of its last duration, or after half of its timeout. */
+const SLOW_FACTOR = 3;
+const MAX_OUTPUT_LINES = 10;
+const MAX_OUTPUTS = 50;
+
+export const findSlowDeadline = ({ running }: State): Instant | undefined =>
+  running.length === 0 ? undefined : earliest(...running.map(({ checkAt }) => checkAt));
+
+export function noteActionStart(turn: Turn, action: ExecutorAction): void {
+  if (action.asker !== 'controller' || action.interval > 0 || action.timeout === 0) return;
+  const startedAt = addDuration(turn.env.now, action.startDelay ?? milliseconds(0));
+  const checkAt = addDuration(startedAt, milliseconds(Math.min(MIN_SLOW_MS, Math.ceil(action.timeout / 2))));
+  turn.set({ running: [...turn.state.running, { action, startedAt, checkAt }] });
+}
+
+export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
+  const { action, status: executionStatus, exitStatus } = result;
+  const { running, outputs } = turn.state;
+  if (action.asker !== 'controller') return;
+  if (action.interval === 0)
+    turn.set({ running: running.filter(other => other.action.call !== action.call) });
+  const transitionKey = action.userData ?? '';
+  const expectedExitStatus = parseExpectedExitStatus(transitionKey) ?? 0;
+  if (!isFailure({ executionStatus, exitStatus, expectedExitStatus })) return;
+  const lines = [result.output, result.errorOutput].flatMap(text => selectLastLines(text ?? ''));
+  const others = outputs.filter(output => output.transitionKey !== transitionKey).slice(1 - MAX_OUTPUTS);
+  turn.set({ outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
+}
+
+/** The executor has hidden the secrets. The exit reason is in the event of the result. */
+const selectLastLines = (text: string): readonly string[] =>
+  text
+    .split('\n')
+    .filter(line => line.trim() !== '' && !line.startsWith('ocf-exit-reason:'))
+    .slice(-MAX_OUTPUT_LINES)
+    .map(line => toPrintableLine(line));
+
+export function reportSlowActions(turn: Turn): void {
+  const { running } = turn.state;
+  if (running.every(({ checkAt }) => checkAt > turn.env.now)) return;
+  turn.set({
+    running: running.flatMap(entry => (entry.checkAt > turn.env.now ? entry : checkAction(turn, entry))),
+  });
+}
+
+/** Returns the action if it must be checked again. */
+function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[] {
+  const { resource, timeout: timeoutMs, parameters, agent } = entry.action;
+  const operation = entry.action.operation === 'monitor' ? 'probe' : entry.action.operation;
+  const { record, cib } = turn.state;
+  const last = record.events.findLast(
+    event =>
+      event.kind === 'result' &&
+      event.resource === resource &&
+      event.operation === operation &&
+      event.outcome === 'ok',
+  );
+  const usualMs = last?.kind === 'result' ? last.durationMs : undefined;
+  const limit = Math.ceil(Math.min(timeoutMs / 2, usualMs === undefined ? timeoutMs : SLOW_FACTOR * usualMs));
+  const durationMs = Math.floor(turn.env.now - entry.startedAt);
+  if (durationMs < limit)
+    return [{ ...entry, checkAt: addDuration(entry.startedAt, milliseconds(limit + 1)) }];
+  const node = parameters.CRM_meta_on_node ?? turn.env.node.name;
+  const isAway =
+    cib !== undefined &&
+    agent.standard !== 'stonith' &&
+    operation === (isPromotable(cib, resource) ? 'demote' : 'stop') &&
+    !isProvidedElsewhere(cib, resource, [node]);
+  turn.report({
+    ...({ kind: 'slow', resource, operation, node, durationMs, timeoutMs } as const),
+    ...(usualMs !== undefined && { usualMs }),
+    ...(isAway && { awaySince: instant(Math.floor(turn.time - durationMs)) }),
+  });
+  return [];
+}

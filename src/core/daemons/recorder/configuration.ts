@@ -1,0 +1,114 @@
+/** The event for a write that has changed the configuration. Its cost depends on the changed objects alone. */
+import { sectionOf } from '../../cib/sections.ts';
+import { formatConfiguration } from '../../crm-language/format-configuration.ts';
+import { hideValues, SECRECY } from '../../crm-language/hidden-values.ts';
+import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
+import type { EventOfKind } from '../../events/event.ts';
+import { isEqualTree } from '../../xml/edit.ts';
+import { attribute, element, walk, withChildren, type XmlElement } from '../../xml/element.ts';
+import type { ConfigurationWrite } from '../daemon-messages.ts';
+import { listChangedChildren } from './changed-children.ts';
+import { identifyCib } from './nodes.ts';
+import { type Turn, toPrintableLine } from './state.ts';
+
+const MAX_SUMMARIES = 5;
+const MAX_SUBJECTS = 2000;
+/** A part of the differences would be undone like the whole change, so there are all or none. */
+const MAX_DIFFERENCES = 200;
+const MAX_DIFFERENCES_SIZE = 64 * 1024;
+
+/** The objects of the changed parts of a configuration. */
+interface Side {
+  readonly cib: XmlElement;
+  readonly objects: ReadonlyMap<string, CrmObject>;
+}
+
+function readSide(sections: readonly XmlElement[]): Side {
+  const cib = element('cib', {}, [element('configuration', {}, sections)]);
+  return { cib, objects: new Map(listObjects(cib).map(object => [getObjectKey(object), object])) };
+}
+
+function selectChangedParts(before: XmlElement, after: XmlElement): readonly [Side, Side] {
+  const sections = listChangedChildren(sectionOf(before, 'configuration'), sectionOf(after, 'configuration'));
+  const parts = sections.map(pair => ({ pair, children: listChangedChildren(...pair) }));
+  const select = (side: 0 | 1): Side =>
+    readSide(
+      parts.flatMap(({ pair: { [side]: section }, children }) => {
+        if (section === undefined || section.name === 'fencing-topology') return section ?? [];
+        return withChildren(
+          section,
+          children.flatMap(pair => pair[side] ?? []),
+        );
+      }),
+    );
+  return [select(0), select(1)];
+}
+
+export function observeConfiguration(turn: Turn, write: ConfigurationWrite): void {
+  const [before, after] = selectChangedParts(write.before, write.after);
+  const keys = [...new Set([...before.objects.keys(), ...after.objects.keys()])].filter(key => {
+    const [old, current] = [before.objects.get(key), after.objects.get(key)];
+    return old === undefined || current === undefined || !isEqualTree(old.element, current.element);
+  });
+  if (keys.length === 0) return;
+  const [oldHidden, hidden] = [hideValues(before.cib, SECRECY), hideValues(after.cib, SECRECY)];
+  const differences = keys
+    .slice(0, keys.length > MAX_DIFFERENCES ? MAX_SUMMARIES : undefined)
+    .map(id => ({ id, before: formatStatement(oldHidden, id), after: formatStatement(hidden, id) }));
+  const size = differences.reduce((sum, part) => sum + part.before.length + part.after.length, 0);
+  const { identity, origin, isByCluster } = write;
+  turn.observe(`${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, {
+    kind: 'configuration',
+    ...{ user: identity.user, client: toPrintableLine(identity.name ?? 'unknown'), node: origin },
+    subjects: keys
+      .slice(0, MAX_SUBJECTS)
+      .map(key => (after.objects.get(key) ?? before.objects.get(key))?.id ?? key),
+    verb: keys.every(key => !before.objects.has(key))
+      ? 'added'
+      : keys.every(key => !after.objects.has(key))
+        ? 'deleted'
+        : 'changed',
+    summaries: differences
+      .slice(0, MAX_SUMMARIES)
+      .map(part => toPrintableLine(summarize(before.objects.get(part.id), after.objects.get(part.id), part))),
+    differences:
+      keys.length > MAX_DIFFERENCES || size > MAX_DIFFERENCES_SIZE
+        ? []
+        : differences.filter(part => part.before + part.after !== ''),
+    ...(isByCluster && { isByCluster }),
+  });
+}
+
+const formatStatement = (cib: XmlElement, key: string): string =>
+  formatConfiguration(cib, { isIncluded: object => getObjectKey(object) === key });
+
+const readPairs = (object: XmlElement): ReadonlyMap<string, string | undefined> =>
+  new Map(
+    [...walk(object)].flatMap(pair =>
+      pair.name === 'nvpair' ? [[attribute(pair, 'name') ?? '', attribute(pair, 'value')] as const] : [],
+    ),
+  );
+
+/** `set standby=on for node1`, `added location cli-prefer-web web inf: node2`. */
+function summarize(
+  old: CrmObject | undefined,
+  current: CrmObject | undefined,
+  difference: EventOfKind<'configuration'>['differences'][number],
+): string {
+  if (current === undefined) return `deleted ${old?.kind} ${old?.id}`;
+  const { kind, id, element } = current;
+  const statement = difference.after.replaceAll('\\\n', ' ') || `${kind} ${id}`;
+  if (old === undefined && !/^(?:property|rsc_defaults|op_defaults)$/.test(kind)) return `added ${statement}`;
+  const [before, after] = [old === undefined ? new Map() : readPairs(old.element), readPairs(element)];
+  const shown = readPairs(hideValues(element, SECRECY));
+  const set = [...after]
+    .filter(([name, value]) => before.get(name) !== value)
+    .map(([name]) => `${name}=${shown.get(name)}`);
+  const deleted = [...before.keys()].filter(name => !after.has(name));
+  const changes = [
+    ...(set.length > 0 ? [`set ${set.join(' ')}`] : []),
+    ...(deleted.length > 0 ? [`deleted ${deleted.join(', ')}`] : []),
+  ];
+  if (changes.length === 0 || isConstraint(kind)) return `changed ${id} to: ${statement}`;
+  return `${changes.join(' and ')} for ${kind === 'property' ? 'the cluster' : kind.endsWith('_defaults') ? kind : id}`;
+}

@@ -1,0 +1,160 @@
+/**
+ * Brings the events to all peers, to the disk and to the log.
+ *
+ * All peers observe most facts at the same place in the total order. The DC sends its events first, many in one message. A
+ * peer drops its own event when that one arrives, and sends it only if that takes too long: so the times are usually those
+ * of one clock, and no event is lost with the DC.
+ */
+import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
+import { findEndedAbsences } from '../../events/absences.ts';
+import type { ClusterEvent } from '../../events/event.ts';
+import {
+  compareEvents,
+  measureEvent,
+  mergeEvents,
+  selectDifferingEvents,
+  summarizeRecord,
+} from '../../events/record.ts';
+import { describeEvent, isProblem } from '../../events/sentences.ts';
+import type { RecorderMessage } from '../../messages/recorder.ts';
+import { element } from '../../xml/element.ts';
+import type { LogLevel } from '../contract.ts';
+import type { Queue, State, Turn } from './state.ts';
+
+const BATCH_DELAY_MS = 250;
+const DELAY_PER_RANK_MS = 1000;
+/** Characters in one message. A long backlog leaves the network to other messages in between. */
+const MAX_MESSAGE_SIZE = 64 * 1024;
+const BACKLOG_PAUSE_MS = 50;
+/** Far beyond any clock, and far below the end of exact numbers. */
+const MAX_ORDER = 2 ** 52;
+
+const findDueTime = (queue: Queue | undefined, rank: number): Instant | undefined =>
+  queue && addDuration(queue.since, milliseconds(BATCH_DELAY_MS + rank * DELAY_PER_RANK_MS));
+
+export const findExchangeDeadline = ({ outbox, backlog, rank }: State): Instant | undefined =>
+  earliest(findDueTime(outbox, rank), findDueTime(backlog, rank));
+
+function multicast(turn: Turn, body: RecorderMessage): void {
+  const peers = turn.state.membership?.peers ?? [];
+  if (peers.length > 1) turn.effects.push({ kind: 'multicast', message: { to: 'recorder', body } });
+}
+
+export const sendSummary = (turn: Turn): void =>
+  multicast(turn, { kind: 'summary', parts: summarizeRecord(turn.state.record) });
+
+export function handleMessage(turn: Turn, from: string, message: RecorderMessage): void {
+  if (from === turn.env.node.name) return;
+  if (message.kind === 'events') receiveEvents(turn, message);
+  else {
+    const { record, backlog } = turn.state;
+    const differing = selectDifferingEvents(record, message.parts);
+    if (differing.length === 0) return;
+    const events = [...new Set([...(backlog?.events ?? []), ...differing])];
+    turn.set({ backlog: { events, since: backlog?.since ?? turn.env.now } });
+  }
+}
+
+function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, { kind: 'events' }>): void {
+  const { outbox, backlog, record } = turn.state;
+  const received = new Map(events.map(event => [event.id, event]));
+  const observedIds = new Set(outbox?.events.map(({ id }) => id));
+  const { added, replacedIds } = addToRecord(turn, events);
+  const isUnsent = (event: ClusterEvent): boolean => {
+    const rival = received.get(event.id);
+    return rival === undefined || compareEvents(event, rival) < 0;
+  };
+  // The sender is at work: the wait for it begins again.
+  const keep = (queue: Queue | undefined, isKept: (event: ClusterEvent) => boolean): Queue | undefined => {
+    const kept = queue?.events.filter(isKept) ?? [];
+    if (kept.length === queue?.events.length) return queue;
+    return kept.length === 0 ? undefined : { events: kept, since: turn.env.now };
+  };
+  turn.set({ outbox: keep(outbox, ({ id }) => !received.has(id)), backlog: keep(backlog, isUnsent) });
+  // Each node logs its own quorum.
+  const news = added.filter(
+    ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
+  );
+  if (!isLate) logEvents(turn, [record.events], news);
+}
+
+export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSaved = false } = {}) {
+  const merge = mergeEvents(turn.state.record, events);
+  const { record, added } = merge;
+  const [first] = added;
+  if (first === undefined) return merge;
+  const lastOrder = Math.min(added.at(-1)?.order ?? 0, MAX_ORDER);
+  turn.set({ record, lastOrder: Math.max(turn.state.lastOrder, lastOrder) });
+  if (isSaved) return merge;
+  turn.effects.push(
+    { kind: 'save-events', added, all: record.events },
+    { kind: 'publish', topic: 'events', body: element('events', { from: first.order }) },
+  );
+  return merge;
+}
+
+/** Ends each step: logs the new events, and sends those that are due. */
+export function exchangeEvents(turn: Turn): void {
+  if (turn.observed.length > 0) queueObserved(turn);
+  const { outbox, backlog, rank } = turn.state;
+  const isDue = (queue: Queue): boolean => (findDueTime(queue, rank) ?? 0) <= turn.env.now;
+  if (outbox !== undefined && (turn.isUrgent || isDue(outbox))) {
+    turn.set({ outbox: undefined });
+    addToRecord(turn, outbox.events);
+    for (const events of splitIntoMessages(outbox.events))
+      multicast(turn, { kind: 'events', events, isLate: false });
+  }
+  if (backlog === undefined || !isDue(backlog)) return;
+  const [events = []] = splitIntoMessages(backlog.events);
+  multicast(turn, { kind: 'events', events, isLate: true });
+  const since = addDuration(
+    turn.env.now,
+    milliseconds(BACKLOG_PAUSE_MS - BATCH_DELAY_MS - rank * DELAY_PER_RANK_MS),
+  );
+  const rest = backlog.events.slice(events.length);
+  turn.set({ backlog: rest.length === 0 ? undefined : { events: rest, since } });
+}
+
+/** A node that joins writes its results again. */
+function queueObserved(turn: Turn): void {
+  const { record, outbox } = turn.state;
+  const fresh = new Map(turn.observed.map(event => [event.id, event]));
+  const earlier = [record.events, outbox?.events ?? []];
+  for (const part of earlier) for (const { id } of part) fresh.delete(id);
+  const events = [...fresh.values()];
+  const lastOrder = events.at(-1)?.order;
+  if (lastOrder === undefined) return;
+  logEvents(turn, earlier, events);
+  turn.set({
+    lastOrder,
+    outbox: { events: [...(outbox?.events ?? []), ...events], since: outbox?.since ?? turn.env.now },
+  });
+}
+
+function* splitIntoMessages(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
+  let [start, size] = [0, 0];
+  for (const [i, event] of events.entries()) {
+    size += measureEvent(event);
+    if (size < MAX_MESSAGE_SIZE && i + 1 < events.length) continue;
+    yield events.slice(start, i + 1);
+    [start, size] = [i + 1, 0];
+  }
+}
+
+function logEvents(
+  turn: Turn,
+  earlier: readonly (readonly ClusterEvent[])[],
+  events: readonly ClusterEvent[],
+): void {
+  const absences = findEndedAbsences(earlier, events);
+  for (const event of events)
+    for (const text of describeEvent(event, absences.get(event)))
+      turn.effects.push({ kind: 'log', level: selectLevel(event), text });
+}
+
+function selectLevel(event: ClusterEvent): LogLevel {
+  if (event.kind === 'fencing' && isProblem(event)) return 'err';
+  if (event.kind === 'configuration' && event.isByCluster) return 'info';
+  if (event.kind === 'settled' || event.kind === 'clock') return 'info';
+  return isProblem(event) ? 'warning' : 'notice';
+}

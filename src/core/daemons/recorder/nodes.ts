@@ -1,0 +1,219 @@
+/** Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on. */
+import { type Instant, instant } from '../../base/time.ts';
+import { sectionOf } from '../../cib/sections.ts';
+import type { EventOfKind } from '../../events/event.ts';
+import { isFailure, readOperationRecords } from '../../history/operation-record.ts';
+import { isTrue } from '../../model/boolean.ts';
+import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
+import type { EventOf, FencingEnded } from '../daemon-messages.ts';
+import { findNodeState, isSameBoot } from '../incarnations.ts';
+import { listChangedChildren } from './changed-children.ts';
+import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
+import { type Turn, toPrintableLine } from './state.ts';
+
+export const formatVersion = (cib: XmlElement): string =>
+  ['admin_epoch', 'epoch', 'num_updates'].map(name => attribute(cib, name) ?? 0).join('.');
+
+/** A version alone is used again after a restart of the whole cluster. */
+export const identifyCib = (cib: XmlElement | undefined): string =>
+  cib === undefined
+    ? ''
+    : `${formatVersion(cib)} ${listNodeStates(cib).map(state => attribute(state, 'incarnation'))}`;
+
+const MINUTE_MS = 60_000;
+
+export function observeMembership(turn: Turn, membership: EventOf<'membership'>): void {
+  const { membership: previous, cib, arrivals, lastSeen } = turn.state;
+  const { now } = turn.env;
+  const members = membership.members.map(({ name }) => name);
+  const lostNodes = previous?.members.map(({ name }) => name).filter(name => !members.includes(name)) ?? [];
+  const detectedSince = now - (membership.detectionTime ?? 0);
+  turn.set({
+    membership,
+    arrivals: new Map(membership.peers.map(name => [name, arrivals.get(name) ?? now])),
+    lastSeen: new Map([
+      ...lastSeen,
+      ...lostNodes
+        .filter(name => !turn.state.goneNodes.has(name))
+        .map(name => [name, instant(Math.max(detectedSince, lastSeen.get(name) ?? 0))] as const),
+    ]),
+  });
+  for (const node of lostNodes) {
+    const state = findNodeState(cib, node);
+    if (state !== undefined && attribute(state, 'expected') === 'member') observeLoss(turn, node, 'host');
+  }
+  if (membership.quorate === (previous?.quorate ?? true)) return;
+  const missing = membership.configuredNodes.map(({ name }) => name).filter(name => !members.includes(name));
+  const key = `${membership.quorate} ${members} ${identifyCib(cib)} ${Math.floor(turn.time / MINUTE_MS)}`;
+  turn.observe(key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
+}
+
+function findLastSeen(turn: Turn, node: string): Instant {
+  return instant(turn.time - (turn.env.now - (turn.state.lastSeen.get(node) ?? turn.env.now)));
+}
+
+/** The services that end with the node. */
+function markAsGone(turn: Turn, node: string, since: Instant) {
+  const { cib, goneNodes, membership } = turn.state;
+  turn.set({ goneNodes: new Set(goneNodes).add(node) });
+  if (cib === undefined) return [];
+  const absent = listNodeStates(cib)
+    .filter(state => !isRemote(state) && !membership?.members.some(({ name }) => name === nameOf(state)))
+    .map(nameOf);
+  return listLostServices(cib, { node, since, excluded: [...goneNodes, ...absent] });
+}
+
+function observeLoss(turn: Turn, node: string, part: EventOfKind<'lost'>['part']): void {
+  const { cib, membership, goneNodes } = turn.state;
+  if (goneNodes.has(node)) return;
+  const observers = membership?.peers ?? [];
+  const services = markAsGone(turn, node, part === 'host' ? findLastSeen(turn, node) : turn.time);
+  const hasQuorum = membership?.quorate === true;
+  // Without its `pacemakerd`, the services of a node continue until it is fenced.
+  const fact = {
+    kind: 'lost',
+    node,
+    part,
+    hasQuorum,
+    observers,
+    services: part === 'pacemakerd' ? [] : services,
+  } as const;
+  turn.observe(`${node} ${observers} ${identifyCib(cib)}`, fact);
+}
+
+/** The node runs at least until its fencing is requested. */
+export function noteFencingRequest(turn: Turn, target: string): void {
+  const { membership, lastSeen, cib } = turn.state;
+  const state = findNodeState(cib, target);
+  const isUp =
+    state !== undefined && isRemote(state)
+      ? isOnline(state)
+      : membership?.members.some(({ name }) => name === target);
+  // A lost node that is back has rebooted, or has stopped its services.
+  if (isUp && !turn.state.goneNodes.has(target))
+    turn.set({ lastSeen: new Map(lastSeen).set(target, turn.env.now) });
+}
+
+export function observeFencing(turn: Turn, ended: FencingEnded): void {
+  const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
+  const hasEnded = ok && action !== 'on' && (!isManual || ended.targetIncarnation !== undefined);
+  turn.observe(`${id} ${ok}`, {
+    ...({ kind: 'fencing', node, action, origin, client } as const),
+    ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
+    ...(failure && { failure: toPrintableLine(failure.reason ?? failure.refusal) }),
+    services: hasEnded ? markAsGone(turn, node, findLastSeen(turn, node)) : [],
+  });
+}
+
+const hasJoined = (state: XmlElement | undefined): boolean =>
+  state !== undefined && isOnline(state) && (isRemote(state) || attribute(state, 'join') === 'member');
+
+export function observeNodeState(
+  turn: Turn,
+  cib: XmlElement,
+  old: XmlElement | undefined,
+  state: XmlElement,
+): void {
+  const node = nameOf(state);
+  if (old?.attributes !== state.attributes) {
+    const [oldIncarnation, incarnation] = [
+      old && attribute(old, 'incarnation'),
+      attribute(state, 'incarnation'),
+    ];
+    const isGone = turn.state.goneNodes.has(node);
+    if (hasJoined(state) && (!hasJoined(old) || oldIncarnation !== incarnation)) {
+      const isRestart =
+        hasJoined(old) && !isGone && isSameBoot(oldIncarnation ?? incarnation ?? '', incarnation ?? '');
+      const how = isRemote(state) ? 'connection' : isRestart ? 'restart' : 'start';
+      turn.observe(`${node} ${identifyCib(cib)}`, { kind: 'joined', node, how });
+      markAsPresent(turn, [node]);
+    } else if (old !== undefined && isOnline(old) && !isOnline(state) && !isGone)
+      observeDeparture(turn, cib, state);
+  }
+  if (hasJoined(old) && hasJoined(state)) observeAttributes(turn, cib, old, state);
+}
+
+export function markAsPresent(turn: Turn, nodes: readonly string[]): void {
+  const { goneNodes, lastSeen } = turn.state;
+  turn.set({
+    goneNodes: new Set([...goneNodes].filter(name => !nodes.includes(name))),
+    lastSeen: new Map([...lastSeen].filter(([name]) => !nodes.includes(name))),
+  });
+}
+
+function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void {
+  const node = nameOf(state);
+  const key = `${node} ${identifyCib(cib)}`;
+  if (isRemote(state)) {
+    if (hasFailedConnection(cib, node)) observeLoss(turn, node, 'connection');
+    else turn.observe(key, { kind: 'left', node, isRemote: true });
+  } else if (attribute(state, 'expected') === 'down') turn.observe(key, { kind: 'left', node });
+  else if (attribute(state, 'expected') === 'member')
+    observeLoss(turn, node, attribute(state, 'in_ccm') === 'false' ? 'host' : 'pacemakerd');
+}
+
+/** Whether the connection resource of a remote node has failed since its last start. */
+const hasFailedConnection = (cib: XmlElement, node: string): boolean =>
+  listNodeStates(cib).some(state => {
+    const history = findHistory(state, node);
+    const records = history === undefined ? [] : readOperationRecords(history);
+    const lastStart = records.find(record => record.operation === 'start' && !isFailure(record))?.call ?? -1;
+    return records.some(record => record.interval > 0 && isFailure(record) && record.call > lastStart);
+  });
+
+const RECORDED_ATTRIBUTE = /^(?:standby|maintenance|shutdown|terminate|#health.*|fail-count-.*)$/;
+
+function readAttributes(attributes: XmlElement | undefined): ReadonlyMap<string, string | undefined> {
+  const pairs = [...(attributes === undefined ? [] : walk(attributes))].map(
+    pair => [attribute(pair, 'name') ?? '', attribute(pair, 'value')] as const,
+  );
+  return new Map(pairs.filter(([name]) => RECORDED_ATTRIBUTE.test(name)));
+}
+
+function observeAttributes(
+  turn: Turn,
+  cib: XmlElement,
+  old: XmlElement | undefined,
+  state: XmlElement,
+): void {
+  const [oldSection, section] = [
+    old && child(old, 'transient_attributes'),
+    child(state, 'transient_attributes'),
+  ];
+  if (
+    oldSection === section ||
+    attribute(state, 'expected') === 'down' ||
+    turn.state.goneNodes.has(nameOf(state))
+  )
+    return;
+  const [before, after] = [readAttributes(oldSection), readAttributes(section)];
+  const node = nameOf(state);
+  for (const fullName of new Set([...before.keys(), ...after.keys()])) {
+    const value = after.get(fullName);
+    const isFailCount = fullName.startsWith('fail-count-');
+    const name = isFailCount ? fullName.replace(/#.*/, '') : fullName;
+    // A decision names the fail count that it is based on.
+    const isSkipped = isFailCount
+      ? [...after.keys()].some(other => other.split('#')[0] === name)
+      : fullName === 'shutdown' && (value ?? '0') === '0';
+    if (value === before.get(fullName) || isSkipped) continue;
+    turn.observe(`${node} ${name} ${identifyCib(cib)}`, {
+      ...({ kind: 'attribute', node, name } as const),
+      ...(value !== undefined && { value: toPrintableLine(value) }),
+    });
+  }
+}
+
+function readTicketState(ticket: XmlElement | undefined): EventOfKind<'ticket'>['state'] {
+  if (ticket === undefined || !isTrue(attribute(ticket, 'granted'))) return 'revoked';
+  return isTrue(attribute(ticket, 'standby')) ? 'standby' : 'granted';
+}
+
+export function observeTickets(turn: Turn, before: XmlElement, after: XmlElement): void {
+  const findTickets = (cib: XmlElement) => child(sectionOf(cib, 'status') ?? cib, 'tickets');
+  for (const [old, current] of listChangedChildren(findTickets(before), findTickets(after))) {
+    const [ticket, state] = [idOf(current ?? old ?? after) ?? '', readTicketState(current)];
+    if (state !== readTicketState(old))
+      turn.observe(`${ticket} ${identifyCib(after)}`, { kind: 'ticket', ticket, state });
+  }
+}

@@ -1,0 +1,189 @@
+/**
+ * The recorder keeps the record of events, and writes them to the log. After each step of the other daemons it gets their
+ * event and their effects. Invariants:
+ *
+ * 1. It only observes: no other daemon gets an event from it, or waits for it.
+ * 2. Each event is in the record once, and peers that have been together for some seconds have the same record.
+ * 3. An event has no secret of the configuration.
+ * 4. Results share messages and writes to the disk, and probes with the expected result cost none.
+ */
+import { earliest, type Instant } from '../../base/time.ts';
+import { sectionOf } from '../../cib/sections.ts';
+import type { ClientIdentity } from '../../messages/client.ts';
+import { attribute, type XmlElement } from '../../xml/element.ts';
+import type { SupervisorEffect, SupervisorEvent } from '../contract.ts';
+import type { Announcement, CommonEffect, DaemonEnv, EventOf } from '../daemon-messages.ts';
+import { findSlowDeadline, noteActionEnd, noteActionStart, reportSlowActions } from './actions.ts';
+import { listChangedChildren } from './changed-children.ts';
+import { observeConfiguration } from './configuration.ts';
+import { clearDecisionsAfterFaults, reportDecisions } from './decisions.ts';
+import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
+import {
+  formatVersion,
+  markAsPresent,
+  noteFencingRequest,
+  observeFencing,
+  observeMembership,
+  observeNodeState,
+  observeTickets,
+} from './nodes.ts';
+import { answerRequest, observeRequest } from './requests.ts';
+import { observeResults } from './results.ts';
+import { isOnline, listNodeStates, nameOf } from './services.ts';
+import { INITIAL_STATE, type Effect as RecorderEffect, type State as RecorderState, Turn } from './state.ts';
+
+export type State = RecorderState;
+export type Effect = RecorderEffect;
+
+export const initial: State = INITIAL_STATE;
+
+/** A step of the other daemons. */
+export interface Event {
+  readonly input: SupervisorEvent;
+  readonly effects: readonly (SupervisorEffect | CommonEffect)[];
+  /** Of the client, if the input is a request. */
+  readonly identity: ClientIdentity | undefined;
+  readonly dc: string | undefined;
+  /** By how much the clock of the host was set before this step. */
+  readonly clockStep: number;
+}
+
+/** A time service makes smaller corrections all the time. */
+const MIN_CLOCK_STEP_MS = 2000;
+const MAX_RANK = 5;
+
+export function step(state: State, event: Event, env: DaemonEnv): readonly [State, readonly Effect[]] {
+  const turn = new Turn(state, env);
+  if (Math.abs(event.clockStep) >= MIN_CLOCK_STEP_MS)
+    turn.report({ kind: 'clock', stepMs: Math.round(event.clockStep) });
+  handleInput(turn, event);
+  for (const effect of event.effects) observeEffect(turn, effect);
+  if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
+  clearDecisionsAfterFaults(turn);
+  reportSlowActions(turn);
+  exchangeEvents(turn);
+  return [turn.state, turn.effects];
+}
+
+export const deadline = (state: State): Instant | undefined =>
+  earliest(findExchangeDeadline(state), findSlowDeadline(state));
+
+export const FAILURE_TEXT = 'the record may lack events after an error in this program';
+
+/** The state after an error. It has no deadline, which would repeat the error. */
+export const dropPendingWork = (state: State): State => ({
+  ...state,
+  outbox: undefined,
+  backlog: undefined,
+  running: [],
+});
+
+function handleInput(turn: Turn, event: Event): void {
+  const { input } = event;
+  const { computation, arrivals, recordedTransition } = turn.state;
+  switch (input.kind) {
+    case 'started':
+      addToRecord(turn, input.events ?? [], { isSaved: true });
+      return;
+    case 'membership':
+      observeMembership(turn, input);
+      if (input.peers.some(name => !arrivals.has(name))) sendSummary(turn);
+      return;
+    case 'message': {
+      const { to, body } = input.message;
+      if (to === 'recorder') handleMessage(turn, input.from, body);
+      else if (to === 'fencer' && body.kind === 'request') noteFencingRequest(turn, body.target);
+      return;
+    }
+    case 'client-request':
+      handleRequest(turn, input, event);
+      return;
+    case 'executor-reply':
+      if (input.reply.kind === 'result') noteActionEnd(turn, input.reply.result);
+      return;
+    case 'executor-disconnected':
+      turn.set({ running: [] });
+      return;
+    case 'transition-computed':
+      if (computation !== undefined) turn.set({ computation: { ...computation, result: input.result } });
+      return;
+    case 'input-saved':
+      if (input.transition === recordedTransition)
+        turn.report({ kind: 'input', transition: input.transition, file: input.file }, { isUrgent: false });
+      return;
+    default:
+  }
+}
+
+function handleRequest(
+  turn: Turn,
+  { client, request, body }: EventOf<'client-request'>,
+  { identity, effects }: Event,
+): void {
+  if (identity === undefined) return;
+  if (body.kind === 'events')
+    turn.effects.push({ kind: 'reply', client, request, reply: answerRequest(turn, identity, body) });
+  else if (!effects.some(effect => effect.kind === 'reply' && effect.client === client && !effect.reply.ok))
+    observeRequest(turn, identity, body);
+}
+
+function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
+  switch (effect.kind) {
+    case 'announce':
+      observeAnnouncement(turn, effect.body);
+      return;
+    case 'send-to-recorder':
+      observeConfiguration(turn, effect.body);
+      return;
+    case 'send-to-executor':
+      if (effect.request.kind === 'execute') noteActionStart(turn, effect.request.action);
+      return;
+    case 'compute-transition':
+      turn.set({ computation: { version: formatVersion(effect.cib) } });
+      return;
+    case 'publish':
+      if (effect.topic === 'transition' && attribute(effect.body, 'state') === 'active')
+        reportDecisions(turn, Number(attribute(effect.body, 'id')));
+      return;
+    case 'exit':
+    case 'panic':
+      turn.isUrgent = true;
+      return;
+    default:
+  }
+}
+
+function observeAnnouncement(turn: Turn, announcement: Announcement): void {
+  if (announcement.kind === 'fencing-ended') observeFencing(turn, announcement);
+  else if (announcement.kind === 'cib-agreed') turn.set({ isAgreed: announcement.agreed });
+  else if (announcement.kind === 'cib-changed') {
+    const { before, after } = announcement;
+    turn.set({ cib: after });
+    if (before !== undefined && turn.state.isAgreed) observeStatus(turn, before, after);
+    // The CIB of other nodes has replaced this one. Their record has the events.
+    else
+      markAsPresent(
+        turn,
+        listNodeStates(after)
+          .filter(isOnline)
+          .map(nameOf)
+          .filter(name => turn.state.arrivals.has(name)),
+      );
+  }
+}
+
+function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void {
+  for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
+    if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
+    if (current?.name !== 'node_state') continue;
+    observeNodeState(turn, after, old, current);
+    observeResults(turn, after, old, current);
+  }
+}
+
+function updateRank(turn: Turn, dc: string | undefined): void {
+  const peers = turn.state.membership?.peers ?? [];
+  const sequence = [...peers.filter(name => name === dc), ...peers.filter(name => name !== dc).sort()];
+  const rank = Math.min(Math.max(sequence.indexOf(turn.env.node.name), 0), MAX_RANK);
+  turn.set({ dc, rank, ...(dc !== turn.state.dc && { decided: new Set() }) });
+}

@@ -1,0 +1,87 @@
+/** The requests of clients: those for the record, and those that it has an event for. */
+import { readPermissions } from '../../cib/access/permissions.ts';
+import { selectReadablePart } from '../../cib/access/read-access.ts';
+import { canWriteSection } from '../../cib/access/write-access.ts';
+import type { EventOfKind } from '../../events/event.ts';
+import type { ClientIdentity, ClientReply, ClientRequest, EventsRequest } from '../../messages/client.ts';
+import { encodeEvents } from '../../messages/recorder.ts';
+import { DENIED, userOf } from '../client-access.ts';
+import { type Turn, toPrintableLine } from './state.ts';
+
+const MAX_TEXT_LENGTH = 1000;
+const MAX_SUBJECTS = 200;
+
+type Request = Pick<EventOfKind<'request'>, 'text' | 'subjects'> &
+  Partial<Pick<EventOfKind<'request'>, 'details' | 'hasFailed'>>;
+
+/**
+ * Events name any object, so a reader needs the whole CIB. The output of an agent can have any secret: it is for those who
+ * may configure resources, and can thus run programs as root.
+ */
+export function answerRequest(turn: Turn, identity: ClientIdentity, body: EventsRequest): ClientReply {
+  const { cib, record } = turn.state;
+  if (cib === undefined)
+    return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
+  const user = userOf(identity);
+  const permissions = readPermissions(cib, user, turn.time);
+  if (body.operation === 'add-request') {
+    if (permissions?.every(({ kind }) => kind !== 'write')) return DENIED;
+    reportRequest(turn, identity, body);
+    return { ok: true };
+  }
+  if (selectReadablePart(cib, user, turn.time) !== cib) return DENIED;
+  const hasOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, turn.time);
+  const { from = 0 } = body;
+  const events = record.events.filter(
+    ({ order, kind }) => order >= from && (hasOutputs || kind !== 'output'),
+  );
+  return { ok: true, output: encodeEvents(events) };
+}
+
+function reportRequest(turn: Turn, { user, name = 'unknown' }: ClientIdentity, request: Request): void {
+  turn.report({
+    ...({ kind: 'request', user, client: toPrintableLine(name), node: turn.env.node.name } as const),
+    text: toPrintableLine(request.text, MAX_TEXT_LENGTH),
+    details: toPrintableLine(request.details ?? '', MAX_TEXT_LENGTH),
+    subjects: request.subjects.slice(0, MAX_SUBJECTS).map(subject => toPrintableLine(subject)),
+    ...(request.hasFailed && { hasFailed: true }),
+  });
+}
+
+/** For a request that its daemon has not refused. A change of the configuration has an event of its own. */
+export function observeRequest(turn: Turn, identity: ClientIdentity, body: ClientRequest): void {
+  // The web server adds its requests itself, with their reason.
+  const request = identity.name === 'pacemaker-web' ? undefined : describeRequest(body, turn.env.node.name);
+  if (request !== undefined) reportRequest(turn, identity, request);
+}
+
+function describeRequest(body: ClientRequest, localNode: string): Request | undefined {
+  if (body.kind === 'attribute') {
+    const { operation, name = '', value, node = localNode } = body;
+    if (!/^(?:standby|maintenance|terminate)$/.test(name) || operation === 'query') return undefined;
+    return {
+      text: `${operation === 'delete' ? `the deletion of ${name}` : `${name}=${value}`} for ${node}`,
+      subjects: [node],
+    };
+  }
+  if (body.kind !== 'controller' && body.kind !== 'fencer') return undefined;
+  switch (body.operation) {
+    case 'refresh': {
+      const { resource, node, failuresOnly } = body;
+      const text = `a ${failuresOnly ? 'cleanup' : 'refresh'} of ${resource ?? 'all resources'}${node === undefined ? '' : ` on ${node}`}`;
+      return { text, subjects: [resource ?? [], node ?? []].flat() };
+    }
+    case 'fail':
+      return { text: `a failure of ${body.resource} on ${body.node}`, subjects: [body.resource, body.node] };
+    case 'remove-node':
+      return { text: `the removal of ${body.node}`, subjects: [body.node] };
+    case 'shut-down':
+      return { text: `the shutdown of ${body.node ?? localNode}`, subjects: [body.node ?? localNode] };
+    case 'fence':
+      return { text: `the fencing of ${body.target} (${body.action})`, subjects: [body.target] };
+    case 'confirm':
+      return { text: `that ${body.target} counts as fenced`, subjects: [body.target] };
+    default:
+      return undefined;
+  }
+}

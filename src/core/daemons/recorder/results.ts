@@ -1,0 +1,125 @@
+/** Events for the results in the CIB. Probes and monitors with the expected result have none. */
+import { type Instant, instant } from '../../base/time.ts';
+import { findHistoryElement } from '../../history/node-history.ts';
+import {
+  isFailure,
+  isPending,
+  isProbe,
+  isRecurring,
+  OperationRecord,
+  readOperationRecords,
+} from '../../history/operation-record.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { idOf, type XmlElement } from '../../xml/element.ts';
+import { listChangedChildren } from './changed-children.ts';
+import { findProbedRole, isPromotable, isProvidedElsewhere, isService, nameOf } from './services.ts';
+import { type Turn, toPrintableLine } from './state.ts';
+
+/** After its arrival, a node writes the results that it has collected meanwhile. */
+const JOIN_TIME_MS = 30_000;
+
+interface Result {
+  readonly cib: XmlElement;
+  readonly node: string;
+  /** The element `lrm_resource`. */
+  readonly history: XmlElement;
+  readonly record: OperationRecord;
+  readonly outcome: 'ok' | 'failed' | 'active';
+}
+
+const identify = ({ transitionMagic, call, lastChange }: OperationRecord): string =>
+  `${transitionMagic} ${call} ${lastChange}`;
+
+export function observeResults(
+  turn: Turn,
+  cib: XmlElement,
+  oldState: XmlElement | undefined,
+  state: XmlElement,
+): void {
+  const node = nameOf(state);
+  for (const [oldHistory, history] of listChangedChildren(
+    findHistoryElement(oldState),
+    findHistoryElement(state),
+  )) {
+    if (history === undefined) continue;
+    const oldRecords = oldHistory === undefined ? [] : readOperationRecords(oldHistory);
+    const records = history.children.flatMap(xml =>
+      oldHistory?.children.includes(xml) ? [] : new OperationRecord(xml),
+    );
+    const known: string[] = [];
+    for (const record of records.sort((left, right) => left.call - right.call)) {
+      const outcome = judgeResult(record, oldRecords);
+      if (outcome === undefined) continue;
+      const identity = identify(record);
+      if (known.includes(identity) || oldRecords.some(old => identify(old) === identity)) continue;
+      known.push(identity);
+      observeResult(turn, { cib, node, history, record, outcome });
+    }
+  }
+}
+
+function judgeResult(
+  record: OperationRecord,
+  oldRecords: readonly OperationRecord[],
+): Result['outcome'] | undefined {
+  if (isPending(record) || record.executionStatus === EXECUTION.cancelled) return undefined;
+  if (isProbe(record)) {
+    if (findProbedRole(record) !== undefined) return 'active';
+    return record.executionStatus === EXECUTION.done && record.exitStatus === OCF.notRunning
+      ? undefined
+      : 'failed';
+  }
+  if (isFailure(record)) return 'failed';
+  if (!isRecurring(record)) return 'ok';
+  return oldRecords.some(old => old.call === record.call && isFailure(old)) ? 'active' : undefined;
+}
+
+function observeResult(turn: Turn, result: Result): void {
+  const { node, history, record, outcome } = result;
+  const { executionStatus, exitStatus, exitReason, executionTime: durationMs = 0 } = record;
+  const subject = {
+    resource: idOf(history) ?? '',
+    operation: isProbe(record) ? 'probe' : (record.operation ?? ''),
+    node,
+  };
+  const time = findEndTime(turn, result);
+  const fact = {
+    ...({ kind: 'result', ...subject, outcome, executionStatus, exitStatus, durationMs } as const),
+    ...(exitReason && outcome === 'failed' ? { exitReason: toPrintableLine(exitReason) } : {}),
+    ...(isService(history) && judgeService(result, time)),
+  };
+  turn.observe(`${node} ${subject.resource} ${identify(record)}`, fact, time);
+  const { outputs } = turn.state;
+  const output =
+    outcome === 'failed' && outputs.find(({ transitionKey }) => transitionKey === record.transitionKey);
+  if (!output) return;
+  turn.set({ outputs: outputs.filter(other => other !== output) });
+  turn.report({ kind: 'output', ...subject, lines: output.lines });
+}
+
+/** A record has whole seconds of another clock. Its arrival is more exact, unless the node was away. */
+function findEndTime(turn: Turn, { node, record }: Result): Instant {
+  const memberTime = turn.env.now - (turn.state.arrivals.get(node) ?? 0);
+  if (memberTime > JOIN_TIME_MS || record.lastChange === undefined) return turn.time;
+  const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
+  return latestEnd < turn.time - memberTime ? instant(latestEnd) : turn.time;
+}
+
+function judgeService({ cib, node, history, record, outcome }: Result, time: Instant) {
+  const resource = idOf(history) ?? '';
+  const needsPromotion = isPromotable(cib, resource);
+  const { operation = '', interval, executionTime = 0, queueTime = 0, expectedExitStatus } = record;
+  const isAvailable =
+    outcome === 'active'
+      ? !needsPromotion || findProbedRole(record) === 'promoted'
+      : outcome === 'ok' && (needsPromotion ? /^promote$/ : /^(?:start|migrate_from)$/).test(operation);
+  if (isAvailable) return { isAvailable };
+  const hasFailed =
+    outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
+  const hasEnded = needsPromotion
+    ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
+    : operation === 'stop' || operation === 'migrate_from' || hasFailed;
+  if (!hasEnded || isProvidedElsewhere(cib, resource, [node])) return {};
+  // A monitor runs again one interval after its end, and the previous run was a success.
+  return { awaySince: instant(Math.floor(time - executionTime - (interval > 0 ? queueTime + interval : 0))) };
+}

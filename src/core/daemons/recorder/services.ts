@@ -1,0 +1,151 @@
+/** Which nodes provide a service, according to the histories in a CIB. A promotable clone provides it only where it is promoted. */
+import { memoize } from '../../base/memoize.ts';
+import { type Instant, instant } from '../../base/time.ts';
+import { sectionOf } from '../../cib/sections.ts';
+import type { LostService } from '../../events/event.ts';
+import { findHistoryElement } from '../../history/node-history.ts';
+import {
+  isFailure,
+  isPending,
+  isProbe,
+  isRecurring,
+  type OperationRecord,
+  readOperationRecords,
+} from '../../history/operation-record.ts';
+import { isTrue } from '../../model/boolean.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
+
+export const listNodeStates = (cib: XmlElement): readonly XmlElement[] =>
+  childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
+
+export const nameOf = (nodeState: XmlElement): string =>
+  attribute(nodeState, 'uname') ?? idOf(nodeState) ?? '';
+
+export const isRemote = (nodeState: XmlElement): boolean => isTrue(attribute(nodeState, 'remote_node'));
+
+export const isOnline = (nodeState: XmlElement): boolean =>
+  /^(?:online|true|[1-9]\d*)$/.test(attribute(nodeState, isRemote(nodeState) ? 'in_ccm' : 'crmd') ?? '');
+
+function isPromotableClone(resource: XmlElement): boolean {
+  if (resource.name === 'bundle')
+    return resource.children.some(
+      part => Number(attribute(part, 'promoted-max') ?? attribute(part, 'masters')) > 0,
+    );
+  const options = childrenNamed(resource, 'meta_attributes').flatMap(set => set.children);
+  return (
+    resource.name === 'master' ||
+    options.some(pair => attribute(pair, 'name') === 'promotable' && isTrue(attribute(pair, 'value')))
+  );
+}
+
+const listPromotable = memoize((resources: XmlElement): ReadonlySet<string | undefined> => {
+  const clones = resources.children.filter(
+    resource => resource.name !== 'primitive' && isPromotableClone(resource),
+  );
+  return new Set(
+    clones.flatMap(clone => [...walk(clone)].filter(({ name }) => name === 'primitive').map(idOf)),
+  );
+});
+
+export const isPromotable = (cib: XmlElement, resource: string): boolean =>
+  listPromotable(sectionOf(cib, 'resources') ?? cib).has(stripInstanceNumber(resource));
+
+/** Nothing depends on a running fence device. */
+export const isService = (history: XmlElement): boolean => attribute(history, 'class') !== 'stonith';
+
+type ActiveRole = 'started' | 'promoted' | undefined;
+
+const ROLES_AFTER: ReadonlyMap<string | undefined, ActiveRole> = new Map([
+  ['start', 'started'],
+  ['migrate_from', 'started'],
+  ['demote', 'started'],
+  ['promote', 'promoted'],
+]);
+const ROLES_DURING: ReadonlyMap<string | undefined, ActiveRole> = new Map([
+  ['stop', 'started'],
+  ['migrate_to', 'started'],
+  ['promote', 'started'],
+  ['demote', 'promoted'],
+]);
+
+export function findProbedRole({ executionStatus, exitStatus }: OperationRecord): ActiveRole {
+  if (executionStatus !== EXECUTION.done) return undefined;
+  if (exitStatus === OCF.runningPromoted || exitStatus === OCF.degradedPromoted) return 'promoted';
+  return exitStatus === OCF.ok || exitStatus === OCF.degraded ? 'started' : undefined;
+}
+
+function findLastAction(records: readonly OperationRecord[]): OperationRecord | undefined {
+  const actions = records.filter(record => !isRecurring(record));
+  return actions.find(isPending) ?? actions.sort((left, right) => left.call - right.call).at(-1);
+}
+
+function findRole(records: readonly OperationRecord[]): ActiveRole {
+  const last = findLastAction(records);
+  if (last === undefined) return undefined;
+  if (isPending(last)) return ROLES_DURING.get(last.operation);
+  const monitor = records
+    .filter(record => isRecurring(record) && !isPending(record) && record.call > last.call)
+    .sort(
+      (left, right) =>
+        (left.lastChange ?? 0) - (right.lastChange ?? 0) ||
+        Number(isFailure(left)) - Number(isFailure(right)),
+    )
+    .at(-1);
+  if (monitor !== undefined) return isFailure(monitor) ? undefined : findProbedRole(monitor);
+  if (isProbe(last)) return findProbedRole(last);
+  return isFailure(last) ? undefined : ROLES_AFTER.get(last.operation);
+}
+
+function providesService(cib: XmlElement, history: XmlElement): boolean {
+  const role = findRole(readOperationRecords(history));
+  return role === 'promoted' || (role === 'started' && !isPromotable(cib, idOf(history) ?? ''));
+}
+
+const indexHistories = memoize(
+  (resources: XmlElement) => new Map(resources.children.map(history => [idOf(history), history])),
+);
+
+export function findHistory(nodeState: XmlElement | undefined, resource: string): XmlElement | undefined {
+  const resources = findHistoryElement(nodeState);
+  return resources && indexHistories(resources).get(resource);
+}
+
+/** Whether a node provides the service that is online and not one of `excluded`. */
+export const isProvidedElsewhere = (
+  cib: XmlElement,
+  resource: string,
+  excluded: readonly string[],
+): boolean =>
+  listNodeStates(cib).some(state => {
+    const history =
+      isOnline(state) && !excluded.includes(nameOf(state)) ? findHistory(state, resource) : undefined;
+    return history !== undefined && providesService(cib, history);
+  });
+
+/** The services that end with a node that was last seen at `since`, if the `excluded` nodes are gone, too. */
+export function listLostServices(
+  cib: XmlElement,
+  {
+    node,
+    since,
+    excluded,
+  }: { readonly node: string; readonly since: Instant; readonly excluded: readonly string[] },
+): readonly LostService[] {
+  const histories =
+    findHistoryElement(listNodeStates(cib).find(state => nameOf(state) === node))?.children ?? [];
+  return histories.flatMap(history => {
+    const resource = idOf(history) ?? '';
+    if (
+      !isService(history) ||
+      !providesService(cib, history) ||
+      isProvidedElsewhere(cib, resource, [node, ...excluded])
+    )
+      return [];
+    const last = findLastAction(readOperationRecords(history));
+    const isEnding = last !== undefined && isPending(last) && /^(?:stop|demote)$/.test(last.operation ?? '');
+    const stopBegin = isEnding && last.lastChange !== undefined ? last.lastChange * 1000 : since;
+    return { resource, since: instant(Math.floor(Math.min(since, stopBegin))) };
+  });
+}

@@ -1,0 +1,127 @@
+/** The state of the recorder, and the context of one step. */
+import type { Instant } from '../../base/time.ts';
+import type { ClusterEvent, Fact } from '../../events/event.ts';
+import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
+import type { ExecutorAction } from '../../messages/executor.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import type { ComputedTransition } from '../contract.ts';
+import type { CommonEffect, DaemonEnv, EffectOf, EventOf } from '../daemon-messages.ts';
+import { hostNow } from '../host-clock.ts';
+
+export type Effect =
+  | Extract<CommonEffect, { readonly kind: 'multicast' | 'reply' | 'log' | 'publish' }>
+  | EffectOf<'save-events'>;
+
+/** Events that wait for their message, and since when. */
+export interface Queue {
+  readonly events: readonly ClusterEvent[];
+  readonly since: Instant;
+}
+
+export interface RunningAction {
+  readonly action: ExecutorAction;
+  readonly startedAt: Instant;
+  /** When the action counts as slow. */
+  readonly checkAt: Instant;
+}
+
+export interface State {
+  readonly record: EventRecord;
+  /** Observed here, and not in the record yet. */
+  readonly outbox: Queue | undefined;
+  /** In the record, and maybe not in that of a peer. */
+  readonly backlog: Queue | undefined;
+  readonly lastOrder: number;
+  readonly cib: XmlElement | undefined;
+  readonly isAgreed: boolean;
+  readonly membership: EventOf<'membership'> | undefined;
+  readonly dc: string | undefined;
+  /** The place of this node in the sequence in which the peers send events: 0 for the first one. */
+  readonly rank: number;
+  /** When each peer has entered the membership. */
+  readonly arrivals: ReadonlyMap<string, Instant>;
+  /** For each node, the last time at which it is known to have run. */
+  readonly lastSeen: ReadonlyMap<string, Instant>;
+  /** The nodes whose loss or fencing is recorded, until they join again. */
+  readonly goneNodes: ReadonlySet<string>;
+  /** The version of the CIB of the last scheduler run, and its result. */
+  readonly computation: { readonly version: string; readonly result?: ComputedTransition } | undefined;
+  /** The decisions of the last transition, one key for each subject. */
+  readonly decided: ReadonlySet<string>;
+  /** The scheduler's warnings for the last transition. */
+  readonly problems: readonly string[];
+  /** The number of the last transition with an event. */
+  readonly recordedTransition: number | undefined;
+  readonly running: readonly RunningAction[];
+  /** What failed agents of this node have printed, until their result is in the CIB. */
+  readonly outputs: readonly { readonly transitionKey: string; readonly lines: readonly string[] }[];
+}
+
+export const INITIAL_STATE: State = {
+  record: EMPTY_RECORD,
+  outbox: undefined,
+  backlog: undefined,
+  lastOrder: 0,
+  cib: undefined,
+  isAgreed: false,
+  membership: undefined,
+  dc: undefined,
+  rank: 0,
+  arrivals: new Map(),
+  lastSeen: new Map(),
+  goneNodes: new Set(),
+  computation: undefined,
+  decided: new Set(),
+  problems: [],
+  recordedTransition: undefined,
+  running: [],
+  outputs: [],
+};
+
+export class Turn {
+  state: State;
+  readonly env: DaemonEnv;
+  readonly effects: Effect[] = [];
+  /** The events of this step. */
+  readonly observed: ClusterEvent[] = [];
+  /** One of them is known to this node alone, which may be fenced in a moment. */
+  isUrgent = false;
+
+  constructor(state: State, env: DaemonEnv) {
+    this.state = state;
+    this.env = env;
+  }
+
+  /** By the clock of the host. */
+  get time(): Instant {
+    return hostNow(this.env);
+  }
+
+  set(change: Partial<State>): void {
+    this.state = { ...this.state, ...change };
+  }
+
+  /** Records a fact that all peers observe. `key` is the same on all of them, and differs from that of any other fact. */
+  observe(key: string, fact: Fact, time = this.time): void {
+    const order = Math.max(
+      Math.floor(this.time) * 1000,
+      (this.observed.at(-1)?.order ?? this.state.lastOrder) + 1,
+    );
+    const id = hashText(`${fact.kind} ${key}`).toString(36);
+    this.observed.push({ id, order, time: Math.floor(time) as Instant, author: this.env.node.name, ...fact });
+  }
+
+  /** Records a fact that only this node observes. */
+  report(fact: Fact, { isUrgent } = { isUrgent: true }): void {
+    const { node, host } = this.env;
+    this.observe(`${node.name} ${host.incarnation} ${this.state.lastOrder} ${this.observed.length}`, fact);
+    this.isUrgent ||= isUrgent;
+  }
+}
+
+/** Texts of agents and users: one line of limited length, without characters that XML or a terminal would act on. */
+export function toPrintableLine(text: string, maxLength = 300): string {
+  const line = text.replace(/\s+/g, ' ').trim();
+  const short = line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
+  return short.replace(/[\p{Cc}\p{Cs}\u{FFFE}\u{FFFF}]/gv, '?');
+}

@@ -1,0 +1,131 @@
+/**
+ * The times during which services were away: from the last moment at which a service is known to have worked to the end of
+ * its next start, or promotion. The recorder has judged each event against the status of its time, so that any part of
+ * the record can be read by itself.
+ */
+import { type Instant, instant } from '../base/time.ts';
+import type { ClusterEvent, EventOfKind } from './event.ts';
+
+export interface Absence {
+  readonly resource: string;
+  readonly from: Instant;
+  /** Absent if the service has not returned. */
+  readonly to?: Instant;
+  /** The node of the service is lost and not fenced: the service may still run there. */
+  readonly isUncertain?: boolean;
+  /** A live migration, without any time away. */
+  readonly isMigration?: boolean;
+}
+
+export interface RecordedAbsence extends Absence {
+  readonly cause: ClusterEvent;
+  readonly end?: ClusterEvent;
+}
+
+interface OpenAbsence {
+  readonly from: Instant;
+  readonly cause: ClusterEvent;
+  /** Present until it is certain that the service has ended. */
+  loss?: EventOfKind<'lost'> | undefined;
+  hasRejoined?: boolean;
+}
+
+/** Nodes without quorum cannot distinguish the loss of others from their own isolation. */
+function isDoubtful({ loss }: OpenAbsence): boolean {
+  return loss?.hasQuorum === false;
+}
+
+class AbsenceReader {
+  readonly #ended: RecordedAbsence[] = [];
+  readonly #open = new Map<string, OpenAbsence>();
+  readonly #lastReturns = new Map<string, Instant>();
+
+  get absences(): readonly RecordedAbsence[] {
+    const open = [...this.#open]
+      .filter(([, absence]) => !isDoubtful(absence))
+      .map(([resource, { from, cause, loss }]) => ({
+        resource,
+        from,
+        cause,
+        ...(loss && { isUncertain: true }),
+      }));
+    return [...this.#ended, ...open].sort((left, right) => left.from - right.from);
+  }
+
+  read(event: ClusterEvent): void {
+    if ('awaySince' in event && event.awaySince !== undefined)
+      this.#begin(event.resource, event.awaySince, event);
+    else if (event.kind === 'result' && event.isAvailable) this.#end(event);
+    else if (event.kind === 'lost' || event.kind === 'fencing') this.#readLoss(event);
+    else if (event.kind === 'joined' || event.kind === 'settled') this.#withdrawLosses(event);
+  }
+
+  #begin(resource: string, since: Instant, cause: ClusterEvent): void {
+    const loss = cause.kind === 'lost' ? cause : undefined;
+    const known = this.#open.get(resource);
+    if (known !== undefined && (!isDoubtful(known) || loss?.hasQuorum === false)) {
+      if (loss === undefined) known.loss = undefined;
+      return;
+    }
+    // The first monitor after a start can fail at once.
+    const lastReturn = Math.min(this.#lastReturns.get(resource) ?? since, cause.time);
+    this.#open.set(resource, { from: instant(Math.max(since, lastReturn)), cause, loss });
+  }
+
+  #end(end: EventOfKind<'result'>): void {
+    const { resource, time, operation, outcome } = end;
+    const open = this.#open.get(resource);
+    this.#open.delete(resource);
+    this.#lastReturns.set(resource, time);
+    const hasSurvived =
+      open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined));
+    if (open !== undefined && !hasSurvived)
+      this.#ended.push({
+        resource,
+        from: instant(Math.min(open.from, time)),
+        to: time,
+        cause: open.cause,
+        end,
+      });
+    else if (operation === 'migrate_from')
+      this.#ended.push({ resource, from: time, to: time, isMigration: true, cause: end, end });
+  }
+
+  #readLoss(event: EventOfKind<'lost' | 'fencing'>): void {
+    for (const { resource, since } of event.services) this.#begin(resource, since, event);
+    if (event.kind === 'lost' || event.failure !== undefined || event.action === 'on') return;
+    for (const absence of this.#open.values())
+      if (absence.loss?.node === event.node && absence.loss.hasQuorum) absence.loss = undefined;
+  }
+
+  /** If a lost node returns and the cluster has nothing to start, its services have continued. */
+  #withdrawLosses(event: EventOfKind<'joined' | 'settled'>): void {
+    for (const [resource, absence] of this.#open) {
+      if (event.kind === 'joined') absence.hasRejoined ||= absence.loss?.node === event.node;
+      else if (event.hasQuorum && absence.loss !== undefined && (absence.hasRejoined || isDoubtful(absence)))
+        this.#open.delete(resource);
+    }
+  }
+}
+
+export function listAbsences(events: readonly ClusterEvent[]): readonly RecordedAbsence[] {
+  const reader = new AbsenceReader();
+  for (const event of events) reader.read(event);
+  return reader.absences;
+}
+
+/** The absences that these events end, which follow the earlier ones. Cheaper than `listAbsences` of all. */
+export function findEndedAbsences(
+  earlier: readonly (readonly ClusterEvent[])[],
+  events: readonly ClusterEvent[],
+): ReadonlyMap<ClusterEvent | undefined, RecordedAbsence> {
+  const resources = new Set(
+    events.flatMap(event => (event.kind === 'result' && event.isAvailable ? event.resource : [])),
+  );
+  if (resources.size === 0) return new Map();
+  const reader = new AbsenceReader();
+  for (const part of [...earlier, events])
+    for (const event of part)
+      if (event.kind !== 'result' || resources.has(event.resource)) reader.read(event);
+  return new Map(reader.absences.map(absence => [absence.end, absence]));
+}

@@ -1,0 +1,178 @@
+/**
+ * The events of a cluster. Files, messages between nodes and replies to clients have them as JSON. A reader ignores
+ * fields and kinds that it does not use, so a release may add some.
+ */
+import {
+  BOOLEAN,
+  COUNT,
+  list,
+  number,
+  oneOf,
+  optional,
+  record,
+  type Shape,
+  TEXT,
+  type TypeOf,
+  variants,
+} from '../base/shape.ts';
+import type { Instant } from '../base/time.ts';
+
+const open = <Fields extends Readonly<Record<string, Shape<unknown>>>>(fields: Fields) =>
+  record(fields, { isOpen: true });
+
+const TIME = number<Instant>();
+const NAMES = list(TEXT);
+const FLAG = optional(BOOLEAN);
+
+/** A service that only one node provided, and the last moment at which it is known to have worked. */
+const LOST_SERVICE = open({ resource: TEXT, since: TIME });
+export type LostService = TypeOf<typeof LOST_SERVICE>;
+
+/** What the scheduler does with resources, or with a node, for the same reasons. */
+const DECISION = open({
+  action: oneOf(
+    ...(['start', 'stop', 'restart', 'recover', 'move', 'migrate', 'reload'] as const),
+    ...(['promote', 'demote', 'block', 'fence', 'unfence'] as const),
+  ),
+  subjects: NAMES,
+  from: optional(TEXT),
+  to: optional(TEXT),
+  /** The action is necessary, but cannot run. */
+  isBlocked: FLAG,
+  reasons: NAMES,
+});
+export type Decision = TypeOf<typeof DECISION>;
+
+/** An object of the configuration in crm syntax, without secrets. A new object has no `before`, a deleted one no `after`. */
+const DIFFERENCE = open({ id: TEXT, before: TEXT, after: TEXT });
+
+const OPERATION = open({ resource: TEXT, operation: TEXT, node: TEXT });
+/** The user, and the program and node that the user has worked with. */
+const ORIGIN = open({ user: TEXT, client: TEXT, node: TEXT });
+
+const FACT = variants('kind', {
+  /** `restart`: only `pacemakerd` is new, and the node has been a member all the time. */
+  joined: open({ node: TEXT, how: oneOf('start', 'restart', 'connection') }),
+  /** After an orderly shutdown. */
+  left: open({ node: TEXT, isRemote: FLAG }),
+  lost: open({
+    node: TEXT,
+    part: oneOf('host', 'pacemakerd', 'connection'),
+    /** Of the nodes that have lost it. Without quorum, these may be the ones that are cut off. */
+    hasQuorum: BOOLEAN,
+    observers: NAMES,
+    services: list(LOST_SERVICE),
+  }),
+  quorum: open({ hasQuorum: BOOLEAN, members: NAMES, missing: NAMES }),
+  request: ORIGIN.extend({
+    /** `a cleanup of web` */
+    text: TEXT,
+    /** The reason, the address of the browser, the plan; or the error if the request has failed. */
+    details: TEXT,
+    subjects: NAMES,
+    hasFailed: FLAG,
+  }),
+  configuration: ORIGIN.extend({
+    subjects: NAMES,
+    verb: oneOf('added', 'deleted', 'changed'),
+    /** A phrase for each of the first objects. */
+    summaries: NAMES,
+    /** Empty if they are too long. */
+    differences: list(DIFFERENCE),
+    isByCluster: FLAG,
+  }),
+  /** A transient attribute that the cluster acts on. Without a value, it was deleted. */
+  attribute: open({ node: TEXT, name: TEXT, value: optional(TEXT) }),
+  ticket: open({ ticket: TEXT, state: oneOf('granted', 'revoked', 'standby') }),
+  /** The decisions of a transition that the previous one did not have. `cibVersion` is that of its input. */
+  decision: open({ transition: COUNT, cibVersion: TEXT, decisions: list(DECISION) }),
+  /** The file of the author with the scheduler's input for a transition. */
+  input: open({ transition: COUNT, file: TEXT }),
+  result: OPERATION.extend({
+    /** `active`: a probe has found the resource, or a failed monitor succeeds again. */
+    outcome: oneOf('ok', 'failed', 'active'),
+    executionStatus: number(),
+    exitStatus: number(),
+    exitReason: optional(TEXT),
+    durationMs: number(),
+    /** The service is not available anywhere since then. */
+    awaySince: optional(TIME),
+    /** The service is available now: for a promotable clone, in the promoted role. */
+    isAvailable: FLAG,
+  }),
+  slow: OPERATION.extend({
+    durationMs: number(),
+    timeoutMs: number(),
+    usualMs: optional(number()),
+    awaySince: optional(TIME),
+  }),
+  /** The last lines of a failed agent. */
+  output: OPERATION.extend({ lines: NAMES }),
+  fencing: open({
+    node: TEXT,
+    action: oneOf('on', 'off', 'reboot'),
+    /** The node that has requested it, and the program there. */
+    origin: TEXT,
+    client: TEXT,
+    /** The node that has run the fence agent. */
+    delegate: optional(TEXT),
+    isManual: FLAG,
+    failure: optional(TEXT),
+    services: list(LOST_SERVICE),
+  }),
+  /** The scheduler has found nothing more to do. */
+  settled: open({ hasQuorum: BOOLEAN }),
+  /** The clock of the author was set. */
+  clock: open({ stepMs: number() }),
+});
+export type Fact = TypeOf<typeof FACT>;
+
+export const CLUSTER_EVENT = FACT.extend({
+  /** The same on all nodes that observe the fact. */
+  id: TEXT,
+  /** The place in the record: microseconds since 1970, but above that of each event that the author had. */
+  order: COUNT,
+  /** By the clock of the author. */
+  time: TIME,
+  author: TEXT,
+});
+export type ClusterEvent = TypeOf<typeof CLUSTER_EVENT>;
+
+export type EventOfKind<Kind extends ClusterEvent['kind']> = Extract<ClusterEvent, { readonly kind: Kind }>;
+
+/** The resources, nodes and other objects that an event is about. */
+export function listSubjects(event: ClusterEvent): readonly string[] {
+  switch (event.kind) {
+    case 'lost':
+    case 'fencing':
+      return [event.node, ...event.services.map(({ resource }) => resource)];
+    case 'quorum':
+      return [...event.members, ...event.missing];
+    case 'request':
+    case 'configuration':
+      return event.subjects;
+    case 'attribute':
+      return [event.node, ...(/^fail-count-([^#]+)/.exec(event.name)?.slice(1) ?? [])];
+    case 'ticket':
+      return [event.ticket];
+    case 'decision':
+      return event.decisions.flatMap(({ subjects, from = [], to = [] }) => [subjects, from, to].flat());
+    default:
+      return [...('resource' in event ? [event.resource] : []), ...('node' in event ? [event.node] : [])];
+  }
+}
+
+/** One line for each event. */
+export const formatEventLines = (events: readonly ClusterEvent[]): string =>
+  events.map(event => JSON.stringify(event)).join('\n');
+
+/** Omits the lines that this release cannot read. */
+export const parseEventLines = (text: string): readonly ClusterEvent[] =>
+  text.split('\n').flatMap(line => {
+    try {
+      const value: unknown = JSON.parse(line);
+      return CLUSTER_EVENT.check(value) === undefined ? [value as ClusterEvent] : [];
+    } catch {
+      return [];
+    }
+  });

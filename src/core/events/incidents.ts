@@ -1,0 +1,95 @@
+/** Groups events into incidents. An incident has the faults and requests that disturbed the cluster, and all that followed. */
+import type { Instant } from '../base/time.ts';
+import { listAbsences, type RecordedAbsence } from './absences.ts';
+import type { ClusterEvent } from './event.ts';
+
+export interface RecordedIncident {
+  readonly begin: Instant;
+  readonly end: Instant;
+  readonly events: readonly ClusterEvent[];
+  /** Those that began in this incident. They can end in a later one. */
+  readonly absences: readonly RecordedAbsence[];
+  /** The cluster has nothing more to do. */
+  readonly isComplete: boolean;
+}
+
+/** Whether the event comes from outside: a fault, a request, or a change of the members. */
+export function isCause(event: ClusterEvent): boolean {
+  switch (event.kind) {
+    case 'result':
+      return event.outcome === 'failed' && event.operation === 'monitor';
+    case 'configuration':
+      return event.isByCluster !== true;
+    case 'joined':
+    case 'lost':
+    case 'quorum':
+    case 'request':
+    case 'attribute':
+    case 'ticket':
+    case 'clock':
+      return true;
+    default:
+      return false;
+  }
+}
+
+/** A DC of an earlier release records no decisions, and some requests lead to none. */
+const MAX_PAUSE_MS = 30_000;
+/** An agent can set a promotion score, for example, a while after the cluster has settled. */
+const MAX_SEQUEL_DELAY_MS = 60_000;
+const MAX_REBOOT_MS = 10 * 60_000;
+
+interface Group {
+  readonly events: ClusterEvent[];
+  readonly lostNodes: Set<string>;
+  phase: 'waiting' | 'acting' | 'settled';
+}
+
+function continues({ events, lostNodes, phase }: Group, event: ClusterEvent): boolean {
+  const pause = event.time - (events.at(-1)?.time ?? event.time);
+  if (event.kind === 'joined' && lostNodes.has(event.node)) return pause < MAX_REBOOT_MS;
+  // A fenced node starts, or reports how it saw the incident.
+  if (lostNodes.has(event.author) && (event.kind === 'quorum' || event.kind === 'lost'))
+    return pause < MAX_REBOOT_MS;
+  if (isCause(event))
+    return phase !== 'settled' && pause < (phase === 'acting' ? MAX_REBOOT_MS : MAX_PAUSE_MS);
+  return phase === 'acting' || pause < MAX_SEQUEL_DELAY_MS;
+}
+
+function addEvent(group: Group, event: ClusterEvent): void {
+  group.events.push(event);
+  if ((event.kind === 'lost' && event.hasQuorum) || event.kind === 'fencing') group.lostNodes.add(event.node);
+  if (event.kind === 'joined') group.lostNodes.delete(event.node);
+  if (event.kind === 'decision') group.phase = 'acting';
+  // The DC of a minority has nothing to do while the majority is still busy.
+  else if (event.kind === 'settled' && !group.lostNodes.has(event.author)) group.phase = 'settled';
+  else if (group.phase === 'settled' && isCause(event)) group.phase = 'waiting';
+}
+
+export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly RecordedIncident[] {
+  const groups: Group[] = [];
+  for (const event of events) {
+    let group = groups.at(-1);
+    if (group === undefined || !continues(group, event)) {
+      if (event.kind === 'settled' || event.kind === 'input') continue;
+      group = { events: [], lostNodes: new Set(), phase: 'waiting' };
+      groups.push(group);
+    }
+    addEvent(group, event);
+  }
+  const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
+  return groups.map(({ events, phase }) => {
+    const own = events
+      .flatMap(event => absences.get(event) ?? [])
+      .sort((left, right) => left.from - right.from);
+    const times = events.flatMap(({ kind, time }) => (kind === 'input' ? [] : time));
+    const [begin = 0, end = 0] = [times[0], times.at(-1)];
+    return {
+      begin: begin as Instant,
+      end: Math.max(begin, end) as Instant,
+      events,
+      absences: own,
+      isComplete: phase !== 'acting',
+    };
+  });
+}

@@ -1,0 +1,201 @@
+/** An event in words, for the log, the shell and the page. A line names its resource or node, and no internal identifier. */
+import { unreachable } from '../base/assert.ts';
+import { EXECUTION } from '../model/operation-status.ts';
+import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
+import type { Absence } from './absences.ts';
+import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
+
+export function formatDuration(milliseconds: number): string {
+  const seconds = Math.round(milliseconds / 1000);
+  if (milliseconds < 95) return `${Math.round(milliseconds)} ms`;
+  if (seconds < 120) return `${(milliseconds / 1000).toFixed(1).replace(/(?<=\d\d)\.0$/, '')} s`;
+  const minutes = Math.floor(seconds / 60);
+  return minutes < 120
+    ? `${minutes} min ${seconds % 60} s`
+    : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+}
+
+const MAX_NAMES = 8;
+
+function formatList(names: readonly string[], total = names.length): string {
+  const shown = names.slice(0, MAX_NAMES);
+  return total > shown.length ? `${shown.join(', ')} and ${total - shown.length} more` : shown.join(', ');
+}
+
+const conjugate = (names: readonly string[], singular: string, plural: string): string =>
+  `${formatList(names)} ${names.length === 1 ? singular : plural}`;
+
+/** No line for the events that only structure the record. `absence` is the one that the event ends. */
+export function describeEvent(event: ClusterEvent, absence?: Absence): readonly string[] {
+  switch (event.kind) {
+    case 'joined':
+      return [JOINS[event.how](event.node)];
+    case 'left':
+      return [
+        event.isRemote
+          ? `the remote node ${event.node} is disconnected`
+          : `${event.node} left the cluster after its shutdown`,
+      ];
+    case 'lost':
+      return [describeLoss(event)];
+    case 'quorum':
+      return [describeQuorum(event)];
+    case 'request':
+      return [describeRequest(event)];
+    case 'configuration': {
+      const more = event.subjects.length - event.summaries.length;
+      const changes = [...event.summaries, ...(more > 0 ? [`and ${more} more objects`] : [])];
+      return [`${event.isByCluster ? 'the cluster' : formatOrigin(event)} ${changes.join('; ')}`];
+    }
+    case 'attribute':
+      return [describeAttribute(event)];
+    case 'ticket':
+      return [`ticket ${event.ticket} is ${event.state === 'standby' ? 'in standby' : event.state}`];
+    case 'decision':
+      return event.decisions.map(describeDecision);
+    case 'result':
+      return [`${describeResult(event)}${describeReturn(absence)}`];
+    case 'slow':
+      return [describeDelay(event)];
+    case 'output':
+      return event.lines.map(line => `${formatOperation(event)} printed: ${line}`);
+    case 'fencing':
+      return [describeFencing(event)];
+    case 'settled':
+      return ['the cluster has nothing more to do'];
+    case 'clock':
+      return [
+        `the clock of ${event.author} was set ${event.stepMs < 0 ? 'back' : 'forward'} by ${formatDuration(Math.abs(event.stepMs))}`,
+      ];
+    case 'input':
+      return [];
+    default:
+      return unreachable(event);
+  }
+}
+
+export function isProblem(event: ClusterEvent): boolean {
+  switch (event.kind) {
+    case 'lost':
+    case 'slow':
+    case 'output':
+      return true;
+    case 'quorum':
+      return !event.hasQuorum;
+    case 'request':
+      return event.hasFailed === true;
+    case 'result':
+      return event.outcome === 'failed';
+    case 'fencing':
+      return event.failure !== undefined;
+    default:
+      return false;
+  }
+}
+
+const JOINS = {
+  start: (node: string) => `${node} joined the cluster`,
+  restart: (node: string) => `${node} joined again after a restart of its pacemakerd`,
+  connection: (node: string) => `the remote node ${node} joined the cluster`,
+} as const;
+
+const formatOrigin = ({ user, client, node }: EventOfKind<'request' | 'configuration'>): string =>
+  `${user} (${client} on ${node})`;
+
+function describeRequest(event: EventOfKind<'request'>): string {
+  if (event.hasFailed) return `the request of ${formatOrigin(event)} failed: ${event.details}`;
+  return `${formatOrigin(event)} requested ${event.text}${event.details === '' ? '' : `; ${event.details}`}`;
+}
+
+export function describeLossCause({ part, hasQuorum, observers }: EventOfKind<'lost'>): string {
+  if (part === 'pacemakerd') return 'its pacemakerd does not answer';
+  if (part === 'connection') return 'the connection to this remote node has failed';
+  return hasQuorum ? 'it does not answer' : `${formatList(observers)} cannot reach it`;
+}
+
+function describeLoss(event: EventOfKind<'lost'>): string {
+  const resources = event.services.map(({ resource }) => resource);
+  const services = resources.length === 0 || !event.hasQuorum ? '' : `; it ran ${formatList(resources)}`;
+  return `${event.node} was lost: ${describeLossCause(event)}${services}`;
+}
+
+function describeQuorum({ hasQuorum, members, missing }: EventOfKind<'quorum'>): string {
+  const others = missing.length === 0 ? '' : `; ${conjugate(missing, 'is', 'are')} missing`;
+  return `${conjugate(members, 'has', 'have')} ${hasQuorum ? 'quorum' : 'no quorum'}${others}`;
+}
+
+function describeAttribute({ node, name, value }: EventOfKind<'attribute'>): string {
+  const [, resource] = /^fail-count-([^#]+)/.exec(name) ?? [];
+  if (resource !== undefined) return `the fail count of ${resource} on ${node} was cleared`;
+  if (name === 'shutdown') return `${node} is shutting down`;
+  return value === undefined
+    ? `the attribute ${name} of ${node} was deleted`
+    : `the attribute ${name} of ${node} is ${value} until its next reboot`;
+}
+
+export function describeDecision(decision: Decision): string {
+  const { action, subjects, isBlocked, reasons } = decision;
+  const names = formatList(subjects);
+  const because = reasons.length === 0 ? '' : `: ${reasons.join('; ')}`;
+  if (action === 'block')
+    return `${conjugate(subjects, 'is', 'are')} blocked until an administrator acts${because}`;
+  return `${isBlocked ? 'cannot' : 'will'} ${action} ${names}${formatPlaces(decision)}${because}`;
+}
+
+function formatPlaces({ from, to }: Decision): string {
+  if (from !== undefined && to !== undefined && from !== to) return ` from ${from} to ${to}`;
+  return (to ?? from) === undefined ? '' : ` on ${to ?? from}`;
+}
+
+const formatOperation = ({ operation, resource, node }: EventOfKind<'result' | 'slow' | 'output'>): string =>
+  `${operation} of ${resource} on ${node}`;
+
+const SUCCESSES: ReadonlyMap<string, string> = new Map([
+  ['start', 'started on'],
+  ['stop', 'stopped on'],
+  ['promote', 'was promoted on'],
+  ['demote', 'was demoted on'],
+  ['reload', 'was reloaded on'],
+  ['migrate_to', 'migrated away from'],
+  ['migrate_from', 'migrated to'],
+]);
+
+/** `not running (exit status 7): no pid file` */
+export function describeFailure({ executionStatus, exitStatus, exitReason }: EventOfKind<'result'>): string {
+  const status =
+    executionStatus === EXECUTION.done
+      ? `${formatExitStatus(exitStatus)} (exit status ${exitStatus})`
+      : formatExecutionStatus(executionStatus).toLowerCase();
+  return exitReason ? `${status}: ${exitReason}` : status;
+}
+
+function describeResult(event: EventOfKind<'result'>): string {
+  const { resource, operation, node, outcome, durationMs } = event;
+  if (outcome === 'failed') return `${formatOperation(event)} failed: ${describeFailure(event)}`;
+  if (outcome === 'active')
+    return operation === 'probe'
+      ? `${resource} was found running on ${node}`
+      : `${resource} works again on ${node}`;
+  const verb = SUCCESSES.get(operation) ?? `completed its ${operation} on`;
+  return `${resource} ${verb} ${node} (${formatDuration(durationMs)})`;
+}
+
+function describeReturn(absence: Absence | undefined): string {
+  if (absence?.to === undefined) return '';
+  return absence.isMigration
+    ? '; it was not away'
+    : `; it was away for ${formatDuration(absence.to - absence.from)}`;
+}
+
+function describeDelay(event: EventOfKind<'slow'>): string {
+  const { durationMs, timeoutMs, usualMs } = event;
+  const usual = usualMs === undefined ? '' : `the last one took ${formatDuration(usualMs)}, `;
+  return `${formatOperation(event)} is still running after ${formatDuration(durationMs)} (${usual}the timeout is ${formatDuration(timeoutMs)})`;
+}
+
+function describeFencing({ node, action, delegate, isManual, failure }: EventOfKind<'fencing'>): string {
+  const prefix = action === 'on' ? 'un' : '';
+  if (failure !== undefined) return `${prefix}fencing of ${node} failed: ${failure}`;
+  if (isManual) return `${node} counts as fenced: an administrator has confirmed that it is off`;
+  return `${node} was ${prefix}fenced${action === 'on' ? '' : ` (${action})`}${delegate === undefined ? '' : ` by ${delegate}`}`;
+}

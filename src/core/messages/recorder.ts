@@ -1,0 +1,36 @@
+/** Messages between the recorders of the nodes, and their XML form. */
+import { BOOLEAN, COUNT, list, pair, record, type TypeOf, variants } from '../base/shape.ts';
+import { CLUSTER_EVENT, type ClusterEvent, formatEventLines, parseEventLines } from '../events/event.ts';
+import { attribute, element, type XmlElement } from '../xml/element.ts';
+
+export const RECORDER_MESSAGE = variants('kind', {
+  /** `isLate`: the events are for a node that was away. */
+  events: record({ events: list(CLUSTER_EVENT), isLate: BOOLEAN }),
+  /** The peers answer with the events that the sender may lack. */
+  summary: record({ parts: list(pair(COUNT, COUNT)) }),
+});
+export type RecorderMessage = TypeOf<typeof RECORDER_MESSAGE>;
+
+/** Also the reply to a client. */
+export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
+  ...element('events'),
+  ...(events.length > 0 && { text: formatEventLines(events) }),
+});
+
+export const decodeEvents = (xml: XmlElement | undefined): readonly ClusterEvent[] =>
+  parseEventLines(xml?.text ?? '');
+
+export function encodeRecorderMessage(message: RecorderMessage): XmlElement {
+  return message.kind === 'summary'
+    ? element('recorder', { kind: message.kind, parts: message.parts.map(part => part.join(':')).join(' ') })
+    : element('recorder', { kind: message.kind, late: message.isLate }, [encodeEvents(message.events)]);
+}
+
+export function decodeRecorderMessage(xml: XmlElement): RecorderMessage | undefined {
+  const kind = attribute(xml, 'kind');
+  if (kind === 'events')
+    return { kind, events: decodeEvents(xml.children[0]), isLate: attribute(xml, 'late') === 'true' };
+  if (kind !== 'summary') return undefined;
+  const parts = (attribute(xml, 'parts') ?? '').split(' ').map(part => part.split(':').map(Number));
+  return { kind, parts: parts.map(([order = -1, checksum = -1]) => [order, checksum]) };
+}

@@ -1,0 +1,116 @@
+/**
+ * The file with the record of events: one line of JSON for each. New events are appended together, at most once a second.
+ * When the file has twice the size of a full record, the record replaces it.
+ */
+import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFile, mkdir, rename, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import type { LogLevel } from '../core/daemons/contract.ts';
+import type { ClusterEvent } from '../core/events/event.ts';
+import { MAX_RECORD_SIZE } from '../core/events/record.ts';
+import { formatEventFile, parseEventFile } from '../core/messages/event-file.ts';
+
+const WRITE_DELAY_MS = 1000;
+const FILE_OPTIONS = { mode: 0o600, flush: true } as const;
+const FOLDER_OPTIONS = { recursive: true, mode: 0o750 } as const;
+
+function describeError(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export class EventStore {
+  readonly #path: string;
+  readonly #log: (level: LogLevel, text: string) => void;
+  #all: readonly ClusterEvent[] = [];
+  /** Until their write has succeeded. */
+  #unsaved: readonly ClusterEvent[] = [];
+  #size = 0;
+  /** `damaged`: the next write replaces the file. `refused`: the file stays unchanged. */
+  #condition: 'good' | 'damaged' | 'refused' = 'good';
+  #hasFailed = false;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(folder: string, log: (level: LogLevel, text: string) => void) {
+    this.#path = join(folder, 'events.jsonl');
+    this.#log = log;
+  }
+
+  /** A node without its events gets those of its peers. */
+  read(): readonly ClusterEvent[] {
+    let text: string;
+    try {
+      text = readFileSync(this.#path, 'utf8');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.#refuse(describeError(error));
+      return [];
+    }
+    const { events, damagedLines, refusal } = parseEventFile(text);
+    this.#size = text.length;
+    if (refusal !== undefined) this.#refuse(refusal);
+    else if (damagedLines.length > 0 || !/(?:^|\n)$/.test(text)) this.#condition = 'damaged';
+    if (damagedLines.length > 0)
+      this.#log(
+        'warning',
+        `skipped ${damagedLines.length} damaged lines of ${this.#path}; the first is line ${damagedLines[0]}`,
+      );
+    return events;
+  }
+
+  save(added: readonly ClusterEvent[], all: readonly ClusterEvent[]): void {
+    if (this.#condition === 'refused') return;
+    this.#all = all;
+    this.#unsaved = [...this.#unsaved, ...added];
+    this.#timer ??= setTimeout(() => void this.#write(), WRITE_DELAY_MS).unref();
+  }
+
+  /** Before the process ends. A reader drops the lines that a running write repeats. */
+  close(): void {
+    clearTimeout(this.#timer);
+    if (this.#unsaved.length === 0) return;
+    try {
+      mkdirSync(dirname(this.#path), FOLDER_OPTIONS);
+      appendFileSync(
+        this.#path,
+        `${this.#condition === 'good' ? '' : '\n'}${formatEventFile(this.#unsaved)}`,
+        { mode: FILE_OPTIONS.mode },
+      );
+    } catch (error) {
+      this.#reportFailure(error);
+    }
+  }
+
+  async #write(): Promise<void> {
+    const count = this.#unsaved.length;
+    const isReplaced = this.#condition === 'damaged' || this.#size > 2 * MAX_RECORD_SIZE;
+    const text = formatEventFile(isReplaced ? this.#all : this.#unsaved);
+    try {
+      await mkdir(dirname(this.#path), FOLDER_OPTIONS);
+      if (isReplaced) {
+        await writeFile(`${this.#path}.new`, text, FILE_OPTIONS);
+        await rename(`${this.#path}.new`, this.#path);
+      } else await appendFile(this.#path, text, FILE_OPTIONS);
+      this.#size = (isReplaced ? 0 : this.#size) + text.length;
+      this.#condition = 'good';
+      this.#hasFailed = false;
+    } catch (error) {
+      this.#condition = 'damaged';
+      this.#reportFailure(error);
+    }
+    this.#unsaved = this.#unsaved.slice(count);
+    this.#timer = undefined;
+    if (this.#unsaved.length > 0) this.save([], this.#all);
+  }
+
+  #reportFailure(error: unknown): void {
+    if (!this.#hasFailed) this.#log('warning', `cannot save the record of events: ${describeError(error)}`);
+    this.#hasFailed = true;
+  }
+
+  #refuse(reason: string): void {
+    this.#condition = 'refused';
+    this.#log(
+      'err',
+      `cannot read ${this.#path}: ${reason}. The file stays unchanged, and new events are only in memory`,
+    );
+  }
+}
