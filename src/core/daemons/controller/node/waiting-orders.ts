@@ -2,6 +2,7 @@
  * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
  * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
  */
+
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
@@ -12,6 +13,7 @@ import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { countFreeSlots } from './load.ts';
 import { acknowledgeOrder, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { isStartedWithOtherParameters } from './start-parameters.ts';
 import { hasRecord, recordOrder, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
@@ -45,6 +47,8 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   if (isWrittenAhead(order.operation)) {
     const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
+    if (isStartedWithOtherParameters(turn.state.local, order))
+      return void rejectOrder(turn, waitingOrder, 'the resource has just been started with other parameters');
     if (record === undefined) return recordOrder(turn, waitingOrder);
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
     if (!record.isConfirmed || target === 'unrecorded') return waitingOrder;

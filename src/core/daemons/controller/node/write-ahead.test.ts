@@ -14,14 +14,14 @@ function receive(bench: Bench, from: string, body) {
 }
 
 /** Node b receives an order of its DC. No other message is delivered. */
-function order(bench: Bench, operation: string) {
+function order(bench: Bench, operation: string, parameters = {}, transition = 1) {
   const { attributes, ...action } = createAction(1, 'b', operation);
   const node = { name: nodeName('b'), id: nodeId('2') };
   const order = {
     ...action,
     node,
-    transitionKey: `1:1:0:${operation}`,
-    attributes: Object.fromEntries(attributes),
+    transitionKey: `1:${transition}:0:${operation}`,
+    attributes: { ...Object.fromEntries(attributes), ...parameters },
   };
   receive(bench, 'a', { kind: 'lrm_invoke', order });
 }
@@ -87,4 +87,23 @@ test('the loss of the quorum withdraws a start that is not confirmed', () => {
     bench.stepSupervisor(node, { kind: 'membership', members, peers, quorate: false, configuredNodes });
   bench.run(2000);
   assert.deepEqual([listRuns(bench, 'start'), bench.history('b')], [[], []]);
+});
+
+test('a pending start is repeated only with the same parameters', () => {
+  for (const [ip, starts] of [
+    ['192.0.2.1', 2],
+    ['192.0.2.2', 1],
+  ]) {
+    const bench = new Bench();
+    bench.agent = () => undefined;
+    order(bench, 'start', { ip: '192.0.2.1' });
+    bench.run(1000);
+    order(bench, 'start', { ip }, 2);
+    const { effect } = [...bench.node('b').executor.runs]
+      .map(([effect, run]) => ({ effect, run }))
+      .findLast(({ run }) => run.kind !== 'metadata');
+    bench.stepExecutor(bench.node('b'), { kind: 'exited', effect, status: 0, stdout: '', stderr: '' });
+    bench.run(1000);
+    assert.equal(listRuns(bench, 'start').length, starts);
+  }
 });
