@@ -54,7 +54,8 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #fatalFailures = new Map<NodeName, number>();
   /** For each node, the ids of the requests to fence it since it last became a member or a peer. */
   readonly #currentRequests = new Map<NodeName, Set<string>>();
-  readonly #duplicateRequests = new Set<string>();
+  /** With the DC that has sent them. */
+  readonly #duplicateRequests = new Map<string, NodeName>();
   readonly #lastRuns = new Map<NodeName, number>();
   readonly #memberships = new Map<NodeName, EventOf<'membership'>>();
 
@@ -91,7 +92,7 @@ export class UnjustifiedFencingChecker extends Checker {
     }
     if (this.#downNodes.get(dc)?.has(target)) this.#fail(`${event}, which it has recorded as down`);
     const cause = this.#findCause(dc, target);
-    if (cause === 'unconfirmed-fencing' && isPending) this.#duplicateRequests.add(id);
+    if (cause === 'unconfirmed-fencing' && isPending) this.#duplicateRequests.set(id, from);
     if (cause !== undefined) verdicts.justify(cause, event);
     else if (this.#isRestartAfterSeparation(dc, target)) verdicts.excuse('restart-after-separation');
     else this.#fail(`${event} without a cause`);
@@ -141,6 +142,9 @@ export class UnjustifiedFencingChecker extends Checker {
   override membershipReported(membership: EventOf<'membership'>, name: NodeName): void {
     const previous = this.#memberships.get(name);
     this.#memberships.set(name, membership);
+    // The pending fencing ends with the departure of its coordinator.
+    if (previous?.peers.some(peer => !membership.peers.includes(peer)))
+      for (const [id, dc] of this.#duplicateRequests) if (dc === name) this.#duplicateRequests.delete(id);
     for (const { name: member } of membership.members) {
       const isNewPeer = membership.peers.includes(member) && previous?.peers.includes(member) !== true;
       if (isNewPeer || previous === undefined || !isMember(previous, member))
