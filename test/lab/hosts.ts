@@ -53,9 +53,9 @@ export class Hosts {
   readonly #environment: NodeJS.ProcessEnv;
   #loopDevice: string | undefined;
 
-  private constructor(count: number) {
+  private constructor(count: number, sharedFolder = mkdtempSync(join(tmpdir(), 'lab-'))) {
     this.names = Array.from({ length: count }, (_, index) => `node${index + 1}`);
-    this.sharedFolder = mkdtempSync(join(tmpdir(), 'lab-'));
+    this.sharedFolder = sharedFolder;
     this.#environment = {
       ...process.env,
       LAB_DIR: this.#folder,
@@ -74,6 +74,11 @@ export class Hosts {
       await hosts.stop();
       throw error;
     }
+  }
+
+  /** The same lab, in which `names` and the functions for all hosts have only the first hosts. */
+  selectFirst(count: number): Hosts {
+    return new Hosts(count, this.sharedFolder);
   }
 
   /** Runs a command of the program `lab`, for example `kill node2`. */

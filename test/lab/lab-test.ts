@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -26,8 +26,17 @@ export function testOnHosts(
 
 let presentPackage: string | undefined;
 
+/** A package in the folder that the environment variable `PACEMAKER_PACKAGES` names. Tests use it, and build none. */
+export function findBuiltPackage(name: string): string | undefined {
+  const folder = process.env.PACEMAKER_PACKAGES;
+  if (folder === undefined) return undefined;
+  const file = readdirSync(folder).find(entry => entry.startsWith(`${name}_`) && entry.endsWith('.deb'));
+  return file && join(folder, file);
+}
+
 /** Builds the package of this tree once for all tests of a file. Returns its path on the hosts. */
 export function buildPresentPackage(hosts: Hosts): string {
+  presentPackage ??= findBuiltPackage('pacemaker-ts');
   if (presentPackage === undefined) {
     const folder = mkdtempSync(join(tmpdir(), 'package-'));
     process.once('exit', () => rmSync(folder, { recursive: true }));

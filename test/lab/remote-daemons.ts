@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Hosts } from './hosts.ts';
-import { sharePackage } from './lab-test.ts';
+import { findBuiltPackage, sharePackage } from './lab-test.ts';
 
 export type DaemonKind = 'debian' | 'ours';
 export const DAEMON_KINDS: readonly DaemonKind[] = ['debian', 'ours'];
@@ -18,6 +18,8 @@ const packages = new Map<DaemonKind, string | undefined>();
 /** Debian's package is only downloaded, because it conflicts with `pacemaker`. */
 function findPackage(kind: DaemonKind): string | undefined {
   if (packages.has(kind)) return packages.get(kind);
+  const built = findBuiltPackage(kind === 'debian' ? 'pacemaker-remote' : 'pacemaker-ts-remote');
+  if (built !== undefined) return built;
   const folder = mkdtempSync(join(tmpdir(), 'package-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));
   if (kind === 'debian') spawnSync('apt-get', ['download', 'pacemaker-remote'], { cwd: folder });

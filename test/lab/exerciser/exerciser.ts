@@ -5,9 +5,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Random } from '../../../src/core/base/random.ts';
 import { Cluster } from '../cluster.ts';
 import { buildPackage, Hosts, waitUntil } from '../hosts.ts';
+import { DAEMON_KINDS, type DaemonKind, installDaemon, installKey } from '../remote-daemons.ts';
 import { CHANGES } from './changes.ts';
 import type { FaultKind, Target } from './fault.ts';
 import { FAULTS } from './faults.ts';
+import { REMOTE_FAULTS } from './remote-faults.ts';
 import { SAFETY_FAULTS } from './safety-faults.ts';
 import {
   AGENT_PATH,
@@ -30,27 +32,36 @@ const KINDS: Readonly<Record<string, FaultKind>> = {
   ...SYSTEMD_FAULTS,
   ...SAFETY_FAULTS,
   ...CHANGES,
+  ...REMOTE_FAULTS,
 };
-export const FAULT_NAMES = Object.keys(KINDS);
+export const REMOTE_FAULT_NAMES = Object.keys(REMOTE_FAULTS);
+/** The faults that need no remote node. */
+export const FAULT_NAMES = Object.keys(KINDS).filter(name => !REMOTE_FAULT_NAMES.includes(name));
 
 export class Exerciser implements Target {
   readonly hosts: Hosts;
+  readonly remotes: readonly string[];
+  /** The members and the remote nodes. */
+  readonly allHosts: Hosts;
   readonly packageFiles: readonly string[];
   readonly #cluster: Cluster;
   readonly #folder: string;
 
-  private constructor(hosts: Hosts) {
+  private constructor(allHosts: Hosts, count: number) {
+    const hosts = allHosts.selectFirst(count);
+    this.allHosts = allHosts;
     this.hosts = hosts;
+    this.remotes = allHosts.names.slice(count);
     this.#cluster = new Cluster(hosts);
     this.#folder = join(hosts.sharedFolder, 'services');
     this.packageFiles = ['0.0.1', '0.0.2'].map(version => buildPackage(hosts.sharedFolder, version));
   }
 
-  /** Starts a cluster with all services. */
-  static async start(count: number): Promise<Exerciser> {
-    const hosts = await Hosts.start(count);
+  /** Starts a cluster with all services. The remote nodes have Debian's daemon and ours in turn. */
+  static async start(count: number, { remotes = 0 } = {}): Promise<Exerciser> {
+    const hosts = await Hosts.start(count + remotes);
     try {
-      const exerciser = new Exerciser(hosts);
+      const exerciser = new Exerciser(hosts, count);
       await exerciser.#configure();
       return exerciser;
     } catch (error) {
@@ -60,15 +71,18 @@ export class Exerciser implements Target {
   }
 
   async #configure(): Promise<void> {
-    const { hosts } = this;
+    const { allHosts: hosts, remotes } = this;
     const folders = { services: this.#folder, cords: join(hosts.sharedFolder, 'cords') };
     for (const folder of Object.values(folders)) mkdirSync(folder);
     const configuration = join(hosts.sharedFolder, 'configuration.crm');
-    writeFileSync(configuration, formatConfiguration(folders));
+    writeFileSync(configuration, formatConfiguration(folders, remotes));
     for (const path of AGENTS)
       await hosts.writeFile(path, readFileSync(join(import.meta.dirname, basename(path)), 'utf8'));
     await hosts.executeOnAll(`chmod +x ${AGENTS.join(' ')}`);
     await hosts.writeFile('/etc/systemd/system/exclusive@.service', formatUnit(folders));
+    if (remotes.length > 0) await installKey(hosts);
+    for (const [i, remote] of remotes.entries())
+      await installDaemon(hosts, remote, DAEMON_KINDS[i % DAEMON_KINDS.length] as DaemonKind);
     await this.#cluster.start(this.packageFiles[0] as string);
     await hosts.execute('node1', `/usr/bin/crm configure load update ${configuration}`);
     await this.#waitUntilSettled();
@@ -86,7 +100,7 @@ export class Exerciser implements Target {
       await fault.cause();
       await this.#waitUntilSettled();
       fenced = [...new Set(this.hosts.readFencedHosts().slice(fencedBefore))];
-      if (fenced.length === this.hosts.names.length) throw new Error('all hosts were fenced');
+      if (this.hosts.names.every(host => fenced.includes(host))) throw new Error('all hosts were fenced');
       if (
         ['partition', 'split'].includes(kind) &&
         this.hosts.names.length === 2 &&
@@ -99,12 +113,12 @@ export class Exerciser implements Target {
     const duration = Date.now() - start;
     const parts = [`${fault.description}: ${(duration / 1000).toFixed(1)} s`];
     if (fenced.length > 0) parts.push(`fenced: ${fenced.join(' ')}`);
-    if (duration > SLOW_RECOVERY_MS) parts.push(`logs in ${this.hosts.copyLogs()}`);
+    if (duration > SLOW_RECOVERY_MS) parts.push(`logs in ${this.allHosts.copyLogs()}`);
     return parts.join(', ');
   }
 
   async stop(): Promise<void> {
-    await this.hosts.stop();
+    await this.allHosts.stop();
   }
 
   /** Resolves when two consecutive looks find the same CIB everywhere and no problem. */
@@ -114,7 +128,7 @@ export class Exerciser implements Target {
     const isSettled = async (): Promise<boolean> => {
       await wait(POLL_MS);
       this.#checkForViolations();
-      problems = findMisplaced(readActiveServices(this.#folder), this.hosts.names);
+      problems = findMisplaced(readActiveServices(this.#folder), this.hosts.names, this.remotes);
       // Each query is a process on each host, which would slow down the recovery.
       if (problems.length > 0) return false;
       problems = await this.#writeWithoutChange();
@@ -164,7 +178,7 @@ export class Exerciser implements Target {
 
   async #checkLogs(): Promise<void> {
     const command = `grep -E '${INTERNAL_ERROR}' /var/log/pacemaker/pacemaker.log || true`;
-    const errors = (await this.hosts.executeOnAll(command)).join('');
+    const errors = (await this.allHosts.executeOnAll(command)).join('');
     if (errors !== '') throw new Error(`internal errors in the logs:\n${errors}`);
   }
 }

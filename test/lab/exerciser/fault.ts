@@ -7,7 +7,10 @@ interface Fault {
 }
 
 export interface Target {
+  /** The members of the cluster. */
   readonly hosts: Hosts;
+  /** Further hosts, which are remote nodes. */
+  readonly remotes: readonly string[];
   /** Packages of the same programs with different versions, for upgrades. */
   readonly packageFiles: readonly string[];
 }

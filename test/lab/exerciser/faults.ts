@@ -157,7 +157,7 @@ const slowLink: FaultKind = ({ hosts }, random) => {
   };
 };
 
-async function cutFor(hosts: Hosts, command: readonly string[], duration: number): Promise<void> {
+export async function cutFor(hosts: Hosts, command: readonly string[], duration: number): Promise<void> {
   await hosts.control(...command);
   await wait(duration);
   await hosts.control('heal');

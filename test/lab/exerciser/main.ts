@@ -3,24 +3,27 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Random } from '../../../src/core/base/random.ts';
 import { findObstacle } from '../hosts.ts';
-import { Exerciser, FAULT_NAMES } from './exerciser.ts';
+import { Exerciser, FAULT_NAMES, REMOTE_FAULT_NAMES } from './exerciser.ts';
 
 const HELP = `Causes random faults in a cluster on lab hosts, and checks after each that all services run, none of them twice.
 
 Usage: npm run exercise -- OPTION...
 
   --hosts N       number of hosts (default: 3)
+  --remotes N     number of further hosts, which are remote nodes (default: 0)
   --steps N       number of faults (default: 20)
   --seed N        chooses the faults (default: 1)
-  --faults A,B    only these faults: ${FAULT_NAMES.join(', ')}
+  --faults A,B    only these faults: ${FAULT_NAMES.join(', ')};
+                  with remote nodes also: ${REMOTE_FAULT_NAMES.join(', ')}
 `;
 
 const { values } = parseArgs({
   options: {
     hosts: { type: 'string', default: '3' },
+    remotes: { type: 'string', default: '0' },
     steps: { type: 'string', default: '20' },
     seed: { type: 'string', default: '1' },
-    faults: { type: 'string', default: FAULT_NAMES.join(',') },
+    faults: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 });
@@ -28,13 +31,15 @@ const { values } = parseArgs({
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function exercise(): Promise<void> {
-  const faults = values.faults.split(',');
-  const unknown = faults.find(name => !FAULT_NAMES.includes(name));
+  const remotes = Number(values.remotes);
+  const possibleFaults = remotes > 0 ? [...FAULT_NAMES, ...REMOTE_FAULT_NAMES] : FAULT_NAMES;
+  const faults = values.faults?.split(',') ?? possibleFaults;
+  const unknown = faults.find(name => !possibleFaults.includes(name));
   if (unknown !== undefined) throw new Error(`unknown fault ${unknown}. See --help`);
   const obstacle = findObstacle();
   if (obstacle !== undefined) throw new Error(obstacle);
   const random = new Random(Number(values.seed));
-  const exerciser = await Exerciser.start(Number(values.hosts));
+  const exerciser = await Exerciser.start(Number(values.hosts), { remotes });
   // The hosts would outlive this process.
   const interruption = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interruption.abort());
@@ -43,7 +48,7 @@ async function exercise(): Promise<void> {
       print(`${step} ${await exerciser.step(faults, random.fork())}`);
     }
   } catch (error) {
-    print(exerciser.hosts.saveLogs());
+    print(exerciser.allHosts.saveLogs());
     throw error;
   } finally {
     await exerciser.stop();

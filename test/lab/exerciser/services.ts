@@ -6,6 +6,8 @@ export const AGENT_PATH = '/usr/lib/ocf/resource.d/lab/ExclusiveService';
 /** The services that are systemd units. */
 export const UNITS = ['queue', 'mail'];
 export const UNIT_MONITOR_MS = 1000;
+/** The interval and the timeout of the monitor of a connection together. */
+export const CONNECTION_MONITOR_MS = 12_000;
 
 /** Folders that all hosts share. */
 export interface SharedFolders {
@@ -23,14 +25,27 @@ ExecStart=${AGENT_PATH} start
 PIDFile=/run/exclusive-services/%i
 `;
 
+const ON_MEMBERS = ['site', 'mail', 'search', 'backup', 'databases', 'client'];
+
 /** The configuration in crm syntax. */
-export function formatConfiguration({ services: folder, cords }: SharedFolders): string {
+export function formatConfiguration(
+  { services: folder, cords }: SharedFolders,
+  remotes: readonly string[],
+): string {
   const cord = (name: string): string =>
     `primitive ${name}-cord stonith:fence_cord params cord=${name} folder=${cords} op monitor interval=30s`;
   const unit = (name: string): string =>
     `primitive ${name} systemd:exclusive@${name} op monitor interval=${UNIT_MONITOR_MS}ms`;
   const service = (name: string, rest = ''): string =>
     `primitive ${name} ocf:lab:ExclusiveService params folder=${folder} ${rest || 'op monitor interval=6s'}`;
+  const remote = (name: string): string =>
+    `primitive ${name} ocf:pacemaker:remote op monitor interval=2s timeout=${CONNECTION_MONITOR_MS - 2000}ms
+${service(`edge-${name}`)}
+location edge-prefers-${name} edge-${name} 100: ${name}`;
+  const onMembers = (name: string): string =>
+    `location ${name}-on-members ${name} rule -inf: #kind eq remote`;
+  // The services of the remote nodes and the clone `logs` may run on every node.
+  const forRemotes = [...remotes.map(remote), ...(remotes.length > 0 ? ON_MEMBERS : []).map(onMembers)];
   return `
 property stonith-enabled=true priority-fencing-delay=2s
 ${cord('left')}
@@ -51,6 +66,7 @@ location site-prefers-node1 site 100: node1
 colocation backup-apart-from-site -inf: backup site
 colocation client-with-database inf: client databases:Promoted
 order database-before-client Mandatory: databases:promote client:start
+${forRemotes.join('\n')}
 `;
 }
 
@@ -82,9 +98,17 @@ export function readActiveServices(folder: string): ReadonlyMap<string, string> 
 }
 
 /** The faults in the placement of the services, as sentences. */
-export function findMisplaced(active: ReadonlyMap<string, string>, hosts: readonly string[]): string[] {
+export function findMisplaced(
+  active: ReadonlyMap<string, string>,
+  hosts: readonly string[],
+  remotes: readonly string[],
+): string[] {
   const expected = [...SINGLE, ...CLONES.flatMap(clone => hosts.map(host => `${clone}@${host}`))];
   const problems = expected.filter(name => !active.has(name)).map(name => `${name} is not active`);
+  for (const remote of remotes) {
+    for (const name of [`edge-${remote}`, `log@${remote}`])
+      if (active.get(name) !== remote) problems.push(`${name} is not active on ${remote}`);
+  }
   for (const [one, other] of TOGETHER) {
     if (active.get(one) !== active.get(other)) problems.push(`${one} and ${other} are on different hosts`);
   }
