@@ -162,8 +162,11 @@ export class UnjustifiedFencingChecker extends Checker {
       const downNodes = this.#downNodes.get(node) ?? new Set();
       this.#downNodes.set(node, downNodes);
       const { cib, cibAgreed, view } = node.supervisor?.process.state.controller ?? {};
+      const agreement = node.supervisor?.process.state.cib.agreement;
+      // Without a term, the CIB of an absent node can replace the record.
+      const hasTerm = agreement?.kind === 'agreed' && agreement.hasOwnTerm;
       const isCurrent =
-        cib !== undefined && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
+        cib !== undefined && hasTerm && cibAgreed && view?.quorate && attribute(cib, 'have-quorum') === '1';
       for (const other of nodes) {
         if (!isDown(other) || view?.peers.has(other.member.name)) downNodes.delete(other);
         else if (isCurrent && isRecordedAsDown(nodeStateOf(cib, other.member.id))) downNodes.add(other);
