@@ -79,12 +79,18 @@ export class ConstraintOrderChecker extends Checker {
     if (action === 'stop' || action === 'migrate_to') this.#set(service, node, 'uncertain');
   }
 
-  #checkStart({ first, second, isHidden }: Ordering, { membership }: Plan): void {
+  #checkStart({ first, second, isHidden }: Ordering, plan: Plan): void {
+    const { membership } = plan;
     const nodes = this.#findCopies(first).map(([node]) => node);
     const text = `${second} is started before ${first}`;
     if (nodes.some(node => isMember(membership, node))) this.#world.verdicts.judge('constraint-order');
     else if (isHidden) this.#reject(text, 'optional-ordering');
-    else this.#reject(text, membership.quorate ? undefined : 'unreachable-service');
+    else {
+      const isOnAbsentMember = membership.members.some(
+        ({ name }) => !membership.peers.includes(name) && this.#isRecorded(plan, first, name),
+      );
+      this.#reject(text, membership.quorate && !isOnAbsentMember ? undefined : 'unreachable-service');
+    }
   }
 
   #checkStop(ordering: Ordering, plan: Plan): void {
@@ -110,12 +116,16 @@ export class ConstraintOrderChecker extends Checker {
     if (isHidden) return 'optional-ordering';
     if ([...this.#blockers.values()].some(members => members.includes(second))) return 'blocked-group';
     if (!plan.membership.quorate && !plan.membership.peers.includes(node)) return 'unreachable-service';
-    const state = nodeStateOf(plan.cib, this.#world.findNode(node)?.member.id ?? '');
-    const isRecorded = (findHistoryElement(state)?.children ?? []).some(
+    return this.#isRecorded(plan, second, node) ? undefined : 'unrecorded-service';
+  }
+
+  /** Whether the CIB of the plan has the service as active on the node. */
+  #isRecorded({ cib }: Plan, service: string, node: NodeName): boolean {
+    const state = nodeStateOf(cib, this.#world.findNode(node)?.member.id ?? '');
+    return (findHistoryElement(state)?.children ?? []).some(
       history =>
-        stripInstanceNumber(idOf(history) ?? '') === second && mayBeActive(readOperationRecords(history)),
+        stripInstanceNumber(idOf(history) ?? '') === service && mayBeActive(readOperationRecords(history)),
     );
-    return isRecorded ? undefined : 'unrecorded-service';
   }
 
   #reject(text: string, excuse: Excuse | undefined): void {
