@@ -176,6 +176,16 @@ for (const [operation, change] of Object.entries({
     assert.ok(locate('db') !== '' && locate('app') !== '' && !log.some(line => line.startsWith('fence')));
   });
 
+test('a new DC starts no service during the start of a clone that it depends on', () => {
+  const { log, run, dc, finish } = startCluster({
+    text: 'clone copies db meta clone-max=1\nprimitive user ocf:pacemaker:Dummy\norder after Mandatory: copies user',
+  });
+  dc.endSupervisor(false);
+  run(20);
+  finish();
+  assert.ok(log.indexOf('user start') > log.indexOf('ended'), log.join());
+});
+
 test('a new DC stops no storage during the stop of its user on a node whose pacemakerd is restarting', () => {
   const { log, run, dc, home, configure, finish } = startCluster({
     slow: 'db stop',

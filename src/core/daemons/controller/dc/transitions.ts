@@ -238,7 +238,7 @@ export function startTransition(turn: Turn, effect: number, { graph }: ComputedT
       ? beginAlone(numbered)
       : carryActions(turn, dcState, { previous, inFlightIds, graph: numbered });
   log(turn, 'info', `transition ${transition} starts: ${started.length} actions`);
-  const delayed = findDelayedActions(turn.state, activeTransition.graph.synapses);
+  const delayed = findDelayedActions(turn.state, activeTransition);
   for (const { operation, resource, node } of new Set(delayed.values()))
     log(turn, 'notice', `dependent actions wait for the ${operation} of ${resource?.id} on ${node?.name}`);
   const recheckAt = toDeadline(turn.env, graph.recheckAt);

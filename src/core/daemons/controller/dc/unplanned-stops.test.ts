@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
+import { beginTransition } from '../../../transition/active-transition.ts';
 import { findDelayedActions } from './unplanned-stops.ts';
 
 const start = createAction(1, 'c', 'start');
@@ -20,7 +21,8 @@ test('a running stop is unplanned unless the transition stops the resource on th
   const state = createStoppingBench().controller('a');
   const findAwaited = (...actions) => {
     const synapses = [otherStart, ...actions].map(action => ({ actions: [action], inputs: [] }));
-    return findDelayedActions(state, synapses).get(otherStart.id)?.operationKey;
+    return findDelayedActions(state, beginTransition({ id: 1, settings: {}, synapses })).get(otherStart.id)
+      ?.operationKey;
   };
   assert.equal(findAwaited(), 'r_stop_0');
   assert.equal(findAwaited(createAction(2, 'c', 'stop')), 'r_stop_0');

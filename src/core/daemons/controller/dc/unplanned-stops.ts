@@ -1,13 +1,19 @@
 /**
- * A stop, demotion or promotion that an earlier DC has ordered can still be running. The scheduler counts that resource
+ * A start, stop, demotion or promotion that an earlier DC has ordered can still be running. The scheduler counts that resource
  * as active or as promoted, and may start a database whose file system is being unmounted. So the changes of
  * resources that depend on the operation wait. Its result aborts the transition.
  */
+
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import { isPending, readOperationRecords } from '../../../history/operation-record.ts';
+import {
+  type ActiveTransition,
+  getActionAttribute,
+  getActionPhase,
+} from '../../../transition/active-transition.ts';
 import { listActions } from '../../../transition/continuation.ts';
-import type { GraphAction, Synapse } from '../../../transition/graph.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
 import {
   createPendingAction,
   findHeldActions,
@@ -19,8 +25,7 @@ import { nodeStateOf } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
 import { getConfiguration } from './carried-actions.ts';
 
-/** The scheduler repeats a pending start or migration, so that the graph has its orderings. */
-const UNREPEATED_OPERATIONS: ReadonlySet<string | undefined> = new Set(['stop', 'demote', 'promote']);
+const AWAITED_OPERATIONS: ReadonlySet<string | undefined> = new Set(['start', 'stop', 'demote', 'promote']);
 
 /** Probes, monitors and notifications change nothing. */
 const CHANGE = /^(?:start|stop|promote|demote|migrate_to)$/;
@@ -28,12 +33,18 @@ const CHANGE = /^(?:start|stop|promote|demote|migrate_to)$/;
 /** The ids of the actions that wait, each with the running operation. */
 export function findDelayedActions(
   state: ControllerState,
-  synapses: readonly Synapse[],
+  transition: ActiveTransition,
 ): ReadonlyMap<number, GraphAction> {
+  const { synapses } = transition.graph;
   const actions = listActions(synapses);
   const changes = actions.filter(({ kind, operation }) => kind === 'rsc_op' && CHANGE.test(operation));
   if (changes.length === 0) return new Map();
-  const planned = new Set(changes.map(identifyAction));
+  // The scheduler repeats a pending start, so that the graph has its orderings, but not those of a clone.
+  const isOrdered = (action: GraphAction) =>
+    action.operation !== 'start' ||
+    getActionAttribute(action, 'CRM_meta_clone_max') === undefined ||
+    getActionPhase(transition, action.id) === 'running';
+  const planned = new Set(changes.filter(isOrdered).map(identifyAction));
   // The graph orders the fencing of a node like the end of all its operations.
   const fenced = new Set(actions.filter(isFencing).map(({ node }) => node?.name));
   const inFlight = listRunningOperations(state).filter(
@@ -55,7 +66,7 @@ function listRunningOperations({ cib, view }: ControllerState): readonly GraphAc
     const histories = isExpected ? findHistoryElement(nodeStateOf(cib, id))?.children : undefined;
     return (histories ?? []).flatMap(history =>
       readOperationRecords(history)
-        .filter(record => isPending(record) && UNREPEATED_OPERATIONS.has(record.operation))
+        .filter(record => isPending(record) && AWAITED_OPERATIONS.has(record.operation))
         .map(({ operation = '' }) =>
           createPendingAction({
             operation,
