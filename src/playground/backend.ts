@@ -36,12 +36,12 @@ export class LocalBackend implements Backend {
 
   /** Shows the present state of the model. */
   publish(): void {
-    const { cib, now, revision } = this.model;
+    const { cib, now, journal } = this.model;
     const overview = cib !== this.#shownCib && {
       overview: createOverview(readClusterStatus(this.#input), []),
     };
     this.#shownCib = cib;
-    publish({ connection: 'live', time: now, revision, ...overview });
+    publish({ connection: 'live', time: now, revision: journal.revision, ...overview });
   }
 
   get #input() {

@@ -2,10 +2,12 @@
 import { Random } from '../core/base/random.ts';
 import { type Instant, instant } from '../core/base/time.ts';
 import { performCall } from '../core/cib/perform-call.ts';
+import { describeWrite } from '../core/daemons/recorder/configuration.ts';
+import type { ClusterEvent } from '../core/events/event.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
+import { nodeName } from '../core/model/names.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { getEffectiveTime } from '../core/rehearsal/simulate.ts';
-import { readFencingHistory } from '../core/report/fencing-history.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
 import { Journal } from '../planning/journal.ts';
 import { injectFaults } from '../sim/faults.ts';
@@ -16,18 +18,11 @@ const MAX_INPUTS = 200;
 
 export abstract class Model {
   cib: XmlElement;
-  /** Increases with each change of the journal. */
-  revision = 0;
   /** The CIB before each transition, by the id of its event. */
   readonly inputs = new Map<number, XmlElement>();
-  readonly journal = new Journal({
-    saveEntry: () => {
-      this.revision += 1;
-    },
-    saveInput: (id, cib) => {
-      for (const oldest of [...this.inputs.set(id, cib).keys()].slice(0, -MAX_INPUTS))
-        this.inputs.delete(oldest);
-    },
+  readonly journal = new Journal((id, cib) => {
+    for (const oldest of [...this.inputs.set(id, cib).keys()].slice(0, -MAX_INPUTS))
+      this.inputs.delete(oldest);
   });
 
   constructor(cib: XmlElement) {
@@ -36,11 +31,6 @@ export abstract class Model {
 
   abstract get now(): Instant;
   abstract request(request: ClientRequest): ClientReply;
-
-  protected setCib(cib: XmlElement): void {
-    if (cib !== this.cib) this.journal.recordChange(this.cib, cib, this.now);
-    this.cib = cib;
-  }
 }
 
 /** A CIB with a status. All actions after a commit succeed at once. */
@@ -54,7 +44,17 @@ export class PaperModel extends Model {
       return { ok: false, refusal: 'unsupported', message: 'An opened CIB has no daemons' };
     const outcome = performCall(this.cib, request, { validate: () => [] });
     if (!outcome.ok) return outcome;
-    this.setCib(outcome.cib);
+    const [identity, origin] = [{ user: 'root', groups: [], name: 'the playground' }, nodeName('paper')];
+    const fact = describeWrite({
+      identity,
+      origin,
+      isByCluster: false,
+      before: this.cib,
+      after: outcome.cib,
+    });
+    const order = this.journal.revision + 1;
+    if (fact !== undefined)
+      this.journal.addEvents([{ ...fact, id: `${order}`, order, time: this.now, author: origin }]);
     this.cib = settle({ cib: outcome.cib, now: this.now, sanitized: true }).status.cib;
     return outcome;
   }
@@ -72,7 +72,7 @@ export class SimulatedModel extends Model {
   readonly isolated = new Set<string>();
   readonly #cluster: SteeredCluster;
   #node: SimNode;
-  #fencings: unknown;
+  #events: readonly ClusterEvent[] | undefined;
 
   constructor(cib: XmlElement, seed: number, faults: readonly string[]) {
     super(cib);
@@ -115,14 +115,6 @@ export class SimulatedModel extends Model {
     this.#cluster.run(STEP_MS);
   }
 
-  #recordFencing(): void {
-    const fencings = this.#node.supervisor?.process.state.fencer.history;
-    if (fencings === this.#fencings) return;
-    this.#fencings = fencings;
-    const reply = this.request({ kind: 'fencer', operation: 'history' });
-    if (reply.ok) this.journal.recordFencing(readFencingHistory(reply.output), this.now);
-  }
-
   #inject(kind: string, subject: string): void {
     const { world } = this.#cluster;
     const node = world.findNode(subject);
@@ -145,8 +137,14 @@ export class SimulatedModel extends Model {
   /** Follows one node, until another one has a better view of the cluster. */
   #observe(): void {
     for (const node of this.nodes) if (rankView(node) > rankView(this.#node)) this.#node = node;
-    this.#recordFencing();
-    this.setCib(readCib(this.#node) ?? this.cib);
+    const [cib = this.cib, events] = [
+      readCib(this.#node),
+      this.#node.supervisor?.process.state.recorder.record.events,
+    ];
+    if (cib !== this.cib) this.journal.addCib(cib);
+    if (events !== this.#events) this.journal.addEvents(events ?? []);
+    this.cib = cib;
+    this.#events = events;
   }
 }
 

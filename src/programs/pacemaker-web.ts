@@ -97,11 +97,7 @@ export const tool: Tool<typeof definition.options> = {
     }).catch(reportStartError);
     // Without the key, because more users can read the log.
     report.line(`Listening on ${peers.origin}`);
-    history.on(
-      'entry',
-      ({ kind, text, details }) =>
-        kind === 'request' && report.line(`${text}; ${details}`.replace(/\s/g, ' ')),
-    );
+    history.on('request', line => report.line(line.replace(/\s/g, ' ')));
     for (const signal of ['SIGTERM', 'SIGINT'] as const)
       process.on(signal, () => void history.save().then(() => process.exit(exitNumber('ok'))));
     await cluster.run();

@@ -132,6 +132,7 @@ function createServices(cluster: Cluster, folder: string): Services {
 function connect(simulation: SteeredCluster, node: SimNode, user?: string): Connection {
   const { supervisor } = node;
   let [cib, fencings] = [readCib(node), supervisor?.process.state.fencer.history];
+  let record = supervisor?.process.state.recorder.record;
   let handleClose = (): void => undefined;
   let notify = (_: Notification): void => undefined;
   const close = (): void => {
@@ -145,6 +146,11 @@ function connect(simulation: SteeredCluster, node: SimNode, user?: string): Conn
     const body = cib && oldCib && cib !== oldCib && createPatchset(oldCib, cib);
     if (body) notify({ topic: 'cib', body });
     if (fencings !== oldFencings) notify({ topic: 'fencing', body: element('fence_event') });
+    const oldRecord = record;
+    record = supervisor?.process.state.recorder.record;
+    const added =
+      record === oldRecord ? undefined : record?.events.find((event, i) => event !== oldRecord?.events[i]);
+    if (added) notify({ topic: 'events', body: element('events', { from: added.order }) });
   }
   return {
     request: async request =>

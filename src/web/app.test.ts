@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { expectDefined } from '../core/base/assert.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { CibCopy } from '../planning/cib-copy.ts';
-import type { JournalEntry } from '../planning/journal.ts';
+import type { JournalEntry } from '../planning/history-entries.ts';
 import { readXml } from '../planning/planner.ts';
 import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
-import { History } from './history.ts';
 
 const LOGIN = { Authorization: `Bearer ${KEY}` };
 
@@ -112,7 +111,7 @@ test('a restart stops and starts the resource, and leaves the configuration as i
     headers: { Authorization: `Bearer ${secret}` },
   });
   await settle();
-  const actions = services.history.journal.entries.flatMap(entry => entry.actions);
+  const actions = services.history.journal.entries.flatMap(entry => entry.actions).slice(-2);
   assert.deepEqual(
     actions.map(({ operation }) => operation),
     ['stop', 'start'],
@@ -123,20 +122,20 @@ test('a restart stops and starts the resource, and leaves the configuration as i
 
 test('the history has the request, the change and the transition, whose replay has the same actions', async context => {
   const server = await startServer(context);
-  const { call, settle, services, folder } = server;
+  const { call, settle } = server;
   await call('POST nodes/pannier/standby?reason=new%20disk');
   await settle();
-  const entries: readonly JournalEntry[] = (await call('GET history?of=pannier')).body;
+  const entries: readonly JournalEntry[] = (await call('GET history?of=pannier')).body.slice(-3);
   assert.deepEqual(
-    entries.slice(0, 3).map(({ kind }) => kind),
+    entries.map(({ kind }) => kind),
     ['request', 'configuration', 'transition'],
   );
   assert.match(entries[0]?.details ?? '', /new disk/);
   const { id, actions } = expectDefined(entries[2], 'transition');
   const { plan } = (await call(`GET history/${id}/replay`)).body;
   assert.deepEqual(listPlaces(plan.actions), listPlaces(actions));
-  appendFileSync(join(folder, 'journal.jsonl'), '{"id": 99, "ti');
-  assert.deepEqual(new History(services.cluster, folder).journal.entries, services.history.journal.entries);
+  const other = await startServer(context, server.simulation, 1);
+  assert.deepEqual((await other.call('GET history')).body, (await call('GET history')).body);
 });
 
 test('fencing appears in the history, in the list of the fencer and in the metrics', async context => {

@@ -35,8 +35,9 @@ export interface ClusterOptions {
 interface ClusterEvents {
   /** `state` has changed. Changes in quick succession are one event. */
   update: [];
-  cib: [before: XmlElement, after: XmlElement];
-  fencing: [history: readonly FencingEvent[]];
+  cib: [cib: XmlElement];
+  /** The record of events has changed from this order on. */
+  events: [from: number];
 }
 
 const RECONNECT_DELAY_MS = 1000;
@@ -110,6 +111,9 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     this.#connection = connection;
     connection.onNotification(notification => this.#handleNotification(notification));
     await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing'] });
+    // An earlier release refuses this request.
+    await connection.request({ kind: 'subscribe', topics: ['cib', 'fencing', 'events'] });
+    this.emit('events', 0);
     await Promise.all([this.#readCib(), this.#readFencing()]);
     await isClosed;
     this.#connection = undefined;
@@ -150,6 +154,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   #handleNotification({ topic, body }: Notification): void {
     if (topic === 'cib') this.#applyPatchset(body);
     if (topic === 'fencing') void this.#readFencing();
+    if (topic === 'events') this.emit('events', Number(attribute(body, 'from')));
   }
 
   #applyPatchset(patchset: XmlElement): void {
@@ -173,19 +178,21 @@ export class Cluster extends EventEmitter<ClusterEvents> {
 
   async #readFencing(): Promise<void> {
     this.#fencing = readFencingHistory(await this.query({ kind: 'fencer', operation: 'history' }));
-    this.emit('fencing', this.#fencing);
-    this.#scheduleUpdate();
+    this.#changeState();
   }
 
   #setCib(cib: XmlElement | undefined): void {
-    const before = this.#cib;
     this.#cib = cib;
-    this.#scheduleUpdate();
-    if (before !== undefined && cib !== undefined) this.emit('cib', before, cib);
+    this.#changeState();
+    if (cib !== undefined) this.emit('cib', cib);
   }
 
-  #scheduleUpdate(): void {
+  #changeState(): void {
     this.#state = undefined;
+    this.scheduleUpdate();
+  }
+
+  scheduleUpdate(): void {
     const update = (): void => {
       this.#updateTimer = undefined;
       this.#nextUpdateAt = performance.now() + this.#pauseMs;

@@ -54,17 +54,16 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
       'The cluster has changed since the plan was made: look at the new plan',
     );
   // The record precedes the requests: fencing can end this server.
-  recordCommit(caller, { plan, steps, reason: options.reason });
+  await recordCommit(caller, { plan, steps, reason: options.reason });
   try {
     for (const request of [write, ...steps.map(createRequest)]) await send(caller, request);
     for (const step of steps) if (step.verb === 'restart') await restart(caller, step, plan);
   } catch (error) {
-    const text = `The request of ${caller.user.user} failed`;
-    caller.history.journal.add(caller.cluster.clock().now, {
-      kind: 'request',
-      text,
+    await caller.history.addRequest(caller.user, {
+      text: '',
       details: (error as Error).message,
-      isProblem: true,
+      subjects: [],
+      hasFailed: true,
     });
     throw error;
   }
@@ -98,18 +97,17 @@ interface CommitRecord {
   readonly reason: string | undefined;
 }
 
-function recordCommit(
-  { history, cluster, user, context }: Caller,
+async function recordCommit(
+  { history, user, context }: Caller,
   { plan, steps, reason }: CommitRecord,
-): void {
+): Promise<void> {
   const ids = plan.differences.map(({ id }) => id);
   if (ids.length + steps.length === 0) return;
   const parts = steps.length > 0 ? steps.map(formatStep).join('; ') : `a change of ${formatNames(ids)}`;
   const effects =
     formatNames(plan.effects.flatMap(({ text, isDueAnyway }) => (isDueAnyway ? [] : text))) || 'no actions';
-  history.journal.add(cluster.clock().now, {
-    kind: 'request',
-    text: `${user.user} requested ${parts}`,
+  await history.addRequest(user, {
+    text: parts,
     details: `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(context)}, with the plan ${plan.token}: ${effects}`,
     subjects: [...ids, ...steps.map(({ subject }) => subject)],
   });

@@ -1,8 +1,8 @@
-/** Metrics in the OpenMetrics format. Gauges are computed at each request; counters follow the journal. */
+/** Metrics in the OpenMetrics format. Gauges are computed at each request; counters follow the history. */
 import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
-import { getEnd, listInterruptions } from '../core/rehearsal/timeline.ts';
-import type { JournalEntry } from '../planning/journal.ts';
+import { getEnd } from '../core/rehearsal/timeline.ts';
+import type { JournalEntry } from '../planning/history-entries.ts';
 import type { ClusterState } from './cluster.ts';
 import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
 import type { Services } from './services.ts';
@@ -34,17 +34,18 @@ export class Metrics {
   readonly #fencings = createCounter('pacemaker_fencing', 'Finished fencing actions', 'target', 'result');
   readonly #interruptions = createCounter(
     'pacemaker_interrupted_seconds',
-    'Time between a stop and the start in the same transition',
+    'Time during which the service was away',
     'resource',
   );
-  /** The last transition, which can get more actions, and the id of the last counted one. */
-  #transition: JournalEntry | undefined;
-  #countedId = 0;
+  /** Earlier events are not counted. */
+  readonly #startedAt: number;
+  /** The id of the last counted entry of each kind. */
+  readonly #countedIds = { fencing: 0, transition: 0 };
   #sweep = { version: '', startedAt: Number.NEGATIVE_INFINITY, losses: [] as readonly NodeLoss[] };
 
   constructor(services: Services) {
     this.#services = services;
-    services.history.on('entry', entry => this.#handleEntry(entry));
+    this.#startedAt = services.cluster.clock().now;
     for (const result of ['success', 'failed']) this.#transitions.inc({ result }, 0);
   }
 
@@ -54,7 +55,9 @@ export class Metrics {
     registry.setContentType(Registry.OPENMETRICS_CONTENT_TYPE as never);
     if (names === 'ha_cluster_exporter') addGauges(registry, listExporterGauges(state));
     else {
-      if (state?.overview.resources.every(row => row.state !== 'busy')) this.#handleIdle(state);
+      const isIdle = state?.overview.resources.every(row => row.state !== 'busy') === true;
+      this.#countEntries(isIdle);
+      if (isIdle) this.#handleIdle(state);
       addGauges(registry, listGauges(state, this.#sweep.losses));
       for (const metric of [
         this.#operations,
@@ -68,29 +71,35 @@ export class Metrics {
     return new Response(await registry.metrics(), { headers: { 'Content-Type': registry.contentType } });
   }
 
-  #handleEntry(entry: JournalEntry): void {
-    if (entry.kind === 'fencing')
+  /** The last transition can get more actions while the cluster is busy. */
+  #countEntries(isIdle: boolean): void {
+    for (const entry of this.#takeEntries('fencing', 0))
       this.#fencings.inc({ target: entry.subjects.join(), result: getResult(entry) });
-    const action = entry.actions.at(-1);
-    if (action === undefined) return;
-    this.#operations.observe({ operation: action.operation }, action.durationMs / 1000);
-    if (entry.id !== this.#transition?.id) this.#countTransition();
-    this.#transition = entry;
+    for (const entry of this.#takeEntries('transition', isIdle ? 0 : 1)) {
+      this.#transitions.inc({ result: getResult(entry) });
+      this.#transitionTimes.observe(Math.max(...entry.actions.map(getEnd)) / 1000);
+      for (const { operation, durationMs } of entry.actions)
+        this.#operations.observe({ operation }, durationMs / 1000);
+      for (const { resource, durationMs } of entry.absences)
+        this.#interruptions.inc({ resource }, durationMs / 1000);
+    }
   }
 
-  #countTransition(): void {
-    const entry = this.#transition;
-    if (entry === undefined || entry.id === this.#countedId) return;
-    this.#countedId = entry.id;
-    this.#transitions.inc({ result: getResult(entry) });
-    this.#transitionTimes.observe(Math.max(...entry.actions.map(getEnd)) / 1000);
-    for (const { resource, durationMs } of listInterruptions(entry.actions))
-      this.#interruptions.inc({ resource }, (durationMs ?? 0) / 1000);
+  /** The entries that are not counted yet, without the last `openCount` ones. */
+  #takeEntries(kind: 'fencing' | 'transition', openCount: number): readonly JournalEntry[] {
+    const entries = this.#services.history.journal.entries.filter(
+      entry =>
+        entry.kind === kind && entry.id > this.#countedIds[kind] && Date.parse(entry.time) >= this.#startedAt,
+    );
+    const taken = entries
+      .slice(0, entries.length - openCount)
+      .filter(({ actions }) => kind === 'fencing' || actions.length > 0);
+    this.#countedIds[kind] = taken.at(-1)?.id ?? this.#countedIds[kind];
+    return taken;
   }
 
   /** A later request gets the result of the sweep. */
   #handleIdle({ cib, overview: { version } }: ClusterState): void {
-    this.#countTransition();
     if (version === this.#sweep.version || performance.now() - this.#sweep.startedAt < SWEEP_INTERVAL_MS)
       return;
     this.#sweep.startedAt = performance.now();

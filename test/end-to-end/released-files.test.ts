@@ -4,7 +4,6 @@ import { EventEmitter } from 'node:events';
 import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { instant } from '../../src/core/base/time.ts';
 import { FORMAT_VERSIONS } from '../../src/core/model/formats.ts';
 import { pathsOf } from '../../src/core/model/node-paths.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
@@ -90,7 +89,7 @@ test(
   }),
 );
 
-/** Opens the journal after adding a line, adds an entry, and saves it. */
+/** Opens the journal after adding a line. */
 async function continueJournal(node: string, line: string) {
   const file = join(node, 'web/history/journal.jsonl');
   appendFileSync(file, line);
@@ -98,7 +97,6 @@ async function continueJournal(node: string, line: string) {
   const messages: string[] = [];
   const history = new History(new EventEmitter() as never, join(file, '..'), text => messages.push(text));
   const texts = history.journal.entries.map(({ text }) => text);
-  history.journal.add(instant(0), { kind: 'request', text: 'new entry' });
   await history.save();
   return { texts, messages, before, after: readFileSync(file, 'utf8') };
 }
@@ -106,11 +104,11 @@ async function continueJournal(node: string, line: string) {
 const ENTRIES = ['cib-bootstrap-options changed', 'slow added'];
 
 test(
-  '97dc9e3: the journal opens, and is saved again with a version',
+  '97dc9e3: the journal opens, and stays unchanged',
   withSample('97dc9e3', async node => {
     const { texts, messages, before, after } = await continueJournal(node, '');
     assert.deepEqual({ texts, messages }, { texts: ENTRIES, messages: [] });
-    assert.ok(after.startsWith(before.replace(/^\{/gm, '{"version":1,')));
+    assert.equal(after, before);
   }),
 );
 

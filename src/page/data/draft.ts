@@ -1,5 +1,5 @@
 /** The draft: the one document that buttons, forms, remedies and the editor change. It survives a reload of the page. */
-import type { JournalEntry } from '../../planning/journal.ts';
+import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Plan } from '../../planning/plan.ts';
 import type { Argument } from '../../planning/planner.ts';
 import {

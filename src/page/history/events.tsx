@@ -1,7 +1,7 @@
 /** Events of the history, on a time line and as a list. */
 import type { ReactNode } from 'react';
-import { formatSpan, listInterruptions } from '../../core/rehearsal/timeline.ts';
-import type { JournalEntry } from '../../planning/journal.ts';
+import { formatSpan } from '../../core/rehearsal/timeline.ts';
+import type { JournalEntry } from '../../planning/history-entries.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';
 import { select } from '../data/selection.ts';
@@ -74,10 +74,10 @@ export function TimeLine({ lanes, spanMs }: TimeLineProps): ReactNode {
   );
 }
 
-function describeCost({ actions }: JournalEntry): string {
-  const durations = listInterruptions(actions).flatMap(({ durationMs }) => durationMs ?? []);
-  return durations.length === 0 ? '' : `${formatSpan(Math.max(...durations))} away`;
-}
+const describeCost = ({ absences }: JournalEntry): string =>
+  absences.length === 0
+    ? ''
+    : `${formatSpan(Math.max(...absences.map(({ durationMs }) => durationMs)))} away`;
 
 /** The newest first. */
 export const EventList = ({
@@ -125,7 +125,7 @@ export function RecentEvents(): ReactNode {
   return (
     <Sheet title="Last 24 hours" tools={summary} hint={<Link to={{ page: 'history' }}>All events</Link>}>
       {entries === undefined && <Pending error={error} />}
-      {entries?.length === 0 && <Empty>This node has recorded no event.</Empty>}
+      {entries?.length === 0 && <Empty>The cluster has recorded no event.</Empty>}
       {entries?.[0] && (
         <>
           <TimeLine lanes={{ '': entries }} spanMs={DAY_MS} />

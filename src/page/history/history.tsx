@@ -1,7 +1,7 @@
 /** What happened, how long it took, and why: the scheduler computes each transition again. */
 import { type ReactNode, useState } from 'react';
 import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
-import type { JournalEntry } from '../../planning/journal.ts';
+import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Result } from '../../planning/planner.ts';
 import { proposeDifferences, reverse } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
@@ -29,8 +29,8 @@ export function HistoryPage(): ReactNode {
   const [{ view, filter, event }, { time }] = [useSelection(), useLive()];
   const { entries: all, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
   if (all === undefined) return <Pending error={error} />;
-  const entries = all.filter(({ text, details, subjects }) =>
-    `${text} ${details} ${subjects}`.toLowerCase().includes(filter.toLowerCase()),
+  const entries = all.filter(({ text, details, subjects, lines }) =>
+    `${text} ${details} ${subjects} ${lines}`.toLowerCase().includes(filter.toLowerCase()),
   );
   const selected = all.find(({ id }) => `${id}` === event) ?? entries.at(-1);
   const ofKind = (...kinds: readonly JournalEntry['kind'][]) =>
@@ -43,7 +43,7 @@ export function HistoryPage(): ReactNode {
   };
   return (
     <div className="page">
-      <Title text="History" hint="of the whole cluster, as far as this node has recorded it">
+      <Title text="History" hint="of the whole cluster">
         <input
           type="search"
           aria-label="Filter the events"
@@ -67,7 +67,7 @@ export function HistoryPage(): ReactNode {
           hint={entries.length > MAX_LISTED ? `the last ${MAX_LISTED}; filter to see others` : entries.length}
         >
           {entries.length === 0 ? (
-            <Empty>No event matches. For earlier ones, run “crm history story”.</Empty>
+            <Empty>No event matches.</Empty>
           ) : (
             <EventList entries={entries.slice(-MAX_LISTED)} selected={selected?.id} />
           )}
@@ -83,7 +83,7 @@ export function HistoryPage(): ReactNode {
   );
 }
 
-function Details({ time, text, details, differences, actions }: JournalEntry): ReactNode {
+function Details({ time, kind, text, details, lines, differences, actions }: JournalEntry): ReactNode {
   const [view, setView] = useState('times');
   const tools = actions.length > 0 && (
     <Tabs options={{ times: 'Times', list: 'List' }} value={view} onChange={setView} />
@@ -93,6 +93,9 @@ function Details({ time, text, details, differences, actions }: JournalEntry): R
       <p className="form">
         <strong>{text}</strong>
         <span className="hint">{details}</span>
+        {[...new Set(lines)].map(line =>
+          kind === 'failure' ? <code key={line}>{line}</code> : <span key={line}>{line}</span>,
+        )}
       </p>
       {differences.map(part => (
         <DifferenceView key={part.id} {...part} />

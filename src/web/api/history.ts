@@ -14,7 +14,7 @@ export const HISTORY_ROUTES = [
   defineRoute({
     method: 'get',
     path: '/history',
-    summary: 'The events that this server has recorded, the oldest first',
+    summary: 'The events of the cluster, the oldest first',
     parameters: z.strictObject({
       from: TIME,
       to: TIME,
@@ -71,7 +71,11 @@ export const HISTORY_ROUTES = [
 
 function listEntries(caller: Caller) {
   readWholeState(caller);
-  return caller.history.journal.entries;
+  const { entries } = caller.history.journal;
+  // An agent can print any secret.
+  return mayUseSecrets(caller)
+    ? entries
+    : entries.map(entry => (entry.kind === 'failure' ? { ...entry, lines: [] } : entry));
 }
 
 const findEntry = (caller: Caller, id: number) =>

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
-import { ENTRY_KINDS } from '../../planning/journal.ts';
+import { ENTRY_KINDS } from '../../planning/history-entries.ts';
 import { NODE_VERBS, RESOURCE_VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
@@ -145,4 +145,10 @@ export const ENTRY = z.strictObject({
   subjects: NAMES,
   differences: DIFFERENCES,
   actions: z.array(ACTION.extend({ failure: z.string().describe('Empty after a success') })),
+  lines: z
+    .array(z.string())
+    .describe('The decisions of a transition with their reasons, or the output of a failed agent'),
+  absences: z
+    .array(z.strictObject({ resource: z.string(), durationMs: z.number() }))
+    .describe('The services that a transition has brought back'),
 });

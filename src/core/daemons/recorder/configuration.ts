@@ -3,7 +3,7 @@ import { sectionOf } from '../../cib/sections.ts';
 import { formatConfiguration } from '../../crm-language/format-configuration.ts';
 import { hideValues, SECRECY } from '../../crm-language/hidden-values.ts';
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
-import type { EventOfKind } from '../../events/event.ts';
+import type { EventOfKind, Fact } from '../../events/event.ts';
 import { isEqualTree } from '../../xml/edit.ts';
 import { attribute, element, walk, withChildren, type XmlElement } from '../../xml/element.ts';
 import type { ConfigurationWrite } from '../daemon-messages.ts';
@@ -45,19 +45,26 @@ function selectChangedParts(before: XmlElement, after: XmlElement): readonly [Si
 }
 
 export function observeConfiguration(turn: Turn, write: ConfigurationWrite): void {
+  const fact = describeWrite(write);
+  if (fact !== undefined)
+    turn.observe(`${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, fact);
+}
+
+/** Returns `undefined` if no object has changed. */
+export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const [before, after] = selectChangedParts(write.before, write.after);
   const keys = [...new Set([...before.objects.keys(), ...after.objects.keys()])].filter(key => {
     const [old, current] = [before.objects.get(key), after.objects.get(key)];
     return old === undefined || current === undefined || !isEqualTree(old.element, current.element);
   });
-  if (keys.length === 0) return;
+  if (keys.length === 0) return undefined;
   const [oldHidden, hidden] = [hideValues(before.cib, SECRECY), hideValues(after.cib, SECRECY)];
   const differences = keys
     .slice(0, keys.length > MAX_DIFFERENCES ? MAX_SUMMARIES : undefined)
     .map(id => ({ id, before: formatStatement(oldHidden, id), after: formatStatement(hidden, id) }));
   const size = differences.reduce((sum, part) => sum + part.before.length + part.after.length, 0);
   const { identity, origin, isByCluster } = write;
-  turn.observe(`${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, {
+  return {
     kind: 'configuration',
     ...{ user: identity.user, client: toPrintableLine(identity.name ?? 'unknown'), node: origin },
     subjects: keys
@@ -76,7 +83,7 @@ export function observeConfiguration(turn: Turn, write: ConfigurationWrite): voi
         ? []
         : differences.filter(part => part.before + part.after !== ''),
     ...(isByCluster && { isByCluster }),
-  });
+  };
 }
 
 const formatStatement = (cib: XmlElement, key: string): string =>

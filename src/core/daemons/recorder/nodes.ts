@@ -1,6 +1,7 @@
 /** Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on. */
 import { type Instant, instant } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { formatVersion } from '../../cib/version.ts';
 import type { EventOfKind } from '../../events/event.ts';
 import { isFailure, readOperationRecords } from '../../history/operation-record.ts';
 import { isTrue } from '../../model/boolean.ts';
@@ -10,9 +11,6 @@ import { findNodeState, isSameBoot } from '../incarnations.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
 import { type Turn, toPrintableLine } from './state.ts';
-
-export const formatVersion = (cib: XmlElement): string =>
-  ['admin_epoch', 'epoch', 'num_updates'].map(name => attribute(cib, name) ?? 0).join('.');
 
 /** A version alone is used again after a restart of the whole cluster. */
 export const identifyCib = (cib: XmlElement | undefined): string =>

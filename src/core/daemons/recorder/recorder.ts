@@ -9,6 +9,7 @@
  */
 import { earliest, type Instant } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { formatVersion } from '../../cib/version.ts';
 import type { ClientIdentity } from '../../messages/client.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { SupervisorEffect, SupervisorEvent } from '../contract.ts';
@@ -19,7 +20,6 @@ import { observeConfiguration } from './configuration.ts';
 import { clearDecisionsAfterFaults, reportDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
 import {
-  formatVersion,
   markAsPresent,
   noteFencingRequest,
   observeFencing,

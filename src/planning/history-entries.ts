@@ -1,0 +1,233 @@
+/** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
+import { listAbsences, type RecordedAbsence } from '../core/events/absences.ts';
+import { type ClusterEvent, type Decision, type EventOfKind, listSubjects } from '../core/events/event.ts';
+import { isCause } from '../core/events/incidents.ts';
+import {
+  describeDecision,
+  describeEvent,
+  describeLossCause,
+  formatDuration,
+  isProblem,
+} from '../core/events/sentences.ts';
+import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
+import { formatOutcome } from '../core/report/operation-text.ts';
+import { formatNames } from './names.ts';
+import type { Difference } from './statements.ts';
+
+export const ENTRY_KINDS = ['transition', 'failure', 'configuration', 'request', 'node', 'fencing'] as const;
+
+export interface JournalEntry {
+  /** Increases with the place in the record. The same on all nodes. */
+  readonly id: number;
+  /** ISO 8601. */
+  readonly time: string;
+  readonly kind: (typeof ENTRY_KINDS)[number];
+  readonly text: string;
+  readonly details: string;
+  readonly isProblem: boolean;
+  /** Resources, nodes and other objects. */
+  readonly subjects: readonly string[];
+  readonly differences: readonly Difference[];
+  /** The finished actions of a transition. `failure` is empty after a success. */
+  readonly actions: readonly (TimedAction & { readonly failure: string })[];
+  /** The decisions of a transition with their reasons, or the output of a failed agent. */
+  readonly lines: readonly string[];
+  /** The services that a transition has brought back, and how long they were away. */
+  readonly absences: readonly { readonly resource: string; readonly durationMs: number }[];
+}
+
+type Result = EventOfKind<'result'>;
+
+/** The events of an entry. `first` is a decision or a result if it is that of a transition. */
+interface Group {
+  readonly isTransition: boolean;
+  readonly first: ClusterEvent;
+  readonly events: ClusterEvent[];
+}
+
+/** Between results without a decision, which come from a DC of an earlier release. */
+const MAX_PAUSE_MS = 15_000;
+
+const hasOwnEntry = (event: ClusterEvent): boolean =>
+  event.kind === 'result' ? event.outcome !== 'ok' : !/^(?:decision|settled|output|input)$/.test(event.kind);
+
+const isLate = ({ first, events }: Group, { time, durationMs }: Result): boolean =>
+  first.kind === 'result' && time - durationMs - (events.at(-1)?.time ?? 0) > MAX_PAUSE_MS;
+
+/**
+ * A changed attribute often ends a transition between a stop and the start. The next one is part of the same entry, unless a
+ * fault or a request has come between them.
+ */
+function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
+  const groups: Group[] = [];
+  const open = (first: ClusterEvent, isTransition: boolean): Group => {
+    const group = { isTransition, first, events: [] };
+    groups.push(group);
+    return group;
+  };
+  const failures = new Map<string, Group>();
+  let transition: Group | undefined;
+  let isDisturbed = false;
+  for (const event of events) {
+    if (event.kind === 'decision' || (event.kind === 'result' && isChanging(event))) {
+      if (transition === undefined || (event.kind === 'decision' ? isDisturbed : isLate(transition, event))) {
+        transition = open(event, true);
+        isDisturbed = false;
+      }
+      transition.events.push(event);
+    } else if (event.kind === 'settled') transition = undefined;
+    else if (event.kind === 'output') failures.get(`${event.resource} ${event.node}`)?.events.push(event);
+    if (!hasOwnEntry(event)) continue;
+    const group = open(event, false);
+    if (event.kind === 'result') failures.set(`${event.resource} ${event.node}`, group);
+    isDisturbed ||= isCause(event) || (event.kind === 'result' && isProblem(event));
+  }
+  return groups;
+}
+
+export function listEntries(events: readonly ClusterEvent[]): readonly JournalEntry[] {
+  const absences = new Map(listAbsences(events).map(absence => [absence.end, absence]));
+  let id = 0;
+  return groupEvents(events).map(group => {
+    const { first } = group;
+    id = Math.max(id + 1, first.order);
+    return {
+      id,
+      time: new Date(first.time).toISOString(),
+      ...{ details: '', isProblem: isProblem(first), subjects: [...new Set(listSubjects(first))] },
+      ...{ differences: [], actions: [], absences: [] },
+      lines: group.events.flatMap(event => (event.kind === 'output' ? event.lines : [])),
+      ...(group.isTransition ? describeTransition(group, absences) : describeSingle(first)),
+    };
+  });
+}
+
+type Description = Pick<JournalEntry, 'kind' | 'text'> & Partial<JournalEntry>;
+
+const describeResult = (result: Result): string => formatOutcome({ exitReason: '', ...result });
+
+function describeSingle(event: ClusterEvent): Description {
+  const [text = ''] = describeEvent(event);
+  switch (event.kind) {
+    case 'joined':
+      return { kind: 'node', text: `${event.node} joined`, details: event.how === 'start' ? '' : text };
+    case 'left':
+      return { kind: 'node', text: `${event.node} left` };
+    case 'lost':
+      return {
+        kind: 'node',
+        text: `${event.node} was lost`,
+        details: describeLossCause(event),
+        subjects: [event.node],
+      };
+    case 'request': {
+      const { user, hasFailed, details } = event;
+      const origin = `with ${event.client} on ${event.node}`;
+      return {
+        kind: 'request',
+        text: hasFailed ? `The request of ${user} failed` : `${user} requested ${event.text}`,
+        details: details || origin,
+      };
+    }
+    case 'configuration': {
+      const { subjects, verb, user, client, node, differences } = event;
+      return {
+        kind: 'configuration',
+        text: `${formatNames(subjects)} ${verb}`,
+        details: `by ${user} with ${client} on ${node}`,
+        differences,
+      };
+    }
+    case 'result':
+      if (event.outcome === 'active') return { kind: 'node', text };
+      return {
+        kind: 'failure',
+        text: `${event.resource} failed on ${event.node}`,
+        details: `The ${event.operation} ${describeResult(event)}`,
+      };
+    case 'fencing':
+      return describeFencing(event);
+    default:
+      return { kind: 'node', text };
+  }
+}
+
+function describeFencing({ node, action, client, origin, failure }: EventOfKind<'fencing'>): Description {
+  return {
+    kind: 'fencing',
+    text:
+      failure === undefined
+        ? `${node} was ${action === 'on' ? 'unfenced' : 'fenced'}`
+        : `Fencing of ${node} failed`,
+    details: failure ?? `${action}, requested by ${client} on ${origin}`,
+    subjects: [node],
+  };
+}
+
+function describeTransition(
+  { first, events }: Group,
+  ended: ReadonlyMap<ClusterEvent | undefined, RecordedAbsence>,
+): Description {
+  const decisions = events.flatMap(event => (event.kind === 'decision' ? event.decisions : []));
+  const results = events.filter(event => event.kind === 'result');
+  const begin = first.time - (first.kind === 'result' ? first.durationMs : 0);
+  const absences = results.flatMap(result => {
+    const absence = ended.get(result);
+    return absence === undefined ? [] : { resource: result.resource, durationMs: result.time - absence.from };
+  });
+  const actions = results.map(result => {
+    const { resource, operation, node, durationMs, time, outcome } = result;
+    const startMs = Math.max(time - durationMs - begin, 0);
+    const failure = outcome === 'failed' ? describeResult(result) : '';
+    return {
+      key: `${resource}_${operation}_0`,
+      resource,
+      operation,
+      node,
+      startMs,
+      durationMs,
+      isMeasured: true,
+      failure,
+    };
+  });
+  const lines = [...new Set(decisions.map(describeDecision))];
+  const away = formatNames(
+    absences.map(({ resource, durationMs }) => `${resource} ${formatDuration(durationMs)}`),
+  );
+  const origin = first.kind === 'decision' ? [`began with transition ${first.transition}`] : [];
+  return {
+    kind: 'transition',
+    text:
+      summarizeResults(results, decisions) ||
+      formatNames(decisions.map(decision => describeDecision({ ...decision, reasons: [] }))),
+    details: [...origin, ...(away === '' ? [] : [`away: ${away}`])].join('; '),
+    isProblem: results.some(isProblem),
+    subjects: [...new Set(events.flatMap(listSubjects))],
+    ...{ actions, absences, lines },
+  };
+}
+
+function summarizeResults(results: readonly Result[], decisions: readonly Decision[]): string {
+  const sources = new Map(
+    decisions.flatMap(({ subjects, from, to }) =>
+      from && to ? subjects.map(subject => [subject, from] as const) : [],
+    ),
+  );
+  const byResource = Map.groupBy(results, ({ resource }) => resource);
+  const byOutcome = Map.groupBy(byResource.keys(), resource =>
+    describeOutcome(byResource.get(resource) ?? [], sources.get(resource)),
+  );
+  return [...byOutcome].map(([outcome, resources]) => `${formatNames(resources)} ${outcome}`).join('; ');
+}
+
+/** `source`: where the resource ran before. On a fenced node it has no stop. */
+function describeOutcome(results: readonly Result[], source: string | undefined): string {
+  const find = (name: string) => results.find(({ operation }) => operation === name);
+  const [start, stopNode] = [find('start') ?? find('migrate_from'), find('stop')?.node];
+  if (results.some(isProblem)) return 'failed';
+  if (find('promote') !== undefined) return 'promoted';
+  const previous = stopNode ?? source;
+  if (start !== undefined)
+    return previous === undefined ? 'started' : previous === start.node ? 'restarted' : 'moved';
+  return stopNode !== undefined ? 'stopped' : find('demote') !== undefined ? 'demoted' : 'changed';
+}
