@@ -178,7 +178,7 @@ for (const [operation, change] of Object.entries({
 
 test('a new DC starts no service during the start of a clone that it depends on', () => {
   const { log, run, dc, finish } = startCluster({
-    text: 'clone copies db meta clone-max=1\nprimitive user ocf:pacemaker:Dummy\norder after Mandatory: copies user',
+    text: 'clone copies db meta clone-max=1\nprimitive user ocf:pacemaker:Dummy\nclone users user\norder after Mandatory: copies users',
   });
   dc.endSupervisor(false);
   run(20);
