@@ -30,7 +30,7 @@ const formatProvided = (names: readonly string[]): string =>
 
 const RELATIONS: Readonly<Record<Role, string>> = {
   cluster: `Depends: ${DEPENDENCIES.join(', ')}
-Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2, libgnutls30
+Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
 Provides: ${formatProvided(['pacemaker', 'pacemaker-cli-utils'])}
 Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
 Replaces: pacemaker, pacemaker-cli-utils`,

@@ -32,19 +32,17 @@ export const LIBRARIES: Readonly<Record<string, string>> = {
   'libcmap.so.4': 'libcmap4',
   'libcpg.so.4': 'libcpg4',
   'libgcc_s.so.1': 'libgcc-s1',
+  'libgnutls.so.30': 'libgnutls30 | libgnutls30t64',
   'libpam.so.0': 'libpam0g',
   'libqb.so.100': 'libqb100',
   'libquorum.so.5': 'libquorum5',
   'libstdc++.so.6': 'libstdc++6',
 };
 
-/** A remote node has neither Corosync nor the web page. A cluster node needs GnuTLS only if the cluster has remote nodes. */
-export const REMOTE_LIBRARIES: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(
-    Object.entries(LIBRARIES).filter(([name]) => !/^lib(cfg|cmap|cpg|quorum|pam)\./.test(name)),
-  ),
-  'libgnutls.so.30': 'libgnutls30',
-};
+/** A remote node has neither Corosync nor the web page. */
+export const REMOTE_LIBRARIES: Readonly<Record<string, string>> = Object.fromEntries(
+  Object.entries(LIBRARIES).filter(([name]) => !/^lib(cfg|cmap|cpg|quorum|pam)\./.test(name)),
+);
 
 /** The release of Pacemaker whose scheduler and options of tools are implemented. pcs 0.12 requires at least 3.0. */
 export const NEWEST_PACEMAKER_VERSION = '3.0.2';

@@ -30,7 +30,7 @@ const RELATIONS: Readonly<Record<Role, string>> = {
   // The pcs of RHEL requires pacemaker-cli and pcmk-cluster-manager.
   cluster: `Requires: ${REQUIREMENTS.join(', ')}
 Requires(post): sed, pam
-Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2, libgnutls.so.30()(64bit)
+Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2
 Provides: ${formatProvided(['pacemaker', 'pacemaker-cli', 'pcmk-cluster-manager'])}, user(hacluster), group(haclient)`,
   remote: `Requires: glibc >= ${MINIMUM_VERSIONS.glibc}, ${Object.keys(REMOTE_LIBRARIES)
     .map(name => `${name}()(64bit)`)
