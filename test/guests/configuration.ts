@@ -3,9 +3,7 @@
 export const DATABASE_ADDRESS = '10.77.0.50';
 export const BALANCED_ADDRESS = '10.77.0.100';
 
-/** Files on all guests. */
-export const FILES: Readonly<Record<string, string>> = {
-  '/etc/corosync/corosync.conf': `totem {
+export const formatCorosyncConfiguration = (ids: readonly number[]): string => `totem {
   version: 2
   cluster_name: guests
   # Emulated processors are slow.
@@ -13,15 +11,20 @@ export const FILES: Readonly<Record<string, string>> = {
   seqno_unchanged_const: 2
 }
 nodelist {
-${[1, 2, 3].map(id => `  node {\n    name: node${id}\n    nodeid: ${id}\n    ring0_addr: 10.77.0.${id}\n  }`).join('\n')}
+${ids.map(id => `  node {\n    name: node${id}\n    nodeid: ${id}\n    ring0_addr: 10.77.0.${id}\n  }`).join('\n')}
 }
 quorum {
   provider: corosync_votequorum
+  two_node: ${Number(ids.length === 2)}
 }
 logging {
   to_syslog: yes
 }
-`,
+`;
+
+/** Files on all guests. */
+export const FILES: Readonly<Record<string, string>> = {
+  '/etc/corosync/corosync.conf': formatCorosyncConfiguration([1, 2, 3]),
   '/etc/default/sbd': 'SBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT=30\nSBD_STARTMODE=always\n',
   '/etc/modules-load.d/watchdog.conf': 'softdog\n',
   '/etc/drbd.d/data.res': `resource data {
@@ -77,7 +80,7 @@ export const PREPARE_DISK = {
     drbdadm secondary data`,
 } as const;
 
-const operations = (monitor = 'interval=120s timeout=120s'): string =>
+export const operations = (monitor = 'interval=120s timeout=120s'): string =>
   `op start timeout=300s op stop timeout=300s op monitor ${monitor}`;
 
 /** In the syntax of the crm shell. */

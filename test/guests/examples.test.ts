@@ -3,8 +3,7 @@
  * resets a hanging node. They run in emulated guests, which takes about 20 minutes.
  */
 import assert from 'node:assert/strict';
-import { type TestContext, test } from 'node:test';
-import { waitUntil } from '../lab/hosts.ts';
+import type { TestContext } from 'node:test';
 import {
   BALANCED_ADDRESS,
   CONFIGURATION,
@@ -13,36 +12,14 @@ import {
   PREPARE_DISK,
   PREPARE_WEB_SERVER,
 } from './configuration.ts';
-import { findObstacle, Guests } from './guests.ts';
+import { testInGuests, waitForAnswer } from './guest-test.ts';
+import type { Guests } from './guests.ts';
 
-const skip = findObstacle() ?? false;
-const MINUTE_MS = 60_000;
-
-test('examples with kernel modules', { skip, timeout: 60 * MINUTE_MS }, async context => {
-  const guests = await Guests.start(3);
-  try {
-    await testExamples(context, guests);
-  } catch (error) {
-    const log = 'tail -n 40 /var/log/pacemaker/pacemaker.log; crm_mon -1rf';
-    for (const name of guests.names)
-      context.diagnostic(await guests.execute(name, log).catch(failure => String(failure)));
-    throw error;
-  } finally {
-    await guests.stop();
-  }
-});
+testInGuests('examples with kernel modules', 3, testExamples);
 
 async function testExamples(context: TestContext, guests: Guests): Promise<void> {
   const query = (sql: string): Promise<string> =>
     guests.execute('node3', `mariadb -h ${DATABASE_ADDRESS} -u client -N -e '${sql}'`);
-  const waitForAnswer = (description: string, ask: () => Promise<unknown>): Promise<void> => {
-    const isAnswered = (): Promise<boolean> =>
-      ask().then(
-        () => true,
-        () => false,
-      );
-    return waitUntil(description, isAnswered, 10 * MINUTE_MS);
-  };
 
   await context.test('three guests with DRBD, IPVS and sbd form a cluster', async () => {
     for (const [path, text] of Object.entries(FILES)) await guests.writeFile(path, text);

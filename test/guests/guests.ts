@@ -1,6 +1,6 @@
 /**
  * Emulated computers with a Linux kernel of their own. Unlike the hosts of test/lab, they have the kernel modules of
- * DRBD, IPVS and the watchdog. Emulation is slow: a guest starts in one to two minutes.
+ * DRBD, IPVS, GFS2 and the watchdog. Emulation is slow: a guest starts in one to two minutes.
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -16,6 +16,25 @@ const SEARCH_PATH = ['/usr/sbin', '/usr/bin', '/sbin'];
 const START_MS = 600_000;
 const DATA_BYTES = 400 * 1024 * 1024;
 
+const ROUTER = '10.77.0.254';
+const MONITOR_PORT = 7000;
+
+/** A fence agent for the guests. It presses the reset button, and waits until the emulator has done that. */
+export const FENCE_AGENT = `#!/bin/bash
+input=$(cat)
+case $input in
+  *action=metadata*)
+    echo '<resource-agent name="fence_guest"><parameters><parameter name="port"/></parameters>'
+    echo '<actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>' ;;
+  *action=reboot*)
+    exec 3<>/dev/tcp/${ROUTER}/$((${MONITOR_PORT} + $(sed -n 's/^port=node//p' <<<"$input"))) || exit 1
+    printf 'system_reset\\ninfo status\\n' >&3
+    grep -q -m 1 'VM status' <&3 ;;
+  *action=monitor*) ;;
+  *) exit 1 ;;
+esac
+`;
+
 const runProgram = promisify(execFile);
 
 /** Why this machine cannot run the guests, if it cannot. */
@@ -26,7 +45,7 @@ export function findObstacle(): string | undefined {
 }
 
 export class Guests {
-  /** Guest nodeN has the address 10.77.0.N, and an empty disk /dev/vdb. */
+  /** Guest nodeN has the address 10.77.0.N, an empty disk /dev/vdb, and /dev/vdc, which all guests share. */
   readonly names: readonly string[];
   readonly #folder = mkdtempSync(join(tmpdir(), 'guests-'));
   readonly #network = `guests-${process.pid}`;
@@ -52,6 +71,7 @@ export class Guests {
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
     const image = buildImage(this.#folder, buildPackage(this.#folder, '0.0.1'), `${key}.pub`);
     this.#createNetwork();
+    createDisk(join(this.#folder, 'shared.img'));
     for (const index of this.names.keys()) this.#processes.push(this.#startGuest(index + 1, image));
     for (const name of this.names) await this.waitUntilStarted(name);
   }
@@ -59,7 +79,7 @@ export class Guests {
   #createNetwork(): void {
     const commands = [
       'link add bridge type bridge',
-      'address add 10.77.0.254/24 dev bridge',
+      `address add ${ROUTER}/24 dev bridge`,
       'link set bridge up',
       ...this.names.flatMap(name => [
         `tuntap add ${name} mode tap`,
@@ -74,8 +94,7 @@ export class Guests {
   #startGuest(number: number, image: Image): ChildProcess {
     const name = `node${number}`;
     const data = join(this.#folder, `${name}.img`);
-    writeFileSync(data, '');
-    truncateSync(data, DATA_BYTES);
+    createDisk(data);
     const options = [
       ['-accel', 'tcg', '-cpu', 'Nehalem', '-m', '1024', '-nodefaults', '-display', 'none'],
       ['-kernel', image.kernel, '-initrd', image.initialDisk],
@@ -86,8 +105,11 @@ export class Guests {
       ],
       ['-serial', `file:${join(this.#folder, `${name}.console`)}`],
       ['-monitor', `unix:${this.#monitorOf(name)},server,nowait`],
+      // For the fence agent. Only the guests' network has this address.
+      ['-monitor', `tcp:${ROUTER}:${MONITOR_PORT + number},server,nowait`],
       ['-drive', `file=${image.disk},format=raw,if=virtio,snapshot=on`],
       ['-drive', `file=${data},format=raw,if=virtio`],
+      ['-drive', `file=${join(this.#folder, 'shared.img')},format=raw,if=virtio,file.locking=off`],
       ['-netdev', `tap,id=network,ifname=${name},script=no,downscript=no`],
       ['-device', `virtio-net-pci,netdev=network,mac=${formatMacAddress(number)}`],
       ['-device', 'virtio-rng-pci'],
@@ -143,6 +165,11 @@ export class Guests {
     await runProgram('ip', ['netns', 'delete', this.#network]).catch(() => undefined);
     rmSync(this.#folder, { recursive: true, force: true });
   }
+}
+
+function createDisk(path: string): void {
+  writeFileSync(path, '');
+  truncateSync(path, DATA_BYTES);
 }
 
 const SSH_OPTIONS = [

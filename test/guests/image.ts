@@ -1,5 +1,6 @@
 /** The disk of the guests: Debian with the programs of the examples, and the package of this project. */
 import { execFileSync } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -10,6 +11,7 @@ const SYSTEM = [
   'systemd systemd-sysv udev dbus kmod procps psmisc iproute2 iputils-ping iputils-arping openssh-server curl',
   'linux-image-amd64 initramfs-tools',
   'corosync pacemaker-common resource-agents sbd drbd-utils ipvsadm ldirectord mariadb-server nginx-light',
+  'dlm-controld libstonithd26 gfs2-utils libgnutls30',
 ];
 
 /** Drivers of the initial RAM disk. Unpacking all drivers would take a minute under emulation. */
@@ -17,7 +19,7 @@ const BOOT_MODULES = ['virtio_pci', 'virtio_blk', 'ext4', 'crc32c_generic'];
 
 /** Started by the cluster, or slow and useless in a guest. */
 const DISABLED_UNITS = [
-  ...['corosync', 'pacemaker', 'sbd', 'drbd', 'ldirectord', 'mariadb', 'nginx'],
+  ...['corosync', 'pacemaker', 'sbd', 'drbd', 'dlm', 'ldirectord', 'mariadb', 'nginx'],
   ...['e2scrub_reap', 'systemd-timesyncd', 'apt-daily.timer', 'apt-daily-upgrade.timer'],
 ];
 
@@ -31,7 +33,7 @@ export const formatMacAddress = (number: number): string => `52:54:00:00:00:0${n
 
 /** Writes the files of the image to `folder`. `publicKey` can log in as root. */
 export function buildImage(folder: string, packageFile: string, publicKey: string): Image {
-  const root = join(CACHE, 'root');
+  const root = join(CACHE, `root-${hash('md5', SYSTEM.join()).slice(0, 8)}`);
   if (!existsSync(root)) installSystem(root);
   const run = (...command: readonly string[]): void =>
     void execFileSync('chroot', [root, ...command], { stdio: 'pipe' });

@@ -233,6 +233,21 @@ test('controld starts only with fencing', () => {
   takeCalls();
 });
 
+test('controld is healthy while DLM waits for a fencing, and fails after a merge of partitions', () => {
+  const monitor = (mergeWait: number) => {
+    const scripts = {
+      pidof: 'echo 1',
+      stonith_admin: 'true',
+      dlm_tool: `[ $1 = ls ] && echo 'new status    wait fencing' || echo stateful_merge_wait=${mergeWait}`,
+    };
+    for (const [name, script] of Object.entries(scripts))
+      writeFileSync(join(commands, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    return run('ocf/pacemaker/controld', 'monitor').status;
+  };
+  assert.deepEqual([monitor(0), monitor(1)], [0, 1]);
+  rmSync(join(commands, 'pidof'));
+});
+
 test('demo:Filesystem is active while its link exists', () => {
   mkdirSync(join(root, 'n1'), { recursive: true });
   const parameters = { device: 'shared/web', directory: 'mnt/web' };
