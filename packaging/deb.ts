@@ -34,12 +34,13 @@ Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
 Provides: ${formatProvided(['pacemaker', 'pacemaker-cli-utils'])}
 Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
 Replaces: pacemaker, pacemaker-cli-utils`,
-  // Without systemd, because the image of a container has none.
+  // Without systemd, because the image of a container has none. `Provides` is last: dpkg reads the fields in their order, and
+  // refuses the package unless it has already decided to remove Debian's pacemaker.
   remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
 Recommends: pacemaker-resource-agents, resource-agents
-Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli-utils'])}
 Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
-Replaces: pacemaker, pacemaker-cli-utils, pacemaker-remote`,
+Replaces: pacemaker, pacemaker-cli-utils, pacemaker-remote
+Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli-utils'])}`,
 };
 
 /** Relative to this file. */
