@@ -69,7 +69,7 @@ export class PacemakerExecd {
       },
       'open-link': effect => this.#links.open(effect),
       'send-on-link': effect => this.#links.send(effect),
-      'close-link': ({ link }) => this.#links.close(link),
+      'close-link': effect => this.#links.close(effect),
       'kill-client': () => this.#listener.killClient(),
       log: ({ level, text, fields }) => log.write(level, text, fields),
       exit: () => {

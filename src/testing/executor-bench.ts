@@ -69,8 +69,9 @@ function formatEffect(effect: executor.Effect): string {
     case 'log':
       return `log ${effect.level}`;
     case 'open-link':
+      return `open-link ${effect.link}`;
     case 'close-link':
-      return `${effect.kind} ${effect.link}`;
+      return `close-link ${effect.link}${effect.dropsUnsent ? ' at once' : ''}`;
     case 'send-on-link':
       return `send ${effect.link} ${effect.request.kind}`;
     case 'exit':

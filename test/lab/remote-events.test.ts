@@ -28,6 +28,7 @@ const EVENTS: Readonly<Record<string, events.RemoteEvent>> = {
   'the executor of the holder is killed: a new connection, and no fencing': withMonitorCheck(
     events.killExecutor,
   ),
+  'the executor is killed while the link is cut: its orders are never transmitted': events.strandOrder,
   'the daemon is stopped: the service stops first, unless the daemon exits early': events.stopDaemon,
   'the daemon is stopped in maintenance: the service stays, and nothing fails':
     events.stopDaemonInMaintenance,

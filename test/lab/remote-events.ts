@@ -191,6 +191,25 @@ export const killExecutor: RemoteEvent = async cluster => {
   assert.deepEqual(withoutProbes(events()), UNNOTICED);
 };
 
+/** The order is in the kernel of the holder when its executor ends, and the link is repaired later. */
+export const strandOrder: RemoteEvent = async cluster => {
+  const { holder } = await findHolder(cluster);
+  const { hosts } = cluster;
+  const countUnsent = async () =>
+    Number(await hosts.execute(holder, `ss -Htn dport = :3121 | awk '$3 > 0 && $1 != "SYN-SENT"' | wc -l`));
+  const events = cluster.watch();
+  await hosts.control('cut', holder, REMOTE);
+  await cluster.waitFor('a request is not transmitted', async () => (await countUnsent()) > 0);
+  await hosts.execute(holder, 'systemctl kill --kill-whom=main --signal KILL pacemaker-execd; sleep 2');
+  const unsent = await countUnsent();
+  await hosts.control('heal');
+  await cluster.waitFor('the service is probed', async () =>
+    events().operations.includes('db monitor node3'),
+  );
+  await recover(cluster);
+  assert.equal(unsent, 0);
+};
+
 export const stopDaemon: RemoteEvent = async (cluster, kind) => {
   const stop = () => cluster.hosts.execute(REMOTE, 'systemctl stop pacemaker_remote');
   // A host that is fenced ends the command.

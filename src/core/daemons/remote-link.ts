@@ -10,8 +10,11 @@ export type LinkEffect =
   /** The event `link-opened` follows after the TLS handshake, or `link-closed`, or none: the executor has the timeout. */
   | { readonly kind: 'open-link'; readonly link: LinkId; readonly host: string; readonly port: number }
   | { readonly kind: 'send-on-link'; readonly link: LinkId; readonly request: RemoteRequest }
-  /** Requests that were sent before are still transmitted. Later events of the link are ignored. */
-  | { readonly kind: 'close-link'; readonly link: LinkId };
+  /**
+   * Later events of the link are ignored. Requests that were sent before are still transmitted for a second, but not with
+   * `dropsUnsent`, and not after the end of the executor.
+   */
+  | { readonly kind: 'close-link'; readonly link: LinkId; readonly dropsUnsent?: true };
 
 export type LinkEvent =
   | { readonly kind: 'link-opened'; readonly link: LinkId }

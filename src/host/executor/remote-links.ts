@@ -6,6 +6,7 @@ import { encodeRequest } from '../../core/messages/remote-request-codec.ts';
 import { FrameLink } from '../tls/frame-link.ts';
 import { TlsSetupError } from '../tls/gnutls.ts';
 import { readTlsSettings } from '../tls/tls-settings.ts';
+import { dropUnsentOnClose } from './socket-linger.ts';
 
 type Of<Kind> = Extract<LinkEffect, { readonly kind: Kind }>;
 
@@ -34,20 +35,21 @@ export class RemoteLinks {
       this.#post({ kind: 'link-closed', link, reason: error.message, isLocalProblem: true });
       return;
     }
-    socket.connect({ host, port });
+    socket.connect({ host, port }, () => socket.destroyed || dropUnsentOnClose(socket));
   }
 
   send({ link, request }: Of<'send-on-link'>): void {
     this.#links.get(link)?.send(encodeRequest(request));
   }
 
-  close(link: LinkId): void {
-    this.#links.get(link)?.close();
+  close({ link, dropsUnsent }: Omit<Of<'close-link'>, 'kind'>): void {
+    if (dropsUnsent) this.#links.get(link)?.abort();
+    else this.#links.get(link)?.close();
     this.#links.delete(link);
   }
 
   closeAll(): void {
-    for (const link of this.#links.keys()) this.close(link);
+    for (const link of this.#links.keys()) this.close({ link });
   }
 
   #handleFrame(link: LinkId, text: string): void {
@@ -57,7 +59,7 @@ export class RemoteLinks {
   }
 
   #reportEnd(link: LinkId, reason: string): void {
-    this.close(link);
+    this.close({ link, dropsUnsent: true });
     this.#post({ kind: 'link-closed', link, reason });
   }
 }

@@ -122,7 +122,7 @@ function readCredentials(socket: Socket, getsockopt: Libc['getsockopt']): Creden
 }
 
 /** Node.js has no public function for the descriptor of a socket, so this reads an internal field. */
-function fileDescriptorOf(socket: Socket): number {
+export function fileDescriptorOf(socket: Socket): number {
   const { _handle: handle } = socket as unknown as { readonly _handle?: { readonly fd?: number } };
   assert(handle?.fd !== undefined && handle.fd >= 0, 'a connected socket has a descriptor');
   return handle.fd;

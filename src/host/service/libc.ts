@@ -35,6 +35,9 @@ function load() {
       openlog(allocateText(identifier), options, facility),
     syslog: library.func('void syslog(int priority, const char *format, ...)'),
     socket: library.func('int socket(int family, int type, int protocol)'),
+    setsockopt: library.func(
+      'int setsockopt(int descriptor, int level, int option, void *value, uint32_t length)',
+    ),
     connect: library.func('int connect(int descriptor, void *address, uint32_t length)'),
     send: library.func('int64_t send(int descriptor, const char *text, size_t length, int flags)'),
   };

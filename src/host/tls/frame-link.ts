@@ -12,7 +12,7 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 1000;
 const MAX_UNSENT_BYTES = 4 * MAX_FRAME_BYTES;
 
-/** No handler is called from the constructor, from `send` or `close`, or after `close`. */
+/** No handler is called from the constructor, from `send` or `close`, or after `close` or `abort`. */
 export interface FrameHandlers {
   /** The handshake has ended. */
   readonly opened: () => void;
@@ -73,6 +73,13 @@ export class FrameLink {
     this.#handlers = undefined;
     if (!this.#isEnded) this.#session.sendEnd();
     this.#end('closed');
+  }
+
+  /** Does not wait until the peer has received what was sent. */
+  abort(): void {
+    this.#socket.destroy();
+    this.#handlers = undefined;
+    this.#end('aborted');
   }
 
   #receive(bytes: Buffer): void {

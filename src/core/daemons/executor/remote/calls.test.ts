@@ -60,6 +60,13 @@ test('the result of a call of another holder is no result of a stop', () => {
   assert.deepEqual(bench.takeResults(), ['result 1 stop 0/1 busy']);
 });
 
+test('an order without a reply is not transmitted after the end of the connection', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start');
+  bench.orderConnection(3, 'stop');
+  assert.ok(bench.takeLog().includes(`close-link ${bench.link} at once`));
+});
+
 test('a refusal and an impossible status are errors', () => {
   const bench = openConnection();
   bench.orderService(1, 'stop');

@@ -147,7 +147,12 @@ function resume(turn: Turn, connection: Connection, reason: string): void {
 }
 
 export function closeLink(turn: Turn, connection: Connection): void {
-  if (connection.link !== undefined) turn.effects.push({ kind: 'close-link', link: connection.link.id });
+  const { link } = connection;
+  if (link !== undefined) {
+    // An action that is reported as failed must not reach the daemon later.
+    const hasOrders = [...link.pending.values()].some(({ kind }) => kind === 'execute');
+    turn.effects.push({ kind: 'close-link', link: link.id, ...(hasOrders && { dropsUnsent: true }) });
+  }
   connection.link = undefined;
   reportEndOfChannels(turn, connection);
 }
