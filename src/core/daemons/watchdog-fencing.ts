@@ -6,7 +6,7 @@
 import { type Duration, milliseconds, seconds } from '../base/time.ts';
 import { unpackNvpairs } from '../cib/nvpairs.ts';
 import { sectionOf } from '../cib/sections.ts';
-import { readConfiguredTargets } from '../model/fence-parameters.ts';
+import { readConfiguredTargets, WATCHDOG_AGENT } from '../model/fence-parameters.ts';
 import { parseDuration, parseInterval } from '../model/interval.ts';
 import { readClusterOption } from '../model/options/registry.ts';
 import { attribute, walk, type XmlElement } from '../xml/element.ts';
@@ -46,9 +46,6 @@ export const readWatchdogFencingTimeout = (cib: XmlElement, env: Env): Duration 
 
 export const readFencingTimeout = (cib: XmlElement | undefined, env: Env): Duration =>
   parseInterval(readOption(cib, 'fencing-timeout', env) ?? '') || DEFAULT_FENCING_TIMEOUT;
-
-/** A device with this agent restricts fencing by watchdog to its targets. */
-export const WATCHDOG_AGENT = 'fence_watchdog';
 
 /**
  * The nodes that have a watchdog; empty if all have one. A device that is stopped or banned counts, too: the nodes that it

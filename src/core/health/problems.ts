@@ -1,4 +1,5 @@
 /** The one judgement of what is not well, for the tools, the page, the addresses of load balancers and the metrics. */
+
 import { type Instant, milliseconds } from '../base/time.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { formatDuration } from '../model/interval.ts';
@@ -10,8 +11,9 @@ import type { FencingEvent } from '../report/fencing-history.ts';
 import { formatOutcome, getChangeTime } from '../report/operation-text.ts';
 import { getDisplayId } from '../report/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
+import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
-import { lacksPrimary, listMissingMembers, listUnreachableNodes } from './expectations.ts';
+import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { listUnfenceableNodes } from './fence-coverage.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 
@@ -178,7 +180,9 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
   }
   if (node.unclean) {
     const details = `Its resources start on other nodes after it is fenced. ${describeFencing(fencing, name)}`;
-    return { kind: 'node-lost', severity: 'failed', text: `${name} is lost`, details: details.trim() };
+    // An online node is unclean after a failed stop, for example.
+    const text = node.online ? `${name} must be fenced` : `${name} is lost`;
+    return { kind: 'node-lost', severity: 'failed', text, details: details.trim() };
   }
   const storage = node.online ? node.attributes.get(STORAGE_PROBLEM) : undefined;
   if (storage !== undefined) {

@@ -8,13 +8,13 @@ import {
   isImplicitConnection,
 } from '../report/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../status/cluster-status.ts';
+import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import {
   isInSpareReplica,
   isLeftover,
   isStoppedOnPurpose,
   lacksPrimary,
   listMissingMembers,
-  listUnreachableNodes,
 } from './expectations.ts';
 
 /** State of a resource on a node. `unknown`: the node is lost, so the resource may be active. */

@@ -7,13 +7,15 @@ import { type NodeName, stripInstanceNumber } from '../model/names.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { getDisplayId } from '../report/resource-properties.ts';
 import type { PlacedDevice } from '../scheduler/device-placement.ts';
+import { findFenceCoverage, listFenceDevices, readWatchdogOption } from '../scheduler/fence-coverage.ts';
 import { readParameters } from '../status/attribute-sets.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { findOperation, readOperationMeta } from '../status/operations.ts';
-import { isFencedByWatchdog, listFenceDevices, readWatchdogOption } from './fence-coverage.ts';
 
 /** The times that are not in the CIB, in milliseconds. */
 export interface HostTimes {
+  /** Of each host. They determine the default of `node-action-limit`. */
+  readonly processors?: number | undefined;
   readonly corosync?: CorosyncTimes | undefined;
   readonly sbd?: { readonly watchdogMs: number; readonly messageWaitMs?: number | undefined } | undefined;
 }
@@ -100,16 +102,21 @@ function checkDelays(status: ClusterStatus, { corosync }: HostTimes): readonly s
     : [];
 }
 
-/** Time until one means of fencing has failed for the node: the slowest device with its delay, or the watchdog. */
+/** The longest time of a means that succeeds: a device with its delay, all devices of a level, or the watchdog. */
 export function getFencingLimit(status: ClusterStatus, target: string, { sbd }: HostTimes): number {
-  const option = isFencedByWatchdog(status, target) ? readWatchdogOption(status) : 0;
-  const limits = listFenceDevices(status, target).map(
-    device => getDelay(device, target) + getDeviceTimeout(status, device),
-  );
-  return (
-    status.options.priorityFencingDelay +
-    Math.max(option < 0 ? 2 * (sbd?.watchdogMs ?? 0) : option, ...limits)
-  );
+  const coverage = findFenceCoverage(status, target);
+  const option = readWatchdogOption(status);
+  const devices = new Map(listFenceDevices(status, target).map(device => [device.id, device]));
+  const getLimit = (ids: readonly string[], id: string): number => {
+    const device = devices.get(id);
+    if (device === undefined) return option < 0 ? 2 * (sbd?.watchdogMs ?? 0) : option;
+    // The devices of a level reboot a node by switching it off one after the other, and then on.
+    const runs = ids.length > 1 && status.options.fencingAction === 'reboot' ? 2 : 1;
+    return getDelay(device, target) + runs * getDeviceTimeout(status, device);
+  };
+  const means = coverage.obstacle === undefined ? coverage.means : [];
+  const limits = means.map(ids => ids.reduce((sum, id) => sum + getLimit(ids, id), 0));
+  return status.options.priorityFencingDelay + Math.max(0, ...limits);
 }
 
 /** An operation that needs more than this share of its timeout is likely to exceed it under load. */

@@ -86,3 +86,9 @@ export const selectAgentParameters = (parameters: Parameters): Parameters =>
   Object.fromEntries(Object.entries(parameters).filter(([name]) => !FOR_CLUSTER.test(name)));
 
 const FOR_CLUSTER = /^(?:pcmk_|CRM_meta_|crm_feature_set$|provides$|stonith-timeout$)/;
+
+/** Stands for the watchdogs of the nodes in fencing levels and in messages; see `self-fencing.ts`. */
+export const WATCHDOG_DEVICE = 'watchdog';
+
+/** A device with this agent restricts fencing by watchdog to its targets. */
+export const WATCHDOG_AGENT = 'fence_watchdog';

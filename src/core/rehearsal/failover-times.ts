@@ -1,11 +1,14 @@
 /** Predicts how long each service is away after the loss of its node. */
 import { listUnfenceableNodes } from '../health/fence-coverage.ts';
 import { getFencingLimit, type HostTimes } from '../health/timing.ts';
+import { parseInterval } from '../model/interval.ts';
 import { stripInstanceNumber } from '../model/names.ts';
+import { type ClusterOptionName, readClusterOption } from '../model/options/registry.ts';
 import { getDisplayId, getTopResource } from '../report/resource-properties.ts';
 import { type Schedule, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { applyAssumptions } from './node-loss.ts';
+import { getQueueTime } from './queue-time.ts';
 import { type Durations, getEnd, isChanging, listPlannedActions, type TimedAction } from './timeline.ts';
 
 export interface FailoverTime {
@@ -47,7 +50,14 @@ function predictForNode(
 ): readonly FailoverTime[] {
   const { now, timeZone } = status;
   const recovery = schedule({ cib: applyAssumptions(status, { lostNodes: [node] }), now, timeZone });
-  const detectionMs = (times.corosync?.tokenMs ?? 0) + (times.corosync?.consensusMs ?? 0);
+  const { tokenMs = 0, consensusMs = 0, quorumDeviceMs = 0 } = times.corosync ?? {};
+  const readOption = (name: ClusterOptionName): string =>
+    readClusterOption(name, status.options.values) ?? '';
+  const detectionMs = tokenMs + consensusMs + (parseInterval(readOption('transition-delay')) ?? 0);
+  const limits = {
+    node: Math.max(Number(readOption('node-action-limit')), 0) || 2 * (times.processors ?? 0),
+    batch: Number(readOption('batch-limit')),
+  };
   // The loss can delete the node's history, which has the durations.
   const expected = listPlannedActions({ graph: recovery.graph, status }, { ' stonith': 0 });
   const slowest = listPlannedActions(recovery, {
@@ -61,11 +71,9 @@ function predictForNode(
       [action.resource, stripInstanceNumber(action.resource)].includes(resource);
     const [early, late] = [expected.findLast(isEnd), slowest.findLast(isEnd)];
     if (early === undefined || late === undefined) return { resource, node };
-    return {
-      resource,
-      node,
-      times: { expectedMs: detectionMs + getEnd(early), slowestMs: detectionMs + getEnd(late) },
-    };
+    const expectedMs = detectionMs + getEnd(early) + getQueueTime(expected, early, limits);
+    const slowestMs = detectionMs + quorumDeviceMs + getEnd(late) + getQueueTime(slowest, late, limits);
+    return { resource, node, times: { expectedMs, slowestMs } };
   });
 }
 

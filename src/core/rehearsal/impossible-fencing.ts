@@ -1,7 +1,6 @@
 /** The scheduler plans a fencing whether or not a device can carry it out. A forecast must not count on such a fencing. */
 
 import { memoize } from '../base/memoize.ts';
-import { listUnfenceableNodes } from '../health/fence-coverage.ts';
 import { formatReason } from '../report/explanation/reason-text.ts';
 import { fencingObstacles } from '../scheduler/explain/fencing-obstacles.ts';
 import { isFencing } from '../scheduler/explain/waits.ts';
@@ -11,9 +10,7 @@ import type { Node } from '../scheduler/model/node.ts';
 /** Why the other nodes cannot fence a node, as a sentence without its full stop; empty if they can. */
 export const findFencingObstacle = memoize((node: Node): string => {
   const [reason] = fencingObstacles(node);
-  if (reason !== undefined) return formatReason(reason);
-  const entry = listUnfenceableNodes(node.cluster.status).find(entry => entry.node === node.name);
-  return entry === undefined ? '' : `${node.name} cannot be fenced. ${entry.reason.replace(/\.$/, '')}`;
+  return reason === undefined ? '' : formatReason(reason);
 });
 
 export const isImpossibleFencing = (action: Action): boolean =>

@@ -1,4 +1,5 @@
 /** The part of `crm cluster health` about timeouts and failover times. */
+import { availableParallelism } from 'node:os';
 import type { Section } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
@@ -15,6 +16,7 @@ export async function reportTiming(
   corosync: Section | undefined,
 ): Promise<void> {
   const times: HostTimes = {
+    processors: availableParallelism(),
     corosync: corosync && readCorosyncTimes(corosync),
     sbd: corosync !== undefined && status.options.haveWatchdog ? await readSbdTimes(session) : undefined,
   };

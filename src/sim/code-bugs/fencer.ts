@@ -2,7 +2,7 @@ import { createBugs } from './code-bug.ts';
 
 export const FENCER_BUGS = [
   ...createBugs(
-    { file: 'daemons/fencer/topology.ts', test: 'daemons/fencer/topology.test.ts' },
+    { file: 'cib/fencing-levels.ts', test: 'daemons/fencer/topology.test.ts' },
     {
       'last-level-first': [
         'the levels of the fencing topology are tried in the wrong order',

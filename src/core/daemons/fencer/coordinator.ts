@@ -1,16 +1,16 @@
 /** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
 
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
+import { findLevels } from '../../cib/fencing-levels.ts';
 import type { FenceOffer, FenceRunResult } from '../../messages/fencer.ts';
+import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import type { NodeName } from '../../model/names.ts';
 import { hostNow } from '../host-clock.ts';
 import { addTimeoutMargin } from './agent-calls.ts';
-import { WATCHDOG_DEVICE } from './device.ts';
 import { OFFER_INTERVAL } from './device-queries.ts';
 import * as planning from './plan.ts';
 import { isPresent, startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
-import { findLevels } from './topology.ts';
 import { getDefaultTimeout, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
 
 /** Time for the first offer of a peer. */

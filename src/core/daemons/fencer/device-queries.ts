@@ -27,8 +27,8 @@ import {
 import { isMetadataPending, requestMetadata } from './placement.ts';
 import type { DeviceCheck, DeviceQuery, TargetCheck } from './state.ts';
 import { parseTargetList } from './target-list.ts';
-import { isVerified } from './topology.ts';
 import { findDevice, getDefaultTimeout, getDevices, log, type Turn, updateState } from './turn.ts';
+import { isVerified } from './verified-devices.ts';
 
 /** Time between partial offers. Also the time to wait for the executor, the placement and the metadata. */
 export const OFFER_INTERVAL = seconds(8);

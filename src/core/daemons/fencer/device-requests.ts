@@ -1,7 +1,7 @@
 /** Requests of clients that register, test or list single devices. */
 import type { Duration } from '../../base/time.ts';
 import type { ClientReply } from '../../messages/client.ts';
-import { readConfiguredTargets, readHostMap } from '../../model/fence-parameters.ts';
+import { readConfiguredTargets, readHostMap, WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import {
   attribute,
   attributePairs,
@@ -12,7 +12,7 @@ import {
 } from '../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../watchdog-fencing.ts';
 import { addAgentCall, type EndedCall } from './agent-calls.ts';
-import { type Device, getHostCheck, getTimeout, WATCHDOG_DEVICE } from './device.ts';
+import { type Device, getHostCheck, getTimeout } from './device.ts';
 import { requestMetadata } from './placement.ts';
 import { recordDeviceResult } from './self-test.ts';
 import type { ClientRequester } from './state.ts';

@@ -50,9 +50,6 @@ export interface TargetList {
   readonly validUntil: Instant;
 }
 
-/** Stands for the watchdogs of the nodes in fencing levels and in messages; see `self-fencing.ts`. */
-export const WATCHDOG_DEVICE = 'watchdog';
-
 /** Used for agents without usable metadata. */
 const DEFAULT_METADATA: AgentMetadata = {
   actions: ['on', 'off', 'reboot', 'status', 'list', 'monitor'],

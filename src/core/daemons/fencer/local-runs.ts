@@ -1,9 +1,11 @@
 /** Runs of fence devices on this node, ordered by the coordinators of fencings. */
+
 import { addDuration, milliseconds } from '../../base/time.ts';
 import type { FenceRun } from '../../messages/fencer.ts';
+import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { addAgentCall } from './agent-calls.ts';
-import { chooseDelay, type Device, runsOnlyOnTarget, staysOff, WATCHDOG_DEVICE } from './device.ts';
+import { chooseDelay, type Device, runsOnlyOnTarget, staysOff } from './device.ts';
 import { resetHost } from './self-fencing.ts';
 import { recordDeviceResult } from './self-test.ts';
 import type { Outcome } from './state.ts';

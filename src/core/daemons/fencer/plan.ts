@@ -2,11 +2,12 @@
  * The plan of one fencing: its devices in their order, and the peers that use them. In a round, each attempt runs once and
  * ends at its first failure. Further rounds repeat the attempts with the peers that have not failed.
  */
+
+import type { Levels } from '../../cib/fencing-levels.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
+import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
-import { WATCHDOG_DEVICE } from './device.ts';
-import type { Levels } from './topology.ts';
 
 /** Steps that run one after another and must all succeed. */
 type Attempt = readonly Step[];

@@ -3,6 +3,7 @@
 import { durationBetween } from '../../base/time.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
+import { isValidLevel, withoutLevel } from '../../cib/fencing-levels.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
 import { isSameNodeName, type NodeName, nodeName, resolveNodeName } from '../../model/names.ts';
@@ -15,7 +16,6 @@ import { handleDeviceRequest, registerDevice } from './device-requests.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
 import { createDevicesElement } from './self-test.ts';
 import { CONTROLLER_CLIENT, type PendingRequest } from './state.ts';
-import { isValidLevel, withoutLevel } from './topology.ts';
 import { createNumber, getDefaultTimeout, multicast, type Turn, updateState, withoutKey } from './turn.ts';
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {

@@ -9,10 +9,10 @@
 import { addDuration } from '../../base/time.ts';
 import { readRemoteStates } from '../../cib/remote-states.ts';
 import type { FenceRun } from '../../messages/fencer.ts';
+import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../watchdog-fencing.ts';
-import { WATCHDOG_DEVICE } from './device.ts';
 import type { CoordinatedFencing, FencingOperation, SelfFencing } from './state.ts';
 import { log, multicast, type Turn } from './turn.ts';
 

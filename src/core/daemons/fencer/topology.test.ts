@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { findLevels } from '../../cib/fencing-levels.ts';
 import { nodeName } from '../../model/names.ts';
 import { element } from '../../xml/element.ts';
-import { findLevels, isVerified } from './topology.ts';
+import { isVerified } from './verified-devices.ts';
 
 const level = (target: Record<string, string>, index: number, devices?: string) =>
   element('fencing-level', { ...target, index, devices });

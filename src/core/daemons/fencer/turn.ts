@@ -2,8 +2,9 @@
 
 import type { Duration } from '../../base/time.ts';
 import type { FencerMessage, FencingEntry } from '../../messages/fencer.ts';
+import { WATCHDOG_AGENT } from '../../model/fence-parameters.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
-import { readFencingTimeout, WATCHDOG_AGENT } from '../watchdog-fencing.ts';
+import { readFencingTimeout } from '../watchdog-fencing.ts';
 import { type Device, isSameDefinition } from './device.ts';
 import type { FencerState } from './state.ts';
 

@@ -14,7 +14,7 @@ export function formatDecision(decision: Decision): string {
   if (decision.cannotStop) return `${presentText(decision)} and must stop there, but cannot`;
   if (requestedNode !== plannedNode) {
     return plannedNode === undefined
-      ? `${resource} will not run on ${requestedNode} or any other node`
+      ? `${resource} will not run on ${requestedNode} or any other node${decision.isInMinority ? ' of this partition' : ''}`
       : `${resource} ${decision.fencing?.isPossible === false ? 'is assigned to' : 'will run on'} ${plannedNode}, not on ${requestedNode}`;
   }
   if (uncleanNode !== undefined && activeNodes.length === 1) {
@@ -23,7 +23,7 @@ export function formatDecision(decision: Decision): string {
   }
   const step = findNextStep(decision);
   if (step !== undefined) return `${presentText(decision)} and ${futureText(decision, step)}`;
-  return `${presentText(decision)}${activeNodes.length === 0 ? ' and will not be started' : ''}`;
+  return `${presentText(decision)}${activeNodes.length === 0 ? ` and will not be started${decision.isInMinority ? ' here' : ''}` : ''}`;
 }
 
 const PENDING: Readonly<Record<string, string>> = {
@@ -39,7 +39,11 @@ function presentText(decision: ResourceDecision): string {
   const { resource, activeNodes, plannedNode, pending, hasFailed, promotion } = decision;
   const busy = Object.entries(PENDING).find(([operation]) => operation === pending?.operation)?.[1];
   if (busy !== undefined) return `${resource} ${busy} on ${pending?.node}`;
+  if (decision.probing !== undefined) return `${resource} is being probed on ${decision.probing.join(', ')}`;
+  if (decision.isInMinority) return `${resource} is not running in this partition`;
   if (activeNodes.length === 0) return `${resource} is not running${plannedNode === undefined ? '' : ' yet'}`;
+  if (decision.isFailureIgnored)
+    return `${resource} counts as running on ${activeNodes.join(', ')} despite a failure (on-fail=ignore)`;
   if (hasFailed) return `${resource} has failed on ${activeNodes.join(', ')}`;
   return `${resource} is running on ${activeNodes.join(', ')}${promotion?.isPromoted ? ' (Promoted)' : ''}`;
 }

@@ -111,6 +111,8 @@ const NODE_COMPARISONS = {
 
 const RESOURCE_STATES = {
   'target-role': ({ owner, role = 'Stopped' }) => `target-role of ${owner} is ${role}`,
+  held: ({ resource, action, seconds }) =>
+    `${resource} waits for the ${formatAction(action)}, which can change its plan and has not finished${seconds === undefined ? '' : ` after ${seconds} s`}`,
   'pending-operation': ({ operation, resource, node, seconds }) =>
     `${formatAction({ key: '', task: operation, resource, node, interval: 0 })} has not finished${seconds === undefined ? '' : ` after ${seconds} s`}`,
   'not-promoted': fact => notPromotedText(fact),
@@ -235,6 +237,8 @@ function impossibleFencingText({ node, obstacle, devices }: Facts['fencing-impos
       return `${node} cannot be fenced, because no fence device is configured for it; ${manual}`;
     case 'no-user':
       return `${node} cannot be fenced, because no online node may use its fence devices (${names}); ${manual}`;
+    case 'no-level':
+      return `${node} cannot be fenced, because each of its fencing levels has a device that no other online node can use for it (${names}); ${manual}`;
     case 'failed-devices':
       return `the fence devices of ${node} have failed (${names}); ${manual}`;
   }

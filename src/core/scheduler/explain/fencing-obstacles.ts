@@ -1,8 +1,5 @@
 /** Explains why the cluster cannot fence a node, although its resources start elsewhere only after that. */
-import { memoize } from '../../base/memoize.ts';
-import { isConfiguredTarget, readHostCheck } from '../../model/fence-parameters.ts';
-import { parseDuration } from '../../model/interval.ts';
-import { type PlacedDevice, placeDevicesByNode } from '../device-placement.ts';
+import { findFenceCoverage } from '../fence-coverage.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Node } from '../model/node.ts';
 import { failedOperationReasons } from './failure-reasons.ts';
@@ -20,44 +17,13 @@ export function fencingObstacles({ name: target, cluster, status }: Node): reado
   ];
   if (!options.fencingEnabled) return create('disabled');
   if (!quorate && options.noQuorumPolicy !== 'ignore') return create('no-quorum');
-  if (isFencedByWatchdog(cluster)) return [];
-  const users = findUsers(cluster, target);
-  const devices = [...users.keys()];
-  if (devices.length === 0) return create('no-device');
-  const usable = devices.filter(device =>
-    users.get(device)?.some(node => node.online && node.name !== target),
-  );
-  if (usable.length === 0) return create('no-user', devices);
-  const failures = usable.map(device => findFailures(cluster, device));
-  return failures.every(({ length }) => length > 0)
-    ? [...create('failed-devices', usable), ...failures.flat()]
-    : [];
+  const coverage = findFenceCoverage(cluster.status, target, ({ online }) => online);
+  if (coverage.obstacle !== undefined) return create(coverage.obstacle, coverage.devices);
+  const hasFailed = (device: string): boolean => findFailures(cluster, device).length > 0;
+  if (!coverage.means.every(devices => devices.some(hasFailed))) return [];
+  const failed = [...new Set(coverage.means.flat().filter(hasFailed))];
+  return [...create('failed-devices', failed), ...failed.flatMap(device => findFailures(cluster, device))];
 }
-
-function isFencedByWatchdog({ status: { options } }: Cluster): boolean {
-  const timeout =
-    options.values.get('fencing-watchdog-timeout') ?? options.values.get('stonith-watchdog-timeout');
-  return options.haveWatchdog && (parseDuration(timeout ?? '') ?? 0) !== 0;
-}
-
-const getDevicePlacement = memoize(({ status: { cib, now, timeZone } }: Cluster) =>
-  placeDevicesByNode({ cib, now, timeZone }),
-);
-
-/** The devices that may be able to fence the target, each with the nodes that can use it. */
-function findUsers(cluster: Cluster, target: string): ReadonlyMap<string, readonly Node[]> {
-  const getDevices = getDevicePlacement(cluster);
-  const users = new Map<string, Node[]>();
-  for (const node of cluster.nodes.filter(({ status }) => status.kind === 'cluster')) {
-    for (const { id } of getDevices(node.name).filter(device => mayFence(device, target)))
-      users.set(id, [...(users.get(id) ?? []), node]);
-  }
-  return users;
-}
-
-/** The targets of a device without a static list are not in the CIB: its agent lists them. */
-const mayFence = ({ parameters }: PlacedDevice, target: string): boolean =>
-  readHostCheck(parameters) !== 'static-list' || isConfiguredTarget(parameters, target);
 
 /** The failures of a device that is active on no node. */
 function findFailures(cluster: Cluster, id: string): readonly Reason[] {

@@ -1,5 +1,6 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
-import { isPending } from '../../history/operation-record.ts';
+import { isFailure, isPending } from '../../history/operation-record.ts';
+import { listUnreachableNodes } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
@@ -10,6 +11,7 @@ import { getTopResource } from '../model/tree.ts';
 import { explainDemand } from './demand.ts';
 import { failedOperationReasons } from './failure-reasons.ts';
 import { fencingObstacles } from './fencing-obstacles.ts';
+import { findHolder, listProbingNodes } from './holders.ts';
 import { startInquiry } from './inquiry.ts';
 import { nodeStateReasons } from './node-reasons.ts';
 import { explainImpossible } from './obstacles.ts';
@@ -26,6 +28,12 @@ export interface Progress {
   readonly isBlocked?: true;
   readonly hasFailed?: true;
   readonly pending?: { readonly operation: string; readonly node: string };
+  /** The resource counts as active only because its failure is ignored. */
+  readonly isFailureIgnored?: true;
+  /** The resource counts as stopped, but its probes are running on these nodes. */
+  readonly probing?: readonly string[];
+  /** The resource is not active here, but nodes outside this partition may run it. */
+  readonly isInMinority?: true;
   /** The resource stops and starts again on its node. */
   readonly restarts?: true;
   /** The resource must stop, but its stop never begins. */
@@ -82,11 +90,36 @@ export function getProgress(resource: Resource): Progress {
     ...(joining.length > 0 && { joining }),
     ...(flags.blocked && activeOn.length > 0 && { isBlocked: true }),
     ...(flags.failed && activeOn.length > 0 && { hasFailed: true }),
+    ...(activeOn.length > 0
+      ? hasIgnoredFailure(resource) && { isFailureIgnored: true }
+      : getUnknowns(resource)),
     ...(isBusy(resource) && pendingNode?.online && { pending: { operation, node: pendingNode.name } }),
     ...(stop !== undefined && !cannotStop && stop.node === planned && { restarts: true }),
     ...(cannotStop && { cannotStop }),
     ...(nodes.length > 0 && { fencing: { nodes, isPossible: !awaited.some(isHopeless) } }),
     ...(getTopResource(resource).flags.promotable && { promotion: getPromotion(resource, planned) }),
+  };
+}
+
+/** The last monitor on its node has failed. A later success of that monitor has an entry of its own. */
+function hasIgnoredFailure({ id, flags, activeOn, cluster, status }: Resource): boolean {
+  if (!flags.failureIgnored) return false;
+  return activeOn.some(({ name }) => {
+    const history = cluster.status.nodeHistories
+      .get(name)
+      ?.resources.find(other => other.id === (status.historyId ?? id));
+    const records = history?.records.filter(record => !isPending(record)) ?? [];
+    const lastCall = Math.max(...records.map(({ call }) => call));
+    const last = records.filter(({ call }) => call === lastCall);
+    return last.length > 0 && last.every(isFailure);
+  });
+}
+
+function getUnknowns(resource: Resource): Progress {
+  const probing = listProbingNodes(resource);
+  return {
+    ...(probing.length > 0 && { probing }),
+    ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
   };
 }
 
@@ -114,6 +147,7 @@ export function explainProgress(resource: Resource, progress: Progress): readonl
     );
   reasons.push(
     ...listAwaited(resource).flatMap(awaitedReasons),
+    ...holderReasons(resource),
     ...listJoiningNodes(resource).flatMap(nodeStateReasons),
   );
   if (progress.promotion?.willBePromoted !== false || getPlannedNode(resource) === undefined) return reasons;
@@ -130,6 +164,16 @@ function awaitedReasons(action: Action): readonly Reason[] {
   return [...nodeStateReasons(node), ...pending];
 }
 
+/** A resource that is busy itself, or that waits by an ordering, follows the running transition. */
+function holderReasons(resource: Resource): readonly Reason[] {
+  const holder = isBusy(resource) || listAwaited(resource).length > 0 ? undefined : findHolder(resource);
+  if (holder === undefined) return [];
+  const { node, record } = holder;
+  const { operation = '', operationKey: key, interval, lastChange } = record;
+  const action = { key, task: operation, resource: holder.resource, node, interval };
+  return [{ kind: 'held', resource: resource.id, action, seconds: getAge(resource, lastChange) }];
+}
+
 function pendingReasons(resource: Resource): readonly Reason[] {
   const { id, status, cluster } = resource;
   const { pendingAction: operation = '', pendingNode } = status;
@@ -138,6 +182,10 @@ function pendingReasons(resource: Resource): readonly Reason[] {
     .get(pendingNode.name)
     ?.resources.find(history => history.id === (status.historyId ?? id))
     ?.records.find(record => isPending(record) && record.operation === operation)?.lastChange;
-  const seconds = since === undefined || since > cluster.now ? undefined : Math.floor(cluster.now - since);
+  const seconds = getAge(resource, since);
   return [{ kind: 'pending-operation', resource: id, node: pendingNode.name, operation, seconds }];
 }
+
+/** The clock of the node with the record can be ahead. */
+const getAge = ({ cluster: { now } }: Resource, since: number | undefined): number | undefined =>
+  since === undefined || since > now ? undefined : Math.floor(now - since);

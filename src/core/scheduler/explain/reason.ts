@@ -148,6 +148,8 @@ export interface Facts {
   'only-node': OfResourceOnNode;
   // State of a resource or of the cluster
   'target-role': OfResource & { readonly owner: string; readonly role?: 'Unpromoted' };
+  /** The changes of the resource wait for a running action that no ordering of the graph puts before them. */
+  held: { readonly resource: string; readonly action: ActionRef; readonly seconds: number | undefined };
   'pending-operation': OfResourceOnNode & {
     readonly operation: string;
     readonly seconds: number | undefined;
@@ -216,7 +218,7 @@ export interface Facts {
     readonly guestOf?: string | undefined;
   };
   'fencing-impossible': OnNode & {
-    readonly obstacle: 'disabled' | 'no-quorum' | 'no-device' | 'no-user' | 'failed-devices';
+    readonly obstacle: 'disabled' | 'no-quorum' | 'no-device' | 'no-user' | 'no-level' | 'failed-devices';
     /** The fence devices that could be used without the obstacle. */
     readonly devices: readonly string[];
   };

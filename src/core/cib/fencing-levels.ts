@@ -1,11 +1,8 @@
 /** The fencing topology: levels of devices for a node, from the configuration or registered by clients. */
-import { parsePattern } from '../../base/pattern.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
-import { readOperationRecords } from '../../history/operation-record.ts';
-import { isSameNodeName, type NodeName, nodeNameKey } from '../../model/names.ts';
-import { OCF } from '../../model/operation-status.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../../xml/element.ts';
+import { parsePattern } from '../base/pattern.ts';
+import { isSameNodeName, type NodeName, nodeNameKey } from '../model/names.ts';
+import { attribute, childrenNamed, type XmlElement } from '../xml/element.ts';
+import { sectionOf } from './sections.ts';
 
 /** The devices of each level, which must all succeed. Levels are tried in this order. */
 export type Levels = readonly (readonly string[])[];
@@ -78,17 +75,4 @@ function matchesTarget(level: XmlElement, target: NodeName, cib: XmlElement | un
         attribute(pair, 'name') === attribute(level, 'target-attribute') &&
         attribute(pair, 'value') === attribute(level, 'target-value'),
     );
-}
-
-/** Whether the last recorded operation of the device on the node shows that it is active and works. */
-export function isVerified(device: string, node: NodeName, cib: XmlElement | undefined): boolean {
-  const status = cib === undefined ? undefined : sectionOf(cib, 'status');
-  const state = status?.children.find(child => attribute(child, 'uname') === node);
-  const history = findHistoryElement(state);
-  const resource = history === undefined ? undefined : child(history, 'lrm_resource', device);
-  const records = resource === undefined ? [] : readOperationRecords(resource);
-  const [last] = records
-    .filter(({ exitStatus }) => exitStatus !== OCF.unknown)
-    .toSorted((left, right) => right.call - left.call);
-  return last !== undefined && last.operation !== 'stop' && last.exitStatus === OCF.ok;
 }
