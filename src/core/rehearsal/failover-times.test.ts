@@ -33,3 +33,37 @@ test('a service has no failover time if its node cannot be fenced, or no other n
       { resource: 'web', node: 'n1' },
     ]);
 });
+
+function predictSlowest(facts, times = {}) {
+  const ids = ['a', 'b', 'c', 'd', 'e'];
+  const status = readStatedCluster({
+    nodes: { n1: 'online', n2: 'online' },
+    resources: formatDevice('f', {}) + formatDevice('g', {}) + ids.map(id => formatPrimitive(id)).join(''),
+    history: ids.map(id => `n1 ${id} start`),
+    ...facts,
+    options: {
+      'stonith-enabled': 'true',
+      'enable-startup-probes': 'false',
+      'no-quorum-policy': 'ignore',
+      ...facts.options,
+    },
+  });
+  return predictFailovers(status, times)[0].times.slowestMs / 1000;
+}
+
+test('the limits of parallel actions lengthen a failover', () => {
+  assert.equal(predictSlowest({}, { processors: 8 }), 60 + 20);
+  // The starts of four services and of two devices can come first.
+  assert.equal(predictSlowest({}, { processors: 1 }), 60 + (6 * 20) / 2 + 20);
+  assert.equal(predictSlowest({ options: { 'node-action-limit': '1' } }, { processors: 8 }), 60 + 7 * 20);
+  assert.equal(predictSlowest({ options: { 'batch-limit': '1' } }), 60 + 7 * 20);
+});
+
+test('all devices of a level, the quorum device and transition-delay lengthen a failover', () => {
+  const sections =
+    '<fencing-topology><fencing-level id="l" target="n1" index="1" devices="f,g"/></fencing-topology>';
+  assert.equal(predictSlowest({ sections, options: { 'stonith-action': 'off' } }), 2 * 60 + 20);
+  assert.equal(predictSlowest({ sections }), 4 * 60 + 20);
+  assert.equal(predictSlowest({ options: { 'transition-delay': '5s' } }), 5 + 60 + 20);
+  assert.equal(predictSlowest({}, { corosync: { ...corosync, quorumDeviceMs: 30_000 } }), 7 + 30 + 60 + 20);
+});

@@ -102,6 +102,40 @@ const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly
       event: { nodesFailed: ['n1'] },
       answers: { a: /will start on n2 after n1 was fenced.*has not succeeded yet.*--history n1/ },
     },
+    'a lost node whose fencing level lacks a device': {
+      running: `${A}; ${DEVICE}; primitive pdu stonith:fence_x params pcmk_host_list=n2; fencing_topology n1: power,pdu`,
+      event: { nodesFailed: ['n1'] },
+      answers: {
+        a: /cannot start on n2 until n1 is fenced.*each of its fencing levels has a device .* \(pdu\)/,
+      },
+    },
+    'a start that holds back the recovery of a colocated resource': {
+      running: `${A}; ${dummy('b', 'op monitor interval=10')}; ${dummy('c', 'op monitor interval=10')}; colocation with inf: b a; location there c inf: n1`,
+      event: { operations: ['b_monitor_10000@n1=7', 'c_monitor_10000@n1=7'] },
+      edit: makePending('start'),
+      answers: {
+        b: /^b has failed on n1 and will be restarted.*b waits for the start of a on n1, .* after 58 s/,
+        c: /^c has failed on n1 and will be restarted(?!.*waits)/,
+      },
+    },
+    'a probe that has not ended': {
+      running: dummy('a', 'meta target-role=Stopped'),
+      edit: xml => xml.replace(/(<lrm_rsc_op id="a_last_0"[^>]*)op-status="0"/, '$1op-status="-1"'),
+      answers: { a: /^a is being probed on n\d/ },
+    },
+    'a stopped resource in a minority': {
+      running: `${B}; location nowhere b rule -inf: defined #uname`,
+      event: { nodesFailed: ['n1'], quorum: false },
+      answers: {
+        b: /^b is not running in this partition and will not be started here/,
+        'b@n2': /^b will not run on n2 or any other node of this partition/,
+      },
+    },
+    'an ignored failure': {
+      running: `${dummy('a', 'op monitor interval=10 on-fail=ignore')}; location home a 100: n1`,
+      event: { operations: ['a_monitor_10000@n1=7'] },
+      answers: { a: /^a counts as running on n1 despite a failure \(on-fail=ignore\)/ },
+    },
     'a member without Pacemaker delays a move and prevents a start': {
       running: A,
       change: `location away a -inf: n1; ${B}`,
