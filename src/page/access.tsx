@@ -1,4 +1,5 @@
 /** Roles of users, and tokens for scripts. */
+
 import type { ReactNode } from 'react';
 import type { Token } from '../core/api/inventory.ts';
 import { formatRole, ROLE_NAMES, ROLES, type RoleName } from '../core/crm-language/acl-roles.ts';
@@ -10,13 +11,16 @@ import { StepButton } from './overview/actions.tsx';
 import { Command } from './parts/command.tsx';
 import { Button, Choice, Empty, Field, Pending, Sheet, State, Table, Title } from './parts/controls.tsx';
 import { Dialog, dialogStore } from './parts/dialog.tsx';
+import { Permitted } from './parts/permitted.tsx';
 import { DAY_MS, Time } from './parts/text.tsx';
 
 export const AccessPage = (): ReactNode => (
   <div className="page">
     <Title text="Access" hint="the cluster enforces roles for this page, the API and the commands">
-      <Button onClick={() => dialogStore.set(<UserDialog />)}>Give a role…</Button>
-      <Button onClick={() => dialogStore.set(<TokenDialog />)}>Create a token…</Button>
+      <Permitted to="give-access">
+        <Button onClick={() => dialogStore.set(<UserDialog />)}>Give a role…</Button>
+        <Button onClick={() => dialogStore.set(<TokenDialog />)}>Create a token…</Button>
+      </Permitted>
     </Title>
     <div className="columns narrow-side">
       <div>
@@ -52,7 +56,9 @@ function Users(): ReactNode {
               <td>{references.join(', ')}</td>
               <td>
                 <span className="actions">
-                  <StepButton verb="delete" subject={id} />
+                  <Permitted to="give-access">
+                    <StepButton verb="delete" subject={id} />
+                  </Permitted>
                 </span>
               </td>
             </tr>
@@ -135,7 +141,9 @@ function Tokens(): ReactNode {
               </td>
               <td>
                 <span className="actions">
-                  <Button onClick={() => revoke(name)}>Revoke…</Button>
+                  <Permitted to="give-access">
+                    <Button onClick={() => revoke(name)}>Revoke…</Button>
+                  </Permitted>
                 </span>
               </td>
             </tr>

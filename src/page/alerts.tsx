@@ -1,4 +1,5 @@
 /** The alert agents with their recipients, and the addresses for monitoring. */
+
 import type { ReactNode } from 'react';
 import type { AlertRecipient } from '../core/api/inventory.ts';
 import { quote } from '../core/crm-language/words.ts';
@@ -19,6 +20,7 @@ import {
   TrialButton,
 } from './parts/controls.tsx';
 import { Dialog, dialogStore } from './parts/dialog.tsx';
+import { Permitted } from './parts/permitted.tsx';
 
 const ADDRESSES = [
   ['/metrics', 'Metrics for Prometheus'],
@@ -34,9 +36,11 @@ export function AlertsPage(): ReactNode {
   return (
     <div className="page">
       <Title text="Alerts" hint="the cluster runs a program for each event">
-        <Button kind="main" onClick={() => dialogStore.set(<AlertDialog />)}>
-          Add an alert…
-        </Button>
+        <Permitted to="configure">
+          <Button kind="main" onClick={() => dialogStore.set(<AlertDialog />)}>
+            Add an alert…
+          </Button>
+        </Permitted>
       </Title>
       <Sheet title="Recipients">
         {alerts === undefined && <Pending error={error} />}
@@ -74,9 +78,11 @@ const Recipient = ({ id, path, recipient, kinds }: AlertRecipient): ReactNode =>
     <td>{kinds.join(', ')}</td>
     <td>
       <span className="actions">
-        <TrialButton run={() => backend.request(`POST alerts/${id}/test`, { query: { recipient } })}>
-          Send a test
-        </TrialButton>
+        <Permitted to="test-alerts">
+          <TrialButton run={() => backend.request(`POST alerts/${id}/test`, { query: { recipient } })}>
+            Send a test
+          </TrialButton>
+        </Permitted>
         <StepButton verb="delete" subject={id} />
       </span>
     </td>

@@ -1,7 +1,7 @@
 /** Whether each node can be fenced, with which devices, and when it last was. */
 import type { ReactNode } from 'react';
 import type { Fencing } from '../core/api/inventory.ts';
-import { AgentList } from './configuration/add.tsx';
+import { FenceDeviceDialog } from './configuration/fence-device.tsx';
 import { propose } from './data/draft.ts';
 import { backend, useLive } from './data/live.ts';
 import { useRequest } from './data/queries.ts';
@@ -18,6 +18,8 @@ import {
   Title,
   TrialButton,
 } from './parts/controls.tsx';
+import { dialogStore } from './parts/dialog.tsx';
+import { Permitted } from './parts/permitted.tsx';
 import { Time } from './parts/text.tsx';
 
 export function FencingPage({ overview }: PageProps): ReactNode {
@@ -34,9 +36,11 @@ export function FencingPage({ overview }: PageProps): ReactNode {
         }
       >
         {!fencing.isEnabled && (
-          <Button kind="main" onClick={() => propose({ update: 'property stonith-enabled=true' })}>
-            Enable…
-          </Button>
+          <Permitted to="configure">
+            <Button kind="main" onClick={() => propose({ update: 'property stonith-enabled=true' })}>
+              Enable…
+            </Button>
+          </Permitted>
         )}
       </Title>
       <div className="columns narrow-side">
@@ -45,10 +49,7 @@ export function FencingPage({ overview }: PageProps): ReactNode {
           <Devices {...fencing} />
           <Events {...fencing} />
         </div>
-        <div>
-          <AgentList title="Add a device" prefix="stonith:" />
-          <Levels {...fencing} />
-        </div>
+        <Levels {...fencing} />
       </div>
     </div>
   );
@@ -71,6 +72,14 @@ const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => 
             <td>{time ? <Time value={time} /> : <span className="hint">none recorded</span>}</td>
             <td>
               <span className="actions">
+                <Permitted to="configure">
+                  <Button
+                    aria-label={`Add a device for ${name}`}
+                    onClick={() => dialogStore.set(<FenceDeviceDialog node={name} />)}
+                  >
+                    Add a device…
+                  </Button>
+                </Permitted>
                 {isLost && <StepButton verb="confirm" subject={name} />}
                 <StepButton verb="fence" subject={name} />
               </span>
@@ -85,7 +94,9 @@ const Nodes = ({ overview, nodes, history }: PageProps & Fencing): ReactNode => 
 const Devices = ({ devices }: Fencing): ReactNode => (
   <Sheet title="Devices" hint="a test switches nothing">
     {devices.length === 0 ? (
-      <Empty>There is no device. Choose the agent for your power switch or hypervisor.</Empty>
+      <Empty>
+        There is no device. Each node needs one: its management board, a power switch or a hypervisor.
+      </Empty>
     ) : (
       <Table columns={['Device', 'Last answer', '']}>
         {devices.map(({ id, agent, workedAt, problem }) => (
@@ -98,7 +109,9 @@ const Devices = ({ devices }: Fencing): ReactNode => (
               {problem !== '' && <State name="failed">{problem}</State>}
             </td>
             <td>
-              <TrialButton run={() => backend.request(`POST fencing/${id}/test`)}>Test</TrialButton>
+              <Permitted to="fence">
+                <TrialButton run={() => backend.request(`POST fencing/${id}/test`)}>Test</TrialButton>
+              </Permitted>
             </td>
           </tr>
         ))}

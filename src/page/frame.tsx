@@ -51,7 +51,7 @@ interface FrameProps {
 }
 
 export function Frame({ pages = [], toolbar, children }: FrameProps): ReactNode {
-  const { overview, connection, time } = useLive();
+  const { overview, connection, time, abilities } = useLive();
   const { page } = useSelection();
   const dialog = useStore(dialogStore);
   const changes = useDraftSize();
@@ -69,7 +69,7 @@ export function Frame({ pages = [], toolbar, children }: FrameProps): ReactNode 
     <div className={`frame ${connection}`}>
       <Header overview={overview} />
       <nav aria-label="Pages">
-        {MAIN_PAGES.map(toLink)}
+        {MAIN_PAGES.filter(({ name }) => name !== 'draft' || abilities.includes('operate')).map(toLink)}
         <hr />
         {pages.map(toLink)}
         {children}

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import { AccessPage } from './access.tsx';
 import { AlertsPage } from './alerts.tsx';
 import { restoreDraft } from './data/draft.ts';
-import { setBackend, showFailure, useLive } from './data/live.ts';
+import { publish, setBackend, showFailure, useLive } from './data/live.ts';
 import { connect, disconnect, server, watchConnection } from './data/server.ts';
 import { FencingPage } from './fencing.tsx';
 import { Frame, type PageEntry, render } from './frame.tsx';
@@ -44,6 +44,7 @@ function Page(): ReactNode {
 }
 
 setBackend(server);
+publish({ abilities: [] });
 restoreDraft();
 connect();
 watchConnection();

@@ -18,8 +18,9 @@ import {
 import { removeObjects } from '../core/crm-language/remove-objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
 import { formatDate } from '../core/model/iso8601.ts';
+import { findTickets } from '../core/status/tickets.ts';
 import { attribute, type XmlElement } from '../core/xml/element.ts';
-import { DEFAULT_LIFETIME_MS, isNodeVerb, type Step, type Verb } from './steps.ts';
+import { DEFAULT_LIFETIME_MS, isNodeVerb, isTicketVerb, type Step, type Verb } from './steps.ts';
 
 type Pair = readonly [name: string, value: string];
 
@@ -47,6 +48,10 @@ export const resolveStep = (cib: XmlElement, step: Step): Step => ({
 export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): ChangeResult {
   const step = resolveStep(cib, givenStep);
   const { verb, subject, node } = step;
+  if (isTicketVerb(verb))
+    return findTickets(cib).some(({ id }) => id === subject)
+      ? { cib }
+      : { problem: `there is no ticket ${subject}` };
   const objects = listObjects(cib);
   const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
   if (object === undefined)

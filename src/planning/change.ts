@@ -14,7 +14,7 @@ import { parseXml } from '../core/xml/parse.ts';
 import { applyStep } from './apply-step.ts';
 import { hideSecrets } from './secrets.ts';
 import { compareTexts } from './statements.ts';
-import type { Step } from './steps.ts';
+import { isTicketVerb, type Step } from './steps.ts';
 
 /** The parts are applied in this order. */
 export interface Change {
@@ -97,7 +97,17 @@ export function createWrite(cib: XmlElement, changed: XmlElement): ClientRequest
 }
 
 /** Nothing for a step that is not a single request. */
-export function createRequest({ verb, subject, node }: Step): ClientRequest | undefined {
+export function createRequest({ verb, subject, node }: Step, now: Instant): ClientRequest | undefined {
+  if (isTicketVerb(verb)) {
+    const state = {
+      grant: { granted: 'true', 'last-granted': Math.floor(now / 1000) },
+      revoke: { granted: 'false' },
+      suspend: { standby: 'true' },
+      activate: { standby: 'false' },
+    }[verb];
+    const tickets = element('tickets', {}, [element('ticket_state', { id: subject, ...state })]);
+    return { kind: 'cib', operation: 'modify', section: 'status', input: element('status', {}, [tickets]) };
+  }
   if (verb === 'fence')
     return { kind: 'fencer', operation: verb, target: nodeName(subject), action: 'reboot' };
   if (verb === 'confirm') return { kind: 'fencer', operation: verb, target: nodeName(subject) };

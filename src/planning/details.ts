@@ -6,7 +6,9 @@ import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
 import { formatOutcome, getChangeTime } from '../core/report/operation-text.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
-import { attribute, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
+import { findTickets } from '../core/status/tickets.ts';
+import { attribute, attributePairs, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
+import { listOptionSets, type Operation, type OptionKind } from './form-edits.ts';
 
 const PROBE_RESULTS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
 
@@ -51,6 +53,7 @@ export interface ObjectSummary {
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly meta: Readonly<Record<string, string>>;
+  readonly operations: readonly Operation[];
   /** Members of a group or clone; roles of a user; resources of a constraint, each before those that depend on it. */
   readonly references: readonly string[];
 }
@@ -62,8 +65,11 @@ export const describeObjects = (cib: XmlElement): readonly ObjectSummary[] =>
       id,
       kind,
       agent: kind === 'primitive' ? readAttributes(element, ['class', 'provider', 'type']).join(':') : '',
-      parameters: readPairs(element, 'instance_attributes'),
-      meta: readPairs(element, 'meta_attributes'),
+      parameters: readPairs(childrenNamed(element, 'instance_attributes')),
+      meta: readPairs(childrenNamed(element, 'meta_attributes')),
+      operations: childrenNamed(element, 'operations')
+        .flatMap(list => childrenNamed(list, 'op'))
+        .map(operation => Object.fromEntries(attributePairs(operation))),
       references: listReferences(object),
     };
   });
@@ -72,13 +78,29 @@ const readAttributes = (element: XmlElement, names: readonly string[]): readonly
   names.flatMap(name => attribute(element, name) ?? []);
 
 /** The first set has priority. */
-const readPairs = (element: XmlElement, setName: string): Readonly<Record<string, string>> =>
+const readPairs = (sets: readonly XmlElement[]): Readonly<Record<string, string>> =>
   Object.fromEntries(
-    childrenNamed(element, setName)
+    sets
       .toReversed()
       .flatMap(set => childrenNamed(set, 'nvpair'))
       .map(pair => [attribute(pair, 'name') ?? '', attribute(pair, 'value') ?? '']),
   );
+
+export const readOptions = (cib: XmlElement, kind: OptionKind): Readonly<Record<string, string>> =>
+  readPairs(listOptionSets(cib, kind).map(({ element }) => element));
+
+/** Each ticket with the resources that need it. */
+export function describeTickets(cib: XmlElement) {
+  const constraints = listObjects(cib).filter(({ kind }) => kind === 'rsc_ticket');
+  return findTickets(cib).map(({ id, granted, standby }) => ({
+    id,
+    isGranted: granted,
+    isStandby: standby,
+    resources: constraints
+      .filter(({ element }) => attribute(element, 'ticket') === id)
+      .flatMap(listReferences),
+  }));
+}
 
 const listReferences = (object: CrmObject): readonly string[] => [
   ...getMemberIds(object),

@@ -6,9 +6,11 @@ import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format-configuration.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
+import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
 import { executePossible } from '../core/rehearsal/settle.ts';
+import { injectChanges } from '../core/rehearsal/simulate.ts';
 import {
   type Durations,
   getEnd,
@@ -21,14 +23,14 @@ import {
 import { applyEdit } from '../core/scheduler/explain/edit.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { isEqualTree } from '../core/xml/edit.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
+import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
 import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
-import { formatStep, isRequest, type Step } from './steps.ts';
+import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
 
 export interface Plan {
   /** Of the configuration before the change: `admin_epoch.epoch`. */
@@ -184,11 +186,23 @@ function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): r
     : transitions;
 }
 
+const TICKET_INJECTIONS = {
+  grant: 'ticketsGranted',
+  revoke: 'ticketsRevoked',
+  suspend: 'ticketsStandby',
+  activate: 'ticketsActivated',
+} as const;
+
 /** The CIB after a request. Assumes that the probes after a cleanup find each resource in its recorded state. */
 function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
   const { verb, subject, node } = resolveStep(input.cib, step);
   if (verb === 'fence' || verb === 'confirm')
     return applyAssumptions(readClusterStatus(input), { lostNodes: [subject] });
+  if (isTicketVerb(verb)) {
+    const injections = { ...NO_INJECTIONS, [TICKET_INJECTIONS[verb]]: [subject] };
+    return injectChanges(readClusterStatus(input), { cib: input.cib, injections, currentTime: input.now })
+      .cib;
+  }
   if (verb === 'restart') return assumeRestart(input.cib, { resource: subject, node });
   const objects = listObjects(input.cib);
   const resources = objects
@@ -217,14 +231,11 @@ function appendActions(
 /** Secrets are hidden: if only a password has changed, both texts are the same. */
 export function listDifferences(cib: XmlElement, changed: XmlElement): readonly Difference[] {
   if (getConfiguration(cib) === getConfiguration(changed)) return [];
-  const index = (document: XmlElement) =>
-    new Map(listObjects(document).map(object => [getObjectKey(object), object.element]));
-  const [oldObjects, newObjects] = [index(cib), index(changed)];
-  const isChanged = (key: string): boolean => {
-    const [left, right] = [oldObjects.get(key), newObjects.get(key)];
-    return left === undefined || right === undefined || !isEqualTree(left, right);
-  };
-  const keys = new Set([...oldObjects.keys(), ...newObjects.keys()].filter(isChanged));
+  const keys = new Set(
+    listChangedObjects(cib, changed).flatMap(({ before, after }) =>
+      [before ?? [], after ?? []].flat().map(getObjectKey),
+    ),
+  );
   const format = (document: XmlElement) =>
     splitStatements(
       formatConfiguration(hideSecrets(document), { isIncluded: object => keys.has(getObjectKey(object)) }),

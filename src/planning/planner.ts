@@ -1,9 +1,6 @@
 /** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
 import { formatConfigurationVersion } from '../core/cib/version.ts';
-import { type AttributeLocation, setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import { createOverview } from '../core/health/overview.ts';
-import { stripInstanceNumber } from '../core/model/names.ts';
-import { MINUS_INFINITY } from '../core/model/score.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
 import {
   type Assumptions,
@@ -23,14 +20,20 @@ import { parseXml } from '../core/xml/parse.ts';
 import {
   applyChange,
   type Change,
+  type ChangeProblem,
   createWrite,
   formatText,
   getConfiguration,
   withConfiguration,
 } from './change.ts';
-import { describeNode, describeObjects, listOperations } from './details.ts';
+import type { Departure } from './departures.ts';
+import { describeNode, describeObjects, describeTickets, listOperations, readOptions } from './details.ts';
+import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
+import { describeIntents } from './intents.ts';
+import { findPlaces, type Places } from './places.ts';
 import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
 import { findSteps, type Place } from './remedy.ts';
+import { findReturns } from './returns.ts';
 
 /** Each method is a kind of question; its argument and its result are plain data. */
 export type Kind = Exclude<keyof Planner, 'update'>;
@@ -42,9 +45,6 @@ export const answer = <Name extends Kind>(
   kind: Name,
   argument: Argument<Name>,
 ): Result<Name> => (planner[kind] as (argument: Argument<Name>) => Result<Name>).call(planner, argument);
-
-/** Nodes that may run a resource, by the id of the resource. */
-export type Places = Readonly<Record<string, readonly string[]>>;
 
 /** Rules can depend on the time, so a schedule expires. */
 const MAX_AGE_MS = 10_000;
@@ -68,25 +68,8 @@ export class Planner {
     this.#settled = undefined;
   }
 
-  /** A node may run a resource unless its last score is -INFINITY for all instances. */
   places(_: null): Places {
-    const lines = this.#present.scores.flatMap(line => (line.kind === 'assignment' ? [line] : []));
-    const places = new Map<string, Set<string>>();
-    for (const { resource, node, score } of new Map(
-      lines.map(line => [`${line.resource} ${line.node}`, line]),
-    ).values()) {
-      if (score === MINUS_INFINITY) continue;
-      for (const id of [resource, stripInstanceNumber(resource)])
-        places.set(id, (places.get(id) ?? new Set()).add(node));
-    }
-    // Later members of a group are barred from all nodes but that of the first, which decides for them.
-    for (const { id, kind, children } of this.#status.resources) {
-      if (kind !== 'group') continue;
-      const nodes = places.get(children[0]?.id ?? '') ?? new Set();
-      for (const member of [id, ...children.map(child => child.id)])
-        if (places.has(member)) places.set(member, nodes);
-    }
-    return Object.fromEntries([...places].map(([id, nodes]) => [id, [...nodes]]));
+    return findPlaces(this.#present.cluster);
   }
 
   /** Empty if the subject does not exist. */
@@ -121,16 +104,35 @@ export class Planner {
     return format === 'crm' ? formatText(cib) : formatXml(getConfiguration(cib), { pretty: true });
   }
 
-  /** The text of the configuration before and after a change. An empty value deletes an attribute. */
-  edit({ value, ...change }: Change & { readonly value?: AttributeLocation & { readonly text: string } }) {
+  /** The text of the configuration before and after a change. */
+  edit(change: Change & FormEdit) {
     const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
-    const edited = value === undefined ? cib : setAttributeValue(cib, value, value.text || undefined);
+    const edited = problems.length > 0 ? { cib } : applyFormEdit(cib, change);
+    const allProblems: readonly ChangeProblem[] =
+      'problem' in edited ? [{ message: edited.problem }] : problems;
     return {
       version: formatConfigurationVersion(cib),
       base: this.text('crm'),
-      text: formatText(edited),
-      problems,
+      text: formatText('cib' in edited ? edited.cib : cib),
+      problems: allProblems,
     };
+  }
+
+  /** The values of the cluster options or defaults after a change. */
+  options({ kind, ...change }: Change & { readonly kind: OptionKind }) {
+    return readOptions(this.#change(change).cib, kind);
+  }
+
+  tickets(_: null) {
+    return describeTickets(this.#input.cib);
+  }
+
+  intents(change: Change) {
+    return describeIntents(this.#input.cib, this.#change(change).cib, this.#input.now);
+  }
+
+  returns({ departures, ...change }: Change & { readonly departures: readonly Departure[] }) {
+    return findReturns(this.#input, this.#change(change).cib, departures);
   }
 
   plan(change: Change & PlanOptions) {

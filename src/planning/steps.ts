@@ -15,11 +15,14 @@ export const RESOURCE_VERBS = [
   'delete',
 ] as const;
 export const NODE_VERBS = ['standby', 'online', 'maintenance', 'ready', 'fence', 'confirm'] as const;
-export type Verb = (typeof RESOURCE_VERBS | typeof NODE_VERBS)[number];
+/** `suspend` is the standby of a ticket. */
+export const TICKET_VERBS = ['grant', 'revoke', 'suspend', 'activate'] as const;
+export const VERBS = [...RESOURCE_VERBS, ...NODE_VERBS, ...TICKET_VERBS] as const;
+export type Verb = (typeof VERBS)[number];
 
 export interface Step {
   readonly verb: Verb;
-  /** Id of the resource or name of the node. `delete` accepts any object. */
+  /** Id of the resource or ticket, or name of the node. `delete` accepts any object. */
   readonly subject: string;
   /** For `move`, `ban`, `restart`, `cleanup` and `refresh`. */
   readonly node?: string | undefined;
@@ -33,12 +36,23 @@ export const DEFAULT_LIFETIME_MS = 3_600_000;
 
 export const isNodeVerb = (verb: Verb): boolean => NODE_VERBS.some(other => other === verb);
 
+export const isTicketVerb = (verb: Verb): verb is (typeof TICKET_VERBS)[number] =>
+  TICKET_VERBS.some(other => other === verb);
+
 /** These steps leave the configuration as it is: they are requests to the daemons. */
 export const isRequest = ({ verb }: Step): boolean =>
-  ['restart', 'cleanup', 'refresh', 'fence', 'confirm'].includes(verb);
+  ['restart', 'cleanup', 'refresh', 'fence', 'confirm'].includes(verb) || isTicketVerb(verb);
+
+const TICKET_OPTIONS = {
+  grant: '--grant --force',
+  revoke: '--revoke --force',
+  suspend: '--standby',
+  activate: '--activate',
+} as const;
 
 /** The command of the shell with the same effect. */
 export function formatStep({ verb, subject, node, role, lifetimeMs = DEFAULT_LIFETIME_MS }: Step): string {
+  if (isTicketVerb(verb)) return `crm_ticket --ticket ${subject} ${TICKET_OPTIONS[verb]}`;
   if (verb === 'confirm') return `stonith_admin --confirm ${subject}`;
   if (verb === 'restart' && node !== undefined) return `crm_resource --restart -r ${subject} -N ${node}`;
   const level = verb === 'delete' ? 'configure' : isNodeVerb(verb) ? 'node' : 'resource';

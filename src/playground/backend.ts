@@ -59,7 +59,7 @@ export class LocalBackend implements Backend {
     if (onlyPlan !== undefined) return { plan };
     if ((token ?? plan.token) !== plan.token)
       throw new Error('The cluster has changed since the plan was made');
-    for (const request of [write, ...steps.map(createRequest)]) {
+    for (const request of [write, ...steps.map(step => createRequest(step, this.model.now))]) {
       const reply = request && this.model.request(request);
       if (reply?.ok === false) throw new Error(reply.message);
     }

@@ -14,6 +14,7 @@ import { Cluster } from '../web/cluster.ts';
 import { PlannerThread } from '../web/planner-thread.ts';
 import { readAddress, type ServerOptions, startServer } from '../web/server.ts';
 import { createAgents } from './web-agents.ts';
+import { createNodeFiles } from './web-files.ts';
 
 /** The port of Hawk, which this page replaces. */
 const DEFAULT_PORT = 7630;
@@ -132,6 +133,7 @@ function createServices(environment: Environment): ServerOptions['services'] {
     account,
     cluster: new Cluster({ connect, clock: hostTime }),
     agents: createAgents(environment),
+    files: createNodeFiles(pathsOf(environment[NODE_FOLDER_VARIABLE])),
     queryPlanner: new PlannerThread(worker).query,
     validate: cib => validator.check(cib),
   };

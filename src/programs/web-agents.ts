@@ -19,7 +19,8 @@ const LIST_AGE_MS = 60_000;
 const VALIDATION_TIMEOUT_MS = 20_000;
 
 export const createAgents = (environment: Environment): Agents => ({
-  list: createLister(environment),
+  list: createLister(() => listInstalledAgents(environment)),
+  listUnits: createLister(() => listUnits(environment)),
   readMetadata: async name => {
     const agent = parseAgent(name);
     return agent && readAgentMetadata(agent, environment);
@@ -37,11 +38,17 @@ function listInstalledAgents(environment: Environment): readonly string[] {
   ];
 }
 
+/** A template is no unit without the name of an instance. */
+const listUnits = (environment: Environment): readonly string[] =>
+  listAgentTypes(environment, 'systemd').flatMap(name =>
+    /@(?:\.\w+)?$/.test(name) ? [] : `systemd:${name}`,
+  );
+
 /** Listing the plugins of cluster-glue blocks the server, so the list is kept for a while. */
-function createLister(environment: Environment): Agents['list'] {
-  let last = { time: 0, names: [] as readonly string[] };
+function createLister(list: Agents['list']): Agents['list'] {
+  let last = { time: Number.NEGATIVE_INFINITY, names: [] as readonly string[] };
   return () => {
-    if (now() - last.time > LIST_AGE_MS) last = { time: now(), names: listInstalledAgents(environment) };
+    if (now() - last.time > LIST_AGE_MS) last = { time: now(), names: list() };
     return last.names;
   };
 }

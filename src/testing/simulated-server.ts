@@ -18,6 +18,7 @@ import { createApp, createMonitoringApp } from '../web/app.ts';
 import { Cluster } from '../web/cluster.ts';
 import { openEndedSessions } from '../web/ended-sessions.ts';
 import { History } from '../web/history.ts';
+import { readLogFiles } from '../web/log-files.ts';
 import { Peers } from '../web/peers.ts';
 import type { Agents, Services } from '../web/services.ts';
 import { Sessions } from '../web/sessions.ts';
@@ -29,6 +30,7 @@ const validator = new SchemaValidator();
 
 const AGENTS: Agents = {
   list: () => ['ocf:test:Echo'],
+  listUnits: () => ['systemd:echo'],
   readMetadata:
     async () => `<resource-agent><shortdesc>Echo</shortdesc><parameters><parameter name="word" required="1"/></parameters>
     <actions><action name="monitor" interval="5s" timeout="9s"/><action name="meta-data"/></actions></resource-agent>`,
@@ -116,6 +118,10 @@ function createServices(cluster: Cluster, folder: string): Services {
     peers: new Peers(cluster, sessions, SECRET),
     history: new History(cluster, folder),
     agents: AGENTS,
+    files: {
+      readLog: span => readLogFiles(folder, span),
+      collectReport: async node => new TextEncoder().encode(node),
+    },
     queryPlanner: async (cib, kind, argument) =>
       answer(new Planner({ cib, ...cluster.clock() }), kind, argument),
     validate: cib => validator.check(cib),

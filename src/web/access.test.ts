@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatRole, ROLE_NAMES, type RoleName } from '../core/crm-language/acl-roles.ts';
-import { NODE_VERBS, RESOURCE_VERBS } from '../planning/steps.ts';
+import { VERBS } from '../planning/steps.ts';
 import { KEY, type SimulatedServer, startCluster, startServer } from '../testing/simulated-server.ts';
 
 const expires = '2100-01-01T00:00:00Z';
@@ -34,6 +34,11 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ['configure', 'POST validation', {}],
   ['configure', 'POST alerts/mail/test'],
   ['configure', 'POST fencing/fence-pdu/test'],
+  ...['grant', 'suspend', 'activate', 'revoke'].map(
+    verb => ['configure', `POST tickets/site/${verb}`] as const,
+  ),
+  ['configure', 'GET log'],
+  ['configure', 'GET report'],
   ['configure', 'POST nodes/trug/fence'],
   ['configure', 'POST nodes/trug/confirm'],
   ['all', 'POST changes', { update: 'role mine write xpath:"/cib"' }],
@@ -41,7 +46,15 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ['all', 'DELETE tokens/other'],
 ];
 
-const OBJECTS = 'alert mail /bin/mail to root\nlocation cli-prefer-grp-Www grp-Www inf: punnet\n';
+const OBJECTS =
+  'alert mail /bin/mail to root\nlocation cli-prefer-grp-Www grp-Www inf: punnet\nprimitive t Dummy\nrsc_ticket needs site: t\n';
+
+const ROLE_ABILITIES = {
+  view: '',
+  operate: 'operate',
+  configure: 'operate configure run-agents fence test-alerts',
+  all: 'operate configure run-agents fence test-alerts give-access',
+};
 
 test('the list of writes covers each route and verb', async context => {
   const { paths } = (await (await startServer(context)).call('GET openapi.json')).body;
@@ -50,7 +63,7 @@ test('the list of writes covers each route and verb', async context => {
   );
   const patterns = [
     ...lines.filter(line => !/^get|plan|session|log(in|out)/.test(line)),
-    ...[...RESOURCE_VERBS, ...NODE_VERBS].map(verb => `/${verb}`),
+    ...VERBS.map(verb => `/${verb}`),
   ];
   for (const pattern of patterns)
     assert.ok(
@@ -86,6 +99,8 @@ for (const role of ROLE_NAMES) {
     const { call, simulation } = server;
     await createToken(server, { name: 'other' });
     const login = await createToken(server, { role });
+    const session = await call('GET session', { headers: login });
+    assert.equal(session.body.abilities.join(' '), ROLE_ABILITIES[role]);
     const { truth } = simulation.world;
     for (const node of [...truth.activeOn('res-Apache').keys()]) truth.set('res-Apache', node, undefined);
     await server.settle();

@@ -8,8 +8,10 @@ import { isIP } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
 import type { Context, MiddlewareHandler } from 'hono';
 import { getCookie, setCookie } from 'hono/cookie';
+import { ABILITIES, type Ability } from '../core/api/inventory.ts';
 import { readPermissions } from '../core/cib/access/permissions.ts';
 import { canWriteSection } from '../core/cib/access/write-access.ts';
+import { ROLES } from '../core/crm-language/acl-roles.ts';
 import type { User } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { hideSecretsAndDigests } from '../planning/secrets.ts';
@@ -164,6 +166,29 @@ export function requireAnyWriteAccess(caller: Caller): void {
   const { user: name, groups } = caller.user;
   const permissions = readPermissions(requireCib(caller), { name, groups }, caller.cluster.clock().now);
   if (permissions?.every(({ kind }) => kind !== 'write')) deny(caller, 'change the cluster');
+}
+
+const SECTION_ABILITIES = [
+  ['resources', 'run-agents'],
+  ['status', 'fence'],
+  ['alerts', 'test-alerts'],
+  ['acls', 'give-access'],
+] as const;
+
+export function listAbilities({ cluster, user: { user: name, groups } }: Caller): readonly Ability[] {
+  const [{ cib }, { now }] = [cluster, cluster.clock()];
+  if (cib === undefined) return [];
+  const permissions = readPermissions(cib, { name, groups }, now);
+  if (permissions === undefined) return ABILITIES;
+  const writes = permissions.filter(({ kind }) => kind === 'write');
+  if (writes.length === 0) return [];
+  return [
+    'operate',
+    ...(writes.every(({ xpath }) => ROLES.operate.writes.includes(xpath)) ? [] : (['configure'] as const)),
+    ...SECTION_ABILITIES.flatMap(([section, ability]) =>
+      canWriteSection(cib, section, { name, groups }, now) ? ability : [],
+    ),
+  ];
 }
 
 function deny({ user }: Caller, action: string): never {

@@ -6,10 +6,11 @@ import { bodyLimit } from 'hono/body-limit';
 import { compress } from 'hono/compress';
 import { secureHeaders } from 'hono/secure-headers';
 import { acceptKey, refuseForeignHosts, refuseForeignPages } from './access.ts';
-import { AGENT_ROUTES } from './api/agents.ts';
+import { AGENT_ROUTES, createCatalogueRoute } from './api/agents.ts';
 import { CHANGE_ROUTES } from './api/changes.ts';
 import { FENCING_ROUTES } from './api/fencing.ts';
 import { HISTORY_ROUTES } from './api/history.ts';
+import { LOG_ROUTES } from './api/logs.ts';
 import { createDescriptionRoute } from './api/openapi.ts';
 import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
 import { createStatusRoutes } from './api/status.ts';
@@ -46,7 +47,9 @@ export function createApp(services: Services, monitoring: Hono, pageFolder: stri
     ...createStatusRoutes(),
     ...CHANGE_ROUTES,
     ...HISTORY_ROUTES,
+    ...LOG_ROUTES,
     ...AGENT_ROUTES,
+    createCatalogueRoute(services),
     ...FENCING_ROUTES,
     ...createUserRoutes(),
   ];

@@ -56,7 +56,8 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   // The record precedes the requests: fencing can end this server.
   await recordCommit(caller, { plan, steps, reason: options.reason });
   try {
-    for (const request of [write, ...steps.map(createRequest)]) await send(caller, request);
+    for (const request of [write, ...steps.map(step => createRequest(step, caller.cluster.clock().now))])
+      await send(caller, request);
     for (const step of steps) if (step.verb === 'restart') await restart(caller, step, plan);
   } catch (error) {
     await caller.history.addRequest(caller.user, {

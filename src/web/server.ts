@@ -26,7 +26,7 @@ import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
 export interface ServerOptions {
-  readonly services: Pick<Services, 'cluster' | 'agents' | 'queryPlanner' | 'validate' | 'account'>;
+  readonly services: Pick<Services, 'cluster' | 'agents' | 'files' | 'queryPlanner' | 'validate' | 'account'>;
   readonly paths: NodePaths;
   readonly address: string;
   readonly port: number;

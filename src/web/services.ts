@@ -1,6 +1,7 @@
 /** The parts of the server that requests use. */
 
-import type { Trial } from '../core/api/inventory.ts';
+import type { LogExcerpt, Trial } from '../core/api/inventory.ts';
+import type { Instant } from '../core/base/time.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import type { WriteContext } from '../core/cib/finalize-change.ts';
 import type { User } from '../core/messages/client.ts';
@@ -17,10 +18,25 @@ import type { Sessions } from './sessions.ts';
 export interface Agents {
   /** `ocf:heartbeat:IPaddr2`, `stonith:fence_ipmilan`. */
   readonly list: () => readonly string[];
+  /** `systemd:nginx`. */
+  readonly listUnits: () => readonly string[];
   readonly readMetadata: (name: string) => Promise<string | undefined>;
   /** Runs the action `validate-all`. */
   readonly validate: (primitive: ObjectSummary) => Promise<Trial>;
   readonly sendAlert: (alert: Alert, node: string) => Promise<Trial>;
+}
+
+export interface TimeSpan {
+  readonly from: Instant;
+  readonly to: Instant;
+}
+
+/** The files of the host. */
+export interface NodeFiles {
+  /** The last lines that the daemons have logged in that time. */
+  readonly readLog: (span: TimeSpan) => Promise<Omit<LogExcerpt, 'node'>>;
+  /** The part of `crm_report` for this node, as a tar archive with gzip. Rejects with the reason. */
+  readonly collectReport: (node: string, span: TimeSpan) => Promise<Uint8Array<ArrayBuffer>>;
 }
 
 export type QueryPlanner = <Name extends Kind>(
@@ -35,6 +51,7 @@ export interface Services {
   readonly sessions: Sessions;
   readonly peers: Peers;
   readonly agents: Agents;
+  readonly files: NodeFiles;
   readonly queryPlanner: QueryPlanner;
   readonly validate: WriteContext['validate'];
   readonly checkPassword: CheckPassword;

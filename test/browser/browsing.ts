@@ -91,6 +91,19 @@ export async function inspect(page: Page, name: string): Promise<void> {
   await tools.send('Emulation.setEmulatedVisionDeficiency', { type: 'none' });
 }
 
+/** Only with `SCREENSHOTS`, because each view costs seconds: light pictures of a view, and its checks. */
+export async function photograph(page: Page, name: string): Promise<void> {
+  const { SCREENSHOTS } = process.env;
+  if (SCREENSHOTS === undefined) return;
+  await waitUntilComplete(page);
+  for (const width of [390, 1440]) {
+    await page.setViewportSize({ ...DESKTOP, width });
+    await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}-light.png`) });
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), width, `${name} is too wide`);
+  }
+  assert.deepEqual(await listViolations(page), [], name);
+}
+
 async function listViolations(page: Page): Promise<readonly string[]> {
   await waitUntilComplete(page);
   if (await page.evaluate('typeof axe === "undefined"')) await page.evaluate(axe.source);

@@ -1,5 +1,6 @@
 /** The web page, in a browser, against the cluster of `npm start`. */
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,6 +12,7 @@ import {
   inspect,
   launchBrowser,
   openPage,
+  photograph,
   press,
   skip,
   TIMEOUT_MS,
@@ -30,6 +32,10 @@ const SCENARIOS: Readonly<Record<string, (scene: Scene) => Promise<void>>> = {
   'every cell has an explanation, and a committed remedy has its effect': applyRemedies,
   'the keyboard alone searches, explains, changes and commits': useKeyboard,
   'forms and completion come from the metadata of agents': useMetadata,
+  'the forms for groups, operations, options, maintenance, tickets and fence devices write the draft':
+    useForms,
+  'a move is stated as its intent, and its undo offers the move back': moveAndReturn,
+  'a reader has no buttons that change the cluster': read,
   'assumed failures show the recovery': assumeFailures,
   'fence devices and alerts are tested, and a token is created': administer,
   'an export that is imported into the emptied cluster is exported with the same bytes': exportAndImport,
@@ -173,7 +179,15 @@ async function putInStandby(scene: Scene): Promise<void> {
     .last()
     .click();
   await page.getByText(`The scheduler plans the same ${planned.length} actions again.`).waitFor();
+  await press(page, 'Show the log');
+  await press(page, 'All lines');
+  await page.getByText(/ pacemakerd +\[\d+\]/).waitFor();
+  await press(page, 'Notices');
   await inspect(page, 'history');
+  await press(page, 'Save a report…');
+  await photograph(page, 'report');
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save')]);
+  assert.match(execFileSync('tar', ['-tzf', await download.path()], { encoding: 'utf8' }), /\/cib\.xml\n/);
   await undo(scene);
   await call(demo, 'changes', {
     steps: ['pair', 'a', 'b', 'next-fence-bus'].map(subject => ({ verb: 'delete', subject })),
@@ -261,6 +275,7 @@ async function useMetadata({ page }: Scene): Promise<void> {
   await page.keyboard.insertText('localhost ');
   await inspect(page, 'configuration');
   await page.getByLabel('Find an agent').fill('pacemaker:Dummy');
+  await photograph(page, 'search');
   await press(page, /^Dummy/);
   await page.getByLabel('Name', { exact: true }).fill('added');
   await page.getByText(/\d+ optional/).click();
@@ -273,6 +288,117 @@ async function useMetadata({ page }: Scene): Promise<void> {
   await press(page, 'Difference');
   for (const text of ['fake=two', 'host_list=localhost', 'The cluster would accept'])
     await page.getByText(text).waitFor();
+}
+
+async function useForms({ page, demo }: Scene): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  const open = async (name: RegExp, title = 'Configuration'): Promise<void> => {
+    await goTo(page, title);
+    await press(page, name);
+  };
+  const submit = async (name: string, action: string): Promise<void> => {
+    await photograph(page, name);
+    await dialog.getByRole('button', { name: action }).click();
+    await dialog.waitFor({ state: 'detached' });
+  };
+  await goTo(page, 'Configuration');
+  await importText(page, ['x', 'y', 'z'].map(id => `primitive ${id} ocf:pacemaker:Dummy\n`).join(''));
+  await region(page, 'Changes').waitFor();
+  await open(/^group /);
+  for (const id of ['x', 'y', 'z']) await dialog.getByLabel('Add a member').selectOption(id);
+  await press(page, 'Start z earlier');
+  await submit('group', 'Add to draft');
+  await open(/^Cluster options /);
+  await dialog.getByLabel('no-quorum-policy').fill('freeze');
+  await submit('options', 'Show the plan');
+  await open(/^Maintenance /);
+  await dialog.getByLabel('Of').selectOption('resource res-Web');
+  await submit('maintenance', 'Begin maintenance');
+  await open(/^ticket /);
+  await dialog.getByRole('textbox', { name: 'Ticket' }).fill('north');
+  await dialog.getByRole('combobox', { name: /^Resource/ }).selectOption('y-group');
+  await submit('ticket', 'Add to draft');
+  await press(page, 'Form');
+  await page.getByRole('combobox', { name: /^Resource/ }).selectOption('x');
+  await press(page, 'Operations…');
+  await dialog.getByText('Without a monitor').waitFor();
+  for (const _ of ['monitor', 'start']) await press(page, 'Add an operation');
+  await submit('operations', 'Show the plan');
+  const [node] = demo.nodes;
+  // The agent is part of Debian's package fence-agents.
+  await open(new RegExp(`^Add a device for ${node}`), 'Fencing');
+  await photograph(page, 'fence-agent');
+  await press(page, /^fence_ipmilan/);
+  for (const [label, value] of Object.entries({ Address: '127.0.0.1', User: 'admin', Password: 'swordfish' }))
+    await dialog.getByLabel(label, { exact: true }).fill(value);
+  assert.doesNotMatch((await dialog.textContent()) ?? '', /swordfish/);
+  await submit('fence-device', 'Add to draft');
+  await page.getByText('Put res-Web in maintenance').waitFor();
+  await page.getByText('The cluster would accept').waitFor();
+  const text = (await region(page, 'Changes').textContent()) ?? '';
+  for (const part of [
+    'group y-group x z y',
+    'no-quorum-policy=freeze',
+    'north: y-group',
+    'op monitor',
+    `pcmk_host_list=${node}`,
+  ])
+    assert.ok(text.includes(part), part);
+  assert.equal(await page.locator('del').getByText('primitive').count(), 0);
+  await photograph(page, 'forms');
+}
+
+async function moveAndReturn(scene: Scene): Promise<void> {
+  const { page, demo } = scene;
+  const [home, other] = demo.nodes;
+  const update =
+    'primitive site ocf:pacemaker:Dummy meta resource-stickiness=100\nrsc_ticket site-north north: site';
+  await call(demo, 'changes', { update: `${update}\nlocation site-home site 10: ${home}` });
+  await goTo(page, 'Configuration');
+  await press(page, 'Tickets');
+  await press(page, 'Grant…');
+  await page.getByLabel(/^Type/).fill('north');
+  await photograph(page, 'grant');
+  await press(page, 'Grant');
+  await page.getByRole('button', { name: 'Revoke…' }).waitFor();
+  await photograph(page, 'tickets');
+  await goTo(page, 'Overview');
+  await findActiveCell(page, `site on ${home}`).waitFor();
+  await page.keyboard.type(`/move site ${other}\n`);
+  await page.getByText(`Move site to ${other} for an hour`).waitFor();
+  await commit(page);
+  await waitUntilIdle(demo);
+  await press(page, 'Undo…');
+  await region(page, 'Bring the services back?').getByText(`site ran on ${home} before`).waitFor();
+  await photograph(page, 'return');
+  await press(page, 'Move it back');
+  await page.getByText(`Move site to ${home} for an hour`).waitFor();
+  await press(page, 'Commit, moving 1 resource');
+  await region(page, 'Committed').waitFor();
+  await goTo(page, 'Overview');
+  await findActiveCell(page, `site on ${home}`).waitFor();
+  await call(demo, 'changes', { steps: [{ verb: 'delete', subject: 'site' }] });
+}
+
+async function read({ browser, demo }: Scene): Promise<void> {
+  const token = { name: 'reader', role: 'view', expires: '2100-01-01T00:00:00Z' };
+  const extraHTTPHeaders = {
+    Authorization: `Bearer ${JSON.parse(await call(demo, 'tokens', token)).secret}`,
+  };
+  const page = await openPage(browser, `${new URL(demo.pageUrl).origin}/?resource=res-Web`, {
+    extraHTTPHeaders,
+  });
+  await page.getByRole('banner').getByText('token-reader').waitFor();
+  for (const name of ['Overview', 'Configuration', 'History', 'Fencing', 'Alerts', 'Access']) {
+    await goTo(page, name);
+    await waitUntilComplete(page);
+    const changing = page.getByRole('button', {
+      name: /…$|^(Test|Send a test|Add to draft|More|Show the log)$/,
+    });
+    assert.deepEqual(await changing.allInnerTexts(), [], name);
+    await photograph(page, `reader-${name}`);
+  }
+  await page.close();
 }
 
 async function assumeFailures({ page, demo }: Scene): Promise<void> {
@@ -325,22 +451,26 @@ async function administer({ page, demo }: Scene): Promise<void> {
   await inspect(page, 'login');
 }
 
+async function importText(page: Page, text: string, method?: 'replace'): Promise<void> {
+  const file = { name: 'a.crm', mimeType: 'text/plain', buffer: Buffer.from(text) };
+  await page.locator('input[type="file"]').setInputFiles(file);
+  if (method !== undefined) await page.getByLabel('Method').selectOption(method);
+  await photograph(page, 'import');
+  await press(page, 'Show the plan');
+}
+
 async function exportAndImport({ page, demo }: Scene): Promise<void> {
   const exportText = async (): Promise<string> => {
     await page.goto(`${demo.pageUrl}&page=configuration`);
     const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Export')]);
     return readFileSync(await download.path(), 'utf8');
   };
-  const importText = (text: string) =>
-    page
-      .locator('input[type="file"]')
-      .setInputFiles({ name: 'a.crm', mimeType: 'text/plain', buffer: Buffer.from(text) });
   const exported = await exportText();
   // Deleted resources stop in any order, and the file system cannot stop before the web server.
   for (const id of ['grp-Ip-Fs-Web', 'ms-Data-R0'])
     await call(demo, `resources/${id}/stop`, {}).then(() => waitUntilIdle(demo));
   await exportText();
-  await importText('property stonith-enabled=false\n');
+  await importText(page, 'property stonith-enabled=false\n', 'replace');
   await press(page, /^Commit, stopping/);
   await page
     .getByLabel(/^Type/)
@@ -349,7 +479,7 @@ async function exportAndImport({ page, demo }: Scene): Promise<void> {
   await region(page, 'Committed').waitFor();
   await waitUntilIdle(demo);
   assert.doesNotMatch(await exportText(), /primitive/);
-  await importText(exported);
+  await importText(page, exported, 'replace');
   await commit(page);
   assert.equal(await exportText(), exported);
   assert.match(exported, /primitive res-Web /);

@@ -11,10 +11,22 @@ export interface AgentParameter {
   readonly values: readonly string[];
 }
 
-export interface Agent {
+export interface AgentDescription {
   readonly name: string;
   readonly summary: string;
   readonly help: string;
+}
+
+export const AGENT_KINDS = ['resource', 'fence'] as const;
+export type AgentKind = (typeof AGENT_KINDS)[number];
+
+export interface Catalogue {
+  readonly agents: readonly AgentDescription[];
+  /** Otherwise some descriptions are still empty. */
+  readonly isComplete: boolean;
+}
+
+export interface Agent extends AgentDescription {
   readonly parameters: readonly AgentParameter[];
   /** The advised operations in crm syntax. */
   readonly operations: readonly string[];
@@ -63,8 +75,29 @@ export interface Token {
   readonly networks: readonly string[];
 }
 
+/** `operate`: start, stop, move, standby. `run-agents`: also the logs. `fence`: also tickets and the tests of devices. */
+export const ABILITIES = [
+  'operate',
+  'configure',
+  'run-agents',
+  'fence',
+  'test-alerts',
+  'give-access',
+] as const;
+export type Ability = (typeof ABILITIES)[number];
+
+export interface LogExcerpt {
+  /** The node whose files were read. */
+  readonly node: string;
+  readonly lines: readonly string[];
+  /** Number of earlier lines in the time span that are left out. */
+  readonly omitted: number;
+}
+
 export interface Login {
   readonly user: string;
+  /** The page offers only these. With an ACL for single objects, a request can still be refused. */
+  readonly abilities: readonly Ability[];
   readonly areAclsEnabled: boolean;
   /** Addresses of the servers of the other nodes. */
   readonly peers: readonly string[];

@@ -47,6 +47,22 @@ export function removeGroupMember(cib: XmlElement, groupId: string, id: string):
   return setMembers(cib, group, otherMembers);
 }
 
+/** Replaces all members of a group. */
+export function setGroupMembers(cib: XmlElement, groupId: string, members: readonly string[]): ChangeResult {
+  const objects = listObjects(cib);
+  const group = findGroup(objects, groupId);
+  if (group === undefined) return { problem: `group ${groupId} does not exist` };
+  if (members.length === 0) return { problem: `group ${groupId} needs a member; delete the group instead` };
+  const [problem] = members.flatMap(id => {
+    const container = objects.find(object => object !== group && getMemberIds(object).includes(id));
+    if (container !== undefined) return `${id} is already a member of ${container.id}`;
+    return objects.some(object => object.id === id && object.kind === 'primitive')
+      ? []
+      : `${id} is not a primitive`;
+  });
+  return problem === undefined ? setMembers(cib, group, members) : { problem };
+}
+
 const findGroup = (objects: readonly CrmObject[], id: string): CrmObject | undefined =>
   objects.find(object => object.kind === 'group' && object.id === id);
 

@@ -1,73 +1,34 @@
 /** New resources: from the metadata of an agent, or from a recipe. */
 import { type ReactNode, useState } from 'react';
 import { fillTemplate, TEMPLATES, type Template } from '../../core/crm-language/recipes/templates.ts';
-import { quoteIfNeeded } from '../../core/crm-language/words.ts';
 import { splitStatements } from '../../planning/statements.ts';
-import { draftStore, editDraft } from '../data/draft.ts';
+import { draftStore, showEdit } from '../data/draft.ts';
 import { backend } from '../data/live.ts';
-import { useRequest } from '../data/queries.ts';
-import { select } from '../data/selection.ts';
-import { Empty, Field, Pending, Sheet } from '../parts/controls.tsx';
+import { Field, MenuButton, Pending, Sheet } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
-import { count } from '../parts/text.tsx';
-import { Parameters, useAgent, type Values } from './forms.tsx';
-
-const MAX_AGENTS = 6;
+import { AgentSearch } from './agents.tsx';
+import { Parameters, useAgent } from './forms.tsx';
+import { formatPrimitive, listFilled, type Values } from './statements.ts';
 
 /** Adds objects to the draft, and shows the plan. Rejects if one of them exists. */
-export async function addObjects(update: string): Promise<void> {
+export async function addObjects(create: string): Promise<void> {
   const existing = splitStatements(draftStore.get()?.text ?? (await backend.query('text', 'crm')));
-  const duplicate = [...splitStatements(update).keys()].find(id => existing.has(id));
+  const duplicate = [...splitStatements(create).keys()].find(id => existing.has(id));
   if (duplicate !== undefined) throw new Error(`${duplicate} exists already: choose another name`);
-  await editDraft({ update });
-  select({ page: 'draft' });
+  await showEdit({ create });
 }
 
-export function AgentList({ title, prefix }: { readonly title: string; readonly prefix: string }): ReactNode {
-  const { answer, error } = useRequest<readonly string[]>('GET agents');
-  const [word, setWord] = useState('');
-  if (answer === undefined)
-    return (
-      <Sheet title={title}>
-        <Pending error={error} />
-      </Sheet>
-    );
-  const agents = answer.filter(
-    name => name.startsWith(prefix) && name.toLowerCase().includes(word.toLowerCase()),
-  );
-  return (
-    <Sheet title={title} hint={count(agents.length, 'agent')}>
-      <div className="menu">
-        <input
-          type="search"
-          aria-label="Find an agent"
-          placeholder="Find an agent"
-          value={word}
-          onChange={({ target }) => setWord(target.value)}
-        />
-        {agents.slice(0, MAX_AGENTS).map(name => (
-          <button key={name} type="button" onClick={() => dialogStore.set(<AgentDialog name={name} />)}>
-            <strong>{name.split(':').at(-1)}</strong> <small>{name.replace(/:[^:]*$/, '')}</small>
-          </button>
-        ))}
-      </div>
-      {agents.length === 0 && <Empty>No such agent is installed on this node.</Empty>}
-    </Sheet>
-  );
-}
-
-const listFilled = (values: Values) => Object.entries(values).filter(([, value]) => value !== '');
+export const AddResource = (): ReactNode => (
+  <Sheet title="Add a resource" hint="agents and systemd units">
+    <AgentSearch kind="resource" onChoose={name => dialogStore.set(<AgentDialog name={name} />)} />
+  </Sheet>
+);
 
 function AgentDialog({ name }: { readonly name: string }): ReactNode {
   const { answer: agent, error } = useAgent(name);
   const [id, setId] = useState('');
   const [values, setValues] = useState<Values>({});
-  const pairs = listFilled(values).map(([key, value]) => `${key}=${quoteIfNeeded(value)}`);
-  const text = [
-    `primitive ${id || 'NAME'} ${name}`,
-    ...(pairs.length > 0 ? [`params ${pairs.join(' ')}`] : []),
-    ...(agent?.operations ?? []),
-  ].join(' \\\n  ');
+  const text = formatPrimitive(id, { name, operations: agent?.operations ?? [] }, values);
   return (
     <Dialog title={name} action="Add to draft" onSubmit={() => addObjects(text)}>
       <p className="hint" title={agent?.help}>
@@ -91,13 +52,12 @@ export const Recipes = (): ReactNode => (
   <Sheet title="Recipes" hint="whole services">
     <div className="menu">
       {Object.entries(TEMPLATES).map(([name, template]) => (
-        <button
+        <MenuButton
           key={name}
-          type="button"
+          title={name}
+          summary={template.summary}
           onClick={() => dialogStore.set(<RecipeDialog name={name} template={template} />)}
-        >
-          <strong>{name}</strong> <small>{template.summary}</small>
-        </button>
+        />
       ))}
     </div>
   </Sheet>

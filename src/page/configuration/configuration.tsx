@@ -2,7 +2,7 @@
 
 import type { DragEvent, ReactNode } from 'react';
 import { HIDDEN_VALUE } from '../../core/crm-language/hidden-values.ts';
-import { type Draft, draftStore, propose } from '../data/draft.ts';
+import { type Draft, draftStore } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
 import { usePlanner, useSettled } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
@@ -22,13 +22,15 @@ import {
   Title,
 } from '../parts/controls.tsx';
 import { Editor, Graph } from '../parts/lazy.tsx';
+import { useAbility } from '../parts/permitted.tsx';
 import { readChosenFile } from '../parts/read-file.ts';
-import { AgentList, Recipes } from './add.tsx';
+import { AddResource, Recipes } from './add.tsx';
+import { importText } from './import.tsx';
 import { Relations } from './relations.tsx';
+import { Settings } from './settings.tsx';
+import { Tickets } from './tickets.tsx';
 
-const VIEWS = { '': 'crm syntax', xml: 'XML', constraints: 'Constraints' };
-
-const importText = (text: string): void => propose({ text });
+const VIEWS = { '': 'crm syntax', xml: 'XML', constraints: 'Constraints', tickets: 'Tickets' };
 
 function importDroppedFile(event: DragEvent): void {
   const [file] = event.dataTransfer.files;
@@ -42,6 +44,7 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
   const { view } = useSelection();
   const { answer: draft, error } = useDraft();
   const hasServer = useLive().login !== undefined;
+  const mayChange = useAbility('configure');
   const format = view === 'xml' ? 'xml' : 'crm';
   const save = async () => {
     const text = await backend.query('text', format);
@@ -51,31 +54,35 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
   return (
     <div
       className="page"
-      onDropCapture={importDroppedFile}
+      onDropCapture={mayChange ? importDroppedFile : undefined}
       onDragOverCapture={event => event.preventDefault()}
     >
       <Title
         text="Configuration"
-        hint={`every edit is a draft first${hasServer ? '; passwords are hidden, also in an export' : ''}`}
+        hint={`${mayChange ? 'every edit is a draft first' : 'your role cannot change it'}${hasServer ? '; passwords are hidden, also in an export' : ''}`}
       >
-        <FileButton onOpen={importText}>Import…</FileButton>
+        {mayChange && <FileButton onOpen={importText}>Import…</FileButton>}
         <Button onClick={() => showFailure(save())}>Export</Button>
       </Title>
-      <div className="columns narrow-side">
+      <div className={mayChange ? 'columns narrow-side' : ''}>
         <Sheet
           title={`Version ${draft?.version ?? ''}`}
-          hint={view === '' && <span className="wide">Ctrl+Space completes, Ctrl+F finds</span>}
+          hint={view === '' && mayChange && <span className="wide">Ctrl+Space completes, Ctrl+F finds</span>}
           tools={<Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
         >
           {view === '' && (draft === undefined ? <Pending error={error} /> : <Text draft={draft} />)}
           {view === 'xml' && <Xml />}
           {view === 'constraints' && <Constraints />}
+          {view === 'tickets' && <Tickets />}
         </Sheet>
-        <div>
-          {hasServer && <AgentList title="Add a resource" prefix="ocf:" />}
-          <Relations />
-          <Recipes />
-        </div>
+        {mayChange && (
+          <div>
+            {hasServer && <AddResource />}
+            <Relations />
+            <Settings />
+            <Recipes />
+          </div>
+        )}
       </div>
     </div>
   );
@@ -84,6 +91,7 @@ export function ConfigurationPage({ overview }: PageProps): ReactNode {
 function Text({ draft }: { readonly draft: Draft }): ReactNode {
   const { text, base } = useSettled(draft);
   const problems = usePlanner('plan', text === base ? undefined : { text, isQuick: true }).answer?.problems;
+  if (!useAbility('configure')) return <Editor text={draft.text} />;
   return (
     <>
       <Editor text={draft.text} problems={problems} onChange={text => draftStore.set({ ...draft, text })} />

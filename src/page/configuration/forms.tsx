@@ -1,15 +1,10 @@
 /** Forms from the metadata of agents and from the registry of options. */
 import { type ReactNode, useState } from 'react';
 import type { Agent, AgentParameter } from '../../core/api/inventory.ts';
-import type { ObjectSummary } from '../../planning/details.ts';
-import { editDraft } from '../data/draft.ts';
-import { showFailure } from '../data/live.ts';
-import { type Reply, usePlanner, useRequest } from '../data/queries.ts';
-import { select, useSelection } from '../data/selection.ts';
-import { Choice, Empty, Field, Pending } from '../parts/controls.tsx';
-import { listOptions, listParameters } from './completion.ts';
-
-export type Values = Readonly<Record<string, string>>;
+import { type Reply, useRequest } from '../data/queries.ts';
+import { Field } from '../parts/controls.tsx';
+import { listParameters } from './completion.ts';
+import type { Values } from './statements.ts';
 
 export function useAgent(name: string): Reply<Agent> {
   const { answer, error } = useRequest<Agent>(
@@ -63,49 +58,6 @@ export function Parameters({ parameters, values = {}, onInput, onChange }: Param
           {others.map(toField)}
         </details>
       )}
-    </>
-  );
-}
-
-/** The form of a resource in the text of the draft. */
-export function ResourceForm({ text }: { readonly text: string }): ReactNode {
-  const { answer, error } = usePlanner('objects', { text });
-  // The fields keep their focus while the objects of a changed text are computed.
-  const [objects, setObjects] = useState(answer);
-  if (answer !== undefined && answer !== objects) setObjects(answer);
-  const { resource } = useSelection();
-  if (objects === undefined) return <Pending error={error} />;
-  const resources = objects.filter(({ kind }) => /^(?:primitive|group|clone|ms|bundle)$/.test(kind));
-  const object = resources.find(({ id }) => id === resource) ?? resources.find(({ agent }) => agent !== '');
-  if (object === undefined)
-    return <Empty>There is no resource yet. Add one on the page Configuration.</Empty>;
-  return (
-    <div className="form">
-      <Choice
-        label="Resource"
-        value={object.id}
-        options={resources.map(({ id }) => [id, id])}
-        onChange={({ target }) => select({ resource: target.value })}
-      />
-      <ResourceFields key={object.id} {...object} />
-    </div>
-  );
-}
-
-function ResourceFields({ id, kind, agent, parameters, meta }: ObjectSummary): ReactNode {
-  const { answer } = useAgent(agent);
-  const change = (set: string) => (name: string, text: string) =>
-    showFailure(editDraft({ value: { kind, object: id, set, name, text } }));
-  return (
-    <>
-      {agent !== '' && <h4>Parameters of {agent}</h4>}
-      <Parameters
-        parameters={answer?.parameters ?? []}
-        values={parameters}
-        onChange={change('instance_attributes')}
-      />
-      <h4>Options for the cluster</h4>
-      <Parameters parameters={listOptions('resource')} values={meta} onChange={change('meta_attributes')} />
     </>
   );
 }

@@ -1,16 +1,19 @@
-/** Forms for the usual constraints, groups and clones. */
+/** Forms for the usual constraints and clones. */
 import { type ReactNode, useState } from 'react';
 import { draftStore } from '../data/draft.ts';
 import { usePlanner } from '../data/queries.ts';
-import { Choice, Pending, Sheet } from '../parts/controls.tsx';
+import { Choice, Field, MenuButton, Pending, Sheet } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { addObjects } from './add.tsx';
+import { GroupDialog } from './group.tsx';
 
 interface Relation {
   readonly keyword: string;
   readonly summary: string;
-  /** By label: the kinds of objects to choose from, or words with their titles. */
-  readonly fields: Readonly<Record<string, RegExp | readonly (readonly [word: string, title: string])[]>>;
+  /** By label: the kinds of objects to choose from, words with their titles, or a name to type. */
+  readonly fields: Readonly<
+    Record<string, 'name' | RegExp | readonly (readonly [word: string, title: string])[]>
+  >;
   /** The statement after its keyword. */
   readonly format: (...values: readonly string[]) => string;
 }
@@ -59,12 +62,6 @@ const RELATIONS: readonly Relation[] = [
       `${first}-before-${second} Mandatory: ${first}:${action} ${second}:start`,
   },
   {
-    keyword: 'group',
-    summary: 'run resources together and in order',
-    fields: { First: /^primitive$/, Second: /^primitive$/ },
-    format: (first, second) => `${second}-group ${first} ${second}`,
-  },
-  {
     keyword: 'clone',
     summary: 'run a resource on all nodes',
     fields: {
@@ -76,19 +73,43 @@ const RELATIONS: readonly Relation[] = [
     },
     format: (id, option) => `${id}-clone ${id} meta interleave=true${option}`,
   },
+  {
+    keyword: 'rsc_ticket',
+    summary: 'run a resource at one of several sites',
+    fields: {
+      Ticket: 'name',
+      Resource: RESOURCE,
+      'In its role': [
+        ['', 'any'],
+        [':Promoted', 'promoted'],
+      ],
+      'Without the ticket': [
+        ['stop', 'stop it'],
+        ['demote', 'demote it'],
+        ['freeze', 'leave it as it is'],
+        ['fence', 'fence its nodes'],
+      ],
+    },
+    format: (ticket, id, role, policy) =>
+      `${id}-needs-${ticket} ${ticket}: ${id}${role} loss-policy=${policy}`,
+  },
 ];
 
 export const Relations = (): ReactNode => (
   <Sheet title="Add a relation">
     <div className="menu">
+      <MenuButton
+        title="group"
+        summary="run resources together and in order"
+        onClick={() => dialogStore.set(<GroupDialog />)}
+      />
       {RELATIONS.map(relation => (
-        <button
+        <MenuButton
           key={relation.keyword}
-          type="button"
+          title={relation.keyword.replace('rsc_', '')}
+          summary={relation.summary}
           onClick={() => dialogStore.set(<RelationDialog {...relation} />)}
-        >
-          <strong>{relation.keyword}</strong> <small>{relation.summary}</small>
-        </button>
+        />
       ))}
     </div>
   </Sheet>
@@ -98,6 +119,7 @@ function RelationDialog({ keyword, summary, fields, format }: Relation): ReactNo
   const { answer: objects, error } = usePlanner('objects', { text: draftStore.get()?.text });
   const [chosen, setChosen] = useState<Readonly<Record<string, string>>>({});
   const choices = Object.entries(fields).map(([label, source]) => {
+    if (source === 'name') return { label, value: chosen[label] ?? '' };
     const options =
       source instanceof RegExp
         ? (objects ?? []).filter(({ kind }) => source.test(kind)).map(({ id }) => [id, id] as const)
@@ -106,14 +128,20 @@ function RelationDialog({ keyword, summary, fields, format }: Relation): ReactNo
   });
   const text = `${keyword} ${format(...choices.map(({ value }) => value))}`;
   return (
-    <Dialog title={`${keyword}: ${summary}`} action="Add to draft" onSubmit={() => addObjects(text)}>
-      {choices.map(choice => (
-        <Choice
-          key={choice.label}
-          {...choice}
-          onChange={({ target }) => setChosen({ ...chosen, [choice.label]: target.value })}
-        />
-      ))}
+    <Dialog
+      title={`${keyword.replace('rsc_', '')}: ${summary}`}
+      action="Add to draft"
+      onSubmit={() => addObjects(text)}
+    >
+      {choices.map(({ options, ...field }) => {
+        const onChange = ({ target }: { readonly target: { readonly value: string } }) =>
+          setChosen({ ...chosen, [field.label]: target.value });
+        return options === undefined ? (
+          <Field key={field.label} {...field} required pattern="[\w.\-]+" onChange={onChange} />
+        ) : (
+          <Choice key={field.label} {...field} options={options} onChange={onChange} />
+        );
+      })}
       {objects === undefined ? <Pending error={error} /> : <pre>{text}</pre>}
     </Dialog>
   );

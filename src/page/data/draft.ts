@@ -113,9 +113,11 @@ async function applyEdit(change: Argument<'edit'>): Promise<void> {
   draftStore.set({ ...draft, text, steps: [...steps.values()] });
 }
 
-/** Adds a change to the draft, and shows the plan. */
-export const propose = (change: Argument<'edit'>): void =>
-  showFailure(editDraft(change).then(() => select({ page: 'draft' })));
+/** Adds a change to the draft, and shows the plan. Rejects if the change is not possible. */
+export const showEdit = (change: Argument<'edit'>): Promise<void> =>
+  editDraft(change).then(() => select({ page: 'draft', view: '' }));
+
+export const propose = (change: Argument<'edit'>): void => showFailure(showEdit(change));
 
 /** Adds changes that were made to another version. */
 async function addDifferences(differences: readonly Difference[]): Promise<void> {

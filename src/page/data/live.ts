@@ -1,6 +1,6 @@
 /** The source of the page's data: a server, or the simulation of the playground. */
 
-import type { Login } from '../../core/api/inventory.ts';
+import { ABILITIES, type Ability, type Login } from '../../core/api/inventory.ts';
 import type { Overview } from '../../core/health/overview.ts';
 import type { Argument, Kind, Result } from '../../planning/planner.ts';
 import { Store, useStore } from './store.ts';
@@ -14,9 +14,16 @@ export interface Live {
   /** Changes with the history. */
   readonly revision: number;
   readonly login?: Login;
+  /** The playground permits everything. */
+  readonly abilities: readonly Ability[];
 }
 
-export const live = new Store<Live>({ connection: 'connecting', time: Date.now(), revision: 0 });
+export const live = new Store<Live>({
+  connection: 'connecting',
+  time: Date.now(),
+  revision: 0,
+  abilities: ABILITIES,
+});
 export const publish = (change: Partial<Live>): void => live.set({ ...live.get(), ...change });
 export const useLive = (): Live => useStore(live);
 

@@ -49,7 +49,7 @@ function useLoaded<Answer>(
 }
 
 /** These answers do not depend on the status. */
-const CONFIGURATION_KINDS: readonly Kind[] = ['edit', 'objects', 'text'];
+const CONFIGURATION_KINDS: readonly Kind[] = ['edit', 'objects', 'options', 'text'];
 
 /** Queries the scheduler. Without an argument, there is no answer. */
 export function usePlanner<Name extends Kind>(

@@ -93,7 +93,7 @@ export function connect(): void {
 
 const readLogin = (): void =>
   void request<Login>('GET session').then(
-    login => publish({ login }),
+    login => publish({ login, abilities: login.abilities }),
     () => undefined,
   );
 

@@ -1,15 +1,18 @@
 /** Difference, text and form: three views of the draft. */
+
 import type { ReactNode } from 'react';
+import { lookUp } from '../../core/base/table.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { applyDifferences, type Difference } from '../../planning/statements.ts';
 import { formatStep } from '../../planning/steps.ts';
-import { ResourceForm } from '../configuration/forms.tsx';
+import { ResourceForm } from '../configuration/resource-form.tsx';
 import { type Draft, draftStore, proposeDifferences, reverse } from '../data/draft.ts';
-import { useSeries } from '../data/queries.ts';
+import { usePlanner, useSeries } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
 import { Button, Empty, Sheet, State, Tabs } from '../parts/controls.tsx';
 import { DifferenceView } from '../parts/difference.tsx';
 import { Editor } from '../parts/lazy.tsx';
+import { useAbility } from '../parts/permitted.tsx';
 import { count } from '../parts/text.tsx';
 
 const VIEWS = { '': 'Difference', text: 'Text', form: 'Form' };
@@ -24,12 +27,13 @@ interface ChangesProps {
 
 export function Changes(props: ChangesProps): ReactNode {
   const { draft, plan } = props;
-  const { view } = useSelection();
+  const mayConfigure = useAbility('configure');
+  const chosen = useSelection().view;
+  const view = mayConfigure ? chosen : '';
   return (
     <Sheet
       title="Changes"
-      hint="crm syntax"
-      tools={<Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
+      tools={mayConfigure && <Tabs options={VIEWS} value={view} onChange={view => select({ view })} />}
     >
       {view === '' && <Differences {...props} />}
       {view === 'text' && (
@@ -52,10 +56,12 @@ const without = (draft: Draft, differences: readonly Difference[]): Draft => ({
 });
 
 function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
+  const mayConfigure = useAbility('configure');
   const planned = plan === undefined ? [] : differences.slice(0, MAX_COSTS);
   const costs = useSeries('plan', JSON.stringify(planned), () =>
     planned.map(part => ({ text: applyDifferences(draft.base, [part]) })),
   );
+  const { answer: intents } = usePlanner('intents', { text: draft.text });
   const costly = differences.filter(
     (_, i) => costs[i] === undefined || costs[i].problems.length + costs[i].interruptions.length > 0,
   );
@@ -64,11 +70,13 @@ function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
     costly.length < differences.length &&
     costs.some(cost => cost.interruptions.length > 0);
   if (differences.length + draft.steps.length === 0)
-    return <Empty>Edit the text or the form, or use a button of the overview.</Empty>;
+    return (
+      <Empty>{mayConfigure ? 'Edit the text or the form, or use' : 'Use'} a button of the overview.</Empty>
+    );
   return (
     <>
       {differences.map((part, i) => (
-        <DifferenceView key={part.id} {...part}>
+        <DifferenceView key={part.id} {...part} intent={intents && lookUp(intents, part.id)}>
           {costs[i] !== undefined && <Cost {...costs[i]} />}
           <DropButton name={part.id} onClick={() => draftStore.set(without(draft, [part]))} />
         </DifferenceView>

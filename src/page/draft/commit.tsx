@@ -5,16 +5,18 @@ import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { formatStep } from '../../planning/steps.ts';
-import { commitDraft, type Draft, draftStore, proposeDifferences, reverse } from '../data/draft.ts';
+import { commitDraft, type Draft, draftStore } from '../data/draft.ts';
 import { showFailure } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';
 import { Button, type PageProps, Sheet, saveFile } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Effects } from '../parts/effects.tsx';
+import { Permitted } from '../parts/permitted.tsx';
 import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
+import { UndoButton } from './undo.tsx';
 
 interface FooterProps extends PageProps, DraftPlan {
   readonly draft: Draft;
@@ -63,13 +65,15 @@ export function Footer(props: FooterProps): ReactNode {
           Copy as crm
         </Button>
       </span>
-      <Button
-        kind="main"
-        disabled={!isChecked || isBusy || obstacle !== undefined}
-        onClick={() => plan && confirmDeletions({ overview }, plan, () => commit(plan))}
-      >
-        {isBusy ? 'Committing …' : describeCommit(plan)}
-      </Button>
+      <Permitted to="operate">
+        <Button
+          kind="main"
+          disabled={!isChecked || isBusy || obstacle !== undefined}
+          onClick={() => plan && confirmDeletions({ overview }, plan, () => commit(plan))}
+        >
+          {isBusy ? 'Committing …' : describeCommit(plan)}
+        </Button>
+      </Permitted>
     </div>
   );
 }
@@ -161,7 +165,7 @@ export function Committed({
         {plan.differences.length > 0 && (
           <footer>
             Changed: {formatNames(plan.differences.map(({ id }) => id))}.
-            <Button onClick={() => proposeDifferences(reverse(plan.differences))}>Undo…</Button>
+            <UndoButton differences={plan.differences} />
           </footer>
         )}
       </Sheet>

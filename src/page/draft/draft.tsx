@@ -12,6 +12,7 @@ import { count } from '../parts/text.tsx';
 import { Changes, Meanwhile } from './changes.tsx';
 import { Committed, Footer } from './commit.tsx';
 import { Checks, Figures, Forecast } from './forecast.tsx';
+import { Returns } from './undo.tsx';
 
 /** The draft, or an empty one for the present configuration. */
 export function useDraft(): Reply<Draft> {
@@ -71,6 +72,7 @@ function DraftView({ overview, draft }: PageProps & { readonly draft: Draft }): 
           <div>
             <Meanwhile draft={draft} />
             <Changes draft={draft} differences={differences} plan={plan} />
+            {isValid && <Returns differences={differences} change={change} />}
             {isValid && <Losses overview={overview} change={change} />}
           </div>
           <div>

@@ -150,8 +150,11 @@ async function validate(body: Change): Promise<Trial> {
 }
 
 export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode {
+  const { login, abilities } = useLive();
   const hasAgents =
-    useLive().login !== undefined && plan?.differences.some(({ after }) => after.startsWith('primitive'));
+    login !== undefined &&
+    abilities.includes('run-agents') &&
+    plan?.differences.some(({ after }) => after.startsWith('primitive'));
   const errors = [...(plan?.problems.map(formatProblem) ?? []), ...(error === undefined ? [] : [error])];
   const warnings = [
     ...(plan?.warnings.map(formatProblem) ?? []),

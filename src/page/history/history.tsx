@@ -3,13 +3,14 @@ import { type ReactNode, useState } from 'react';
 import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
 import type { Result } from '../../planning/planner.ts';
-import { proposeDifferences, reverse } from '../data/draft.ts';
 import { useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
 import { ActionTable } from '../draft/forecast.tsx';
+import { UndoButton } from '../draft/undo.tsx';
+import { EventLog } from '../log.tsx';
 import { Matrix } from '../overview/matrix.tsx';
-import { Button, Empty, Pending, Sheet, State, Tabs, Title } from '../parts/controls.tsx';
+import { Empty, Pending, Sheet, State, Tabs, Title } from '../parts/controls.tsx';
 import { DifferenceView } from '../parts/difference.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { count, DAY_MS, Time } from '../parts/text.tsx';
@@ -75,6 +76,7 @@ export function HistoryPage(): ReactNode {
         {selected !== undefined && (
           <div key={selected.id}>
             <Details {...selected} />
+            <EventLog {...selected} />
             {selected.kind === 'transition' && <Replay {...selected} />}
           </div>
         )}
@@ -103,7 +105,7 @@ function Details({ time, kind, text, details, lines, differences, actions }: Jou
       {differences.length > 0 && (
         <footer>
           The reverse change becomes a draft.
-          <Button onClick={() => proposeDifferences(reverse(differences))}>Undo…</Button>
+          <UndoButton differences={differences} />
         </footer>
       )}
       {actions.length > 0 &&

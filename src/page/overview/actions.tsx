@@ -1,16 +1,18 @@
-/** The buttons for resources and nodes. All of them add a step to the draft, except fencing. */
+/** The buttons for resources and nodes. All of them add a step to the draft, except fencing and the grant or revocation of a ticket. */
 
 import type { ReactNode } from 'react';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { getStepAbility } from '../../planning/abilities.ts';
 import { DEFAULT_LIFETIME_MS, formatStep, type Step, type Verb } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
-import { backend, live, useLive } from '../data/live.ts';
+import { backend, live, notice, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { select, useSelection } from '../data/selection.ts';
 import { Command } from '../parts/command.tsx';
 import { Button, Choice, Pending } from '../parts/controls.tsx';
 import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Effects } from '../parts/effects.tsx';
+import { useAbility } from '../parts/permitted.tsx';
 import { DAY_MS } from '../parts/text.tsx';
 
 const TITLES: Readonly<Record<Verb, string>> = {
@@ -33,6 +35,20 @@ const TITLES: Readonly<Record<Verb, string>> = {
   ready: 'End maintenance',
   fence: 'Fence',
   confirm: 'Confirm as off',
+  grant: 'Grant',
+  revoke: 'Revoke',
+  suspend: 'Standby',
+  activate: 'End standby',
+};
+
+/** These steps act at once, after the user has typed the name. */
+const DANGERS: Readonly<Partial<Record<Verb, (subject: string) => string>>> = {
+  fence: node => `${node} is reset at once, without a stop of its services.`,
+  confirm: node => `If ${node} still runs, its services will run twice and can destroy their data.`,
+  grant: ticket =>
+    `If another site has ${ticket}, its services will run at both sites. Nothing here can check that; with booth, use its command.`,
+  revoke: ticket =>
+    `Without ${ticket}, its services are stopped, demoted or frozen, or their nodes are fenced. Its standby stops them in order.`,
 };
 
 export function selectSubject(subject: string): void {
@@ -42,20 +58,23 @@ export function selectSubject(subject: string): void {
 
 export function startStep(step: Step): void {
   const { verb, node } = step;
-  if (verb === 'fence' || verb === 'confirm') dialogStore.set(<FencingDialog {...step} />);
+  if (!live.get().abilities.includes(getStepAbility(step)))
+    notice.set(`Your role does not permit “${verb}”.`);
+  else if (DANGERS[verb] !== undefined) dialogStore.set(<DangerDialog {...step} />);
   else if ((verb === 'move' || verb === 'ban') && node === undefined)
     dialogStore.set(<MoveDialog {...step} />);
   else propose({ steps: [step] });
 }
 
-export const StepButton = (step: Step): ReactNode => (
-  <Button
-    title={formatStep({ ...step, lifetimeMs: 0 })}
-    onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) })}
-  >
-    {TITLES[step.verb]}…
-  </Button>
-);
+export const StepButton = (step: Step): ReactNode =>
+  useAbility(getStepAbility(step)) && (
+    <Button
+      title={formatStep({ ...step, lifetimeMs: 0 })}
+      onClick={() => startStep({ ...step, subject: stripInstanceNumber(step.subject) })}
+    >
+      {TITLES[step.verb]}…
+    </Button>
+  );
 
 const LIFETIMES = [
   [DEFAULT_LIFETIME_MS, 'one hour'],
@@ -93,7 +112,7 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
   );
 }
 
-function FencingDialog(step: Step): ReactNode {
+function DangerDialog(step: Step): ReactNode {
   const { verb, subject } = step;
   const { answer: plan, error } = usePlanner('plan', { steps: [step] });
   return (
@@ -103,11 +122,7 @@ function FencingDialog(step: Step): ReactNode {
       confirmation={subject}
       onSubmit={() => backend.request('POST changes', { body: { steps: [step] } })}
     >
-      <p>
-        {verb === 'fence'
-          ? `${subject} is reset at once, without a stop of its services.`
-          : `If ${subject} still runs, its services will run twice and can destroy their data.`}
-      </p>
+      <p>{DANGERS[verb]?.(subject)}</p>
       {plan === undefined ? <Pending error={error} /> : <Effects effects={plan.effects} />}
       <Command text={formatStep(step)} />
     </Dialog>

@@ -1,8 +1,10 @@
 import { type ReactNode, useState } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
+import { getStepAbility } from '../../planning/abilities.ts';
 import { parseStep } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
+import { useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { Button, Link } from '../parts/controls.tsx';
 import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
@@ -66,8 +68,10 @@ function Cause({ resource }: { readonly resource: string }): ReactNode {
 function Remedy({ command, subject, text }: Problem): ReactNode {
   const step = parseStep(command);
   const update = /^crm configure (.*)/.exec(command)?.[1];
-  if (step !== undefined) return <StepButton {...step} />;
-  if (update !== undefined)
+  const { abilities } = useLive();
+  const mayConfigure = abilities.includes('configure');
+  if (step !== undefined && abilities.includes(getStepAbility(step))) return <StepButton {...step} />;
+  if (update !== undefined && mayConfigure)
     return (
       <Button title={command} onClick={() => propose({ update })}>
         End it…
@@ -77,7 +81,7 @@ function Remedy({ command, subject, text }: Problem): ReactNode {
   return (
     /fenc/i.test(text) && (
       <Link className="button" to={{ page: 'fencing' }}>
-        Set up fencing
+        {mayConfigure ? 'Set up fencing' : 'Details'}
       </Link>
     )
   );

@@ -1,11 +1,14 @@
 /** Why a resource runs on a node or does not, the remedy, and its last operations. */
+
 import type { ReactNode } from 'react';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { formatSpan } from '../../core/rehearsal/timeline.ts';
 import type { Answer } from '../../core/report/explanation/answer.ts';
+import { getStepAbility } from '../../planning/abilities.ts';
 import type { Place } from '../../planning/remedy.ts';
 import { formatStep, type Step, type Verb } from '../../planning/steps.ts';
 import { editDraft, propose } from '../data/draft.ts';
-import { showFailure } from '../data/live.ts';
+import { showFailure, useLive } from '../data/live.ts';
 import { usePlanner } from '../data/queries.ts';
 import { Button, Pending } from '../parts/controls.tsx';
 import { Reasons } from '../parts/effects.tsx';
@@ -52,6 +55,7 @@ function describeStep({ verb, subject, node }: Step): string {
 
 function Remedy(place: Place): ReactNode {
   const { answer, error } = usePlanner('remedy', place);
+  const { abilities } = useLive();
   if (answer === undefined) return <Pending error={error} />;
   const steps = answer.map(({ warning: _, ...step }) => step);
   const warnings = answer.flatMap(({ warning }) => warning ?? []);
@@ -67,15 +71,17 @@ function Remedy(place: Place): ReactNode {
         </p>
       ))}
       <code>{steps.map(formatStep).join('\n')}</code>
-      <div className="actions">
-        <Button
-          {...(warnings.length === 0 && { kind: 'main' })}
-          onClick={() => showFailure(editDraft({ steps }))}
-        >
-          Add to draft
-        </Button>
-        <Button onClick={() => propose({ steps })}>Show the plan</Button>
-      </div>
+      {steps.every(step => abilities.includes(getStepAbility(step))) && (
+        <div className="actions">
+          <Button
+            {...(warnings.length === 0 && { kind: 'main' })}
+            onClick={() => showFailure(editDraft({ steps }))}
+          >
+            Add to draft
+          </Button>
+          <Button onClick={() => propose({ steps })}>Show the plan</Button>
+        </div>
+      )}
     </div>
   );
 }
@@ -83,6 +89,7 @@ function Remedy(place: Place): ReactNode {
 const toNumber = (score: string): number => Number(score.replace('INFINITY', '1000000'));
 
 function Scores({ subject, scores = [] }: Answer): ReactNode {
+  const places = usePlanner('places', null).answer?.[stripInstanceNumber(subject)];
   const highest = Math.max(1, ...scores.map(({ score }) => toNumber(score)));
   return (
     scores.length > 0 && (
@@ -95,7 +102,7 @@ function Scores({ subject, scores = [] }: Answer): ReactNode {
               <span className="meter">
                 <i style={{ width: toPercent(Math.max(toNumber(score), 0) / highest) }} />
               </span>
-              <span className="hint">{score === '-INFINITY' ? 'barred' : score}</span>
+              <span className="hint">{score !== '-INFINITY' ? score : places?.includes(node) ? 'not now' : 'barred'}</span>
             </summary>
             {parts.map(part => (
               <small key={part.text} className="pair">

@@ -11,7 +11,7 @@ import {
   useState,
 } from 'react';
 import type { NodeSummary, Overview } from '../../core/health/overview.ts';
-import type { Places } from '../../planning/planner.ts';
+import type { Places } from '../../planning/places.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { isNotWell, listVisibleRows, type MatrixRow } from './matrix-rows.ts';

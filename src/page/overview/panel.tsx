@@ -1,12 +1,16 @@
 /** Details about the selected resource or node. */
+
 import { type ReactNode, useState } from 'react';
 import type { NodeSummary } from '../../core/health/overview.ts';
 import type { ResourceRow } from '../../core/health/rows.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Verb } from '../../planning/steps.ts';
+import { FormButtons } from '../configuration/resource-form.tsx';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { Button, Link, type PageProps } from '../parts/controls.tsx';
+import { Permitted } from '../parts/permitted.tsx';
 import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
 import { StepButton } from './actions.tsx';
 import { Explanation, Operations } from './explanation.tsx';
@@ -58,7 +62,9 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   ];
   return (
     <Frame title={id} subtitle={subtitle.filter(Boolean).join(', ')} symbol={state}>
-      <ResourceActions {...resource} />
+      <Permitted to="operate">
+        <ResourceActions {...resource} />
+      </Permitted>
       <fieldset className="tabs">
         <legend className="hidden">Node</legend>
         {overview.nodes
@@ -99,13 +105,20 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
   return (
     <div className="actions">
       {usual.map(toButton)}
-      <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>
-        Edit
-      </Link>
+      <Permitted to="configure">
+        <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>
+          Edit
+        </Link>
+      </Permitted>
       <Button aria-expanded={showsMore} onClick={() => setShowsMore(!showsMore)}>
         More
       </Button>
       {showsMore && more.map(toButton)}
+      {showsMore && (
+        <Permitted to="configure">
+          <FormButtons id={stripInstanceNumber(id)} kind={kind} />
+        </Permitted>
+      )}
     </div>
   );
 }

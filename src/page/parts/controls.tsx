@@ -105,6 +105,18 @@ export const Table = ({ columns, children }: Parent & { readonly columns: readon
   </table>
 );
 
+interface MenuButtonProps {
+  readonly title: string;
+  readonly summary: string;
+  readonly onClick: () => void;
+}
+
+export const MenuButton = ({ title, summary, onClick }: MenuButtonProps): ReactNode => (
+  <button type="button" onClick={onClick}>
+    <strong>{title}</strong> <small>{summary}</small>
+  </button>
+);
+
 export const Empty = ({ children }: Parent): ReactNode => <p className="empty">{children}</p>;
 
 /** In place of data that is not there yet, or was refused. */
@@ -204,7 +216,7 @@ export function FileButton({
   );
 }
 
-export function saveFile({ name, text }: { readonly name: string; readonly text: string }): void {
+export function saveFile({ name, text }: { readonly name: string; readonly text: string | Blob }): void {
   const href = URL.createObjectURL(new Blob([text]));
   Object.assign(document.createElement('a'), { href, download: name }).click();
   URL.revokeObjectURL(href);

@@ -7,11 +7,26 @@ const toLines = (text: string): string[] => (text === '' ? [] : text.trimEnd().s
 const comparator = (left: string, right: string): boolean =>
   left.replace(/ \\$/, '') === right.replace(/ \\$/, '');
 
-export function DifferenceView({
-  before,
-  after,
-  children,
-}: Difference & { readonly children?: ReactNode }): ReactNode {
+interface DifferenceProps extends Difference {
+  /** The purpose in words. With it, the lines are shown on request. */
+  readonly intent?: string | undefined;
+  readonly children?: ReactNode;
+}
+
+export function DifferenceView({ intent, children, ...difference }: DifferenceProps): ReactNode {
+  if (intent === undefined) return <Lines {...difference}>{children}</Lines>;
+  return (
+    <div className="intent">
+      <span className="actions">{children}</span>
+      <details>
+        <summary>{intent}</summary>
+        <Lines {...difference} />
+      </details>
+    </div>
+  );
+}
+
+function Lines({ before, after, children }: DifferenceProps): ReactNode {
   const lines = diffArrays(toLines(before), toLines(after), { comparator })
     .flatMap(({ value, added, removed }) => value.map(text => ({ text, added, removed })))
     .map((line, number) => ({ ...line, number }));

@@ -1,14 +1,15 @@
 /** Resource agents and alert agents. */
 import { z } from 'zod';
-import type { Agent, AgentParameter } from '../../core/api/inventory.ts';
+import { AGENT_KINDS } from '../../core/api/inventory.ts';
 import { readAlerts } from '../../core/cib/alerts.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
-import { parseXml } from '../../core/xml/parse.ts';
 import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
+import { AgentCatalogue } from '../agent-catalogue.ts';
+import { readInstalledAgent } from '../agent-metadata.ts';
 import { prepareChange } from '../commit.ts';
 import { reportMissing } from '../errors.ts';
-import { defineRoute } from './route.ts';
+import type { Services } from '../services.ts';
+import { defineRoute, type Route } from './route.ts';
 import { CHANGE, NAME, NAMES, PROBLEM, TRIAL } from './schemas.ts';
 
 const DESCRIBED = z.strictObject({ name: z.string(), summary: z.string(), help: z.string() });
@@ -30,8 +31,9 @@ export const AGENT_ROUTES = [
     reply: DESCRIBED.extend({ parameters: z.array(PARAMETER), operations: NAMES }),
     handle: async ({ agents }, { name }) => {
       // Any other name could be the path of a program.
-      const parsed = parseXml((agents.list().includes(name) && (await agents.readMetadata(name))) || '');
-      return parsed.ok ? readAgent(name, parsed.root) : reportMissing(`metadata of ${name} on this host`);
+      const isInstalled = agents.list().includes(name) || agents.listUnits().includes(name);
+      const agent = isInstalled ? await readInstalledAgent(agents, name) : undefined;
+      return agent ?? reportMissing(`metadata of ${name} on this host`);
     },
   }),
   defineRoute({
@@ -74,6 +76,19 @@ export const AGENT_ROUTES = [
   }),
 ];
 
+export function createCatalogueRoute({ agents }: Services): Route {
+  const catalogue = new AgentCatalogue(agents);
+  return defineRoute({
+    method: 'get',
+    path: '/catalogue',
+    summary:
+      'The resource agents and systemd units, or the fence agents, with their descriptions. Repeat the request until it is complete',
+    parameters: z.strictObject({ of: z.enum(AGENT_KINDS).default('resource') }),
+    reply: z.strictObject({ agents: z.array(DESCRIBED), isComplete: z.boolean() }),
+    handle: (_, { of }) => catalogue.read(of),
+  });
+}
+
 const listAlerts = (caller: Caller) => readAlerts(readState(caller).cib, caller.cluster.clock());
 
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
@@ -87,51 +102,4 @@ async function validateChange(caller: Caller, change: Change) {
     if (!ok) problems.push({ object: object.id, message });
   }
   return problems;
-}
-
-const listChildren = (parent: XmlElement, list: string, name: string) =>
-  childrenNamed(child(parent, list) ?? parent, name);
-
-const readTexts = (element: XmlElement) => ({
-  summary: (child(element, 'shortdesc')?.text ?? attribute(element, 'shortdesc') ?? '').trim(),
-  help: (child(element, 'longdesc')?.text ?? '').trim(),
-});
-
-function readAgent(name: string, metadata: XmlElement): Agent {
-  const isOffered = (parameter: XmlElement): boolean =>
-    attribute(parameter, 'deprecated') !== '1' &&
-    child(parameter, 'deprecated') === undefined &&
-    // The fencer sets the action.
-    !(name.startsWith('stonith:') && attribute(parameter, 'name') === 'action');
-  const operations = listChildren(metadata, 'actions', 'action').filter(
-    action =>
-      /^(?:start|stop|monitor|promote|demote)$/.test(attribute(action, 'name') ?? '') &&
-      Number(attribute(action, 'depth') ?? 0) === 0,
-  );
-  return {
-    name,
-    ...readTexts(metadata),
-    parameters: listChildren(metadata, 'parameters', 'parameter').filter(isOffered).map(readParameter),
-    operations: operations.map(formatOperation),
-  };
-}
-
-function readParameter(parameter: XmlElement): AgentParameter {
-  const content = child(parameter, 'content') ?? parameter;
-  const options = childrenNamed(content, 'option').flatMap(option => attribute(option, 'value') ?? []);
-  return {
-    name: attribute(parameter, 'name') ?? '',
-    ...readTexts(parameter),
-    default: attribute(content, 'default') ?? '',
-    isRequired: attribute(parameter, 'required') === '1',
-    values: attribute(content, 'type') === 'boolean' ? ['true', 'false'] : options,
-  };
-}
-
-function formatOperation(action: XmlElement): string {
-  const [name, timeout, role] = ['name', 'timeout', 'role'].map(key => attribute(action, key));
-  const interval = name === 'monitor' ? (attribute(action, 'interval') ?? '60s') : '0';
-  return [`op ${name} interval=${interval}`, timeout && `timeout=${timeout}`, role && `role=${role}`]
-    .filter(Boolean)
-    .join(' ');
 }

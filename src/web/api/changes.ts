@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { formatConfigurationVersion } from '../../core/cib/version.ts';
 import type { Change } from '../../planning/change.ts';
-import { NODE_VERBS, RESOURCE_VERBS } from '../../planning/steps.ts';
+import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../planning/steps.ts';
 import { type Caller, requireCib } from '../access.ts';
 import { type CommitOptions, commitChange, prepareChange } from '../commit.ts';
 import { ApiError } from '../errors.ts';
@@ -80,6 +80,15 @@ export const CHANGE_ROUTES = [
     reply: COMMIT,
     handle: (caller, { name, verb, ...options }) =>
       commitChange(caller, { steps: [{ verb, subject: name }] }, options),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/tickets/:id/:verb',
+    summary: 'A command on a ticket. Nothing checks whether another site has it',
+    parameters: COMMIT_OPTIONS.extend({ id: NAME, verb: z.enum(TICKET_VERBS) }),
+    reply: COMMIT,
+    handle: (caller, { id, verb, ...options }) =>
+      commitChange(caller, { steps: [{ verb, subject: id }] }, options),
   }),
 ];
 

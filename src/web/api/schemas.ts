@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';
-import { NODE_VERBS, RESOURCE_VERBS } from '../../planning/steps.ts';
+import { VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
 export const NAMES = z.array(z.string());
@@ -75,7 +75,7 @@ export const LIFETIME = z
 export const ROLE = z.enum(['Promoted']).optional().describe('Move or ban only the primary');
 
 const STEP = z.strictObject({
-  verb: z.enum([...RESOURCE_VERBS, ...NODE_VERBS]),
+  verb: z.enum(VERBS),
   subject: NAME,
   node: NAME.optional(),
   role: ROLE,

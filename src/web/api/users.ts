@@ -1,7 +1,8 @@
 /** Login, sessions and tokens. */
 import { z } from 'zod';
+import { ABILITIES } from '../../core/api/inventory.ts';
 import { areAclsEnabled } from '../../core/cib/access/permissions.ts';
-import { type Caller, findClientAddress, readState, setSessionCookie } from '../access.ts';
+import { type Caller, findClientAddress, listAbilities, readState, setSessionCookie } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
 import { CREDENTIALS, LoginLimit } from '../login.ts';
@@ -20,16 +21,21 @@ const ROUTES = [
       'The user, the servers of the other nodes, and a ticket that continues the session there as /?key=TICKET',
     reply: z.strictObject({
       user: z.string(),
+      abilities: z.array(z.enum(ABILITIES)),
       areAclsEnabled: z.boolean(),
       peers: NAMES,
       ticket: z.string(),
     }),
-    handle: async ({ user, session, sessions, peers, cluster }) => ({
-      user: user.user,
-      areAclsEnabled: cluster.cib !== undefined && areAclsEnabled(cluster.cib, cluster.clock().now),
-      peers: peers.origins,
-      ticket: session === undefined ? '' : await sessions.sign(session, 'ticket'),
-    }),
+    handle: async caller => {
+      const { user, session, sessions, peers, cluster } = caller;
+      return {
+        user: user.user,
+        abilities: listAbilities(caller),
+        areAclsEnabled: cluster.cib !== undefined && areAclsEnabled(cluster.cib, cluster.clock().now),
+        peers: peers.origins,
+        ticket: session === undefined ? '' : await sessions.sign(session, 'ticket'),
+      };
+    },
   }),
   defineRoute({
     method: 'post',

@@ -1,0 +1,42 @@
+/** The tickets of this site, with the resources that need them. */
+import type { ReactNode } from 'react';
+import { formatNames } from '../../planning/names.ts';
+import { usePlanner } from '../data/queries.ts';
+import { StepButton } from '../overview/actions.tsx';
+import { Empty, Pending, State, Table } from '../parts/controls.tsx';
+
+export function Tickets(): ReactNode {
+  const { answer: tickets, error } = usePlanner('tickets', null);
+  if (tickets === undefined) return <Pending error={error} />;
+  if (tickets.length === 0)
+    return (
+      <Empty>
+        No resource needs a ticket. With several sites, the relation “ticket” lets one of them run it.
+      </Empty>
+    );
+  return (
+    <Table columns={['Ticket', 'At this site', '']}>
+      {tickets.map(({ id, isGranted, isStandby, resources }) => (
+        <tr key={id}>
+          <th scope="row">
+            {id} <small>{resources.length > 0 && `for ${formatNames(resources)}`}</small>
+          </th>
+          <td>
+            <State name={isGranted && !isStandby ? 'running' : 'off'}>
+              {isGranted ? 'granted' : 'not granted'}
+              {isStandby && ', in standby'}
+            </State>
+          </td>
+          <td>
+            <span className="actions">
+              {(isGranted || isStandby) && (
+                <StepButton verb={isStandby ? 'activate' : 'suspend'} subject={id} />
+              )}
+              <StepButton verb={isGranted ? 'revoke' : 'grant'} subject={id} />
+            </span>
+          </td>
+        </tr>
+      ))}
+    </Table>
+  );
+}

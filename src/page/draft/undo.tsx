@@ -1,0 +1,55 @@
+/** The reverse of a change, and the return of the services that it has moved. */
+import type { ReactNode } from 'react';
+import { getDifferenceAbility } from '../../planning/abilities.ts';
+import type { Change } from '../../planning/change.ts';
+import { isRelease, listDepartures } from '../../planning/departures.ts';
+import type { Difference } from '../../planning/statements.ts';
+import type { Step } from '../../planning/steps.ts';
+import { editDraft, proposeDifferences, reverse } from '../data/draft.ts';
+import { showFailure, useLive } from '../data/live.ts';
+import { useHistory, usePlanner } from '../data/queries.ts';
+import { Button, Sheet } from '../parts/controls.tsx';
+
+interface Differences {
+  readonly differences: readonly Difference[];
+}
+
+export function UndoButton({ differences }: Differences): ReactNode {
+  const { abilities } = useLive();
+  return (
+    differences.every(part => abilities.includes(getDifferenceAbility(part))) && (
+      <Button onClick={() => proposeDifferences(reverse(differences))}>Undo…</Button>
+    )
+  );
+}
+
+/** For a draft that ends a move, a ban or a standby. */
+export function Returns({ differences, change }: Differences & { readonly change: Change }): ReactNode {
+  const departures = listDepartures(useHistory().answer ?? [], differences.filter(isRelease));
+  const { answer: steps = [] } = usePlanner(
+    'returns',
+    departures.length === 0 ? undefined : { ...change, departures },
+  );
+  const add = (chosen: readonly Step[]) => () => showFailure(editDraft({ steps: chosen }));
+  return (
+    steps.length > 0 && (
+      <Sheet title="Bring the services back?" hint="they stay where they are now">
+        <ul className="lines offers">
+          {steps.map(step => (
+            <li key={step.subject}>
+              <span>
+                {step.role === undefined ? '' : 'The primary of '}
+                <strong>{step.subject}</strong> ran on {step.node} before.
+              </span>
+              <Button onClick={add([step])}>Move it back</Button>
+            </li>
+          ))}
+        </ul>
+        <footer>
+          A move interrupts the service.
+          {steps.length > 1 && <Button onClick={add(steps)}>Move all back</Button>}
+        </footer>
+      </Sheet>
+    )
+  );
+}

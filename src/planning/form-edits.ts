@@ -1,0 +1,99 @@
+/** The changes of the configuration that the forms of the page make. */
+import { assignIds, listIds } from '../core/crm-language/assign-ids.ts';
+import { type AttributeLocation, setAttributeValue } from '../core/crm-language/attribute-values.ts';
+import { Draft } from '../core/crm-language/draft.ts';
+import { setGroupMembers } from '../core/crm-language/group-members.ts';
+import { type ChangeResult, listEntries, listObjects, replaceObject } from '../core/crm-language/objects.ts';
+import { quote } from '../core/crm-language/words.ts';
+import {
+  attribute,
+  child,
+  element,
+  idOf,
+  withAttributes,
+  withChildren,
+  type XmlElement,
+} from '../core/xml/element.ts';
+
+type Values = Readonly<Record<string, string>>;
+
+export const OPTION_KINDS = ['property', 'rsc_defaults', 'op_defaults'] as const;
+export type OptionKind = (typeof OPTION_KINDS)[number];
+
+/** The attributes of an `op`. An existing one has its `id`. */
+export type Operation = Values;
+
+/** An empty value deletes an attribute or option. */
+export interface FormEdit {
+  /** Statements of new objects. The constraints of the members of a new group or clone are adjusted. */
+  readonly create?: string;
+  readonly value?: AttributeLocation & { readonly text: string };
+  readonly options?: { readonly kind: OptionKind; readonly values: Values };
+  /** All operations of a primitive. */
+  readonly operations?: { readonly resource: string; readonly list: readonly Operation[] };
+  /** All members of a group, in their order. */
+  readonly members?: { readonly group: string; readonly list: readonly string[] };
+}
+
+export function applyFormEdit(cib: XmlElement, edit: FormEdit): ChangeResult {
+  const { create, value, options, operations, members } = edit;
+  if (create !== undefined) return createObjects(cib, create);
+  if (value !== undefined) return { cib: setAttributeValue(cib, value, value.text || undefined) };
+  if (options !== undefined) return setOptions(cib, options.kind, options.values);
+  if (operations !== undefined) return setOperations(cib, operations.resource, operations.list);
+  return members === undefined ? { cib } : setGroupMembers(cib, members.group, members.list);
+}
+
+function createObjects(cib: XmlElement, text: string): ChangeResult {
+  const draft = new Draft(cib);
+  const [problem] = draft.load(text, 'create');
+  if (problem !== undefined) return { problem: [problem.word, problem.message].filter(Boolean).join(': ') };
+  const adjustment = draft.adjustConstraints();
+  return 'problem' in adjustment ? adjustment : { cib: draft.cib };
+}
+
+/** The sets that always apply. */
+export const listOptionSets = (cib: XmlElement, kind: OptionKind) =>
+  listObjects(cib).filter(object => object.kind === kind && child(object.element, 'rule') === undefined);
+
+/** An option changes in each set that has it. */
+function setOptions(cib: XmlElement, kind: OptionKind, values: Values): ChangeResult {
+  const changes = new Map(Object.entries(values));
+  const added = new Map([...changes].filter(([, value]) => value !== ''));
+  let changed = cib;
+  for (const object of listOptionSets(cib, kind)) {
+    const pairs = object.element.children.flatMap(pair => {
+      const name = attribute(pair, 'name') ?? '';
+      const value = changes.get(name);
+      added.delete(name);
+      return value === undefined ? pair : value === '' ? [] : withAttributes(pair, { value });
+    });
+    changed = replaceObject(changed, { ...object, element: withChildren(object.element, pairs) });
+  }
+  const words = [...added].map(([name, value]) => `${name}=${quote(value)}`);
+  return words.length === 0 ? { cib: changed } : createObjects(changed, `${kind} ${words.join(' ')}`);
+}
+
+function setOperations(cib: XmlElement, id: string, list: readonly Operation[]): ChangeResult {
+  const primitive = listObjects(cib).find(object => object.kind === 'primitive' && object.id === id);
+  if (primitive === undefined) return { problem: `there is no primitive ${id}` };
+  const old = child(primitive.element, 'operations') ?? element('operations');
+  if (attribute(old, 'id-ref') !== undefined)
+    return { problem: `${id} uses the operations of another resource: change them there` };
+  const operations = list.map(({ id: oldId, ...values }) => {
+    const kept = old.children.find(operation => oldId !== undefined && idOf(operation) === oldId);
+    const attributes = Object.entries(values).map(([name, value]) => [name, value || undefined]);
+    return withAttributes(kept ?? element('op'), Object.fromEntries(attributes));
+  });
+  const parts = primitive.element.children.filter(part => part !== old);
+  const changed = withChildren(
+    primitive.element,
+    operations.length === 0 ? parts : [...parts, withChildren(old, operations.map(requireInterval))],
+  );
+  const others = listEntries(cib).filter(entry => entry.kind !== 'primitive' || entry.id !== id);
+  const usedIds = new Set([...others.map(entry => entry.element), changed].flatMap(listIds));
+  return { cib: replaceObject(cib, { ...primitive, element: assignIds(changed, { usedIds }) }) };
+}
+
+const requireInterval = (operation: XmlElement): XmlElement =>
+  withAttributes(operation, { interval: attribute(operation, 'interval') ?? '0' });
