@@ -78,7 +78,7 @@ function AssumptionForm({
     <Sheet title="Assume that">
       <div className="form">
         {overview.nodes
-          .filter(({ kind }) => kind !== 'guest')
+          .filter(({ isReplica }) => !isReplica)
           .map(({ name }) => (
             <Assumption key={name} name={name} options={NODE_OPTIONS} />
           ))}

@@ -3,6 +3,7 @@
 import { type Instant, instant } from '../core/base/time.ts';
 import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
+import { addNodeEntries } from '../core/cib/node-entries.ts';
 import { getAttributeValue, setAttributeValue } from '../core/crm-language/attribute-values.ts';
 import {
   type ChangeResult,
@@ -52,7 +53,8 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
     return findTickets(cib).some(({ id }) => id === subject)
       ? { cib }
       : { problem: `there is no ticket ${subject}` };
-  const objects = listObjects(cib);
+  const withNodes = addNodeEntries(cib, [...(isNodeVerb(verb) ? [subject] : []), ...(node ? [node] : [])]);
+  const objects = listObjects(withNodes);
   const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
   if (object === undefined)
     return { problem: `there is no ${isNodeVerb(verb) ? 'node' : 'resource'} ${subject}` };
@@ -61,7 +63,7 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
   if ((verb === 'promote' || verb === 'demote' || step.role !== undefined) && !isPromotable(object))
     return { problem: `${subject} is not a promotable clone` };
   const pair = ATTRIBUTES[verb];
-  if (pair !== undefined) return { cib: setAttribute(cib, object, pair) };
+  if (pair !== undefined) return { cib: setAttribute(withNodes, object, pair) };
   if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
   if (verb === 'clear')
     return {
@@ -77,7 +79,12 @@ const acceptsVerb = ({ kind }: CrmObject, verb: Verb): boolean =>
   isNodeVerb(verb) ? kind === 'node' : verb === 'delete' ? kind !== 'node' : isResource(kind);
 
 export const isPromotable = ({ element }: CrmObject): boolean =>
-  element.name === 'master' || isTrue(getAttributeValue(element, 'meta_attributes', 'promotable'));
+  element.name === 'master' ||
+  (element.name === 'bundle' &&
+    element.children.some(
+      part => Number(attribute(part, 'promoted-max') ?? attribute(part, 'masters')) > 0,
+    )) ||
+  isTrue(getAttributeValue(element, 'meta_attributes', 'promotable'));
 
 const isMoveOf = (entry: Entry, resource: string): boolean =>
   entry.kind === 'location' &&

@@ -2,13 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../core/base/time.ts';
-import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import { settle } from '../core/rehearsal/settle.ts';
-import { injectChanges } from '../core/rehearsal/simulate.ts';
 import { isChanging } from '../core/rehearsal/timeline.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
-import { createCib, EXAMPLE } from '../playground/example.ts';
+import { EXAMPLE } from '../playground/example.ts';
+import { startOnPaper } from '../testing/paper-cluster.ts';
 import { getDifferenceAbility } from './abilities.ts';
 import { applyChange, type Change } from './change.ts';
 import { isRelease, listDepartures } from './departures.ts';
@@ -27,10 +26,7 @@ class Scene {
   readonly entries: JournalEntry[] = [];
 
   constructor(text = '') {
-    const cib = createCib(`${EXAMPLE}${text}`);
-    const injections = { ...NO_INJECTIONS, quorum: true, nodesUp: NODES };
-    const started = injectChanges(readClusterStatus({ cib, now }), { cib, injections, currentTime: now });
-    this.cib = settle({ cib: started.cib, now }).status.cib;
+    this.cib = startOnPaper(`${EXAMPLE}${text}`, now).cib;
   }
 
   get planner(): Planner {

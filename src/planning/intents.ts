@@ -132,7 +132,10 @@ const SWITCH_SETS: Partial<Record<CrmObject['kind'], string>> = {
 };
 
 /** The one switch in which the objects differ, if they differ in nothing else. */
-export function readSwitch({ before, after }: ChangedObject) {
+export function readSwitch({ before: old, after }: ChangedObject) {
+  // A remote node gets its element with its first attribute.
+  const isRemote = after?.kind === 'node' && attribute(after.element, 'type') === 'remote';
+  const before = old ?? (isRemote ? { ...after, element: withChildren(after.element, []) } : undefined);
   if (before === undefined || after === undefined || after.kind.endsWith('_defaults')) return undefined;
   const setName = SWITCH_SETS[after.kind] ?? 'meta_attributes';
   for (const name of SWITCHES.keys()) {

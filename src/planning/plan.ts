@@ -208,8 +208,7 @@ function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
   const resources = objects
     .filter(({ id }) => id === subject)
     .flatMap(object => [object, ...listMembers(objects, object)]);
-  const nodes =
-    node === undefined ? objects.filter(({ kind }) => kind === 'node').map(({ id }) => id) : [node];
+  const nodes = node === undefined ? readClusterStatus(input).nodes.map(({ name }) => name) : [node];
   return nodes
     .flatMap(node => resources.map(({ id }) => ({ kind: 'clear-failures', resource: id, node }) as const))
     .reduce((cib, edit) => applyEdit(cib, edit) ?? cib, input.cib);

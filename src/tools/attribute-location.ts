@@ -1,5 +1,6 @@
 /** Where the CIB stores the options and attributes that `crm_attribute` and related tools read and change. */
 import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
+import { listRemoteNodeNames } from '../core/cib/node-entries.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
 
@@ -147,20 +148,5 @@ export function findNode(cib: XmlElement, givenName: string): NodeReference | un
   );
   if (state !== undefined)
     return { id: idOf(state) ?? name, name, needsElement: attribute(state, 'remote_node') === 'true' };
-  return isRemoteNode(cib, name) ? { id: name, name, needsElement: true } : undefined;
-}
-
-/** Whether the configuration has a connection resource of this name, or a guest node in a `remote-node` attribute. */
-function isRemoteNode(cib: XmlElement, name: string): boolean {
-  const resources = sectionOf(cib, 'resources');
-  if (resources === undefined) return false;
-  return [...walk(resources)].some(element =>
-    element.name === 'primitive'
-      ? idOf(element) === name &&
-        attribute(element, 'provider') === 'pacemaker' &&
-        attribute(element, 'type') === 'remote'
-      : element.name === 'nvpair' &&
-        attribute(element, 'name') === 'remote-node' &&
-        attribute(element, 'value') === name,
-  );
+  return listRemoteNodeNames(cib).includes(name) ? { id: name, name, needsElement: true } : undefined;
 }

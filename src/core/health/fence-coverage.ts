@@ -8,10 +8,11 @@ export interface UnfenceableNode {
   readonly reason: string;
 }
 
-/** A single node is left out: no other node would take over its services. */
+/** A single node is left out: no other node would take over its services. A guest is fenced by its stop. */
 export function listUnfenceableNodes(status: ClusterStatus): readonly UnfenceableNode[] {
-  const nodes = status.nodes.filter(({ kind }) => kind === 'cluster');
-  if (!status.options.fencingEnabled || nodes.length < 2) return [];
+  if (!status.options.fencingEnabled) return [];
+  const hasPeers = status.nodes.filter(({ kind }) => kind === 'cluster').length > 1;
+  const nodes = status.nodes.filter(({ kind }) => kind === 'remote' || (kind === 'cluster' && hasPeers));
   return nodes.flatMap(({ name: node }) => {
     const coverage = findFenceCoverage(status, node);
     if (coverage.obstacle === undefined) return [];

@@ -43,6 +43,10 @@ export interface NodeSummary {
   readonly state: NodeState;
   /** The state in the words of `crm_mon`. */
   readonly text: string;
+  /** Of a guest: the node that runs it, if any. */
+  readonly host?: string | undefined;
+  /** The guest is a container of a bundle. */
+  readonly isReplica?: boolean | undefined;
   /** Number of active primitives. */
   readonly active: number;
 }
@@ -66,10 +70,16 @@ export function createOverview(
       state: getNodeState(node),
       text: formatNodeState(node, status),
       active: node.activeResources.length,
+      ...(node.kind === 'guest' && describeGuest(node)),
     })),
     resources,
     problems: findProblems({ status, rows: resources, fencing, ...viewpoint }),
   };
+}
+
+function describeGuest({ connection }: NodeStatus): Pick<NodeSummary, 'host' | 'isReplica'> {
+  const host = connection?.launcher?.activeOn[0]?.name;
+  return { ...(host !== undefined && { host }), isReplica: connection?.parent?.kind === 'bundle' };
 }
 
 function getNodeState(node: NodeStatus): NodeState {

@@ -6,8 +6,9 @@ import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
 import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
+import { applyEdit } from '../scheduler/explain/edit.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { findFencingObstacle } from './impossible-fencing.ts';
@@ -39,19 +40,34 @@ export function simulateAssumptions(input: ScheduleInput, assumptions: Partial<A
 /** The CIB after the assumed events, before the recovery. */
 export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Assumptions>): XmlElement {
   const { revokedTickets, failedResources, ...nodes } = { ...NO_ASSUMPTIONS, ...assumptions };
-  const findName = (name: string) => status.nodeByName.get(name)?.name ?? [];
-  const [lostNodes, standbyNodes] = [nodes.lostNodes.flatMap(findName), nodes.standbyNodes.flatMap(findName)];
-  const draft = new CibDraft(status.cib);
-  for (const node of standbyNodes) draft.setTransientAttribute(node, 'standby', 'on');
+  const findNode = (name: string) => status.nodeByName.get(name) ?? [];
+  const {
+    cluster = [],
+    remote = [],
+    guest = [],
+  } = Object.groupBy(nodes.lostNodes.flatMap(findNode), ({ kind }) => kind);
+  const lostNodes = cluster.map(({ name }) => name);
+  // A lost remote node shows as a failed connection, which cannot start again. A guest is restarted.
+  const draft = new CibDraft(remote.reduce(stopConnection, status.cib));
+  for (const { name } of nodes.standbyNodes.flatMap(findNode))
+    draft.setTransientAttribute(name, 'standby', 'on');
   const injections = {
     ...NO_INJECTIONS,
     ...(lostNodes.length > 0 && !keepsQuorum(status, lostNodes) && { quorum: false }),
     [status.options.fencingEnabled ? 'nodesFailed' : 'nodesDown']: lostNodes,
     ticketsRevoked: revokedTickets,
-    operations: failedResources.flatMap(id => listFailedMonitors(status, id)),
+    operations: [
+      ...failedResources.flatMap(id => listFailedMonitors(status, id)),
+      ...[...remote, ...guest].flatMap(({ name, connection }) =>
+        (connection?.activeOn ?? []).map(holder => formatFailedMonitor(status, name, holder.name)),
+      ),
+    ],
   };
   return injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib;
 }
+
+const stopConnection = (cib: XmlElement, { name }: NodeStatus): XmlElement =>
+  applyEdit(cib, { kind: 'set-meta', resource: name, name: 'target-role', value: 'Stopped' }) ?? cib;
 
 /** A misspelt name would give the answer that nothing happens. */
 export function checkAssumptions(
@@ -81,11 +97,13 @@ export function checkAssumptions(
 /** The configured monitor fails, so that its `on-fail` applies. */
 function listFailedMonitors(status: ClusterStatus, id: string): readonly string[] {
   const nodes = Object.keys(listRows(status).find(row => row.id === id)?.cells ?? {});
-  return nodes.map(node => {
-    const history = status.nodeHistories.get(node)?.resources.find(resource => resource.id === id);
-    const interval = history?.records.findLast(record => record.interval > 0)?.interval ?? 0;
-    return `${id}_monitor_${interval}@${node}=${OCF.unknownError}`;
-  });
+  return nodes.map(node => formatFailedMonitor(status, id, node));
+}
+
+function formatFailedMonitor(status: ClusterStatus, id: string, node: string): string {
+  const history = status.nodeHistories.get(node)?.resources.find(resource => resource.id === id);
+  const interval = history?.records.findLast(record => record.interval > 0)?.interval ?? 0;
+  return `${id}_monitor_${interval}@${node}=${OCF.unknownError}`;
 }
 
 /**
@@ -106,15 +124,13 @@ export interface NodeLoss {
   readonly obstacles?: readonly string[];
 }
 
-/** Simulates the failure of each online node, or of each pair of them at the same time. */
+/** Simulates the failure of each online cluster node and remote node, or of each pair of them at the same time. */
 export function simulateNodeLosses(
   input: ScheduleInput,
   lost: 'node' | 'pair' = 'node',
 ): readonly NodeLoss[] {
   const status = readClusterStatus(input);
-  const nodes = status.nodes
-    .filter(({ kind, online }) => kind === 'cluster' && online)
-    .map(({ name }) => name);
+  const nodes = status.nodes.filter(({ kind, online }) => kind !== 'guest' && online).map(({ name }) => name);
   return groupNodes(nodes, lost).map(group => simulateNodeLoss(input, status, group));
 }
 

@@ -14,11 +14,17 @@ interface Differences {
   readonly differences: readonly Difference[];
 }
 
+/** A text cannot delete a node. A remote node that has got its statement with an attribute loses only that. */
+const keepNode = (part: Difference): Difference =>
+  part.id.startsWith('node ') && part.after === ''
+    ? { ...part, after: part.before.replace(/\s*\\\n.*/s, '\n') }
+    : part;
+
 export function UndoButton({ differences }: Differences): ReactNode {
   const { abilities } = useLive();
   return (
     differences.every(part => abilities.includes(getDifferenceAbility(part))) && (
-      <Button onClick={() => proposeDifferences(reverse(differences))}>Undo…</Button>
+      <Button onClick={() => proposeDifferences(reverse(differences).map(keepNode))}>Undo…</Button>
     )
   );
 }
@@ -33,7 +39,7 @@ export function Returns({ differences, change }: Differences & { readonly change
   const add = (chosen: readonly Step[]) => () => showFailure(editDraft({ steps: chosen }));
   return (
     steps.length > 0 && (
-      <Sheet title="Bring the services back?" hint="they stay where they are now">
+      <Sheet title="Bring the services back?">
         <ul className="lines offers">
           {steps.map(step => (
             <li key={step.subject}>
@@ -46,7 +52,7 @@ export function Returns({ differences, change }: Differences & { readonly change
           ))}
         </ul>
         <footer>
-          A move interrupts the service.
+          Otherwise they stay where they are. A move interrupts the service.
           {steps.length > 1 && <Button onClick={add(steps)}>Move all back</Button>}
         </footer>
       </Sheet>

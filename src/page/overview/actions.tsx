@@ -14,6 +14,7 @@ import { Dialog, dialogStore } from '../parts/dialog.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { useAbility } from '../parts/permitted.tsx';
 import { DAY_MS } from '../parts/text.tsx';
+import { showOnHosts } from './matrix-rows.ts';
 
 const TITLES: Readonly<Record<Verb, string>> = {
   start: 'Start',
@@ -83,8 +84,9 @@ const LIFETIMES = [
 ] as const;
 
 function MoveDialog({ verb, subject }: Step): ReactNode {
-  const { nodes = [], resources = [] } = useLive().overview ?? {};
-  const cells = resources.find(({ id }) => id === subject)?.cells ?? {};
+  const { nodes: all = [], resources = [] } = useLive().overview ?? {};
+  const nodes = all.filter(({ isReplica }) => !isReplica);
+  const cells = showOnHosts(resources, all).find(({ id }) => id === subject)?.cells ?? {};
   const role = Object.values(cells).includes('promoted') ? 'Promoted' : undefined;
   const isThere = (name: string): boolean =>
     role === undefined ? name in cells : cells[name] === 'promoted';

@@ -102,7 +102,9 @@ function Scores({ subject, scores = [] }: Answer): ReactNode {
               <span className="meter">
                 <i style={{ width: toPercent(Math.max(toNumber(score), 0) / highest) }} />
               </span>
-              <span className="hint">{score !== '-INFINITY' ? score : places?.includes(node) ? 'not now' : 'barred'}</span>
+              <span className="hint">
+                {score !== '-INFINITY' ? score : places?.includes(node) ? 'not now' : 'barred'}
+              </span>
             </summary>
             {parts.map(part => (
               <small key={part.text} className="pair">

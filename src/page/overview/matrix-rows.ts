@@ -1,5 +1,6 @@
 /** Which rows of the matrix are visible. */
-import type { ResourceRow } from '../../core/health/rows.ts';
+import type { NodeSummary } from '../../core/health/overview.ts';
+import type { CellState, ResourceRow } from '../../core/health/rows.ts';
 
 export interface MatrixRow {
   readonly resource: ResourceRow;
@@ -11,6 +12,24 @@ export interface MatrixRow {
 const NOT_WELL: readonly ResourceRow['state'][] = ['failed', 'attention', 'unknown', 'busy'];
 
 export const isNotWell = ({ state }: ResourceRow): boolean => NOT_WELL.includes(state);
+
+/** Of several cells on a host, the last of these states counts. */
+const CELL_ORDER: readonly CellState[] = ['running', 'unpromoted', 'promoted', 'busy', 'unknown', 'failed'];
+
+/** The containers of a bundle have no columns: their services are shown on their hosts. */
+export function showOnHosts(
+  resources: readonly ResourceRow[],
+  nodes: readonly NodeSummary[],
+): readonly ResourceRow[] {
+  const hosts = new Map(nodes.filter(({ isReplica }) => isReplica).map(({ name, host }) => [name, host]));
+  return resources.map(resource => {
+    if (!Object.keys(resource.cells).some(name => hosts.has(name))) return resource;
+    const cells = Object.entries(resource.cells)
+      .sort(([, left], [, right]) => CELL_ORDER.indexOf(left) - CELL_ORDER.indexOf(right))
+      .map(([name, cell]) => [hosts.get(name) ?? name, cell]);
+    return { ...resource, cells: Object.fromEntries(cells) };
+  });
+}
 
 /** `toggled`: ids of the resources that the user has opened or closed. Groups are open, clones and bundles are closed. */
 export function listVisibleRows(

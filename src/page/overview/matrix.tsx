@@ -14,7 +14,7 @@ import type { NodeSummary, Overview } from '../../core/health/overview.ts';
 import type { Places } from '../../planning/places.ts';
 import { type Selection, select } from '../data/selection.ts';
 import { CELL_TEXTS, NODE_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
-import { isNotWell, listVisibleRows, type MatrixRow } from './matrix-rows.ts';
+import { isNotWell, listVisibleRows, type MatrixRow, showOnHosts } from './matrix-rows.ts';
 
 const isPhone = matchMedia('(max-width: 700px)');
 const getRowHeight = (): number => (isPhone.matches ? 44 : 28);
@@ -27,7 +27,7 @@ interface MatrixProps {
 }
 
 export function Matrix({ overview, selection, places }: MatrixProps): ReactNode {
-  const { resources } = overview;
+  const resources = useMemo(() => showOnHosts(overview.resources, overview.nodes), [overview]);
   const nodes = useColumns(overview);
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const { find } = selection;
@@ -115,9 +115,9 @@ const MAX_COLUMNS = 24;
 
 type Column = Pick<NodeSummary, 'name' | 'state'>;
 
-/** Guest nodes have none. With too many nodes, the rows name their nodes instead. */
+/** The containers of bundles have none. With too many nodes, the rows name their nodes instead. */
 function useColumns({ nodes }: Overview): readonly Column[] {
-  const columns = nodes.filter(({ kind }) => kind !== 'guest').map(({ name, state }) => ({ name, state }));
+  const columns = nodes.filter(({ isReplica }) => !isReplica).map(({ name, state }) => ({ name, state }));
   const key = JSON.stringify(columns.length > MAX_COLUMNS ? [] : columns);
   return useMemo(() => JSON.parse(key), [key]);
 }
@@ -182,8 +182,8 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
         </span>
       </div>
       {nodes
-        .filter(({ kind }) => kind !== 'guest')
-        .map(({ name, state, text, active }) => (
+        .filter(({ isReplica }) => !isReplica)
+        .map(({ name, state, text, active, kind }) => (
           <button
             key={name}
             type="button"
@@ -199,7 +199,10 @@ function Heading({ overview, selection }: Pick<MatrixProps, 'overview' | 'select
                 <abbr title="Designated coordinator: this node makes the decisions">DC</abbr>
               )}
             </strong>
-            <small>{state === 'online' ? `${active} active` : state}</small>
+            <small>
+              {kind === 'cluster' ? '' : `${kind}, `}
+              {state === 'online' ? `${active} active` : state}
+            </small>
           </button>
         ))}
     </div>

@@ -54,7 +54,15 @@ interface ResourcePanelProps extends PageProps {
 function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps): ReactNode {
   const { id, agent, kind, parent, state, remark, cells } = resource;
   const active = Object.keys(cells);
-  const node = selectedNode || active[0] || overview.nodes[0]?.name || '';
+  // The cell of a service in a bundle stands in the column of its host.
+  const replica = overview.nodes.find(
+    other => other.isReplica && other.host === selectedNode && other.name in cells,
+  );
+  const node =
+    (selectedNode in cells ? selectedNode : (replica?.name ?? selectedNode)) ||
+    active[0] ||
+    overview.nodes[0]?.name ||
+    '';
   const subtitle = [
     `${agent || kind}${parent === null ? '' : ` in ${parent}`}`,
     active.length > 0 && `on ${formatNames(active)}`,
@@ -68,7 +76,7 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
       <fieldset className="tabs">
         <legend className="hidden">Node</legend>
         {overview.nodes
-          .filter(other => other.kind !== 'guest' || other.name in cells)
+          .filter(other => !other.isReplica || other.name in cells)
           .map(({ name }) => (
             <button
               key={name}
@@ -124,19 +132,22 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
 }
 
 function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary }): ReactNode {
-  const { name, text, state } = node;
+  const { name, text, state, kind, host } = node;
+  const place = kind === 'cluster' ? '' : `${kind} node${host === undefined ? '' : ` on ${host}`}, `;
   const { answer } = usePlanner('node', name);
   const active = overview.resources.filter(
     ({ kind, cells }) => kind === 'primitive' && cells[name] !== undefined,
   );
   return (
-    <Frame title={name} subtitle={text} symbol={NODE_SYMBOLS[state]}>
-      <div className="actions">
-        <StepButton verb={text.includes('standby') ? 'online' : 'standby'} subject={name} />
-        <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
-        <StepButton verb="fence" subject={name} />
-        {state === 'lost' && <StepButton verb="confirm" subject={name} />}
-      </div>
+    <Frame title={name} subtitle={`${place}${text}`} symbol={NODE_SYMBOLS[state]}>
+      {!node.isReplica && (
+        <div className="actions">
+          <StepButton verb={text.includes('standby') ? 'online' : 'standby'} subject={name} />
+          <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
+          {kind !== 'guest' && <StepButton verb="fence" subject={name} />}
+          {state === 'lost' && kind !== 'guest' && <StepButton verb="confirm" subject={name} />}
+        </div>
+      )}
       <h3>Active resources</h3>
       {active.length === 0 && <p className="hint">None.</p>}
       <ul className="links">

@@ -30,7 +30,7 @@ export const Effects = ({ effects }: { readonly effects: readonly Effect[] }): R
 
 export const listLosableNodes = ({ nodes }: Overview): readonly string[] =>
   nodes
-    .filter(({ kind, state }) => kind === 'cluster' && state !== 'offline' && state !== 'lost')
+    .filter(({ kind, state }) => kind !== 'guest' && state !== 'offline' && state !== 'lost')
     .map(({ name }) => name);
 
 export function LossCell({ loss }: { readonly loss: NodeLoss | undefined }): ReactNode {

@@ -25,6 +25,8 @@ export const OVERVIEW = z.strictObject({
       kind: z.enum(['cluster', 'remote', 'guest']),
       state: z.enum(NODE_STATES),
       text: z.string().describe('The state in the words of crm_mon'),
+      host: z.string().optional().describe('The node that runs a guest'),
+      isReplica: z.boolean().optional().describe('The guest is a container of a bundle'),
       active: z.int().describe('Number of active primitives'),
     }),
   ),
