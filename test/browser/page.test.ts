@@ -344,6 +344,7 @@ async function useForms({ page, demo }: Scene): Promise<void> {
     `pcmk_host_list=${node}`,
   ])
     assert.ok(text.includes(part), part);
+  assert.doesNotMatch(text, /swordfish/);
   assert.equal(await page.locator('del').getByText('primitive').count(), 0);
   await photograph(page, 'forms');
 }

@@ -20,11 +20,15 @@ const SCOPES = new Map<string, OptionScope>([
   ['op', 'operation'],
 ]);
 
-export const listOptions = (scope: OptionScope): readonly AgentParameter[] =>
+/** An option has its older name if that is among `usedNames`. */
+export const listOptions = (
+  scope: OptionScope,
+  usedNames: readonly string[] = [],
+): readonly AgentParameter[] =>
   OPTIONS[scope]
     .filter(({ category }) => category !== 'deprecated' && category !== 'generated')
-    .map(({ name, summary, help = '', default: preset = '', type, values = [] }) => ({
-      name,
+    .map(({ name, aliases = [], summary, help = '', default: preset = '', type, values = [] }) => ({
+      name: usedNames.includes(name) ? name : (aliases.find(alias => usedNames.includes(alias)) ?? name),
       summary,
       help,
       default: preset,

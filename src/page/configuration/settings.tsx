@@ -67,6 +67,8 @@ function OptionsDialog({ kind, scope, title, usual }: OptionForm): ReactNode {
   const { answer, error } = usePlanner('options', { kind, text: draftStore.get()?.text });
   const [values, setValues] = useState<Values>({});
   const present = Object.entries(answer ?? {}).filter(([name]) => !GENERATED.includes(name));
+  const parameters = listOptions(scope, [...usual, ...present.map(([name]) => name)]);
+  const first = usual.filter(name => parameters.some(parameter => parameter.name === name));
   return (
     <Dialog title={title} action="Show the plan" onSubmit={() => showEdit({ options: { kind, values } })}>
       <p className="hint">An empty field has the default.</p>
@@ -74,8 +76,8 @@ function OptionsDialog({ kind, scope, title, usual }: OptionForm): ReactNode {
         <Pending error={error} />
       ) : (
         <Parameters
-          parameters={listOptions(scope)}
-          values={Object.fromEntries([...usual.map(name => [name, '']), ...present])}
+          parameters={parameters}
+          values={Object.fromEntries([...first.map(name => [name, '']), ...present])}
           onInput={(name, value) => setValues({ ...values, [name]: value })}
         />
       )}

@@ -3,7 +3,11 @@ import { diffArrays } from 'diff';
 import type { ReactNode } from 'react';
 import type { Difference } from '../../planning/statements.ts';
 
-const toLines = (text: string): string[] => (text === '' ? [] : text.trimEnd().split('\n'));
+/** A password that the user has just entered. The view Text of the draft has it. */
+const NEW_PASSWORD = /(\bpassw(?:or)?d=)(?!"\*{6}")("(?:[^"\\]|\\.)*"|\S+)/g;
+
+const toLines = (text: string): string[] =>
+  text === '' ? [] : text.replace(NEW_PASSWORD, '$1••••••').trimEnd().split('\n');
 const comparator = (left: string, right: string): boolean =>
   left.replace(/ \\$/, '') === right.replace(/ \\$/, '');
 
