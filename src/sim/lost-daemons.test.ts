@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeName } from '../core/model/names.ts';
 import { element } from '../core/xml/element.ts';
+import { formatXml } from '../core/xml/format.ts';
 import { createCib } from '../playground/example.ts';
-import { SteeredCluster } from './steered-cluster.ts';
+import { readCib, SteeredCluster } from './steered-cluster.ts';
 import { Checker } from './world/checker.ts';
 
 const DB = `primitive db ocf:pacemaker:Dummy op monitor interval=10s
@@ -148,6 +149,23 @@ test('that stop also follows on a node whose failures expire at once, because it
   cluster.find('b').endExecutor();
   cluster.run(60);
   assert.deepEqual(cluster.actions, ['start b', 'stop b', 'start b']);
+});
+
+test('an ignored failure of a first monitor is cleared by the next transition after its expiry', () => {
+  const cluster = createCluster({
+    text: `${DB.replace('10s', '10s on-fail=ignore start-delay=5s')}rsc_defaults failure-timeout=20s\n`,
+  });
+  cluster.run(40, () => cluster.locate() === 'b');
+  cluster.run(2);
+  cluster.world.truth.set('db', 'b', undefined);
+  cluster.run(8);
+  cluster.world.truth.set('db', 'b', 'started');
+  const hasFailure = () => formatXml(readCib(cluster.find('a'))).includes('db_last_failure_0');
+  assert.ok(hasFailure());
+  cluster.run(40);
+  cluster.shutDown('c');
+  cluster.run(10);
+  assert.deepEqual([hasFailure(), cluster.actions], [false, ['start b']]);
 });
 
 test('a host with only Corosync is fenced after node-pending-timeout, and only then', () => {

@@ -303,8 +303,11 @@ function checkExpiry(result: EvaluatedResult): Expiry {
   if (total.count > 0) {
     return effective.count === 0 ? { expired: true, reason: 'it expired' } : NOT_EXPIRED;
   }
-  const reconnects = isLastFailure(record) && resource.reconnectInterval > 0;
-  return { expired: true, reason: reconnects ? 'reconnect interval is set' : undefined };
+  if (!isLastFailure(record)) return { expired: true, reason: undefined };
+  if (resource.reconnectInterval > 0) return { expired: true, reason: 'reconnect interval is set' };
+  // An ignored failure has no fail count. While its record stays, each transition would schedule the monitor again.
+  const isUncounted = record.interval > 0 && node.online && failurePolicy(result).onFail === 'ignore';
+  return { expired: true, reason: isUncounted ? 'it expired' : undefined };
 }
 
 /** The failed monitor of a remote connection does not expire before the remote node has been fenced. */
