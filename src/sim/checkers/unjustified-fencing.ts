@@ -58,6 +58,7 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #duplicateRequests = new Map<string, NodeName>();
   readonly #lastRuns = new Map<NodeName, number>();
   readonly #memberships = new Map<NodeName, EventOf<'membership'>>();
+  #wasDiskLost = false;
 
   constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
     super();
@@ -151,8 +152,15 @@ export class UnjustifiedFencingChecker extends Checker {
         this.#currentRequests.delete(member);
     }
     const node = this.#world.findNode(name);
-    if (node !== undefined && !membership.quorate && this.#wasQuorumEndangered())
-      this.#downNodes.delete(node);
+    // After the loss of a disk, the CIB of a joining node can replace that of a majority.
+    const hasNewPeer = membership.peers.some(peer => !previous?.peers.includes(peer));
+    const mayLoseRecords =
+      (!membership.quorate && this.#wasQuorumEndangered()) || (this.#wasDiskLost && hasNewPeer);
+    if (node !== undefined && mayLoseRecords) this.#downNodes.delete(node);
+  }
+
+  override diskLost(): void {
+    this.#wasDiskLost = true;
   }
 
   #recordDownNodes(): void {
