@@ -68,8 +68,8 @@ const SCORE_PARTS = {
       : `${resource} needs ticket ${ticket}, which is ${state === 'standby' ? 'in standby' : 'not granted'} (ticket constraint ${constraint})`,
   stickiness: ({ resource, node, score }) =>
     `${resource} prefers to stay on ${node} (resource-stickiness ${formatScoreValue(score)})`,
-  failures: ({ resource, node, failCount, threshold }) =>
-    `${resource} has failed too often on ${node} (fail count ${formatScoreValue(failCount)}, migration-threshold ${formatScoreValue(threshold)})`,
+  failures: ({ resource, node, failCount, threshold, exitReason }) =>
+    `${resource} has failed too often on ${node} (fail count ${formatScoreValue(failCount)}, migration-threshold ${formatScoreValue(threshold)})${exitReason === undefined ? '' : `; the last failure: ${exitReason}`}`,
   'failed-operation': ({ operation, resource, node, exitStatus = 0, executionStatus = 0, exitReason }) =>
     operation === undefined
       ? `the operation history of ${resource} excludes ${node}`

@@ -66,6 +66,17 @@ function explainFirst(
 const WEB = { about: 'resource', resource: 'web' } as const;
 const ban = (node: string) => `<rsc_location id="ban-${node}" rsc="web" node="${node}" score="-INFINITY"/>`;
 
+test('a fail count at the threshold is explained with the exit reason of the failure', () => {
+  const status = `<node_state id="3" uname="c" ${UP}><transient_attributes id="3"><instance_attributes id="u">
+    ${pair('u', 'fail-count-web#start_0', 'INFINITY')}</instance_attributes></transient_attributes>
+    <lrm id="3"><lrm_resources><lrm_resource id="web" class="ocf" provider="heartbeat" type="Dummy">
+    <lrm_rsc_op id="web_last_failure_0" operation="start" interval="0" call-id="2" rc-code="1" op-status="2"
+      transition-key="1:1:0:x" exit-reason="start hung"/></lrm_resource></lrm_resources></lrm></node_state>`;
+  const config = { nodes: '<node id="3" uname="c"/>', constraints: ban('a') + ban('b'), status };
+  const reasons = flattenReasons(explainFirst(config, WEB).explanation.reasons);
+  assert.equal([...reasons].find(({ kind }) => kind === 'failures')?.exitReason, 'start hung');
+});
+
 const STOPPED: readonly (readonly [string, Config, readonly string[], Edit])[] = [
   [
     'target-role',

@@ -27,6 +27,8 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
   const { count } = getFailCount(resource.status, node, { now, effective: true, includeLaunched: true });
   const threshold = resource.status.migrationThreshold;
   if (count === 0 || threshold === 0 || threshold > count) return [];
+  const failure = failedOperationReasons(resource, node).at(-1);
+  const exitReason = failure?.kind === 'failed-operation' && failure.exitReason;
   return [
     {
       kind: 'failures',
@@ -35,6 +37,7 @@ export function thresholdReasons(resource: Resource, node: Node): readonly Reaso
       score: MINUS_INFINITY,
       failCount: count,
       threshold,
+      ...(exitReason ? { exitReason } : {}),
       undo: [{ kind: 'clear-failures', resource: resource.id, node: node.name }],
     },
   ];
