@@ -1,0 +1,155 @@
+/**
+ * Runs the commands of `docs/replicated-database.md` while a client writes, causes failures, and compares the history with
+ * what the client has seen.
+ */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
+import { Cluster } from './cluster.ts';
+import { findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage } from './lab-test.ts';
+import { readCommands } from './manual.ts';
+
+const NODES = ['node1', 'node2', 'node3'];
+const CLIENT = 'node4';
+const DATA = '/var/lib/postgresql/15/main';
+const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
+/** 2 s and the interval of the primary's monitor. */
+const TOLERANCE_SECONDS = 2 + 5;
+const SLOW_MS = 300_000;
+
+const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt 'host=10.77.0.100 user=shop sslmode=disable'`;
+/** An attempt does not wait for the one before. Each confirmed one prints its number and the time. */
+const WRITER = `n=0; while sleep 0.25; do n=$((n + 1))
+  (timeout 3 ${PSQL} -c "INSERT INTO orders VALUES ($n)" 2>/dev/null && echo "$n $(date +%s%3N)") &
+done`;
+/** Once the primary is demoted, its checkpointer does not react, so that the shutdown never ends. */
+const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
+  kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
+
+/** The commands of the page, in the parts that begin with a comment such as `# on node1`. */
+function readParts(): readonly { hosts: readonly string[]; commands: string[] }[] {
+  const parts = [];
+  for (const line of readCommands('replicated-database.md')) {
+    if (line.startsWith('# on ')) parts.push({ hosts: line.match(/node\d/g) ?? NODES, commands: [] });
+    // The hosts have no package archive.
+    else if (!line.startsWith('apt-get')) parts.at(-1).commands.push(line);
+  }
+  return parts;
+}
+
+const hasAgent = existsSync('/usr/lib/ocf/resource.d/heartbeat/pgsqlms') && existsSync(DATA);
+const skip = findObstacle() ?? (hasAgent ? false : 'PostgreSQL 15 or resource-agents-paf is not installed');
+
+test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
+  const hosts = await Hosts.start(4);
+  const cluster = new Cluster(hosts, 3);
+  const parts = readParts();
+  const findPart = (pattern: RegExp) => parts.find(({ commands }) => commands.some(line => pattern.test(line)));
+  const runPart = async (part, names = part.hosts) => {
+    for (const command of part.commands) await Promise.all(names.map(host => hosts.execute(host, command)));
+  };
+  const writes = join(hosts.sharedFolder, 'writes');
+  const readWrites = () =>
+    [...readFileSync(writes, 'utf8').matchAll(/^(\d+) (\d+)\n/gm)].map(([, id, time]) => ({ id, time: Number(time) }));
+  const findPrimary = async (host: string) =>
+    /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(await cluster.readStatus(host))?.[1];
+  const settle = async (host: string, standbys: number) => {
+    const isReplicating = async () => {
+      const scores = (await cluster.readStatus(host)).match(/name="master-postgres" value="(?:1001|1000|990)"/g);
+      return scores?.length === standbys + 1 && readWrites().at(-1)?.time > Date.now() - 2000;
+    };
+    await waitUntil('the client writes, and the standbys replicate', async () => (await isReplicating()) || wait(1000, false), SLOW_MS);
+    await hosts.execute(host, 'crm_resource --wait');
+    await wait(10_000);
+  };
+
+  /** `cause` gets the primary. `describe` returns what the incident must name. */
+  const observe = async (title: string, { cause, describe, losesNode = false }) => {
+    const primary = await findPrimary('node1');
+    const survivors = NODES.filter(node => !losesNode || node !== primary);
+    const begin = Date.now();
+    const isInterrupted = async () => readWrites().at(-1).time < Date.now() - 1000;
+    await Promise.all([cause(primary), waitUntil('the writes are interrupted', isInterrupted, SLOW_MS)]);
+    await settle(survivors[0], survivors.length - 1);
+    const times = [begin, ...readWrites().flatMap(({ time }) => (time > begin ? time : []))].sort();
+    const gap = Math.max(...times.map((time, i) => time - (times[i - 1] ?? time))) / 1000;
+    const since = `--since=@${Math.floor(begin / 1000)}`;
+    await context.test(title, async subtest => {
+      subtest.diagnostic(await hosts.execute(survivors[0], `journalctl -u pacemaker ${since}`));
+      subtest.diagnostic(`the client's gap: ${gap} s`);
+      subtest.diagnostic(await hosts.execute(survivors[0], 'crm history story'));
+      for (const node of survivors) {
+        const history = JSON.parse(await hosts.execute(node, 'crm history story json'));
+        const incidents = history.filter(incident => Date.parse(incident.end) >= begin);
+        assert.equal(incidents.length, 1, `incidents on ${node}`);
+        const [{ absences, ...incident }] = incidents;
+        for (const pattern of describe(primary)) assert.match(JSON.stringify(incident), pattern);
+        const [away, ...more] = absences.filter(({ resource }) => /postgres|database/.test(resource));
+        subtest.diagnostic(`${node}: away for ${away?.seconds} s`);
+        assert.deepEqual(more, []);
+        assert.ok(Math.abs(away.seconds - gap) <= TOLERANCE_SECONDS);
+      }
+    });
+    if (!losesNode) return;
+    await waitUntil(`${primary} has booted`, () => hosts.succeeds(primary, 'test -d /run/postgresql'));
+    await runPart(findPart(/^crm cluster start/), [primary]);
+    await cluster.waitUntilOnline();
+    await settle('node1', 2);
+  };
+
+  try {
+    await hosts.allowSsh();
+    const packageFile = buildPresentPackage(hosts);
+    await Promise.all(NODES.map(node => hosts.execute(node, `dpkg -i ${packageFile}`)));
+    await hosts.execute('node1', 'crm cluster init -y -N node1 -N node2 -N node3');
+    await cluster.enableFencing();
+    await hosts.executeOnAll('systemctl disable --now ssh');
+    const switchover = findPart(/resource move/);
+    for (const part of parts.slice(0, parts.indexOf(switchover))) await runPart(part);
+    const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id int)'`);
+    await waitUntil('the database accepts writes', async () => (await createTable()) || wait(1000, false), SLOW_MS);
+    await hosts.writeFile('/root/writer', WRITER);
+    await hosts.writeFile('/root/block-stop', BLOCK_STOP);
+    await hosts.execute(CLIENT, `touch ${writes}; systemd-run -p StandardOutput=append:${writes} sh /root/writer`);
+    await settle('node1', 2);
+
+    const [clear] = switchover.commands.splice(-1);
+    await observe('a switchover', {
+      cause: () => runPart(switchover),
+      describe: () => [/"causes":\["root \(crm\w* on node1\)[^"]*database/, /promoted on node2/],
+    });
+    await hosts.execute('node1', clear);
+    await settle('node1', 2);
+    await observe('a killed primary', {
+      cause: primary => hosts.execute(primary, `kill -KILL ${POSTMASTER} $(pgrep -P ${POSTMASTER})`),
+      describe: primary => [new RegExp(`"causes":\\["monitor of postgres on ${primary} failed`)],
+    });
+    await observe('a power cut', {
+      cause: primary => hosts.control('kill', primary),
+      describe: primary => [new RegExp(`"causes":\\["${primary} was lost`), new RegExp(`${primary} was fenced`)],
+      losesNode: true,
+    });
+    await observe('a hanging stop', {
+      cause: primary => hosts.execute(primary, `systemd-run sh /root/block-stop && crm node standby ${primary} reboot`),
+      describe: primary => [/"causes":\["[^"]*standby/, /stop hung in `pg_ctl /, new RegExp(`${primary} was fenced`)],
+      losesNode: true,
+    });
+    await runPart(findPart(/history story/));
+
+    assert.equal(hosts.readFencedHosts().length, 2);
+    const confirmed = readWrites();
+    const stored = new Set((await hosts.execute(CLIENT, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'));
+    assert.deepEqual(confirmed.filter(({ id }) => !stored.has(id)), [], 'no confirmed write is lost');
+    context.diagnostic(`${confirmed.length} confirmed writes`);
+    const [, fenced] = hosts.readFencedHosts();
+    assert.match(await hosts.execute(fenced, 'cat /var/log/pacemaker/timeout-*-postgres-stop.txt'), /pg_ctl .* stop/);
+  } catch (error) {
+    context.diagnostic(hosts.saveLogs());
+    throw error;
+  } finally {
+    await hosts.stop();
+  }
+});
