@@ -20,11 +20,12 @@ const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
 const TOLERANCE_SECONDS = 2 + 5;
 const SLOW_MS = 300_000;
 
-const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt 'host=10.77.0.100 user=shop sslmode=disable'`;
-/** An attempt does not wait for the one before. Each confirmed one prints its number and the time. */
-const WRITER = `n=0; while sleep 0.25; do n=$((n + 1))
-  (timeout 3 ${PSQL} -c "INSERT INTO orders VALUES ($n)" 2>/dev/null && echo "$n $(date +%s%3N)") &
-done`;
+const CONNECTION = 'host=10.77.0.100 user=shop connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1';
+const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt '${CONNECTION}'`;
+/** Prints the id and the time of each confirmed write, and connects again after an error. */
+const WRITER = `while sleep 0.25; do
+  echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${PSQL} 2>/dev/null
+done | while read -r id; do echo "$id $EPOCHREALTIME"; done`;
 /** Once the primary is demoted, its checkpointer does not react, so that the shutdown never ends. */
 const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
   kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
@@ -53,7 +54,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   };
   const writes = join(hosts.sharedFolder, 'writes');
   const readWrites = () =>
-    [...readFileSync(writes, 'utf8').matchAll(/^(\d+) (\d+)\n/gm)].map(([, id, time]) => ({ id, time: Number(time) }));
+    [...readFileSync(writes, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(([, id, time]) => ({ id, time: Math.round(Number(time) * 1000) }));
   const findPrimary = async (host: string) =>
     /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(await cluster.readStatus(host))?.[1];
   const settle = async (host: string, standbys: number) => {
@@ -106,14 +107,16 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await Promise.all(NODES.map(node => hosts.execute(node, `dpkg -i ${packageFile}`)));
     await hosts.execute('node1', 'crm cluster init -y -N node1 -N node2 -N node3');
     await cluster.enableFencing();
+    // The load average is that of all hosts together.
+    await hosts.execute('node1', 'crm_attribute -n load-threshold -v 1000%');
     await hosts.executeOnAll('systemctl disable --now ssh');
     const switchover = findPart(/resource move/);
     for (const part of parts.slice(0, parts.indexOf(switchover))) await runPart(part);
-    const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id int)'`);
+    const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id uuid)'`);
     await waitUntil('the database accepts writes', async () => (await createTable()) || wait(1000, false), SLOW_MS);
     await hosts.writeFile('/root/writer', WRITER);
     await hosts.writeFile('/root/block-stop', BLOCK_STOP);
-    await hosts.execute(CLIENT, `touch ${writes}; systemd-run -p StandardOutput=append:${writes} sh /root/writer`);
+    await hosts.execute(CLIENT, `touch ${writes}; systemd-run -p StandardOutput=append:${writes} bash /root/writer`);
     await settle('node1', 2);
 
     const [clear] = switchover.commands.splice(-1);
