@@ -82,6 +82,12 @@ script.runInThisContext()(program.exports, require, program, filename, folder);
 module.exports = script;
 `;
 
+/** The starter reads a program as Latin-1. esbuild escapes other characters everywhere but in regular expressions. */
+function escapeNonAscii(file: string): void {
+  const toEscape = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+  writeFileSync(file, readFileSync(file, 'utf8').replace(/[\u0080-\uffff]/g, toEscape));
+}
+
 /** Returns the paths of the files in the bundle. */
 async function bundle({ name, source }: Program): Promise<readonly string[]> {
   const { metafile } = await build({
@@ -108,6 +114,7 @@ async function bundle({ name, source }: Program): Promise<readonly string[]> {
     footer: { js: '})' },
     logLevel: 'warning',
   });
+  escapeNonAscii(join(DIST, 'program', `${name}.cjs`));
   writeFileSync(join(DIST, `${name}.cjs`), STARTER(name));
   return Object.keys(metafile.inputs);
 }
