@@ -30,7 +30,8 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
   for (const command of readCommands('agents.md')) {
     const output = await run(command);
     context.diagnostic(`${command}\n${output}`);
-    for (const [pattern, expected] of EXPECTED_OUTPUTS) if (pattern.test(command)) assert.match(output, expected);
+    for (const [pattern, expected] of EXPECTED_OUTPUTS)
+      if (pattern.test(command)) assert.match(output, expected);
   }
 
   const disk = `device=${SHARED_DISK} directory=/srv/disk fstype=ext4`;
@@ -48,11 +49,16 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
     /ERROR: the resource disk of the cluster also uses \/var\/lib\/shared-disk/,
   );
 
-  await run('crm configure primitive crash systemd:crash; crm configure primitive stuck systemd:stuck op start timeout=5s');
+  await run(
+    'crm configure primitive crash systemd:crash; crm configure primitive stuck systemd:stuck op start timeout=5s',
+  );
   const status = await readStatus();
   assert.match(status, /crash\.service has failed \(exit-code\) with exit status 42/);
   assert.match(status, /start hung in `sleep 600` \(state S\) for \d+ s; stuck\.service is activating/);
-  assert.match(await run('cat /var/log/pacemaker/pacemaker.log'), /start of crash printed: the licence has expired/);
+  assert.match(
+    await run('cat /var/log/pacemaker/pacemaker.log'),
+    /start of crash printed: the licence has expired/,
+  );
 
   // A write to a frozen file system is blocked in the kernel, where no signal ends it.
   await run('fsfreeze --freeze /srv/disk');
@@ -60,7 +66,9 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
     await run('crm configure primitive frozen Dummy state=/srv/disk/state op start timeout=5s');
     const essence = /start hung in `touch \/srv\/disk\/state` \(state D\) for \d+ s/;
     await waitUntil('the start has timed out', async () => essence.test(await run('crm_mon -1')));
-    context.diagnostic(await run('crm_mon -1; crm_resource --why -r frozen; cat /var/log/pacemaker/timeout-*-frozen-*'));
+    context.diagnostic(
+      await run('crm_mon -1; crm_resource --why -r frozen; cat /var/log/pacemaker/timeout-*-frozen-*'),
+    );
     assert.match(await run('crm_resource --why --resource frozen'), essence);
   } finally {
     await run('fsfreeze --unfreeze /srv/disk');

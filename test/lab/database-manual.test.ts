@@ -18,9 +18,12 @@ const DATA = '/var/lib/postgresql/15/main';
 const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
 /** 2 s and the interval of the primary's monitor. */
 const TOLERANCE_SECONDS = 2 + 5;
+/** A shorter pause between two writes is only the load of the machine. */
+const PAUSE_MS = 2000;
 const SLOW_MS = 300_000;
 
-const CONNECTION = 'host=10.77.0.100 user=shop connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1';
+const CONNECTION =
+  'host=10.77.0.100 user=shop connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1';
 const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt '${CONNECTION}'`;
 /** Prints the id and the time of each confirmed write, and connects again after an error. */
 const WRITER = `while sleep 0.25; do
@@ -48,21 +51,33 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const hosts = await Hosts.start(4);
   const cluster = new Cluster(hosts, 3);
   const parts = readParts();
-  const findPart = (pattern: RegExp) => parts.find(({ commands }) => commands.some(line => pattern.test(line)));
+  const findPart = (pattern: RegExp) =>
+    parts.find(({ commands }) => commands.some(line => pattern.test(line)));
   const runPart = async (part, names = part.hosts) => {
     for (const command of part.commands) await Promise.all(names.map(host => hosts.execute(host, command)));
   };
   const writes = join(hosts.sharedFolder, 'writes');
   const readWrites = () =>
-    [...readFileSync(writes, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(([, id, time]) => ({ id, time: Math.round(Number(time) * 1000) }));
+    [...readFileSync(writes, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(([, id, time]) => ({
+      id,
+      time: Math.round(Number(time) * 1000),
+    }));
   const findPrimary = async (host: string) =>
-    /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(await cluster.readStatus(host))?.[1];
+    /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(
+      await cluster.readStatus(host),
+    )?.[1];
   const settle = async (host: string, standbys: number) => {
     const isReplicating = async () => {
-      const scores = (await cluster.readStatus(host)).match(/name="master-postgres" value="(?:1001|1000|990)"/g);
+      const scores = (await cluster.readStatus(host)).match(
+        /name="master-postgres" value="(?:1001|1000|990)"/g,
+      );
       return scores?.length === standbys + 1 && readWrites().at(-1)?.time > Date.now() - 2000;
     };
-    await waitUntil('the client writes, and the standbys replicate', async () => (await isReplicating()) || wait(1000, false), SLOW_MS);
+    await waitUntil(
+      'the client writes, and the standbys replicate',
+      async () => (await isReplicating()) || wait(1000, false),
+      SLOW_MS,
+    );
     await hosts.execute(host, 'crm_resource --wait');
     await wait(10_000);
   };
@@ -76,12 +91,16 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await Promise.all([cause(primary), waitUntil('the writes are interrupted', isInterrupted, SLOW_MS)]);
     await settle(survivors[0], survivors.length - 1);
     const times = [begin, ...readWrites().flatMap(({ time }) => (time > begin ? time : []))].sort();
-    const gap = Math.max(...times.map((time, i) => time - (times[i - 1] ?? time))) / 1000;
+    // After a crash, the agent starts the primary for a moment to recover it. The gap lasts until the writes stay.
+    const pauses = times.slice(1).flatMap((end, i) => (end - times[i] > PAUSE_MS ? [[times[i], end]] : []));
+    const gap = (pauses.at(-1)[1] - pauses[0][0]) / 1000;
     const since = `--since=@${Math.floor(begin / 1000)}`;
     await context.test(title, async subtest => {
       subtest.diagnostic(await hosts.execute(survivors[0], `journalctl -u pacemaker ${since}`));
-      subtest.diagnostic(`the client's gap: ${gap} s`);
-      subtest.diagnostic(await hosts.execute(survivors[0], 'crm history story'));
+      subtest.diagnostic(
+        `the client's gap: ${gap} s (without writes: ${pauses.map(([from, to]) => `${(to - from) / 1000} s`).join(', ')})`,
+      );
+      subtest.diagnostic((await hosts.execute(survivors[0], 'crm history story')).split('\n\n').at(-1));
       for (const node of survivors) {
         const history = JSON.parse(await hosts.execute(node, 'crm history story json'));
         const incidents = history.filter(incident => Date.parse(incident.end) >= begin);
@@ -113,10 +132,17 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     const switchover = findPart(/resource move/);
     for (const part of parts.slice(0, parts.indexOf(switchover))) await runPart(part);
     const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id uuid)'`);
-    await waitUntil('the database accepts writes', async () => (await createTable()) || wait(1000, false), SLOW_MS);
+    await waitUntil(
+      'the database accepts writes',
+      async () => (await createTable()) || wait(1000, false),
+      SLOW_MS,
+    );
     await hosts.writeFile('/root/writer', WRITER);
     await hosts.writeFile('/root/block-stop', BLOCK_STOP);
-    await hosts.execute(CLIENT, `touch ${writes}; systemd-run -p StandardOutput=append:${writes} bash /root/writer`);
+    await hosts.execute(
+      CLIENT,
+      `touch ${writes}; systemd-run -p StandardOutput=append:${writes} bash /root/writer`,
+    );
     await settle('node1', 2);
 
     const [clear] = switchover.commands.splice(-1);
@@ -127,17 +153,25 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await hosts.execute('node1', clear);
     await settle('node1', 2);
     await observe('a killed primary', {
-      cause: primary => hosts.execute(primary, `kill -KILL ${POSTMASTER} $(pgrep -P ${POSTMASTER})`),
+      cause: primary => hosts.execute(primary, `kill -KILL ${POSTMASTER} $(pgrep -P ${POSTMASTER}) || true`),
       describe: primary => [new RegExp(`"causes":\\["monitor of postgres on ${primary} failed`)],
     });
     await observe('a power cut', {
       cause: primary => hosts.control('kill', primary),
-      describe: primary => [new RegExp(`"causes":\\["${primary} was lost`), new RegExp(`${primary} was fenced`)],
+      describe: primary => [
+        new RegExp(`"causes":\\["${primary} was lost`),
+        new RegExp(`${primary} was fenced`),
+      ],
       losesNode: true,
     });
     await observe('a hanging stop', {
-      cause: primary => hosts.execute(primary, `systemd-run sh /root/block-stop && crm node standby ${primary} reboot`),
-      describe: primary => [/"causes":\["[^"]*standby/, /stop hung in `pg_ctl /, new RegExp(`${primary} was fenced`)],
+      cause: primary =>
+        hosts.execute(primary, `systemd-run sh /root/block-stop && crm node standby ${primary} reboot`),
+      describe: primary => [
+        /"causes":\["[^"]*standby/,
+        /stop hung in `pg_ctl /,
+        new RegExp(`${primary} was fenced`),
+      ],
       losesNode: true,
     });
     await runPart(findPart(/history story/));
@@ -145,10 +179,17 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     assert.equal(hosts.readFencedHosts().length, 2);
     const confirmed = readWrites();
     const stored = new Set((await hosts.execute(CLIENT, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'));
-    assert.deepEqual(confirmed.filter(({ id }) => !stored.has(id)), [], 'no confirmed write is lost');
+    assert.deepEqual(
+      confirmed.filter(({ id }) => !stored.has(id)),
+      [],
+      'no confirmed write is lost',
+    );
     context.diagnostic(`${confirmed.length} confirmed writes`);
     const [, fenced] = hosts.readFencedHosts();
-    assert.match(await hosts.execute(fenced, 'cat /var/log/pacemaker/timeout-*-postgres-stop.txt'), /pg_ctl .* stop/);
+    assert.match(
+      await hosts.execute(fenced, 'cat /var/log/pacemaker/timeout-*-postgres-stop.txt'),
+      /pg_ctl .* stop/,
+    );
   } catch (error) {
     context.diagnostic(hosts.saveLogs());
     throw error;

@@ -105,9 +105,12 @@ export interface Facts {
       readonly freezes: boolean;
     };
   stickiness: ScorePart;
-  failures: ScorePart & { readonly failCount: number; readonly threshold: number;
- /** Of the last failure on the node. */
- readonly exitReason?: string };
+  failures: ScorePart & {
+    readonly failCount: number;
+    readonly threshold: number;
+    /** Of the last failure on the node. */
+    readonly exitReason?: string;
+  };
   'failed-operation': OfResourceOnNode & {
     /** Absent if the history rules the node out and no failed operation is recorded. */
     readonly operation?: string | undefined;
