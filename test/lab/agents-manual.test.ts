@@ -15,7 +15,7 @@ const EXPECTED_OUTPUTS: readonly (readonly [command: RegExp, output: RegExp])[] 
 const UNITS = {
   sound: 'ExecStart=sleep infinity',
   crash: "Type=oneshot\nExecStart=sh -c 'echo the licence has expired; sleep 1; exit 42'",
-  stuck: 'ExecStart=sleep infinity\nExecStartPre=sleep 600',
+  stuck: 'ExecStart=sleep infinity\nExecStartPre=tail -q -f /dev/null',
 };
 
 testOnHosts('debugging agents', 1, async (hosts, context) => {
@@ -50,11 +50,14 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
   );
 
   await run(
-    'crm configure primitive crash systemd:crash; crm configure primitive stuck systemd:stuck op start timeout=5s',
+    'crm configure primitive crash systemd:crash; crm configure primitive stuck systemd:stuck op start timeout=15s',
   );
   const status = await readStatus();
   assert.match(status, /crash\.service has failed \(exit-code\) with exit status 42/);
-  assert.match(status, /start hung in `sleep 600` \(state S\) for \d+ s; stuck\.service is activating/);
+  assert.match(
+    status,
+    /start hung in `tail … \/dev\/null` \(state S\) for \d+ s; stuck\.service is activating/,
+  );
   assert.match(
     await run('cat /var/log/pacemaker/pacemaker.log'),
     /start of crash printed: the licence has expired/,

@@ -6,9 +6,13 @@ const HEADER_BYTES = 256;
 
 export function findHeaderMistake(path: string): string | undefined {
   const [line = ''] = readHeader(path).split('\n');
+  if (line.startsWith('\uFEFF#!'))
+    return `${path} begins with a byte order mark, which hides its first line: convert the file with dos2unix`;
   if (!line.startsWith('#!')) return undefined;
   if (line.endsWith('\r'))
     return `the first line of ${path} ends with CRLF (Windows line ends): convert the file with dos2unix`;
+  if (line.includes('\r'))
+    return `the lines of ${path} end with CR instead of LF: convert the file with mac2unix`;
   const [interpreter = ''] = line.slice(2).trim().split(/\s/);
   return existsSync(interpreter)
     ? undefined

@@ -54,6 +54,11 @@ const FAULTY_AGENTS: Record<string, readonly [agent: string, verdict: RegExp]> =
     replace(DUMMY, '#!/bin/sh', '#!/usr/bin/env sh\r'),
     /^FAILED +meta-data .* ends with CRLF/m,
   ],
+  'a byte order mark': [
+    `\uFEFF${replace(DUMMY, 'ACTIONS=', 'array=(1); ACTIONS=')}`,
+    /^FAILED +meta-data .* byte order mark/m,
+  ],
+  'CR line ends': [DUMMY.replaceAll('\n', '\r'), /^FAILED +meta-data .* end with CR instead of LF/m],
   'a missing interpreter': [
     replace(DUMMY, '/bin/sh', '/bin/shh'),
     /^FAILED +meta-data +the interpreter \/bin\/shh .* not installed/m,
