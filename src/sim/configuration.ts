@@ -1,6 +1,7 @@
 /** Creates the initial CIB of a simulated cluster. */
 import { attribute, element, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { INITIAL_COUNTERS } from './counters.ts';
+import { LONG_TIMEOUT } from './long-actions.ts';
 import type { ConstraintSpec, Features, PrimitiveSpec, ResourceSpec, Settings } from './settings.ts';
 import type { CopyLimit } from './world/ground-truth.ts';
 
@@ -21,7 +22,10 @@ export function buildCib(settings: Settings): XmlElement {
       ),
       element('resources', {}, [
         ...settings.resources.map(resource =>
-          addFeatures(resourceElement(resource, settings.features), settings.features),
+          addLongAction(
+            addFeatures(resourceElement(resource, settings.features), settings.features),
+            settings,
+          ),
         ),
         ...fenceDeviceElements(settings, nodes),
       ]),
@@ -66,6 +70,32 @@ function addFeatures(xml: XmlElement, features: Features): XmlElement {
     return withChildren(xml, [...children, utilization(attribute(xml, 'id') ?? '', 1)]);
   const isMonitor = xml.name === 'op' && attribute(xml, 'name') === 'monitor';
   return isMonitor ? changeMonitor(xml, features) : withChildren(xml, children);
+}
+
+function addLongAction(xml: XmlElement, settings: Settings): XmlElement {
+  const { longAction } = settings;
+  if (longAction === undefined) return xml;
+  if (xml.name === 'primitive')
+    return attribute(xml, 'id') === longAction.id ? withLongTimeout(xml, longAction.operation) : xml;
+  return withChildren(
+    xml,
+    xml.children.map(child => addLongAction(child, settings)),
+  );
+}
+
+export function withLongTimeout(primitive: XmlElement, name: string): XmlElement {
+  const op = element('op', {
+    id: `${attribute(primitive, 'id')}-${name}`,
+    name,
+    interval: '0',
+    timeout: LONG_TIMEOUT,
+  });
+  return withChildren(
+    primitive,
+    primitive.children.map(child =>
+      child.name === 'operations' ? withChildren(child, [...child.children, op]) : child,
+    ),
+  );
 }
 
 function changeMonitor(monitor: XmlElement, { startDelay, onFail }: Features): XmlElement {

@@ -8,6 +8,7 @@ import { AttributeChecker, ExactFailCountChecker } from './checkers/attributes.t
 import { ConstraintOrderChecker } from './checkers/constraint-order.ts';
 import { DurabilityChecker } from './checkers/durability.ts';
 import { ExclusivityChecker } from './checkers/exclusivity.ts';
+import { ExplanationChecker } from './checkers/explanations.ts';
 import { FirstTerms } from './checkers/first-terms.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
 import { watchJoins } from './checkers/joins.ts';
@@ -21,6 +22,7 @@ import { UnjustifiedFencingChecker } from './checkers/unjustified-fencing.ts';
 import { UnjustifiedStopChecker } from './checkers/unjustified-stop.ts';
 import { Clients } from './clients.ts';
 import { copyLimitsOf } from './configuration.ts';
+import { runDrill } from './drills.ts';
 import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
@@ -130,6 +132,7 @@ class Simulation {
     world.addChecker(new UnjustifiedStopChecker(world, facts));
     world.addChecker(this.#durabilityChecker);
     world.addChecker(this.#monitorChecker);
+    world.addChecker(new ExplanationChecker(world));
   }
 
   run(): void {
@@ -152,6 +155,7 @@ class Simulation {
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
+    runDrill(world, this.#random.fork());
   }
 
   /** Runs until the other nodes have taken over from the broken one, and then repairs it. */

@@ -5,6 +5,7 @@
 import { Random } from '../core/base/random.ts';
 import type { NetworkTimes } from './corosync/network.ts';
 import type { QuorumSettings } from './corosync/quorum.ts';
+import { drawLongActions, type LongAction } from './long-actions.ts';
 import type { AgentBehaviour } from './world/agents.ts';
 import type { FencingBehaviour } from './world/fence-devices.ts';
 
@@ -190,6 +191,10 @@ export interface Settings {
   readonly features: Features;
   readonly resources: readonly ResourceSpec[];
   readonly constraints: readonly ConstraintSpec[];
+  /** Until the repair, this operation of a primitive takes minutes. */
+  readonly longAction?: LongAction | undefined;
+  /** The experiment on the settled cluster, see `drills.ts`. */
+  readonly drill?: 'long-action' | 'failover-time' | undefined;
 }
 
 export function drawSettings(seed: number, nodes?: number): Settings {
@@ -236,7 +241,8 @@ export function drawSettings(seed: number, nodes?: number): Settings {
   };
   const complete = random.chance(0.1) ? addBundle(drawn, random) : drawn;
   const extended = addRareFaults(complete, new Random(seed ^ 0x7a7e));
-  return random.chance(0.15) ? keepNodesTogether(extended) : extended;
+  const all = { ...extended, ...drawLongActions(new Random(seed ^ 0x510e), resources.flatMap(primitivesOf)) };
+  return random.chance(0.15) ? keepNodesTogether(all) : all;
 }
 
 function addRareFaults(settings: Settings, random: Random): Settings {

@@ -9,6 +9,7 @@ import { CONTROLLER_INVARIANT_BUGS } from './controller-invariants.ts';
 import { EXECUTOR_BUGS } from './executor.ts';
 import { FENCER_BUGS } from './fencer.ts';
 import { INVARIANT_BUGS } from './invariants.ts';
+import { LONG_ACTION_BUGS } from './long-actions.ts';
 
 /** Environment variable with the name of the bug that `apply.ts` applies. */
 export const CODE_BUG_VARIABLE = 'PCMK_code_bug';
@@ -19,6 +20,7 @@ export const CODE_BUGS: readonly CodeBug[] = [
   ...CONTROLLER_BUGS,
   ...CONTROLLER_INVARIANT_BUGS,
   ...FENCER_BUGS,
+  ...LONG_ACTION_BUGS,
   ...EXECUTOR_BUGS,
   ...ATTRIBUTES_BUGS,
   ...INVARIANT_BUGS,

@@ -21,6 +21,8 @@ export interface AgentBehaviour {
   readonly migrateFailureShare: number;
   /** False on a node that is cut off from its storage: no run has an effect. */
   readonly hasStorage?: boolean;
+  /** Replaces the drawn duration. */
+  readonly duration?: number | undefined;
 }
 
 export const NO_FAILURES = {
@@ -140,7 +142,8 @@ function drawPlan(random: Random, behaviour: AgentBehaviour, draft: PlanTemplate
   const ignoresTerm = random.chance(0.3);
   const hangs = random.chance(behaviour.hangShare);
   const slow = random.chance(behaviour.slowShare) ? random.within(5, 40) : 1;
-  const duration = (random.within(typicalDuration >> 1, typicalDuration * 2) + 1) * slow;
+  const drawnDuration = (random.within(typicalDuration >> 1, typicalDuration * 2) + 1) * slow;
+  const duration = behaviour.duration ?? drawnDuration;
   const fails = random.chance(draft.failureShare);
   const takesEffect =
     behaviour.hasStorage !== false && ((!fails && !hangs) || (!requiresSuccess && random.chance(0.5)));

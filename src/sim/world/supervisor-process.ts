@@ -25,7 +25,7 @@ type ReplyCallback = (reply: ClientReply | 'lost') => void;
 type Of<Kind extends SupervisorEffect['kind']> = Extract<SupervisorEffect, { readonly kind: Kind }>;
 
 const EVENT_WRITE_DELAY = 1000;
-const PROCESSORS = 2;
+export const PROCESSORS = 2;
 const LOAD_PERIOD = 7 * 60_000;
 
 /** The load rises and falls, at other times on each node, so that limits of all levels occur. */

@@ -59,6 +59,7 @@ export const EXCUSES = {
   'pending-fencing': 'joins',
   'two-first-terms': 'joins',
   'late-failure': 'settling',
+  'interrupted-transition': 'explanations',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',
   'blocked-promotable': 'settings',
@@ -67,7 +68,13 @@ export const EXCUSES = {
 
 export type Cause = keyof typeof CAUSES;
 export type Excuse = keyof typeof EXCUSES;
-type CheckerName = (typeof EXCUSES)[Excuse] | 'single-dc' | 'monitors' | 'recovery';
+type CheckerName =
+  | (typeof EXCUSES)[Excuse]
+  | 'single-dc'
+  | 'monitors'
+  | 'recovery'
+  | 'long-actions'
+  | 'failover-time';
 
 /** Numbers of events by checker, then by `judged` or the name of an excuse. */
 export type VerdictCounts = Record<string, Record<string, number>>;

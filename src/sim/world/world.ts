@@ -63,6 +63,15 @@ export class World {
   readonly powerSwitches: PowerSwitches;
   /** Indexes of nodes that stay off until they are repaired. */
   readonly keptPoweredOff = new Set<number>();
+  /** The duration of an agent's run in milliseconds, if it is not drawn. */
+  findDuration = ({ service, action }: AgentRun): number | undefined => {
+    const { id, operation, durationMs } = this.settings.longAction ?? {};
+    return !this.#isRepaired && action === operation && stripInstanceNumber(service) === id
+      ? durationMs
+      : undefined;
+  };
+  /** Replaces the typical duration of a fence agent that switches a node off. */
+  fencingDuration: number | undefined;
   #checkers: readonly Checker[] = [];
   readonly #placements = new WeakMap<XmlElement, (node: NodeName) => DevicePlacement>();
   /** Encodes a message as XML and decodes it again. The result is shared by all receivers. */
@@ -157,15 +166,17 @@ export class World {
     this.#isRepaired = true;
   }
 
-  agentBehaviour({ node }: AgentRun): AgentBehaviour {
-    const { agents } = this.settings;
-    if (this.findNode(node)?.isCutOff)
+  agentBehaviour(run: AgentRun): AgentBehaviour {
+    const duration = this.findDuration(run);
+    const agents = duration === undefined ? this.settings.agents : { ...this.settings.agents, duration };
+    if (this.findNode(run.node)?.isCutOff)
       return { ...agents, ...NO_FAILURES, startFailureShare: 1, hasStorage: false };
     return this.#isRepaired ? { ...agents, ...NO_FAILURES } : agents;
   }
 
   fencingBehaviour({ node, action }: AgentRun): FencingBehaviour {
-    const { fencing } = this.settings;
+    const duration = (switchesOff(action) && this.fencingDuration) || this.settings.fencing.duration;
+    const fencing = { ...this.settings.fencing, duration };
     // As with SCSI reservations, a node without access to the storage cannot cut off others.
     if (switchesOff(action) && this.findNode(node)?.isCutOff)
       return { ...fencing, hangShare: 0, failureShare: 1 };
