@@ -40,7 +40,8 @@ function presentText(decision: ResourceDecision): string {
   const busy = Object.entries(PENDING).find(([operation]) => operation === pending?.operation)?.[1];
   if (busy !== undefined) return `${resource} ${busy} on ${pending?.node}`;
   if (decision.probing !== undefined) return `${resource} is being probed on ${decision.probing.join(', ')}`;
-  if (decision.isInMinority) return `${resource} is not running in this partition`;
+  if (decision.isInMinority && activeNodes.length === 0)
+    return `${resource} is not running in this partition`;
   if (activeNodes.length === 0) return `${resource} is not running${plannedNode === undefined ? '' : ' yet'}`;
   if (decision.isFailureIgnored)
     return `${resource} counts as running on ${activeNodes.join(', ')} despite a failure (on-fail=ignore)`;
@@ -62,11 +63,13 @@ function findNextStep(decision: ResourceDecision): string | undefined {
   return promotion.willBePromoted ? 'be promoted' : 'be demoted';
 }
 
-function futureText({ fencing, uncleanNode, joining }: ResourceDecision, step: string): string {
+function futureText({ fencing, uncleanNode, joining, isInMinority }: ResourceDecision, step: string): string {
+  // The controller holds such a start back: see `controller/dc/active-elsewhere.ts`.
+  const isConditional = isInMinority && step !== 'be stopped' && step !== 'be demoted';
   const nodes = fencing?.nodes ?? (uncleanNode === undefined ? [] : [uncleanNode]);
   if (nodes.length === 0)
     return joining === undefined
-      ? `will ${step}`
+      ? `will ${step}${isConditional ? ', unless it may be active outside this partition' : ''}`
       : `cannot ${step} until ${joining.join(' and ')} ${joining.length === 1 ? 'has' : 'have'} joined`;
   const subject = nodes.join(' and ');
   return fencing?.isPossible === false

@@ -118,6 +118,17 @@ const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly
         c: /^c has failed on n1 and will be restarted(?!.*waits)/,
       },
     },
+    'a migration between its two steps': {
+      running: `${dummy('a', 'meta allow-migrate=true')}; location home a 100: n1`,
+      change: 'location away a -inf: n1',
+      edit: xml =>
+        xml.replace(/<lrm_rsc_op id="a_last_0"[^>]*operation="start"[^>]*>/, record =>
+          record
+            .replaceAll('start', 'migrate_to')
+            .replace(' call-id', ' migrate_source="n1" migrate_target="n2" call-id'),
+        ),
+      answers: { a: /^a is being migrated on n1 and will run only on n2/ },
+    },
     'a probe that has not ended': {
       running: dummy('a', 'meta target-role=Stopped'),
       edit: xml => xml.replace(/(<lrm_rsc_op id="a_last_0"[^>]*)op-status="0"/, '$1op-status="-1"'),
@@ -129,6 +140,13 @@ const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly
       answers: {
         b: /^b is not running in this partition and will not be started here/,
         'b@n2': /^b will not run on n2 or any other node of this partition/,
+      },
+    },
+    'a recovery in a frozen minority': {
+      running: `${A}; property no-quorum-policy=freeze`,
+      event: { nodesFailed: ['n2'], quorum: false, operations: ['a_monitor_10000@n1=7'] },
+      answers: {
+        a: /^a has failed on n1 and will be restarted, unless it may be active outside this partition/,
       },
     },
     'an ignored failure': {

@@ -32,7 +32,7 @@ export interface Progress {
   readonly isFailureIgnored?: true;
   /** The resource counts as stopped, but its probes are running on these nodes. */
   readonly probing?: readonly string[];
-  /** The resource is not active here, but nodes outside this partition may run it. */
+  /** The partition has no quorum, and nodes outside it may run the resource. */
   readonly isInMinority?: true;
   /** The resource stops and starts again on its node. */
   readonly restarts?: true;
@@ -82,6 +82,8 @@ export function getProgress(resource: Resource): Progress {
   const { pendingAction: operation = '', pendingNode } = status;
   const stop = flags.managed ? findRequired(resource, 'stop') : undefined;
   const cannotStop = stop !== undefined && isImpossible(stop) && !activeOn.some(node => node.unclean);
+  // Between the two steps of a migration, the resource counts as active on both nodes.
+  const source = resource.partialMigration?.source;
   const planned = getPlannedNode(resource);
   const awaited = listAwaited(resource);
   const nodes = listFencedNodes(awaited).map(({ name }) => name);
@@ -90,9 +92,8 @@ export function getProgress(resource: Resource): Progress {
     ...(joining.length > 0 && { joining }),
     ...(flags.blocked && activeOn.length > 0 && { isBlocked: true }),
     ...(flags.failed && activeOn.length > 0 && { hasFailed: true }),
-    ...(activeOn.length > 0
-      ? hasIgnoredFailure(resource) && { isFailureIgnored: true }
-      : getUnknowns(resource)),
+    ...getDoubts(resource),
+    ...(source?.online && { pending: { operation: 'migrate_to', node: source.name } }),
     ...(isBusy(resource) && pendingNode?.online && { pending: { operation, node: pendingNode.name } }),
     ...(stop !== undefined && !cannotStop && stop.node === planned && { restarts: true }),
     ...(cannotStop && { cannotStop }),
@@ -101,7 +102,7 @@ export function getProgress(resource: Resource): Progress {
   };
 }
 
-/** The last monitor on its node has failed. A later success of that monitor has an entry of its own. */
+/** The last monitor on its node has failed. All results of a recurring monitor have the same call. */
 function hasIgnoredFailure({ id, flags, activeOn, cluster, status }: Resource): boolean {
   if (!flags.failureIgnored) return false;
   return activeOn.some(({ name }) => {
@@ -109,15 +110,18 @@ function hasIgnoredFailure({ id, flags, activeOn, cluster, status }: Resource): 
       .get(name)
       ?.resources.find(other => other.id === (status.historyId ?? id));
     const records = history?.records.filter(record => !isPending(record)) ?? [];
-    const lastCall = Math.max(...records.map(({ call }) => call));
-    const last = records.filter(({ call }) => call === lastCall);
-    return last.length > 0 && last.every(isFailure);
+    const [last] = records.toSorted(
+      (left, right) => right.call - left.call || (right.lastChange ?? 0) - (left.lastChange ?? 0),
+    );
+    return last !== undefined && isFailure(last);
   });
 }
 
-function getUnknowns(resource: Resource): Progress {
-  const probing = listProbingNodes(resource);
+/** What qualifies the state that the CIB shows. */
+function getDoubts(resource: Resource): Progress {
+  const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   return {
+    ...(hasIgnoredFailure(resource) && { isFailureIgnored: true }),
     ...(probing.length > 0 && { probing }),
     ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
   };

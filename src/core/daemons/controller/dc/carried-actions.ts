@@ -8,6 +8,7 @@
  * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
  *    action of an aborted transition.
  */
+import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { TransitionKey } from '../../../history/transition-key.ts';
 import {
@@ -147,6 +148,13 @@ const moveFencingRequests = (
   );
 
 const MAX_LOGGED_NAMES = 5;
+const NOUNS: Readonly<Record<string, string>> = {
+  promote: 'promotion',
+  demote: 'demotion',
+  migrate_to: 'migration',
+  migrate_from: 'migration',
+  notify: 'notification',
+};
 
 /** Only the first time is a notice: every further scheduler run holds the same actions again. */
 function logWaiting(
@@ -161,7 +169,7 @@ function logWaiting(
   const awaited =
     cause.resource === undefined
       ? describeSubject(cause)
-      : `the ${cause.operation} of ${cause.resource.id} on ${cause.node?.name}`;
+      : `the ${lookUp(NOUNS, cause.operation) ?? cause.operation} of ${cause.resource.id} on ${cause.node?.name}`;
   log(
     turn,
     origin.isAwaited ? 'info' : 'notice',
