@@ -54,6 +54,8 @@ export class UnjustifiedStopChecker extends Checker {
   /** Until when a family counts as running on a node. */
   readonly #locations = new Map<Family, Map<NodeName, number>>();
   readonly #failedFamilies = new Set<Family>();
+  /** Nodes that a failure may keep in standby. */
+  readonly #failedNodes = new Set<NodeName>();
 
   constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
     super();
@@ -183,6 +185,7 @@ export class UnjustifiedStopChecker extends Checker {
     if (operation !== 'stop' && spec?.onFail !== 'fence' && features.onFail !== 'standby') return;
     this.#add(node, 'evacuated-node');
     this.#add(node, 'new-node', expiryMs);
+    if (features.onFail === 'standby') this.#failedNodes.add(node);
   }
 
   get #expiryMs(): number {
@@ -198,6 +201,7 @@ export class UnjustifiedStopChecker extends Checker {
 
   #recordCleanUp(extraMs = 0): void {
     for (const family of this.#failedFamilies) this.#add(family, 'failed-operation', extraMs);
+    for (const node of this.#failedNodes) this.#add(node, 'new-node', extraMs);
   }
 
   // Requests of clients
