@@ -1,4 +1,5 @@
 /** The configuration of the examples: a database on a mirrored disk, and a load balancer. */
+import { formatTuning } from '../../src/core/corosync/tuning.ts';
 
 export const DATABASE_ADDRESS = '10.77.0.50';
 export const BALANCED_ADDRESS = '10.77.0.100';
@@ -8,7 +9,7 @@ export const formatCorosyncConfiguration = (ids: readonly number[]): string => `
   cluster_name: guests
   # Emulated processors are slow.
   token: 15000
-  seqno_unchanged_const: 2
+${formatTuning(3)}
 }
 nodelist {
 ${ids.map(id => `  node {\n    name: node${id}\n    nodeid: ${id}\n    ring0_addr: 10.77.0.${id}\n  }`).join('\n')}

@@ -1,4 +1,5 @@
 /** A cluster on lab hosts, installed from the package as an administrator does it. */
+import { formatTuning } from '../../src/core/corosync/tuning.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 
 export class Cluster {
@@ -63,15 +64,12 @@ export class Cluster {
   }
 }
 
-/**
- * By default, the token circles 30 more times after each message. All hosts share the processors of one machine, where
- * this takes more time than everything else.
- */
+/** With the settings of `crm cluster init`, except for a shorter token timeout. */
 export const formatCorosyncConfiguration = (hosts: readonly string[]): string => `totem {
   version: 2
   cluster_name: lab
   token: 1000
-  seqno_unchanged_const: 2
+${formatTuning(hosts.length)}
 }
 nodelist {
 ${hosts

@@ -1,6 +1,8 @@
 /** Real Corosync with a nodelist whose entries lack names and ids, and which changes while the cluster runs. */
+
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { formatTuning } from '../../src/core/corosync/tuning.ts';
 import { Cluster } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
 
@@ -14,7 +16,7 @@ const formatConfiguration = (third: string) => `totem {
   crypto_hash: none
   token: 3000
   consensus: 3600
-  seqno_unchanged_const: 2
+${formatTuning(3)}
 }
 nodelist {
 ${['', '', third].map((settings, index) => `  node {\n    ring0_addr: 10.77.0.${index + 1}\n${settings}\n  }\n`).join('')}}

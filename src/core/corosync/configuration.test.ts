@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addNode, createConfiguration, getNextNodeId, readNodes, removeNode } from './configuration.ts';
 import { findValue, findValues, formatDocument, parseDocument } from './document.ts';
+import { readCorosyncTimes } from './times.ts';
 
 const createNode = (id: number) => ({
   id,
@@ -21,6 +22,32 @@ test('two_node is set while exactly two nodes share the votes', () => {
   const three = addNode(two, createNode(3));
   assert.equal(readTwoNode(three), undefined);
   assert.equal(formatDocument(removeNode(three, 2)), formatDocument(two));
+});
+
+const createCluster = (count: number) =>
+  createConfiguration({ name: 'shop', nodes: Array.from({ length: count }, (_, i) => createNode(i + 1)) });
+const readTuning = document =>
+  ['token_coefficient', 'join', 'seqno_unchanged_const']
+    .map(key => findValue(document, `totem.${key}`))
+    .join(' ');
+
+test('the settings of the ring follow the number of nodes, and the token timeout stays below 7 s', () => {
+  assert.deepEqual([3, 8, 16, 32].map(createCluster).map(readTuning), [
+    '650 50 6',
+    '650 80 6',
+    '278 160 6',
+    '130 320 6',
+  ]);
+  for (let count = 1; count <= 32; count += 1)
+    assert.ok(readCorosyncTimes(createCluster(count)).tokenMs <= 6900);
+  assert.equal(formatDocument(removeNode(createCluster(17), 16)), formatDocument(createCluster(16)));
+});
+
+test('a setting of the ring that an administrator has changed or deleted stays so', () => {
+  const text = formatDocument(createCluster(9))
+    .replace('join: 90', 'join: 200')
+    .replace(/ +token_coefficient:.*\n/, '');
+  assert.equal(readTuning(addNode(parseDocument(text).document, createNode(10))), ' 200 6');
 });
 
 test('a quorum device replaces two_node', () => {

@@ -17,6 +17,7 @@ import {
   parseDocument,
   type Section,
 } from './document.ts';
+import { adjustTuning, formatTuning } from './tuning.ts';
 
 export interface CorosyncNode {
   /** `undefined` if Corosync derives it from the address of a host name. */
@@ -46,7 +47,8 @@ totem {
   crypto_hash: sha256
   # Milliseconds until a silent node counts as failed; token_coefficient is added for each node after the second.
   token: 3000
-  token_coefficient: 650
+  # The next three follow the number of nodes until you change them.
+${formatTuning(0)}
 }
 
 nodelist {
@@ -119,13 +121,19 @@ export function addNode(document: Section, { id, name, addresses }: CorosyncNode
       return createSection('node', items, indentation);
     });
   });
-  return adjustQuorum(changed);
+  return adjustToNodes(changed, document);
 }
+
+const adjustToNodes = (document: Section, previous: Section): Section =>
+  adjustQuorum(
+    adjustTuning(document, { before: readNodes(previous).length, after: readNodes(document).length }),
+  );
 
 /** `position`: the index of the node in the result of `readNodes`. Not all nodes have a name or an id. */
 export const removeNode = (document: Section, position: number): Section =>
-  adjustQuorum(
+  adjustToNodes(
     changeSections(document, 'nodelist.node', (section, index) => (index === position ? undefined : section)),
+    document,
   );
 
 /**
