@@ -25,6 +25,8 @@ export interface Invocation {
   readonly connection?: Connection;
   readonly writeOutput: (text: string) => void;
   readonly writeError: (text: string) => void;
+  /** The width of the terminal, if the standard error is one. */
+  readonly findErrorColumns?: () => number | undefined;
 }
 
 /** `console` is text on a terminal that is updated when the cluster changes. */
@@ -290,6 +292,7 @@ export async function main<Options extends CommonOptions & OptionDefinitions>(
     environment: process.env,
     writeOutput: text => writeFully(STANDARD_OUTPUT, text),
     writeError: text => writeFully(STANDARD_ERROR, text),
+    findErrorColumns: () => (process.stderr.isTTY ? process.stderr.columns || 80 : undefined),
   });
   process.exitCode = exitNumber(exit);
 }

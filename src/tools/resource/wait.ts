@@ -10,6 +10,7 @@ import { hostTime } from '../../system/clock.ts';
 import type { Session } from '../session.ts';
 import { operationError } from '../tool.ts';
 import type { CommandContext } from './context.ts';
+import { createProgressLine } from './progress-line.ts';
 
 export const POLL_INTERVAL_MS = 250;
 const DEFAULT_TIMEOUT_MS = 60 * 60 * 1000;
@@ -30,25 +31,44 @@ export const listPendingActions = (cib: XmlElement): readonly GraphAction[] =>
     .graph.synapses.flatMap(({ actions }) => actions)
     .filter(({ kind }) => kind !== 'pseudo_event');
 
-export async function waitUntilIdle(
-  { session, report }: CommandContext,
+/** On a terminal, one line of the standard error shows the progress. */
+export async function waitUntilIdle(context: CommandContext, deadline: number): Promise<ExitCode> {
+  const { invocation, values } = context;
+  const columns = values.quiet ? undefined : invocation.findErrorColumns?.();
+  const progress = createProgressLine(invocation.writeError, columns);
+  let pendingActions: readonly GraphAction[] | undefined;
+  try {
+    pendingActions = await pollUntilIdle(context.session, deadline, progress.show);
+  } finally {
+    progress.clear();
+  }
+  if (pendingActions === undefined) return 'ok';
+  context.report.line('Pending actions:');
+  for (const { id, operationKey, node } of pendingActions) {
+    context.report.line(`\tAction ${id}: ${operationKey}${node === undefined ? '' : `\ton ${node.name}`}`);
+  }
+  throw operationError('timeout');
+}
+
+/** Returns the actions that are pending at the deadline, or `undefined` if the cluster has become idle. */
+async function pollUntilIdle(
+  session: Session,
   deadline: number,
-): Promise<ExitCode> {
+  show: (actions: readonly GraphAction[]) => void,
+): Promise<readonly GraphAction[] | undefined> {
   const requiredChecks = session.target === 'file' ? 1 : IDLE_CHECKS;
   let idleChecks = 0;
   for (;;) {
+    const start = performance.now();
     const pendingActions = listPendingActions(await session.queryCib());
     const isIdle = pendingActions.length === 0 && (await isControllerIdle(session));
     idleChecks = isIdle ? idleChecks + 1 : 0;
-    if (idleChecks === requiredChecks) return 'ok';
-    if (performance.now() > deadline) {
-      report.line('Pending actions:');
-      for (const { id, operationKey, node } of pendingActions) {
-        report.line(`\tAction ${id}: ${operationKey}${node === undefined ? '' : `\ton ${node.name}`}`);
-      }
-      throw operationError('timeout');
-    }
-    await wait(POLL_INTERVAL_MS);
+    if (idleChecks === requiredChecks) return undefined;
+    if (performance.now() > deadline) return pendingActions;
+    show(pendingActions);
+    // The check of a large cluster takes a second, which its recovery needs more.
+    const checkTime = isIdle ? 0 : Math.min(performance.now() - start, deadline - performance.now());
+    await wait(Math.max(POLL_INTERVAL_MS, checkTime));
   }
 }
 
