@@ -26,6 +26,7 @@ import { type Command, CommandListener, type CommandResult } from './ipc/command
 import { openFencerService } from './libqb/fencer-service.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
+import { enableNativeMd5 } from './native-md5.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import type { RecordFolderOptions } from './record-folder.ts';
 import { ReloadCopy } from './reload-copy.ts';
@@ -89,6 +90,7 @@ export class Pacemakerd {
 
   constructor(options: PacemakerdOptions) {
     this.#options = options;
+    enableNativeMd5();
     const { configuration, cluster, log, validate } = options;
     const { node, infrastructure } = cluster;
     const properties = readHostProperties(process.env);

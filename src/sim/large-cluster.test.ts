@@ -236,3 +236,25 @@ test('a node that has not announced its queue gets single orders, within its lim
   cluster.measureStart(30);
   assert.deepEqual([[...kinds], peaks.node], [['lrm_invoke'], 3]);
 });
+
+test('a restarted pacemakerd writes only the histories that the CIB lacks', () => {
+  const { cluster, worker, watcher, controllerOf } = createCluster();
+  cluster.measureStart(30);
+  worker.endSupervisor(false);
+  const id = ['r1', 'r2', 'r3'].find(id => !cluster.world.truth.roleOn(id, worker.member.name));
+  const xpath = `//node_state[@uname='${worker.member.name}']//lrm_resource[@id='${id}']`;
+  const input = element('lrm_rsc_op', { id: `${id}_last_0`, 'call-id': 0 });
+  assert.ok(cluster.request(cluster.dc, { kind: 'cib', operation: 'modify', xpath, input }).ok);
+  const written = [];
+  watcher.messageSent = (node, { body }) => {
+    const inputs = (node === worker.member.name && body.writes) || [];
+    for (const { name, attributes } of inputs.flatMap(({ request }) =>
+      request.input ? [...walk(request.input)] : [],
+    ))
+      if (name === 'lrm_resource') written.push(attributes[1]);
+  };
+  cluster.runUntilIdle(
+    () => worker.supervisor !== undefined && controllerOf(worker).join?.phase === 'joined',
+  );
+  assert.deepEqual(written, [id]);
+});

@@ -3,8 +3,15 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { memoize } from '../base/memoize.ts';
 import { attributePairs, COMMENT, type XmlElement } from '../xml/element.ts';
 
+let computeMd5 = (text: string): string => bytesToHex(md5(utf8ToBytes(text)));
+
 /** MD5 sum in hexadecimal, as in `cib.xml.sig` and `op-digest`. */
-export const md5Of = (text: string): string => bytesToHex(md5(utf8ToBytes(text)));
+export const md5Of = (text: string): string => computeMd5(text);
+
+/** For a faster function with the same results. The portable one needs half a second for the fingerprint of a large CIB. */
+export function replaceMd5(compute: typeof md5Of): void {
+  computeMd5 = compute;
+}
 
 /** Pacemaker 2 and 3 escape special characters differently in the text that is hashed. */
 type DigestForm = 'pacemaker-2' | 'pacemaker-3';

@@ -16,7 +16,10 @@ const GROUP = 'pacemaker-ts';
 const CPG_MODEL_V1 = 1;
 /** Asks for the current ring after joining. */
 const DELIVER_INITIAL_RING = 1;
-const DISPATCH_ALL = 2;
+/** One event, or `CS_ERR_TRY_AGAIN` if there is none. */
+const DISPATCH_ONE = 4;
+/** After this time, clients and timers are served before further events. */
+const MAX_DISPATCH_MS = 50;
 const AGREED_ORDER = 2;
 const TRACK_CURRENT_AND_CHANGES = 3;
 /** Additions, changes and deletions of all keys with a prefix. */
@@ -210,7 +213,10 @@ export class CorosyncConnection {
     check('fd_get', library.getDescriptor(handle, descriptor));
     const poll = koffi.node.poll(descriptor[0] ?? 0, { readable: true, disconnect: true }, () => {
       if (this.#isClosed) return;
-      const status = library.dispatch(handle, DISPATCH_ALL);
+      const end = performance.now() + MAX_DISPATCH_MS;
+      let status: number;
+      do status = library.dispatch(handle, DISPATCH_ONE);
+      while (status === CS_OK && !this.#isClosed && performance.now() < end);
       if (status === CS_OK || status === CS_ERR_TRY_AGAIN || this.#isClosed) return;
       this.close();
       setImmediate(() => this.#handlers.lost(`dispatch: ${status}`));

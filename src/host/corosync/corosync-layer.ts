@@ -236,7 +236,7 @@ export class CorosyncLayer implements ClusterLayer {
   /** Sends all frames of one turn of the event loop together: Corosync has real-time priority, and would interrupt for each. */
   #transmit(frame: ProcessFrame<string>): void {
     if (this.#outgoing.length === 0) setImmediate(() => this.#flush());
-    this.#outgoing.push(...encodeFrame(frame));
+    this.#outgoing.push(...encodeFrame(frame, { mayCompress: this.#assembler.isCompressionRead }));
   }
 
   /** Sends what Corosync accepts now, and tries the rest again soon. */

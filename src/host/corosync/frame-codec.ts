@@ -1,33 +1,54 @@
 /**
  * Frames as bytes. Corosync accepts a little less than 1 MiB at once, so longer frames are sent in pieces. Pieces of one
  * sender arrive in order; a frame takes its place in the order of all messages with its last piece.
+ * Long frames are compressed, because Corosync sends each one to all nodes.
  */
+import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import { CONTROL_FRAME, type ProcessFrame, type ProcessKey } from '../../core/cluster/process-frames.ts';
 import { decodeShape } from '../../core/messages/json.ts';
 import { nodeName } from '../../core/model/names.ts';
 
 const PIECE_BYTES = 256 * 1024;
+/** A shorter frame needs at most three packets. */
+const MIN_COMPRESSED_BYTES = 4096;
+const MAX_FRAME_BYTES = 256 * 1024 * 1024;
 
 /** First byte of a piece: bits. */
 const FIRST_PIECE = 1;
 const LAST_PIECE = 2;
+/** Set in all pieces by a sender that reads compressed frames. Release 0.1.0 ignores it. */
+const READS_COMPRESSION = 4;
+const IS_COMPRESSED = 8;
 /** First byte of a frame. */
 const PAYLOAD = 0x50;
 const JSON_FRAME = 0x4a;
 
-export function encodeFrame(frame: ProcessFrame<string>): readonly Buffer[] {
-  const bytes =
+export function encodeFrame(frame: ProcessFrame<string>, { mayCompress = false } = {}): readonly Buffer[] {
+  const plain =
     frame.kind === 'payload'
       ? Buffer.from(`P${frame.to ?? ''}\n${frame.payload}`)
       : Buffer.from(`J${JSON.stringify(frame)}`);
+  const isCompressed = mayCompress && plain.length >= MIN_COMPRESSED_BYTES;
+  const bytes = isCompressed ? deflateRawSync(plain, { level: 1 }) : plain;
+  const flags = READS_COMPRESSION | (isCompressed ? IS_COMPRESSED : 0);
   const pieces: Buffer[] = [];
   for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
     const end = start + PIECE_BYTES;
-    const bits = (start === 0 ? FIRST_PIECE : 0) | (end >= bytes.length ? LAST_PIECE : 0);
+    const bits = flags | (start === 0 ? FIRST_PIECE : 0) | (end >= bytes.length ? LAST_PIECE : 0);
     pieces.push(Buffer.concat([Buffer.of(bits), bytes.subarray(start, end)]));
   }
   return pieces;
 }
+
+function decompress(bytes: Buffer): Buffer {
+  try {
+    return inflateRawSync(bytes, { maxOutputLength: MAX_FRAME_BYTES, chunkSize: PIECE_BYTES });
+  } catch {
+    return Buffer.alloc(0);
+  }
+}
+
+const getNodeId = (process: ProcessKey): string | undefined => process.split(':')[0];
 
 function decodeFrame(bytes: Buffer): ProcessFrame<string> | undefined {
   if (bytes[0] === JSON_FRAME) {
@@ -44,11 +65,33 @@ function decodeFrame(bytes: Buffer): ProcessFrame<string> | undefined {
 /** Puts the pieces of frames together, for each sender. */
 export class FrameAssembler {
   readonly #pieces = new Map<ProcessKey, Buffer[]>();
+  /** The last sender on each node, by its id. */
+  readonly #senders = new Map<
+    string | undefined,
+    { readonly process: ProcessKey; readonly readsCompression: boolean }
+  >();
+  #present: readonly ProcessKey[] = [];
+
+  /**
+   * Whether all processes read compressed frames. One that joins later gets no message from before this process greets it.
+   * One that was lost with a ring can return before that.
+   */
+  get isCompressionRead(): boolean {
+    return (
+      this.#present.length > 0 &&
+      this.#present.every(process => this.#senders.get(getNodeId(process))?.process === process) &&
+      [...this.#senders.values()].every(({ readsCompression }) => readsCompression)
+    );
+  }
 
   /** The frame that this piece completes, if any. */
   add(sender: ProcessKey, piece: Buffer): ProcessFrame<string> | undefined {
     const bits = piece[0] ?? 0;
     const content = piece.subarray(1);
+    this.#senders.set(getNodeId(sender), {
+      process: sender,
+      readsCompression: (bits & READS_COMPRESSION) !== 0,
+    });
     if ((bits & FIRST_PIECE) !== 0) this.#pieces.set(sender, []);
     const pieces = this.#pieces.get(sender);
     // The first pieces were sent before this process joined.
@@ -56,11 +99,13 @@ export class FrameAssembler {
     pieces.push(content);
     if ((bits & LAST_PIECE) === 0) return undefined;
     this.#pieces.delete(sender);
-    return decodeFrame(pieces.length === 1 ? content : Buffer.concat(pieces));
+    const bytes = pieces.length === 1 ? content : Buffer.concat(pieces);
+    return decodeFrame((bits & IS_COMPRESSED) === 0 ? bytes : decompress(bytes));
   }
 
   /** Drops the incomplete frames of senders that have left. */
   keepOnly(senders: readonly ProcessKey[]): void {
+    this.#present = senders;
     for (const sender of this.#pieces.keys()) if (!senders.includes(sender)) this.#pieces.delete(sender);
   }
 }

@@ -25,6 +25,8 @@ import { authenticate, readOwnUser } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
 
 const MAX_CLIENTS = 1000;
+/** Further requests of a client are read when some of these are answered. */
+const MAX_OPEN_REQUESTS = 500;
 
 type ClientEvent = Extract<
   SupervisorEvent,
@@ -124,9 +126,12 @@ export class ClientListener {
     const client = this.#createId();
     let hasName = false;
     let versionProblem: string | undefined;
+    let openRequests = 0;
     const channel = new LineChannel(socket, {
       line: line => {
         if (hasName) {
+          openRequests += 1;
+          if (openRequests === MAX_OPEN_REQUESTS) channel.setPaused(true);
           this.#handleRequest(client, channel, line, versionProblem);
           return;
         }
@@ -145,7 +150,11 @@ export class ClientListener {
       },
     });
     this.#receivers.set(client, {
-      reply: (request, reply) => channel.send(encodeMessage({ request, reply })),
+      reply: (request, reply) => {
+        channel.send(encodeMessage({ request, reply }));
+        if (openRequests === MAX_OPEN_REQUESTS) channel.setPaused(false);
+        openRequests -= 1;
+      },
       notify: notification => channel.send(encodeMessage({ notification })),
       end: () => channel.end(),
     });

@@ -39,6 +39,12 @@ export class LineChannel {
     if (this.#socket.writableLength > MAX_BACKLOG_BYTES) this.abort('it does not read its messages');
   }
 
+  /** While it is paused, the socket is not read, so that the peer's writes block. */
+  setPaused(isPaused: boolean): void {
+    if (isPaused) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
   /** Closes the connection after all lines are sent. */
   end(): void {
     this.#socket.end();

@@ -7,9 +7,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import type { Instant } from '../../core/base/time.ts';
 import { type ClusterOptionName, readClusterOption } from '../../core/model/options/registry.ts';
+import { isEqualTree } from '../../core/xml/edit.ts';
 import { withAttributes, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { compressSync } from '../../system/bzip2.ts';
+import { compress, compressSync } from '../../system/bzip2.ts';
 
 export interface SchedulerInput {
   readonly cib: XmlElement;
@@ -18,6 +19,15 @@ export interface SchedulerInput {
   /** Cluster options that are set in the CIB. */
   readonly options: ReadonlyMap<string, string>;
 }
+
+/** Its compression takes so long that the next transition must not wait for it. */
+export interface LargeInput {
+  /** The path without an extension. */
+  readonly stem: string;
+  readonly data: Uint8Array<ArrayBuffer>;
+}
+
+const MIN_LARGE_LENGTH = 512 * 1024;
 
 interface Series {
   readonly name: string;
@@ -35,10 +45,13 @@ const FOLDER_MODE = 0o750;
 
 export class InputSeries {
   readonly #folder: string;
-  #last: { readonly text: string; readonly series: Series; readonly path: string } | undefined;
+  readonly #writeLater: ((input: LargeInput) => void) | undefined;
+  #last: { readonly cib: XmlElement; readonly series: Series; readonly path: string } | undefined;
 
-  constructor(folder: string) {
+  /** `writeLater` gets the large inputs, for `writeLargeInput`. */
+  constructor(folder: string, writeLater?: (input: LargeInput) => void) {
     this.#folder = folder;
+    this.#writeLater = writeLater;
   }
 
   /** Returns the path of the file, or `undefined` if the series is disabled (maximum 0). Throws system errors. */
@@ -46,9 +59,8 @@ export class InputSeries {
     const series = chooseSeries(problems);
     const maxFiles = Number.parseInt(readClusterOption(series.maxOption, options) ?? '-1', 10);
     if (maxFiles === 0) return undefined;
-    const text = formatXml(cib, { pretty: true });
     // The same CIB as last time is not saved again.
-    if (this.#last?.text === text && this.#last.series === series) return this.#last.path;
+    if (this.#last?.series === series && isEqualTree(this.#last.cib, cib)) return this.#last.path;
     mkdirSync(this.#folder, { recursive: true, mode: FOLDER_MODE });
     const number = this.#nextNumber(series, maxFiles);
     const textWithDate = formatXml(withAttributes(cib, { 'execution-date': Math.floor(now / 1000) }), {
@@ -56,7 +68,7 @@ export class InputSeries {
     });
     const path = this.#write(join(this.#folder, `${series.name}-${number}`), textWithDate);
     this.#saveNextNumber(series, number + 1);
-    this.#last = { text, series, path };
+    this.#last = { cib, series, path };
     return path;
   }
 
@@ -70,13 +82,10 @@ export class InputSeries {
   }
 
   #write(stem: string, text: string): string {
-    const compressed = tryCompress(text);
-    const [extension, staleExtension] = compressed === undefined ? ['.xml', '.bz2'] : ['.bz2', '.xml'];
-    const path = `${stem}${extension}`;
-    writeFileSync(`${path}.new`, compressed ?? text, { mode: FILE_MODE });
-    renameSync(`${path}.new`, path);
-    rmSync(`${stem}${staleExtension}`, { force: true });
-    return path;
+    if (text.length < MIN_LARGE_LENGTH || this.#writeLater === undefined || !canCompress())
+      return writeInput(stem, text, tryCompress(text));
+    this.#writeLater({ stem, data: new TextEncoder().encode(text) });
+    return `${stem}.bz2`;
   }
 
   #read(name: string): string | undefined {
@@ -88,10 +97,27 @@ export class InputSeries {
   }
 }
 
+function writeInput(stem: string, text: string | Uint8Array, compressed: Buffer | undefined): string {
+  const [extension, staleExtension] = compressed === undefined ? ['.xml', '.bz2'] : ['.bz2', '.xml'];
+  const path = `${stem}${extension}`;
+  writeFileSync(`${path}.new`, compressed ?? text, { mode: FILE_MODE });
+  renameSync(`${path}.new`, path);
+  rmSync(`${stem}${staleExtension}`, { force: true });
+  return path;
+}
+
+/** Compresses in a thread of the pool. Rejects with system errors. */
+export async function writeLargeInput({ stem, data }: LargeInput): Promise<void> {
+  const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
+  writeInput(stem, data, await compress(bytes, data.length).catch(() => undefined));
+}
+
+/** `crm_simulate` needs the program to read the file. */
+const canCompress = (): boolean => existsSync('/bin/bzip2');
+
 /** Does not run the program `bzip2`: a fork slows all of `pacemakerd` down, just when a recovery starts. */
 function tryCompress(text: string): Buffer | undefined {
-  // `crm_simulate` needs the program to read the file.
-  if (!existsSync('/bin/bzip2')) return undefined;
+  if (!canCompress()) return undefined;
   try {
     return compressSync(Buffer.from(text));
   } catch {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +7,8 @@ import { test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
 import { emptyCib } from '../../core/cib/empty.ts';
 import { nodeName } from '../../core/model/names.ts';
+import { schedule } from '../../core/scheduler/schedule.ts';
+import { removeElementAt } from '../../core/xml/edit.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { type SchedulerReply, SchedulerThread } from './scheduler-thread.ts';
 
@@ -96,4 +99,39 @@ test('a remote node, which is not supported yet, prevents no action of other res
   assert.ok(keys.includes('web_start_0'), keys.join(' '));
   assert.ok(!keys.some(key => key?.startsWith('stonith') || key?.startsWith('r1')), keys.join(' '));
   assert.match(problems.join('\n'), /remote nodes are not supported yet: ignoring the resource r1/);
+});
+
+test('a large graph arrives whole, also after a change of the CIB, and its large input is saved', async () => {
+  const inputFolder = mkdtempSync(join(tmpdir(), 'scheduler-'));
+  const nodes = [1, 2, 3, 4, 5, 6, 7, 8].map(id => `id="${id}" uname="n${id}"`);
+  const resources = Array.from(
+    { length: 260 },
+    (_, i) => `<primitive id="r${i}" class="lsb" type="x" description="${'x'.repeat(2100)}"/>`,
+  );
+  const { root } = parseXml(`<cib have-quorum="1"><configuration><crm_config><cluster_property_set id="s">
+    <nvpair id="p" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
+    <nodes>${nodes.map(node => `<node ${node}/>`).join('')}</nodes><resources>${resources.join('')}</resources></configuration>
+    <status>${nodes.map(node => `<node_state ${node} in_ccm="true" crmd="online" join="member" expected="member"/>`).join('')}</status></cib>`);
+  let [reply, report] = [];
+  const thread = new SchedulerThread({
+    inputFolder,
+    computed: result => reply.resolve(result),
+    inputSaved: ({ path }) => report.resolve(path),
+    inputNotSaved: ({ error }) => report.reject(error),
+    crashed: error => reply.reject(error),
+  });
+  try {
+    for (const [transition, cib] of [root, removeElementAt(root, [0, 2, 5])].entries()) {
+      [reply, report] = [Promise.withResolvers(), Promise.withResolvers()];
+      const input = { cib, now: instant(1_700_000_000_000), transition };
+      thread.compute({ kind: 'transition', effect: transition, ...input });
+      const { graph } = (await reply.promise).result;
+      assert.ok(graph.synapses.length > 2000);
+      assert.equal(JSON.stringify(graph.synapses), JSON.stringify(schedule(input).graph.synapses));
+      assert.equal(spawnSync('bzip2', ['-t', await report.promise]).status, 0);
+    }
+  } finally {
+    thread.stop();
+    rmSync(inputFolder, { recursive: true, force: true });
+  }
 });

@@ -2,14 +2,18 @@
  * Runs the scheduler in a worker thread, because a transition of a large cluster can take seconds and `pacemakerd` must
  * respond meanwhile. Requests are computed one at a time, in order.
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Instant } from '../../core/base/time.ts';
 import type { ComputedTransition, DevicePlacement, EffectId } from '../../core/daemons/contract.ts';
 import type { NodeName } from '../../core/model/names.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import type { Synapse } from '../../core/transition/graph.ts';
+import { withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { type LargeInput, writeLargeInput } from './input-series.ts';
 import { createTerminationLock, prepareTermination, type TerminationLock } from './termination-lock.ts';
+import { findTreeChanges, type TreeChanges } from './tree-changes.ts';
 
-export type SchedulerRequest =
+type SchedulerRequest =
   | {
       readonly kind: 'transition';
       readonly effect: EffectId;
@@ -30,9 +34,23 @@ export type SchedulerReply =
   | { readonly kind: 'device-placement'; readonly effect: EffectId; readonly placement: DevicePlacement };
 
 /** Follows the reply to a transition request: whether the CIB was saved for `crm_simulate`. */
-export type InputReport =
+type InputReport =
   | { readonly kind: 'input-saved'; readonly transition: number; readonly path: string }
   | { readonly kind: 'input-not-saved'; readonly transition: number; readonly error: string };
+
+export type WorkerRequest =
+  | (Omit<Extract<SchedulerRequest, { readonly kind: 'transition' }>, 'cib'> & {
+      readonly changes: TreeChanges;
+    })
+  | Extract<SchedulerRequest, { readonly kind: 'device-placement' }>;
+
+/** `parts`: the synapses of a large graph, as lists in JSON. */
+type WorkerReply = SchedulerReply & { readonly parts?: readonly string[] };
+
+export type WorkerMessage =
+  | WorkerReply
+  | InputReport
+  | { readonly kind: 'large-input'; readonly input: LargeInput };
 
 export interface WorkerData {
   readonly inputFolder: string;
@@ -55,12 +73,15 @@ const TIMEOUT_MS = 120_000;
 
 /**
  * Each change of the configuration causes a new placement of the fence devices on every node, and the thread gets a copy of
- * the whole CIB. Changes often come in groups.
+ * the configuration. Changes often come in groups.
  */
 const MIN_PLACEMENT_INTERVAL_MS = 100;
 
 /** Longest wait for a worker that is starting, or saving an input. */
 const TERMINATION_TIMEOUT_MS = 2000;
+
+/** Large inputs that wait for their compression. */
+const MAX_UNWRITTEN_INPUTS = 8;
 
 export class SchedulerThread {
   readonly #options: SchedulerThreadOptions;
@@ -69,6 +90,11 @@ export class SchedulerThread {
   #worker: Worker | undefined;
   /** Of the last worker. */
   #lock = createTerminationLock();
+  /** The CIB of the last transition that the worker has got. */
+  #sentCib: XmlElement | undefined;
+  #writtenInputs = Promise.resolve();
+  #unwrittenInputs = 0;
+  #largeInput: LargeInput | undefined;
   #nextPlacementAt = 0;
   #placementTimer: NodeJS.Timeout | undefined;
 
@@ -90,7 +116,72 @@ export class SchedulerThread {
     this.#pendingRequests.set(request.effect, request);
     if (this.#pendingRequests.size === 1) this.#startTimer();
     this.#worker ??= this.#start();
-    this.#worker.postMessage(request);
+    this.#worker.postMessage(this.#encode(request));
+  }
+
+  #encode(request: SchedulerRequest): WorkerRequest {
+    const { cib } = request;
+    if (request.kind === 'device-placement')
+      return {
+        ...request,
+        cib: withChildren(
+          cib,
+          cib.children.filter(({ name }) => name !== 'status'),
+        ),
+      };
+    const { kind, effect, now, transition } = request;
+    const changes = findTreeChanges(this.#sentCib, cib);
+    this.#sentCib = cib;
+    return { kind, effect, now, transition, changes };
+  }
+
+  #handleMessage(message: WorkerMessage): void {
+    if (message.kind === 'large-input') this.#largeInput = message.input;
+    else if (message.kind === 'input-saved') this.#reportInput(message);
+    else if (message.kind === 'input-not-saved') this.#options.inputNotSaved(message);
+    else if (message.kind === 'transition' && message.parts?.length)
+      void this.#readParts(message, message.parts);
+    else this.#reply(message);
+  }
+
+  /** Other events are handled between the parts. */
+  async #readParts(
+    { kind, effect, result }: Extract<SchedulerReply, { readonly kind: 'transition' }>,
+    parts: readonly string[],
+  ): Promise<void> {
+    const lists: Synapse[][] = [];
+    for (const part of parts) {
+      lists.push(JSON.parse(part));
+      await nextTurn();
+    }
+    this.#reply({ kind, effect, result: { ...result, graph: { ...result.graph, synapses: lists.flat() } } });
+  }
+
+  #reply({ parts: _, ...reply }: WorkerReply): void {
+    if (!this.#pendingRequests.delete(reply.effect)) return;
+    this.#startTimer();
+    this.#options.computed(reply);
+  }
+
+  /** A large input has arrived just before its report, and is still to be written. */
+  #reportInput(report: Extract<InputReport, { readonly kind: 'input-saved' }>): void {
+    const input = this.#largeInput;
+    this.#largeInput = undefined;
+    const fail = (error: string) =>
+      this.#options.inputNotSaved({ kind: 'input-not-saved', transition: report.transition, error });
+    if (input === undefined) this.#options.inputSaved(report);
+    else if (this.#unwrittenInputs >= MAX_UNWRITTEN_INPUTS)
+      fail('too many earlier inputs are waiting for their compression');
+    else {
+      this.#unwrittenInputs += 1;
+      this.#writtenInputs = this.#writtenInputs
+        .then(() => writeLargeInput(input))
+        .then(
+          () => this.#options.inputSaved(report),
+          (error: Error) => fail(error.message),
+        )
+        .finally(() => (this.#unwrittenInputs -= 1));
+    }
   }
 
   stop(): void {
@@ -111,18 +202,12 @@ export class SchedulerThread {
     // `npm run build` makes a bundle of the worker, too, with the extension cjs.
     const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'cjs';
     this.#lock = createTerminationLock();
+    this.#sentCib = undefined;
     const worker = new Worker(new URL(`./scheduler-worker.${extension}`, import.meta.url), {
       resourceLimits: { maxOldGenerationSizeMb: 2048 },
       workerData: { inputFolder: this.#options.inputFolder, lock: this.#lock } satisfies WorkerData,
     });
-    worker.on('message', (message: SchedulerReply | InputReport) => {
-      if (message.kind === 'input-saved') this.#options.inputSaved(message);
-      else if (message.kind === 'input-not-saved') this.#options.inputNotSaved(message);
-      else if (this.#pendingRequests.delete(message.effect)) {
-        this.#startTimer();
-        this.#options.computed(message);
-      }
-    });
+    worker.on('message', (message: WorkerMessage) => this.#handleMessage(message));
     worker.on('error', error => this.#handleCrash(worker, error as Error));
     return worker;
   }

@@ -5,19 +5,22 @@ import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
 import { describeDecisions } from '../../core/report/decisions.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
-import { reuseEqualBranches } from '../../core/xml/edit.ts';
+import type { Synapse } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone } from '../../system/clock.ts';
 import { InputSeries, type SchedulerInput } from './input-series.ts';
-import type { InputReport, SchedulerReply, SchedulerRequest, WorkerData } from './scheduler-thread.ts';
+import type { WorkerData, WorkerMessage, WorkerRequest } from './scheduler-thread.ts';
 import { releaseLock, runWithLock } from './termination-lock.ts';
+import { applyTreeChanges, type TreeChanges } from './tree-changes.ts';
 
 const port = expectDefined(parentPort, 'port of the worker thread');
 const { inputFolder, lock } = workerData as WorkerData;
-const series = new InputSeries(inputFolder);
+const series = new InputSeries(inputFolder, input =>
+  port.postMessage({ kind: 'large-input', input }, [input.data.buffer]),
+);
 releaseLock(lock);
 
-port.on('message', (request: SchedulerRequest) => {
+port.on('message', (request: WorkerRequest) => {
   if (request.kind === 'transition') computeTransition(request);
   else {
     const { effect, cib, now, node } = request;
@@ -32,16 +35,13 @@ port.on('message', (request: SchedulerRequest) => {
 let previousCib: XmlElement | undefined;
 let previousHistories: ScheduleInput['previousHistories'];
 
-/**
- * Replaces unchanged branches of the CIB by those of the previous one. The thread receives each CIB as a copy, but the
- * scheduler's caches recognize a branch only by its identity.
- */
-function shareWithPrevious(cib: XmlElement): XmlElement {
-  previousCib = previousCib === undefined ? cib : reuseEqualBranches(previousCib, cib);
+/** The scheduler's caches recognize a branch only by its identity. */
+function updateCib(changes: TreeChanges): XmlElement {
+  previousCib = applyTreeChanges(previousCib, changes);
   return previousCib;
 }
 
-const post = (message: SchedulerReply | InputReport): void => port.postMessage(message);
+const post = (message: WorkerMessage): void => port.postMessage(message);
 
 /** Delay before the input of a transition without actions is saved, in milliseconds. */
 const IDLE_SAVE_DELAY_MS = 1000;
@@ -55,12 +55,12 @@ let idleSave: NodeJS.Timeout | undefined;
  */
 function computeTransition({
   effect,
-  cib,
+  changes,
   now,
   transition,
-}: Extract<SchedulerRequest, { readonly kind: 'transition' }>): void {
+}: Extract<WorkerRequest, { readonly kind: 'transition' }>): void {
   clearTimeout(idleSave);
-  const supported = restrictRemoteNodes(shareWithPrevious(cib));
+  const supported = restrictRemoteNodes(updateCib(changes));
   const plan = schedule({
     cib: supported.cib,
     now,
@@ -70,15 +70,31 @@ function computeTransition({
   });
   const { graph, problems, status } = plan;
   previousHistories = status.nodeHistories;
+  const parts = splitSynapses(graph.synapses);
   post({
     kind: 'transition',
     effect,
-    result: { graph, decisions: describeDecisions(plan), problems: [...supported.problems, ...problems] },
+    result: {
+      graph: parts.length === 0 ? graph : { ...graph, synapses: [] },
+      decisions: describeDecisions(plan),
+      problems: [...supported.problems, ...problems],
+    },
+    parts,
   });
   const input = { cib: supported.cib, now, problems, options: status.options.values };
   const save = () => runWithLock(lock, () => saveInput(transition, input));
   if (graph.synapses.length > 0) save();
   else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);
+}
+
+/** The main thread reads so many in about 20 ms. */
+const SYNAPSES_PER_PART = 2000;
+
+function splitSynapses(synapses: readonly Synapse[]): readonly string[] {
+  const count = synapses.length > SYNAPSES_PER_PART ? Math.ceil(synapses.length / SYNAPSES_PER_PART) : 0;
+  return Array.from({ length: count }, (_, i) =>
+    JSON.stringify(synapses.slice(i * SYNAPSES_PER_PART, (i + 1) * SYNAPSES_PER_PART)),
+  );
 }
 
 function saveInput(transition: number, input: SchedulerInput): void {

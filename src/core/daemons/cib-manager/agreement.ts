@@ -12,7 +12,7 @@ import { type Lineage, rankOf } from '../../cib/lineage.ts';
 import { applyPatchset } from '../../cib/patchset/apply.ts';
 import { createPatchset } from '../../cib/patchset/create.ts';
 import { versionOf } from '../../cib/version.ts';
-import type { Position } from '../../messages/cib.ts';
+import type { CibMessage, Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import { reuseEqualBranches } from '../../xml/edit.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -202,16 +202,19 @@ function answerDuringRefusal(turn: Turn, message: string): void {
   turn.set({ unsent: unsent.filter(request => !refused.includes(request)), isChosen: unsent.some(isChoice) });
 }
 
+/** Corosync carries each message to all nodes, so peers that need the same data share one. */
 function sendCibToOthers(turn: Turn, round: string, positions: Positions, fingerprint: string): void {
-  for (const [name, position] of positions) {
-    if (position.fingerprint === fingerprint) continue;
-    const base = findPatchsetBase(turn, position);
+  const outdated = [...positions].filter(([, position]) => position.fingerprint !== fingerprint);
+  const groups = Map.groupBy(outdated, ([, position]) => findPatchsetBase(turn, position));
+  for (const [base, peers] of groups) {
     const patchset = base && createPatchset(base, turn.cib);
-    if (patchset === undefined) turn.send(name, { kind: 'document', round, cib: turn.cib });
-    else {
-      patchsetResults.set(patchset, turn.cib);
-      turn.send(name, { kind: 'patchset', round, patchset });
-    }
+    if (patchset !== undefined) patchsetResults.set(patchset, turn.cib);
+    const message: CibMessage =
+      patchset === undefined
+        ? { kind: 'document', round, cib: turn.cib }
+        : { kind: 'patchset', round, patchset };
+    if (peers.length > 1 && (patchset === undefined || groups.size === 1)) turn.multicast(message);
+    else for (const [name] of peers) turn.send(name, message);
   }
 }
 

@@ -5,6 +5,7 @@
  * 1. The result is exactly the CIB that `performCall` makes of these writes one by one, so nodes of all releases agree.
  */
 import { memoize } from '../../base/memoize.ts';
+import { fingerprintOf } from '../../cib/digest.ts';
 import { mergeElement } from '../../cib/merge.ts';
 import { versionOf } from '../../cib/version.ts';
 import type { CibRequest, ClientIdentity } from '../../messages/client.ts';
@@ -108,6 +109,7 @@ function findHistoriesPath(cib: XmlElement, nodeId: string): TreePath | undefine
   return path;
 }
 
+const MIN_HASHED_WRITES = 50;
 const NO_HISTORIES = element('lrm_resources');
 
 function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]): AppliedSeries {
@@ -124,6 +126,8 @@ function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]):
     const history = updateHistory(histories[position], write);
     if (history === undefined) break;
     if (history !== histories[position]) changes += 1;
+    // Otherwise the next comparison of the peers' CIBs would block for all these histories.
+    if (writes.length >= MIN_HASHED_WRITES) fingerprintOf(history);
     histories[position] = history;
     length += 1;
   }

@@ -3,12 +3,12 @@
  * that no attribute of an earlier operation is left in it.
  */
 
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
-import { child, element, type XmlElement } from '../../../xml/element.ts';
-import type { ControllerState, WritePurpose } from '../state.ts';
+import { child, element, idOf, type XmlElement } from '../../../xml/element.ts';
+import type { ControllerState, History, WritePurpose } from '../state.ts';
 import { log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
 import { formatHistory, formatResource, nodeStateOf, xpathOfLrm, xpathOfResource } from './history.ts';
 
@@ -91,7 +91,7 @@ function acknowledgeResults(turn: Turn, results: readonly number[]): void {
   for (const result of results) sendToExecutor(turn, { kind: 'acknowledge', result });
 }
 
-/** At `rewriteAt`, replaces the whole history in the CIB if it differs from the one in the controller's state. */
+/** At `rewriteAt`, corrects the history in the CIB: for a few resources only theirs, and else the whole one. */
 export function rewriteHistory(turn: Turn): void {
   const { cib, cibAgreed, local, pendingWrites, join } = turn.state;
   const { history, rewriteAt, unsavedResults } = local;
@@ -108,9 +108,32 @@ export function rewriteHistory(turn: Turn): void {
   const purpose = { kind: 'history', results: unsavedResults } as const;
   if (oldLrm === undefined) {
     addToCib(turn, newLrm, purpose);
-  } else if (isEqualTree(oldLrm, newLrm)) {
+    return;
+  }
+  const changed = findChangedResources(findHistoryElement(nodeState), history);
+  if (changed?.length === 0) {
     acknowledgeResults(turn, unsavedResults);
+  } else if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
+    const sendBy = addDuration(turn.env.now, milliseconds(1));
+    for (const resource of changed) writeResourceHistory(turn, resource, [], { sendBy });
   } else {
     writeCib(turn, { operation: 'replace', xpath: xpathOfLrm(id), input: newLrm }, purpose);
   }
+}
+
+/** The resources whose histories differ from the recorded ones. `undefined` if the CIB has not one element for each. */
+function findChangedResources(
+  recorded: XmlElement | undefined,
+  history: History,
+): readonly string[] | undefined {
+  const elements = new Map(
+    recorded?.children.filter(({ name }) => name === 'lrm_resource').map(xml => [idOf(xml), xml]),
+  );
+  if (elements.size !== recorded?.children.length || elements.has(undefined)) return undefined;
+  return [...new Set([...history.keys(), ...elements.keys()])].flatMap(id => {
+    const [old, present] = [elements.get(id), history.get(id ?? '')];
+    const isEqual =
+      old !== undefined && present !== undefined && isEqualTree(old, formatResource(id ?? '', present));
+    return isEqual ? [] : (id ?? []);
+  });
 }

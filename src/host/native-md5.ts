@@ -1,0 +1,12 @@
+import { hash } from 'node:crypto';
+import { replaceMd5 } from '../core/cib/digest.ts';
+
+/** Uses the MD5 of OpenSSL for the digests of this thread, unless a FIPS mode forbids it. */
+export function enableNativeMd5(): void {
+  try {
+    hash('md5', '');
+  } catch {
+    return;
+  }
+  replaceMd5(text => hash('md5', text));
+}
