@@ -9,14 +9,17 @@ export interface Family {
   isPinned: boolean;
 }
 
-const isSticky = (resource: ResourceSpec): boolean =>
-  resource.kind !== 'bundle' && primitivesOf(resource).every(({ stickiness }) => stickiness > 0);
+/** A promotion score can move an instance to a node that has none. */
+const isSticky = (resource: ResourceSpec, nodes: number): boolean =>
+  resource.kind !== 'bundle' &&
+  (resource.kind !== 'promotable' || (resource.max ?? nodes) >= nodes) &&
+  primitivesOf(resource).every(({ stickiness }) => stickiness > 0);
 
 export class Families {
   /** By id of a resource or primitive. */
   readonly #families = new Map<string, Family>();
 
-  constructor({ resources, constraints }: Settings) {
+  constructor({ resources, constraints, nodes }: Settings) {
     for (const resource of resources) {
       const ids = new Set([resource.id]);
       // The loop also visits the ids that it adds.
@@ -25,7 +28,7 @@ export class Families {
           if (kind !== 'location' && (first === id || second === id)) ids.add(first).add(second);
       }
       const isPinned =
-        resources.every(other => !ids.has(other.id) || isSticky(other)) &&
+        resources.every(other => !ids.has(other.id) || isSticky(other, nodes)) &&
         !constraints.some(({ kind, first }) => kind !== 'order' && ids.has(first));
       const family = this.#families.get(resource.id) ?? { resources: [...ids], isPinned };
       for (const id of [...ids, ...primitivesOf(resource).map(({ id }) => id)])
