@@ -178,7 +178,7 @@ export function failedToLeave(result: EvaluatedResult): void {
   ) {
     const target = draft.nodeByName.get(migration.target);
     if (target?.online === true) addActiveNode(draft, resource, target, { failed: false });
-  } else if (!hasChangedSince(draft, resource.id, migration.source, record)) {
+  } else if (!hasChangedSince(draft, resource.historyId ?? resource.id, migration.source, record)) {
     resource.danglingMigrations.unshift(node);
   }
 }
