@@ -64,9 +64,7 @@ export class ExplanationChecker extends Checker {
 
   override actionEnded({ service, node, action }: AgentRun, status: number | undefined): void {
     if (action === 'notify' || action === 'meta-data') return;
-    // Only the stop that follows shows that a migration has left nothing on its source.
-    const isOpen = status === undefined || status === OCF.unknownError || action === 'migrate_to';
-    const role = isOpen ? 'unknown' : this.#world.truth.roleOn(service, node);
+    const role = readReportedRole(action, status);
     if (role === undefined) this.#reported.delete(keyOf(service, node));
     else this.#reported.set(keyOf(service, node), role);
   }
@@ -208,6 +206,16 @@ export class ExplanationChecker extends Checker {
     }
     this.#world.verdicts.judge('explanations');
   }
+}
+
+/** The role that the exit status of an agent states; `undefined` for a stopped service. */
+function readReportedRole(action: string, status: number | undefined): ActiveRole | 'unknown' | undefined {
+  if (action === 'monitor' && status === OCF.notRunning) return undefined;
+  if (action === 'monitor' && status === OCF.runningPromoted) return 'promoted';
+  // Only the stop that follows shows that a migration has left nothing on its source.
+  if (status !== OCF.ok || action === 'migrate_to') return 'unknown';
+  if (action === 'stop') return undefined;
+  return action === 'promote' ? 'promoted' : 'started';
 }
 
 const keyOf = (service: string, node: string): string => `${service} ${node}`;
