@@ -116,7 +116,7 @@ function describeSingle(event: ClusterEvent): Description {
     case 'lost':
       return {
         kind: 'node',
-        text: `${event.node} was lost`,
+        text: event.isBeingFenced ? text : `${event.node} was lost`,
         details: describeLossCause(event),
         subjects: [event.node],
       };
@@ -173,7 +173,9 @@ function describeTransition(
   const begin = first.time - (first.kind === 'result' ? first.durationMs : 0);
   const absences = results.flatMap(result => {
     const absence = ended.get(result);
-    return absence === undefined ? [] : { resource: result.resource, durationMs: result.time - absence.from };
+    return absence === undefined || absence.hasUnknownBegin
+      ? []
+      : { resource: result.resource, durationMs: result.time - absence.from };
   });
   const actions = results.map(result => {
     const { resource, operation, node, durationMs, time, outcome } = result;

@@ -11,6 +11,7 @@ import { ExclusivityChecker } from './checkers/exclusivity.ts';
 import { ExplanationChecker } from './checkers/explanations.ts';
 import { FirstTerms } from './checkers/first-terms.ts';
 import { GroupOrderChecker } from './checkers/group-order.ts';
+import { HistoryChecker } from './checkers/history.ts';
 import { watchJoins } from './checkers/joins.ts';
 import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/operations.ts';
 import { Outages } from './checkers/outages.ts';
@@ -100,6 +101,7 @@ class Simulation {
   readonly #attributeChecker: AttributeChecker;
   readonly #monitorChecker: MonitorChecker;
   readonly #settledChecker: SettledChecker;
+  readonly #historyChecker: HistoryChecker;
   readonly #firstTerms: FirstTerms;
 
   constructor(world: World, settings: Settings) {
@@ -132,6 +134,8 @@ class Simulation {
     world.addChecker(new UnjustifiedStopChecker(world, facts));
     world.addChecker(this.#durabilityChecker);
     world.addChecker(this.#monitorChecker);
+    this.#historyChecker = new HistoryChecker(world, copyLimitsOf(settings));
+    world.addChecker(this.#historyChecker);
     world.addChecker(new ExplanationChecker(world));
   }
 
@@ -155,6 +159,7 @@ class Simulation {
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
+    this.#expectNone('history', this.#historyChecker.findProblems());
     runDrill(world, this.#random.fork());
   }
 

@@ -27,7 +27,7 @@ primitive pdu stonith:fence_apc params ip=192.0.2.2 password=hunter2
 location db-disks db-clone -inf: node3
 location mail-home mail 50: node3
 location vm-home vm 50: node3
-location pdu-home pdu 50: node2
+location pdu-home pdu rule -inf: #uname ne node2
 colocation site-with-db inf: site db-clone:Promoted
 order db-before-site Mandatory: db-clone:promote site:start
 property cib-bootstrap-options: stonith-enabled=true

@@ -13,6 +13,8 @@ export interface Absence {
   readonly to?: Instant;
   /** The node of the service is lost and not fenced: the service may still run there. */
   readonly isUncertain?: boolean;
+  /** The record has no end of the service, as after a power failure of all nodes. `from` is its previous start. */
+  readonly hasUnknownBegin?: boolean;
   /** A live migration, without any time away. */
   readonly isMigration?: boolean;
 }
@@ -38,7 +40,7 @@ function isDoubtful({ loss }: OpenAbsence): boolean {
 class AbsenceReader {
   readonly #ended: RecordedAbsence[] = [];
   readonly #open = new Map<string, OpenAbsence>();
-  readonly #lastReturns = new Map<string, Instant>();
+  readonly #lastReturns = new Map<string, ClusterEvent>();
 
   get absences(): readonly RecordedAbsence[] {
     const open = [...this.#open]
@@ -68,15 +70,18 @@ class AbsenceReader {
       return;
     }
     // The first monitor after a start can fail at once.
-    const lastReturn = Math.min(this.#lastReturns.get(resource) ?? since, cause.time);
-    this.#open.set(resource, { from: instant(Math.max(since, lastReturn)), cause, loss });
+    const lastReturn = this.#lastReturns.get(resource);
+    const isBounded =
+      lastReturn?.author === cause.author && lastReturn.time > since && lastReturn.time <= cause.time;
+    this.#open.set(resource, { from: isBounded ? lastReturn.time : since, cause, loss });
   }
 
   #end(end: EventOfKind<'result'>): void {
     const { resource, time, operation, outcome } = end;
     const open = this.#open.get(resource);
+    const lastReturn = this.#lastReturns.get(resource);
     this.#open.delete(resource);
-    this.#lastReturns.set(resource, time);
+    this.#lastReturns.set(resource, end);
     const hasSurvived =
       open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined));
     if (open !== undefined && !hasSurvived)
@@ -89,6 +94,15 @@ class AbsenceReader {
       });
     else if (operation === 'migrate_from')
       this.#ended.push({ resource, from: time, to: time, isMigration: true, cause: end, end });
+    else if (lastReturn !== undefined && outcome === 'ok' && end.isAlone)
+      this.#ended.push({
+        resource,
+        from: instant(Math.min(lastReturn.time, time)),
+        to: time,
+        hasUnknownBegin: true,
+        cause: end,
+        end,
+      });
   }
 
   #readLoss(event: EventOfKind<'lost' | 'fencing'>): void {

@@ -39,6 +39,8 @@ const DECISION = open({
   to: optional(TEXT),
   /** The action is necessary, but cannot run. */
   isBlocked: FLAG,
+  /** An earlier transition had the decision, and has done nothing for it. */
+  isWithdrawn: FLAG,
   reasons: NAMES,
 });
 export type Decision = TypeOf<typeof DECISION>;
@@ -61,6 +63,8 @@ const FACT = variants('kind', {
     /** Of the nodes that have lost it. Without quorum, these may be the ones that are cut off. */
     hasQuorum: BOOLEAN,
     observers: NAMES,
+    /** The fencing was requested first. */
+    isBeingFenced: FLAG,
     services: list(LOST_SERVICE),
   }),
   quorum: open({ hasQuorum: BOOLEAN, members: NAMES, missing: NAMES }),
@@ -80,6 +84,8 @@ const FACT = variants('kind', {
     /** Empty if they are too long. */
     differences: list(DIFFERENCE),
     isByCluster: FLAG,
+    /** Only promotion scores have changed, which agents set. The summaries are sentences. */
+    isScore: FLAG,
   }),
   /** A transient attribute that the cluster acts on. Without a value, it was deleted. */
   attribute: open({ node: TEXT, name: TEXT, value: optional(TEXT) }),
@@ -99,6 +105,8 @@ const FACT = variants('kind', {
     awaySince: optional(TIME),
     /** The service is available now: for a promotable clone, in the promoted role. */
     isAvailable: FLAG,
+    /** No other node provides it. */
+    isAlone: FLAG,
   }),
   slow: OPERATION.extend({
     durationMs: number(),
@@ -152,7 +160,7 @@ export function listSubjects(event: ClusterEvent): readonly string[] {
     case 'configuration':
       return event.subjects;
     case 'attribute':
-      return [event.node, ...(/^fail-count-([^#]+)/.exec(event.name)?.slice(1) ?? [])];
+      return [event.node, ...(/^(?:fail-count|master)-([^#]+)/.exec(event.name)?.slice(1) ?? [])];
     case 'ticket':
       return [event.ticket];
     case 'decision':

@@ -13,18 +13,25 @@ export interface RecordedIncident {
   readonly isComplete: boolean;
 }
 
+/** An agent has changed a promotion score. That is a cause only of an incident without another one. */
+export const isScore = (event: ClusterEvent): boolean =>
+  (event.kind === 'configuration' && event.isScore === true) ||
+  (event.kind === 'attribute' && event.name.startsWith('master-'));
+
 /** Whether the event comes from outside: a fault, a request, or a change of the members. */
 export function isCause(event: ClusterEvent): boolean {
   switch (event.kind) {
     case 'result':
       return event.outcome === 'failed' && event.operation === 'monitor';
     case 'configuration':
-      return event.isByCluster !== true;
-    case 'joined':
+      return event.isByCluster !== true && !isScore(event);
+    case 'attribute':
+      return !isScore(event);
     case 'lost':
+      return event.isBeingFenced !== true;
+    case 'joined':
     case 'quorum':
     case 'request':
-    case 'attribute':
     case 'ticket':
     case 'clock':
       return true;
@@ -78,18 +85,25 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
     addEvent(group, event);
   }
   const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
-  return groups.map(({ events, phase }) => {
-    const own = events
-      .flatMap(event => absences.get(event) ?? [])
-      .sort((left, right) => left.from - right.from);
-    const times = events.flatMap(({ kind, time }) => (kind === 'input' ? [] : time));
-    const [begin = 0, end = 0] = [times[0], times.at(-1)];
-    return {
-      begin: begin as Instant,
-      end: Math.max(begin, end) as Instant,
-      events,
-      absences: own,
-      isComplete: phase !== 'acting',
-    };
-  });
+  const isBackground = (event: ClusterEvent): boolean =>
+    isScore(event) ||
+    event.kind === 'settled' ||
+    (event.kind === 'configuration' && event.isByCluster === true);
+  return groups
+    .filter(({ events }) => !events.every(isBackground))
+    .map(({ events, phase }) => {
+      const own = events
+        .flatMap(event => absences.get(event) ?? [])
+        .sort((left, right) => left.from - right.from);
+      const lastAction = events.findLastIndex(event => !isBackground(event) && event.kind !== 'input');
+      const times = events.slice(0, lastAction + 1).map(({ time }) => time);
+      const [begin = 0, end = 0] = [times[0], times.at(-1)];
+      return {
+        begin: begin as Instant,
+        end: Math.max(begin, end) as Instant,
+        events,
+        absences: own,
+        isComplete: phase !== 'acting',
+      };
+    });
 }

@@ -43,6 +43,7 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
     case 'request':
       return [describeRequest(event)];
     case 'configuration': {
+      if (event.isScore) return event.summaries;
       const more = event.subjects.length - event.summaries.length;
       const changes = [...event.summaries, ...(more > 0 ? [`and ${more} more objects`] : [])];
       return [`${event.isByCluster ? 'the cluster' : formatOrigin(event)} ${changes.join('; ')}`];
@@ -77,6 +78,7 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
 export function isProblem(event: ClusterEvent): boolean {
   switch (event.kind) {
     case 'lost':
+      return event.isBeingFenced !== true;
     case 'slow':
     case 'output':
       return true;
@@ -114,6 +116,7 @@ export function describeLossCause({ part, hasQuorum, observers }: EventOfKind<'l
 }
 
 function describeLoss(event: EventOfKind<'lost'>): string {
+  if (event.isBeingFenced) return `${event.node} left the cluster during its fencing`;
   const resources = event.services.map(({ resource }) => resource);
   const services = resources.length === 0 || !event.hasQuorum ? '' : `; it ran ${formatList(resources)}`;
   return `${event.node} was lost: ${describeLossCause(event)}${services}`;
@@ -127,11 +130,23 @@ function describeQuorum({ hasQuorum, members, missing }: EventOfKind<'quorum'>):
 function describeAttribute({ node, name, value }: EventOfKind<'attribute'>): string {
   const [, resource] = /^fail-count-([^#]+)/.exec(name) ?? [];
   if (resource !== undefined) return `the fail count of ${resource} on ${node} was cleared`;
+  if (name.startsWith('master-')) return describeScore({ node, name, value });
   if (name === 'shutdown') return `${node} is shutting down`;
   return value === undefined
     ? `the attribute ${name} of ${node} was deleted`
     : `the attribute ${name} of ${node} is ${value} until its next reboot`;
 }
+
+export const describeScore = ({
+  node,
+  name,
+  value,
+}: {
+  readonly node: string;
+  readonly name: string;
+  readonly value: string | undefined;
+}): string =>
+  `the promotion score of ${name.replace(/^master-/, '')} on ${node} ${value === undefined ? 'was deleted' : `is ${value}`}`;
 
 export function describeDecision(decision: Decision): string {
   const { action, subjects, isBlocked, reasons } = decision;
@@ -139,7 +154,7 @@ export function describeDecision(decision: Decision): string {
   const because = reasons.length === 0 ? '' : `: ${reasons.join('; ')}`;
   if (action === 'block')
     return `${conjugate(subjects, 'is', 'are')} blocked until an administrator acts${because}`;
-  return `${isBlocked ? 'cannot' : 'will'} ${action} ${names}${formatPlaces(decision)}${because}`;
+  return `${isBlocked ? 'cannot' : decision.isWithdrawn ? 'will no longer' : 'will'} ${action} ${names}${formatPlaces(decision)}${because}`;
 }
 
 function formatPlaces({ from, to }: Decision): string {
@@ -182,6 +197,7 @@ function describeResult(event: EventOfKind<'result'>): string {
 
 function describeReturn(absence: Absence | undefined): string {
   if (absence?.to === undefined) return '';
+  if (absence.hasUnknownBegin) return '; it was away since an unknown time';
   return absence.isMigration
     ? '; it was not away'
     : `; it was away for ${formatDuration(absence.to - absence.from)}`;

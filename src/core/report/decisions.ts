@@ -14,6 +14,7 @@ import { is } from '../scheduler/model/action-state.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { ACTION } from '../scheduler/model/flags.ts';
 import type { Resource } from '../scheduler/model/resource.ts';
+import { getTopResource } from '../scheduler/model/tree.ts';
 import type { Change, ChangeKind } from '../scheduler/plan.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import { getFailCount } from '../status/fail-counts.ts';
@@ -156,10 +157,31 @@ function explainObstacle(resource: Resource): readonly Reason[] {
   return reasons.length > 0 ? reasons : explainStopped(startInquiry(cluster), resource);
 }
 
-function explainPromotion({ assignedNode, promotionPriority }: Resource): readonly string[] {
+function explainPromotion({ assignedNode, cluster, id }: Resource): readonly string[] {
   return assignedNode === undefined
     ? []
-    : [`that node has the best promotion score (${formatScoreValue(promotionPriority)})`];
+    : [describePreference(cluster, { id, node: assignedNode.name, loser: undefined })];
+}
+
+/** Why the instance of a clone on a node is promoted, maybe in place of that on `loser`. */
+function describePreference(
+  cluster: Cluster,
+  { id, node, loser }: { readonly id: string; readonly node: string; readonly loser: string | undefined },
+): string {
+  const status = cluster.status.resourceById.get(id);
+  const resource = status && cluster.resourceByStatus.get(status);
+  const clone = resource && getTopResource(resource);
+  const location = clone?.locations.find(
+    ({ role, nodes }) =>
+      role === 'Promoted' &&
+      nodes.some(entry =>
+        entry.node.name === node ? entry.score > 0 : entry.node.name === loser && entry.score < 0,
+      ),
+  );
+  const name = clone?.id ?? id;
+  return location === undefined
+    ? `${node} has the best promotion score for ${name}`
+    : `location constraint ${location.constraint} prefers ${node} for the promoted role of ${name}`;
 }
 
 /** The ends of the chains of reasons. Resources that follow each other then have the same ones, and share a line. */
@@ -167,6 +189,21 @@ function listCauses(cluster: Cluster, reasons: readonly Reason[]): readonly stri
   const collect = (reason: Reason): readonly string[] => {
     if (reason.kind === 'recovery') return [describeFailure(cluster, reason)];
     if (reason.kind === 'node-unclean' || reason.kind === 'fencing') return [`${reason.node} must be fenced`];
+    if (reason.kind === 'failed-operation' && reason.operation !== undefined)
+      return [
+        removeInstanceNumbers(
+          cluster,
+          `the ${reason.operation} of ${reason.resource} on ${reason.node} has failed`,
+        ),
+      ];
+    if (
+      reason.kind === 'not-promoted' &&
+      reason.obstacle.kind === 'limit' &&
+      reason.obstacle.nodes.length > 0
+    )
+      return reason.obstacle.nodes.map(node =>
+        describePreference(cluster, { id: reason.resource, node, loser: reason.node }),
+      );
     const causes = reason.because?.flatMap(collect) ?? [];
     return causes.length > 0 ? causes : [removeInstanceNumbers(cluster, formatReason(reason))];
   };

@@ -3,7 +3,12 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listAbsences } from '../../core/events/absences.ts';
 import { type ClusterEvent, listSubjects } from '../../core/events/event.ts';
-import { isCause, listRecordedIncidents, type RecordedIncident } from '../../core/events/incidents.ts';
+import {
+  isCause,
+  isScore,
+  listRecordedIncidents,
+  type RecordedIncident,
+} from '../../core/events/incidents.ts';
 import { EMPTY_RECORD, mergeEvents } from '../../core/events/record.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import { parseEventFile } from '../../core/messages/event-file.ts';
@@ -68,9 +73,12 @@ function describeIncident({ events, absences, ...times }: RecordedIncident): Inc
   // The return of a node, and the expiry of a failure, are consequences.
   const isLater = (event: ClusterEvent, i: number): boolean =>
     firstAction >= 0 && i > firstAction && /^(?:joined|quorum|attribute)$/.test(event.kind);
-  const isListedCause = (event: ClusterEvent, i: number): boolean => isCause(event) && !isLater(event, i);
+  const hasCause = events.some(isCause);
+  const isListedCause = (event: ClusterEvent, i: number): boolean =>
+    hasCause ? isCause(event) && !isLater(event, i) : isScore(event) && i < firstAction;
   const others = events.filter(
-    (event, i) => !isListedCause(event, i) && !/^(?:decision|settled|configuration)$/.test(event.kind),
+    (event, i) =>
+      !isListedCause(event, i) && !isScore(event) && !/^(?:decision|settled|configuration)$/.test(event.kind),
   );
   return {
     ...times,

@@ -7,8 +7,9 @@ const formatDay = (time: Instant): string => formatLocalTime(time).slice(0, 19);
 const formatClock = (time: Instant): string => formatLocalTime(time).slice(11, 19);
 const formatLength = (from: Instant, to: Instant): string => `${((to - from) / 1000).toFixed(1)} s`;
 
-function formatAbsence({ resource, from, to, isUncertain, isMigration }: Absence): string {
+function formatAbsence({ resource, from, to, isUncertain, hasUnknownBegin, isMigration }: Absence): string {
   if (to === undefined) return `${resource}: ${isUncertain ? 'possibly ' : ''}since ${formatClock(from)}`;
+  if (hasUnknownBegin) return `${resource}: since an unknown time, until ${formatClock(to)}`;
   return `${resource}: ${formatLength(from, to)}, ${isMigration ? 'live migration' : `until ${formatClock(to)}`}`;
 }
 
@@ -62,12 +63,12 @@ export function toJson(incidents: readonly Incident[]): string {
         ok,
         text,
       })),
-    absences: absences.map(({ resource, from, to, isUncertain = false }) => ({
+    absences: absences.map(({ resource, from, to, isUncertain = false, hasUnknownBegin = false }) => ({
       resource,
-      uncertain: isUncertain,
+      uncertain: isUncertain || hasUnknownBegin,
       from: formatTime(from),
       to: formatTime(to),
-      seconds: to === undefined ? null : (to - from) / 1000,
+      seconds: to === undefined || hasUnknownBegin ? null : (to - from) / 1000,
     })),
     inputs,
   }));

@@ -31,6 +31,7 @@ const INCIDENTS: Record<string, (cluster: RecordedCluster) => void> = {
     cluster.misbehave('db', 'stop', 'node1', { hangShare: 1 });
     cluster.kill('db', 'node1');
   },
+  switchover: cluster => cluster.change('location cli-prefer-db db-clone role=Promoted inf: node2'),
   'live-migration': cluster => cluster.change('location cli-prefer-vm vm inf: node2'),
   'lost-quorum': cluster => {
     for (const name of ['node1', 'node3']) cluster.node(name).powerOff();

@@ -274,7 +274,7 @@ function logChanges({ effects }: Turn, before: Table, { table, changes }: Update
     effects.push({
       kind: 'log',
       // The record of events has the cluster's own attributes in plain words.
-      level: /^(?:#|fail-count-|last-failure-|(?:shutdown|standby|maintenance)$)/.test(name)
+      level: /^(?:#|fail-count-|last-failure-|master-|(?:shutdown|standby|maintenance)$)/.test(name)
         ? 'info'
         : 'notice',
       text: `Setting ${name}[${node}] in ${setName}: ${change}${delay}`,

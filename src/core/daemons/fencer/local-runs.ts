@@ -48,7 +48,7 @@ export function finishRun(turn: Turn, order: FenceRun, outcome: Outcome): void {
   const { target, action, device } = order;
   if (outcome.ok) recordDeviceResult(turn, device, outcome);
   const outcomeText = outcome.ok ? 'succeeded' : `failed: ${outcome.message}`;
-  log(turn, outcome.ok ? 'notice' : 'warning', `${action} of ${target} with device ${device} ${outcomeText}`);
+  log(turn, outcome.ok ? 'info' : 'warning', `${action} of ${target} with device ${device} ${outcomeText}`);
   multicastRunResult(turn, order, outcome);
 }
 

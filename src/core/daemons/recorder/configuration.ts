@@ -4,14 +4,16 @@ import { formatConfiguration } from '../../crm-language/format-configuration.ts'
 import { hideValues, SECRECY } from '../../crm-language/hidden-values.ts';
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
 import type { EventOfKind, Fact } from '../../events/event.ts';
+import { describeScore } from '../../events/sentences.ts';
 import { isEqualTree } from '../../xml/edit.ts';
-import { attribute, element, walk, withChildren, type XmlElement } from '../../xml/element.ts';
+import { attribute, element, idOf, walk, withChildren, type XmlElement } from '../../xml/element.ts';
 import type { ConfigurationWrite } from '../daemon-messages.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { identifyCib } from './nodes.ts';
 import { type Turn, toPrintableLine } from './state.ts';
 
 const MAX_SUMMARIES = 5;
+const MAX_STATEMENT_LENGTH = 100;
 const MAX_SUBJECTS = 2000;
 /** A part of the differences would be undone like the whole change, so there are all or none. */
 const MAX_DIFFERENCES = 200;
@@ -64,6 +66,10 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
     .map(id => ({ id, before: formatStatement(oldHidden, id), after: formatStatement(hidden, id) }));
   const size = differences.reduce((sum, part) => sum + part.before.length + part.after.length, 0);
   const { identity, origin, isByCluster } = write;
+  const scores =
+    keys.length === 1
+      ? describeScores(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''))
+      : [];
   return {
     kind: 'configuration',
     ...{ user: identity.user, client: toPrintableLine(identity.name ?? 'unknown'), node: origin },
@@ -83,6 +89,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
         ? []
         : differences.filter(part => part.before + part.after !== ''),
     ...(isByCluster && { isByCluster }),
+    ...(scores.length > 0 && { isScore: true, summaries: scores }),
   };
 }
 
@@ -96,6 +103,21 @@ const readPairs = (object: XmlElement): ReadonlyMap<string, string | undefined> 
     ),
   );
 
+/** Empty unless only promotion scores of a node have changed. */
+function describeScores(old: CrmObject | undefined, current: CrmObject | undefined): readonly string[] {
+  if (old === undefined || current?.kind !== 'node') return [];
+  const [before, after] = [readPairs(old.element), readPairs(current.element)];
+  const names = [...new Set([...before.keys(), ...after.keys()])].filter(
+    name => before.get(name) !== after.get(name),
+  );
+  if (!names.every(name => name.startsWith('master-'))) return [];
+  return names
+    .slice(0, MAX_SUMMARIES)
+    .map(name => toPrintableLine(describeScore({ node: current.id, name, value: after.get(name) })));
+}
+
+const isRestartPart = (part: XmlElement): boolean => idOf(part)?.startsWith('cli-restart-') === true;
+
 /** `set standby=on for node1`, `added location cli-prefer-web web inf: node2`. */
 function summarize(
   old: CrmObject | undefined,
@@ -104,7 +126,16 @@ function summarize(
 ): string {
   if (current === undefined) return `deleted ${old?.kind} ${old?.id}`;
   const { kind, id, element } = current;
-  const statement = difference.after.replaceAll('\\\n', ' ') || `${kind} ${id}`;
+  const [oldRestarts, restarts] = [old?.element, element].map(
+    object => [...(object ? walk(object) : [])].filter(isRestartPart).length,
+  );
+  if ((restarts ?? 0) > (oldRestarts ?? 0))
+    return `requested a restart of ${attribute(element, 'rsc') ?? id}`;
+  const statement =
+    toPrintableLine(
+      difference.after.replace(/^\s*#.*\n/gm, '').replaceAll('\\\n', ' '),
+      MAX_STATEMENT_LENGTH,
+    ) || `${kind} ${id}`;
   if (old === undefined && !/^(?:property|rsc_defaults|op_defaults)$/.test(kind)) return `added ${statement}`;
   const [before, after] = [old === undefined ? new Map() : readPairs(old.element), readPairs(element)];
   const shown = readPairs(hideValues(element, SECRECY));

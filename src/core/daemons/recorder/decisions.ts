@@ -1,25 +1,27 @@
-/** Events of the DC: the decisions of each transition that it starts, and the end of its work. */
-import type { Decision } from '../../events/event.ts';
-import { type Turn, toPrintableLine } from './state.ts';
+/**
+ * Events of the DC: the decisions of each transition that it starts, and the end of its work. A transition that replaces an
+ * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
+ */
+import type { ClusterEvent, Decision } from '../../events/event.ts';
+import { isPending, readOperationRecords } from '../../history/operation-record.ts';
+import { findHistory, listNodeStates } from './services.ts';
+import { type OpenDecision, type Turn, toPrintableLine } from './state.ts';
 
-const identify = ({ action, from, to, isBlocked }: Decision, subject: string): string =>
-  `${action} ${subject} ${from} ${to} ${isBlocked}`;
+/** For one subject; a clone has some for each instance. */
+const MAX_OPEN_DECISIONS = 64;
+
+const splitBySubject = (decisions: readonly Decision[]): readonly OpenDecision[] =>
+  decisions.flatMap(decision => decision.subjects.map(subject => ({ decision, subject, hasBegun: false })));
+
+const findTarget = ({ action, from, to }: Decision): string | undefined =>
+  /^(?:start|restart|recover|move|migrate)$/.test(action) ? (to ?? from) : undefined;
 
 /** When its stop is done, a start remains of a restart or a move. */
-const listKeys = (decision: Decision): readonly string[] =>
-  decision.subjects.flatMap(subject => [
-    identify(decision, subject),
-    ...(/^(?:restart|recover|move)$/.test(decision.action)
-      ? [
-          identify(
-            { action: 'start', subjects: [], reasons: [], to: decision.to ?? decision.from ?? '' },
-            subject,
-          ),
-        ]
-      : []),
-  ]);
+const isRepetition = (earlier: Decision, later: Decision): boolean =>
+  earlier.isBlocked === later.isBlocked &&
+  ((earlier.action === later.action && earlier.from === later.from && earlier.to === later.to) ||
+    (later.action === 'start' && findTarget(earlier) === later.to));
 
-/** A transition that replaces an aborted one repeats most of its decisions, and each recheck repeats the blocked ones. */
 export function reportDecisions(turn: Turn, transition: number): void {
   const { computation, decided } = turn.state;
   if (computation?.result === undefined) return;
@@ -28,23 +30,74 @@ export function reportDecisions(turn: Turn, transition: number): void {
     const level = turn.state.problems.includes(problem) ? 'info' : 'warning';
     turn.effects.push({ kind: 'log', level, text: problem.replace(/^warning: /, '') });
   }
-  const decisions = all.flatMap(decision => {
-    const subjects = decision.subjects.filter(subject => !decided.has(identify(decision, subject)));
-    return subjects.length === 0
-      ? []
-      : { ...decision, subjects, reasons: decision.reasons.map(text => toPrintableLine(text)) };
-  });
-  turn.set({
-    computation: undefined,
-    decided: new Set(all.flatMap(listKeys)),
-    problems,
-  });
+  const subjects = new Set(all.flatMap(({ subjects }) => subjects));
+  const dropped = [...decided].flatMap(([subject, open]) =>
+    subjects.has(subject) ? [] : open.filter(entry => isUnused(turn, entry)),
+  );
+  const decisions = [
+    ...[...Map.groupBy(dropped, ({ decision }) => decision)].map(([decision, entries]) => ({
+      ...decision,
+      ...{ subjects: entries.map(({ subject }) => subject), reasons: [], isWithdrawn: true },
+    })),
+    ...all.flatMap(decision => selectNews(decision, decided)),
+  ];
+  const open = splitBySubject(all).map(
+    entry =>
+      decided.get(entry.subject)?.find(({ decision }) => isRepetition(decision, entry.decision)) ?? entry,
+  );
+  turn.set({ computation: undefined, decided: Map.groupBy(open, ({ subject }) => subject), problems });
   if (decisions.length > 0) {
     turn.set({ recordedTransition: transition });
     turn.report({ kind: 'decision', transition, cibVersion: computation.version, decisions });
   }
   if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event')))
     reportEnd(turn);
+}
+
+function selectNews(decision: Decision, decided: Turn['state']['decided']): readonly Decision[] {
+  const listEarlier = (subject: string) => decided.get(subject)?.map(entry => entry.decision) ?? [];
+  const subjects = decision.subjects.filter(
+    subject => !listEarlier(subject).some(earlier => isRepetition(earlier, decision)),
+  );
+  if (subjects.length === 0) return [];
+  const formerTargets = new Set(
+    subjects.map(subject =>
+      listEarlier(subject)
+        .filter(earlier => !earlier.isBlocked && earlier.action !== 'start')
+        .map(findTarget)
+        .find(Boolean),
+    ),
+  );
+  const [formerTarget] = formerTargets;
+  const isRedirected =
+    decision.action === 'start' &&
+    !decision.isBlocked &&
+    formerTargets.size === 1 &&
+    formerTarget !== undefined;
+  const reasons = isRedirected ? [`in place of the start on ${formerTarget}`] : decision.reasons;
+  return [{ ...decision, subjects, reasons: reasons.map(text => toPrintableLine(text)) }];
+}
+
+/** Whether the cluster has done nothing for a decision. A fencing ends the resources of its node without any result. */
+function isUnused(
+  { state: { cib, goneNodes } }: Turn,
+  { decision, subject, hasBegun }: OpenDecision,
+): boolean {
+  if (
+    hasBegun ||
+    decision.isBlocked ||
+    cib === undefined ||
+    /^(?:block|fence|unfence)$/.test(decision.action)
+  )
+    return false;
+  if (goneNodes.has(decision.from ?? '') && decision.to === undefined) return false;
+  return !listNodeStates(cib).some(state => {
+    const history = findHistory(state, subject);
+    return (
+      history !== undefined &&
+      readOperationRecords(history).some(record => isPending(record) && record.interval === 0)
+    );
+  });
 }
 
 function reportEnd(turn: Turn): void {
@@ -56,13 +109,40 @@ function reportEnd(turn: Turn): void {
     turn.report({ kind: 'settled', hasQuorum: membership?.quorate === true }, { isUrgent: false });
 }
 
-/** After a failure, the same decision is a new attempt. */
-export function clearDecisionsAfterFaults(turn: Turn): void {
-  const failed = turn.observed.flatMap(event => {
-    if (event.kind === 'result') return event.outcome === 'failed' ? event.resource : [];
-    return event.kind === 'fencing' && event.failure === undefined ? event.node : [];
-  });
-  const { decided } = turn.state;
-  if (failed.length > 0 && decided.size > 0)
-    turn.set({ decided: new Set([...decided].filter(key => !failed.includes(key.split(' ')[1] ?? ''))) });
+/** Each node follows the decisions and their results, so that a new DC repeats none. After a failure, the same decision is a new attempt. */
+export function followDecisions(turn: Turn, events: readonly ClusterEvent[]): void {
+  const isOfOtherDc = ({ author }: ClusterEvent): boolean => author !== turn.env.node.name;
+  let decided: Map<string, readonly OpenDecision[]> | undefined;
+  const update = (
+    subject: string,
+    change: (open: readonly OpenDecision[]) => readonly OpenDecision[],
+  ): void => {
+    const open = (decided ?? turn.state.decided).get(subject) ?? [];
+    const changed = change(open);
+    if (changed.length === open.length && changed.every((entry, i) => entry === open[i])) return;
+    decided ??= new Map(turn.state.decided);
+    decided.set(subject, changed);
+  };
+  for (const event of events) {
+    if (event.kind === 'settled' && isOfOtherDc(event)) decided = new Map();
+    else if (event.kind === 'decision' && isOfOtherDc(event))
+      for (const entry of splitBySubject(event.decisions))
+        update(entry.subject, open =>
+          entry.decision.isWithdrawn
+            ? []
+            : [...open.slice(-MAX_OPEN_DECISIONS), { ...entry, hasBegun: true }],
+        );
+    else if (event.kind === 'fencing' && event.failure === undefined)
+      update(event.node, open => open.filter(({ decision }) => decision.action !== 'fence'));
+    else if (event.kind === 'result') {
+      const isOver = ({ decision: { from, to } }: OpenDecision): boolean =>
+        event.outcome === 'failed' &&
+        !/^(?:demote|stop)$/.test(event.operation) &&
+        (to ?? from) === event.node;
+      update(event.resource, open =>
+        open.flatMap(entry => (isOver(entry) ? [] : entry.hasBegun ? entry : { ...entry, hasBegun: true })),
+      );
+    }
+  }
+  if (decided !== undefined) turn.set({ decided });
 }

@@ -19,9 +19,10 @@ import { describeEvent, isProblem } from '../../events/sentences.ts';
 import type { RecorderMessage } from '../../messages/recorder.ts';
 import { element } from '../../xml/element.ts';
 import type { LogLevel } from '../contract.ts';
+import { followDecisions } from './decisions.ts';
 import type { Queue, State, Turn } from './state.ts';
 
-const BATCH_DELAY_MS = 250;
+const BATCH_DELAY_MS = 500;
 const DELAY_PER_RANK_MS = 1000;
 /** Characters in one message. A long backlog leaves the network to other messages in between. */
 const MAX_MESSAGE_SIZE = 64 * 1024;
@@ -75,7 +76,9 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
   const news = added.filter(
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
-  if (!isLate) logEvents(turn, [record.events], news);
+  if (isLate) return;
+  logEvents(turn, [record.events], news);
+  followDecisions(turn, news);
 }
 
 export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSaved = false } = {}) {

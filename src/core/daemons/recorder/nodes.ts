@@ -28,6 +28,7 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   const detectedSince = now - (membership.detectionTime ?? 0);
   turn.set({
     membership,
+    membershipAt: now,
     arrivals: new Map(membership.peers.map(name => [name, arrivals.get(name) ?? now])),
     lastSeen: new Map([
       ...lastSeen,
@@ -38,7 +39,8 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   });
   for (const node of lostNodes) {
     const state = findNodeState(cib, node);
-    if (state !== undefined && attribute(state, 'expected') === 'member') observeLoss(turn, node, 'host');
+    if (state !== undefined && attribute(state, 'expected') === 'member')
+      observeLoss(turn, node, 'host', { isBeingFenced: lastSeen.has(node) });
   }
   if (membership.quorate === (previous?.quorate ?? true)) return;
   const missing = membership.configuredNodes.map(({ name }) => name).filter(name => !members.includes(name));
@@ -61,9 +63,15 @@ function markAsGone(turn: Turn, node: string, since: Instant) {
   return listLostServices(cib, { node, since, excluded: [...goneNodes, ...absent] });
 }
 
-function observeLoss(turn: Turn, node: string, part: EventOfKind<'lost'>['part']): void {
+function observeLoss(
+  turn: Turn,
+  node: string,
+  part: EventOfKind<'lost'>['part'],
+  { isBeingFenced } = { isBeingFenced: false },
+): void {
   const { cib, membership, goneNodes } = turn.state;
   if (goneNodes.has(node)) return;
+  if (part !== 'host') turn.set({ lastSeen: new Map(turn.state.lastSeen).set(node, turn.env.now) });
   const observers = membership?.peers ?? [];
   const services = markAsGone(turn, node, part === 'host' ? findLastSeen(turn, node) : turn.time);
   const hasQuorum = membership?.quorate === true;
@@ -76,7 +84,10 @@ function observeLoss(turn: Turn, node: string, part: EventOfKind<'lost'>['part']
     observers,
     services: part === 'pacemakerd' ? [] : services,
   } as const;
-  turn.observe(`${node} ${observers} ${identifyCib(cib)}`, fact);
+  turn.observe(`${node} ${observers} ${identifyCib(cib)}`, {
+    ...fact,
+    ...(isBeingFenced && { isBeingFenced }),
+  });
 }
 
 /** The node runs at least until its fencing is requested. */
@@ -94,6 +105,8 @@ export function noteFencingRequest(turn: Turn, target: string): void {
 
 export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
+  if (!ok && !turn.state.goneNodes.has(node))
+    turn.set({ lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
   const hasEnded = ok && action !== 'on' && (!isManual || ended.targetIncarnation !== undefined);
   turn.observe(`${id} ${ok}`, {
     ...({ kind: 'fencing', node, action, origin, client } as const),
@@ -132,8 +145,13 @@ export function observeNodeState(
 }
 
 export function markAsPresent(turn: Turn, nodes: readonly string[]): void {
-  const { goneNodes, lastSeen } = turn.state;
+  const { goneNodes, lastSeen, arrivals, cib } = turn.state;
+  const isJoined = (name: string): boolean =>
+    nodes.includes(name) &&
+    (name !== turn.env.node.name || turn.state.isAgreed) &&
+    hasJoined(findNodeState(cib, name));
   turn.set({
+    arrivals: new Map([...arrivals].map(([name, time]) => [name, isJoined(name) ? instant(0) : time])),
     goneNodes: new Set([...goneNodes].filter(name => !nodes.includes(name))),
     lastSeen: new Map([...lastSeen].filter(([name]) => !nodes.includes(name))),
   });
@@ -159,7 +177,7 @@ const hasFailedConnection = (cib: XmlElement, node: string): boolean =>
     return records.some(record => record.interval > 0 && isFailure(record) && record.call > lastStart);
   });
 
-const RECORDED_ATTRIBUTE = /^(?:standby|maintenance|shutdown|terminate|#health.*|fail-count-.*)$/;
+const RECORDED_ATTRIBUTE = /^(?:standby|maintenance|shutdown|terminate|#health.*|master-.*|fail-count-.*)$/;
 
 function readAttributes(attributes: XmlElement | undefined): ReadonlyMap<string, string | undefined> {
   const pairs = [...(attributes === undefined ? [] : walk(attributes))].map(

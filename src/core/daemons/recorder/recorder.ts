@@ -17,7 +17,7 @@ import type { Announcement, CommonEffect, DaemonEnv, EventOf } from '../daemon-m
 import { findSlowDeadline, noteActionEnd, noteActionStart, reportSlowActions } from './actions.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { observeConfiguration } from './configuration.ts';
-import { clearDecisionsAfterFaults, reportDecisions } from './decisions.ts';
+import { followDecisions, reportDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
 import {
   markAsPresent,
@@ -59,7 +59,7 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
   handleInput(turn, event);
   for (const effect of event.effects) observeEffect(turn, effect);
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
-  clearDecisionsAfterFaults(turn);
+  followDecisions(turn, turn.observed);
   reportSlowActions(turn);
   exchangeEvents(turn);
   return [turn.state, turn.effects];
@@ -92,7 +92,8 @@ function handleInput(turn: Turn, event: Event): void {
     case 'message': {
       const { to, body } = input.message;
       if (to === 'recorder') handleMessage(turn, input.from, body);
-      else if (to === 'fencer' && body.kind === 'request') noteFencingRequest(turn, body.target);
+      else if (to === 'fencer' && body.kind === 'request' && body.action !== 'on')
+        noteFencingRequest(turn, body.target);
       return;
     }
     case 'client-request':
@@ -176,8 +177,8 @@ function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void 
   for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
     if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
     if (current?.name !== 'node_state') continue;
-    observeNodeState(turn, after, old, current);
     observeResults(turn, after, old, current);
+    observeNodeState(turn, after, old, current);
   }
 }
 
@@ -185,5 +186,5 @@ function updateRank(turn: Turn, dc: string | undefined): void {
   const peers = turn.state.membership?.peers ?? [];
   const sequence = [...peers.filter(name => name === dc), ...peers.filter(name => name !== dc).sort()];
   const rank = Math.min(Math.max(sequence.indexOf(turn.env.node.name), 0), MAX_RANK);
-  turn.set({ dc, rank, ...(dc !== turn.state.dc && { decided: new Set() }) });
+  turn.set({ dc, rank });
 }

@@ -17,6 +17,8 @@ import { type Turn, toPrintableLine } from './state.ts';
 
 /** After its arrival, a node writes the results that it has collected meanwhile. */
 const JOIN_TIME_MS = 30_000;
+/** After a new membership, the messages that have waited for it arrive within this time. */
+const RELEASE_TIME_MS = 1000;
 
 interface Result {
   readonly cib: XmlElement;
@@ -97,29 +99,51 @@ function observeResult(turn: Turn, result: Result): void {
   turn.report({ kind: 'output', ...subject, lines: output.lines });
 }
 
-/** A record has whole seconds of another clock. Its arrival is more exact, unless the node was away. */
+/**
+ * A record has whole seconds of another clock. Its arrival is more exact, unless its node was away, or Corosync has held all
+ * messages for a new membership.
+ */
 function findEndTime(turn: Turn, { node, record }: Result): Instant {
-  const memberTime = turn.env.now - (turn.state.arrivals.get(node) ?? 0);
-  if (memberTime > JOIN_TIME_MS || record.lastChange === undefined) return turn.time;
+  const { arrivals, membership, membershipAt = 0 } = turn.state;
+  if (record.lastChange === undefined) return turn.time;
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
-  return latestEnd < turn.time - memberTime ? instant(latestEnd) : turn.time;
+  const delay = turn.time - latestEnd;
+  const [memberTime, ringTime] = [turn.env.now - (arrivals.get(node) ?? 0), turn.env.now - membershipAt];
+  const wasAway = memberTime < JOIN_TIME_MS && delay > memberTime;
+  const wasHeld =
+    ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + (membership?.detectionTime ?? 0);
+  return wasAway || wasHeld ? instant(latestEnd) : turn.time;
 }
 
-function judgeService({ cib, node, history, record, outcome }: Result, time: Instant) {
+/** A monitor runs again one interval after its end. Before its first run, the last proof was the start or the probe. */
+function findLastSuccess({ history, record }: Result, time: Instant): Instant {
+  const { call, interval, executionTime = 0, queueTime = 0 } = record;
+  if (interval === 0) return instant(Math.floor(time - executionTime));
+  const records = readOperationRecords(history);
+  const hasSucceeded = records.some(other => other.call === call && !isPending(other) && !isFailure(other));
+  const proof = hasSucceeded ? undefined : records.find(other => !isRecurring(other) && !isFailure(other));
+  const age =
+    ((record.lastChange ?? 0) - (proof?.lastChange ?? Number.POSITIVE_INFINITY)) * 1000 -
+    (proof?.executionTime ?? 0);
+  return instant(Math.floor(time - Math.max(executionTime + queueTime + interval, age)));
+}
+
+function judgeService(result: Result, time: Instant) {
+  const { cib, node, history, record, outcome } = result;
   const resource = idOf(history) ?? '';
   const needsPromotion = isPromotable(cib, resource);
-  const { operation = '', interval, executionTime = 0, queueTime = 0, expectedExitStatus } = record;
+  const { operation = '', expectedExitStatus } = record;
   const isAvailable =
     outcome === 'active'
       ? !needsPromotion || findProbedRole(record) === 'promoted'
       : outcome === 'ok' && (needsPromotion ? /^promote$/ : /^(?:start|migrate_from)$/).test(operation);
-  if (isAvailable) return { isAvailable };
+  if (isAvailable)
+    return { isAvailable, ...(!isProvidedElsewhere(cib, resource, [node]) && { isAlone: true }) };
   const hasFailed =
     outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
   const hasEnded = needsPromotion
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
     : operation === 'stop' || operation === 'migrate_from' || hasFailed;
   if (!hasEnded || isProvidedElsewhere(cib, resource, [node])) return {};
-  // A monitor runs again one interval after its end, and the previous run was a success.
-  return { awaySince: instant(Math.floor(time - executionTime - (interval > 0 ? queueTime + interval : 0))) };
+  return { awaySince: findLastSuccess(result, time) };
 }

@@ -1,6 +1,6 @@
 /** The state of the recorder, and the context of one step. */
 import type { Instant } from '../../base/time.ts';
-import type { ClusterEvent, Fact } from '../../events/event.ts';
+import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -25,6 +25,13 @@ export interface RunningAction {
   readonly checkAt: Instant;
 }
 
+export interface OpenDecision {
+  readonly decision: Decision;
+  readonly subject: string;
+  /** The subject has had a result since, or the decision is that of another DC. */
+  readonly hasBegun: boolean;
+}
+
 export interface State {
   readonly record: EventRecord;
   /** Observed here, and not in the record yet. */
@@ -35,19 +42,20 @@ export interface State {
   readonly cib: XmlElement | undefined;
   readonly isAgreed: boolean;
   readonly membership: EventOf<'membership'> | undefined;
+  readonly membershipAt: Instant | undefined;
   readonly dc: string | undefined;
   /** The place of this node in the sequence in which the peers send events: 0 for the first one. */
   readonly rank: number;
-  /** When each peer has entered the membership. */
+  /** When each peer has entered the membership; 0 after its join. */
   readonly arrivals: ReadonlyMap<string, Instant>;
-  /** For each node, the last time at which it is known to have run. */
+  /** For each node that is lost or being fenced, the last time at which it is known to have run. */
   readonly lastSeen: ReadonlyMap<string, Instant>;
   /** The nodes whose loss or fencing is recorded, until they join again. */
   readonly goneNodes: ReadonlySet<string>;
   /** The version of the CIB of the last scheduler run, and its result. */
   readonly computation: { readonly version: string; readonly result?: ComputedTransition } | undefined;
-  /** The decisions of the last transition, one key for each subject. */
-  readonly decided: ReadonlySet<string>;
+  /** The decisions of the last transition, by subject. */
+  readonly decided: ReadonlyMap<string, readonly OpenDecision[]>;
   /** The scheduler's warnings for the last transition. */
   readonly problems: readonly string[];
   /** The number of the last transition with an event. */
@@ -65,13 +73,14 @@ export const INITIAL_STATE: State = {
   cib: undefined,
   isAgreed: false,
   membership: undefined,
+  membershipAt: undefined,
   dc: undefined,
   rank: 0,
   arrivals: new Map(),
   lastSeen: new Map(),
   goneNodes: new Set(),
   computation: undefined,
-  decided: new Set(),
+  decided: new Map(),
   problems: [],
   recordedTransition: undefined,
   running: [],
