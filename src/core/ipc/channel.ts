@@ -38,7 +38,7 @@ export type Service = keyof typeof TRANSLATIONS;
 
 export const isService = (name: string): name is Service => Object.hasOwn(TRANSLATIONS, name);
 
-export interface Message {
+interface Message {
   readonly id: number;
   readonly wantsResponse: boolean;
   readonly body: XmlElement;

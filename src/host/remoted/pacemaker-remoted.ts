@@ -40,7 +40,7 @@ export class PacemakerRemoted {
         this.#servesLibraries && sbd.isRunning() ? sbd.readWatchdogTimeout() : undefined,
     };
     this.#loop = new Loop({
-      machine: remoted,
+      machine: { initial: remoted.initial, step: remoted.step, deadline: remoted.deadline },
       performers: this.#performers(),
       env: (): remoted.Env => ({ ...host, now: now() }),
     });

@@ -14,7 +14,7 @@ import type { ClientId, ExitOutcome, LogLevel } from '../contract.ts';
 /** A TLS connection from a cluster node. */
 export type LinkId = number;
 
-export interface Holder {
+interface Holder {
   /** Absent after the end of its connection. */
   readonly link: LinkId | undefined;
   /** Stays the same when the holder resumes. */
