@@ -52,7 +52,7 @@ export class Clients {
 
   /** After the repair: ends maintenance mode and standby, and starts all resources. */
   restoreConfiguration(): void {
-    for (const request of restoreRequests(this.#world.settings)) this.#sendUntilAccepted(request);
+    for (const request of restoreRequests(this.#world.settings)) this.sendUntilAccepted(request);
   }
 
   /** While a lasting fault keeps a node out of the cluster. */
@@ -61,12 +61,12 @@ export class Clients {
   }
 
   cleanUpFailures(): void {
-    this.#sendUntilAccepted({ kind: 'controller', operation: 'refresh', failuresOnly: true });
+    this.sendUntilAccepted({ kind: 'controller', operation: 'refresh', failuresOnly: true });
   }
 
   /** Before all nodes have joined, a change may be replaced by the CIB of another partition. */
-  #sendUntilAccepted(request: ClientRequest): void {
-    const retry = () => this.#world.queue.schedule(RETRY_MS, () => this.#sendUntilAccepted(request));
+  sendUntilAccepted(request: ClientRequest): void {
+    const retry = () => this.#world.queue.schedule(RETRY_MS, () => this.sendUntilAccepted(request));
     if (!this.#world.isComplete) retry();
     else {
       this.send(request, reply => {
@@ -188,7 +188,7 @@ const modify = (section: string, input: XmlElement): CibRequest => ({
   input,
   allowCreate: true,
 });
-const createObject = (section: string, input: XmlElement): CibRequest =>
+export const createObject = (section: string, input: XmlElement): CibRequest =>
   modify(section, element(section, {}, [input]));
 const deleteObject = (section: string, input: XmlElement): CibRequest => ({
   kind: 'cib',

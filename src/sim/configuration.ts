@@ -1,7 +1,10 @@
 /** Creates the initial CIB of a simulated cluster. */
+
 import { attribute, element, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { INITIAL_COUNTERS } from './counters.ts';
 import { LONG_TIMEOUT } from './long-actions.ts';
+import { createRemoteConstraints, createRemoteResources, listNamedNodes } from './remote/configuration.ts';
+import { GUEST_BUNDLE } from './remote/settings.ts';
 import type { ConstraintSpec, Features, PrimitiveSpec, ResourceSpec, Settings } from './settings.ts';
 import type { CopyLimit } from './world/ground-truth.ts';
 
@@ -28,10 +31,12 @@ export function buildCib(settings: Settings): XmlElement {
           ),
         ),
         ...fenceDeviceElements(settings, nodes),
+        ...createRemoteResources(settings.remotes),
       ]),
       element('constraints', {}, [
         ...settings.constraints.map(constraintElement),
         ...featureConstraints(settings),
+        ...createRemoteConstraints(settings.remotes),
       ]),
       ...topologyElements(settings, nodes),
       ...resourceDefaults(settings.features),
@@ -299,8 +304,15 @@ function constraintElement({ kind, first, second, score }: ConstraintSpec, index
 }
 
 /** Number of copies of each service that the configuration allows. Instances of unique clones and bundles have one. */
-export function copyLimitsOf({ resources, nodes, features }: Settings): ReadonlyMap<string, CopyLimit> {
+export function copyLimitsOf({
+  resources,
+  nodes: clusterNodes,
+  features,
+  remotes,
+}: Settings): ReadonlyMap<string, CopyLimit> {
+  const nodes = clusterNodes + listNamedNodes(remotes).length;
   const limits = new Map<string, CopyLimit>();
+  if (remotes !== undefined) limits.set(GUEST_BUNDLE.resource, { copies: remotes.replicas, promoted: 1 });
   const singleCopy: CopyLimit = { copies: 1, promoted: 0 };
   for (const resource of resources) {
     switch (resource.kind) {

@@ -20,6 +20,7 @@ Usage: npm run sim -- OPTION...
   --verbose       with --seed: print the history
 
   --nodes K       number of nodes (default: chosen by the seed)
+  --remotes       add remote nodes, guest nodes and a bundle with a resource, and their faults
   --jobs J        number of parallel simulations (default: number of CPU cores)
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the unit test or the first seed that detects it
@@ -32,7 +33,7 @@ function parseOptions(words: readonly string[]): Map<string, string> {
   const options = new Map<string, string>();
   for (let i = 0; i < words.length; i += 1) {
     const [name = '', inline] = (words[i] ?? '').split('=', 2);
-    if (['--verbose', '--help', '--bugs', '--keep-going'].includes(name)) options.set(name, '');
+    if (['--verbose', '--help', '--bugs', '--keep-going', '--remotes'].includes(name)) options.set(name, '');
     else if (['--seed', '--seeds', '--hours', '--nodes', '--bug', '--jobs'].includes(name)) {
       const value = inline ?? words[++i];
       if (value === undefined) throw new Error(`${name} requires a value`);
@@ -109,6 +110,7 @@ async function main(): Promise<boolean> {
   const overrides = {
     ...(nodes === undefined ? {} : { nodes: Number(nodes) }),
     ...(bug === undefined ? {} : { bug }),
+    hasRemotes: options.has('--remotes'),
   };
   const seed = options.get('--seed');
   if (seed !== undefined) {

@@ -11,6 +11,7 @@ interface ParallelOptions {
   /** No seed is started after this time, in milliseconds since 1970. */
   readonly deadline?: number;
   readonly nodes?: number;
+  readonly hasRemotes: boolean;
   readonly bug?: Bug;
   /** Whether the other seeds still run after a failure. */
   readonly keepsGoing: boolean;
@@ -23,6 +24,7 @@ interface WorkerSeeds {
   readonly step: number;
   readonly deadline?: number;
   readonly nodes?: number;
+  readonly hasRemotes: boolean;
   readonly bug?: string;
   readonly keepsGoing: boolean;
 }
@@ -74,7 +76,9 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   print(formatProgress(totals, startedAt));
   if (failure === undefined) return true;
   print(formatFailure(failure));
-  print(`To see its history: npm run sim -- --seed ${failure.seed} --verbose`);
+  print(
+    `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''} --verbose`,
+  );
   return false;
 }
 
@@ -87,12 +91,22 @@ function formatProgress({ seeds, duration, lines }: Totals, startedAt: number): 
   return `${seeds} seeds, ${Math.round(duration / 3_600_000)} h of virtual time, ${lines} lines, ${rate} seeds a minute`;
 }
 
-function runSeeds({ first, last, step, deadline, nodes, bug: bugName, keepsGoing }: WorkerSeeds): void {
+function runSeeds({
+  first,
+  last,
+  step,
+  deadline,
+  nodes,
+  hasRemotes,
+  bug: bugName,
+  keepsGoing,
+}: WorkerSeeds): void {
   const bug = BUGS.find(({ name }) => name === bugName);
   for (let seed = first; seed <= last; seed += step) {
     if (deadline !== undefined && Date.now() > deadline) return;
     const outcome = run({
       seed,
+      hasRemotes,
       ...(nodes === undefined ? {} : { nodes }),
       ...(bug === undefined ? {} : { bug }),
     });

@@ -25,6 +25,8 @@ import { Clients } from './clients.ts';
 import { copyLimitsOf } from './configuration.ts';
 import { runDrill } from './drills.ts';
 import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
+import { RemoteScenario } from './remote/scenario.ts';
+import { addRemotes } from './remote/settings.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
 import type { SimNode } from './world/node.ts';
 import type { VerdictCounts } from './world/verdicts.ts';
@@ -34,6 +36,8 @@ import { CheckFailure, World } from './world/world.ts';
 export interface RunOptions {
   readonly seed: number;
   readonly nodes?: number;
+  /** Adds remote and guest nodes, with their faults. */
+  readonly hasRemotes?: boolean;
   readonly bug?: Bug;
   /** Changes the random settings. */
   readonly adjust?: (settings: Settings) => Settings;
@@ -63,8 +67,15 @@ const QUERY_INTERVAL_MS = 5000;
 /** The cluster must stay unchanged for this time. */
 const STABLE_MS = 60_000;
 
-export function run({ seed, nodes, bug, adjust = settings => settings, print }: RunOptions): Outcome {
-  const drawn = drawSettings(seed, nodes);
+export function run({
+  seed,
+  nodes,
+  hasRemotes,
+  bug,
+  adjust = settings => settings,
+  print,
+}: RunOptions): Outcome {
+  const drawn = hasRemotes ? addRemotes(drawSettings(seed, nodes)) : drawSettings(seed, nodes);
   const settings = adjust({ ...drawn, faults: bug?.faults ?? drawn.faults });
   for (const line of describeSettings(settings)) print?.(line);
   const world = new World({
@@ -103,6 +114,7 @@ class Simulation {
   readonly #settledChecker: SettledChecker;
   readonly #historyChecker: HistoryChecker;
   readonly #firstTerms: FirstTerms;
+  readonly #remotes: RemoteScenario | undefined;
 
   constructor(world: World, settings: Settings) {
     this.#world = world;
@@ -120,10 +132,13 @@ class Simulation {
     const facts = { outages: new Outages(world), plans: new Plans(world) };
     world.addChecker(facts.outages);
     world.addChecker(facts.plans);
+    this.#remotes = settings.remotes && new RemoteScenario(world, settings.remotes, this.#clients);
+    if (this.#remotes !== undefined) world.addChecker(this.#remotes);
     // Before ExclusivityChecker, because it needs the possibly active nodes before the action.
     world.addChecker(this.#failCountChecker);
     world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
-    world.addChecker(new ConstraintOrderChecker(world, facts.plans));
+    // This checker and UnjustifiedStopChecker model only cluster nodes.
+    if (this.#remotes === undefined) world.addChecker(new ConstraintOrderChecker(world, facts.plans));
     world.addChecker(this.#attributeChecker);
     world.addChecker(this.#exactFailCountChecker);
     world.addChecker(new DcChecker(world));
@@ -131,7 +146,7 @@ class Simulation {
     world.addChecker(new GroupOrderChecker(world, settings.resources));
     world.addChecker(new AgentInputChecker(world));
     world.addChecker(new UnjustifiedFencingChecker(world, facts));
-    world.addChecker(new UnjustifiedStopChecker(world, facts));
+    if (this.#remotes === undefined) world.addChecker(new UnjustifiedStopChecker(world, facts));
     world.addChecker(this.#durabilityChecker);
     world.addChecker(this.#monitorChecker);
     this.#historyChecker = new HistoryChecker(world, copyLimitsOf(settings));
@@ -146,14 +161,19 @@ class Simulation {
     const faultFreeTime = this.#random.pick([0, 20_000, 60_000]);
     world.queue.schedule(faultFreeTime, () => {
       injectFaults(world, this.#random.fork());
+      this.#remotes?.injectFaults();
       this.#clients.start();
     });
     repairPeriodically(world, this.#random.fork());
     this.#runFor(faultFreeTime + this.#settings.faultDuration);
     repairAll(world);
+    this.#remotes?.repair();
     for (const node of world.nodes) if (node.lastingFault !== undefined) this.#waitUntilRecovered(node);
     watchJoins(world, this.#firstTerms);
-    world.queue.schedule(REJOIN_MS, () => this.#clients.restoreConfiguration());
+    world.queue.schedule(REJOIN_MS, () => {
+      this.#clients.restoreConfiguration();
+      this.#remotes?.restoreConfiguration();
+    });
     world.queue.schedule(CLEAN_UP_AFTER_MS, () => {
       this.#inspectFailures();
       this.#clients.cleanUpFailures();
@@ -188,8 +208,11 @@ class Simulation {
     for (;;) {
       const replies = this.#settledChecker.queryNodes();
       this.#runFor(1000);
-      const problems = this.#settledChecker.findProblems(replies);
       const [cib] = replies.cibs;
+      const problems = [
+        ...this.#settledChecker.findProblems(replies),
+        ...((cib && this.#remotes?.findProblems(cib)) ?? []),
+      ];
       const version = cib === undefined ? undefined : JSON.stringify(versionOf(cib));
       // A cluster at rest writes nothing.
       const isAtRest = version === lastVersion;

@@ -2,10 +2,12 @@
  * Random settings of a simulation. Each seed uses only some kinds of faults (swarm testing), because a fault that always
  * happens can hide problems that only occur without it.
  */
+
 import { Random } from '../core/base/random.ts';
 import type { NetworkTimes } from './corosync/network.ts';
 import type { QuorumSettings } from './corosync/quorum.ts';
 import { drawLongActions, type LongAction } from './long-actions.ts';
+import type { RemoteSettings } from './remote/settings.ts';
 import type { AgentBehaviour } from './world/agents.ts';
 import type { FencingBehaviour } from './world/fence-devices.ts';
 
@@ -195,6 +197,8 @@ export interface Settings {
   readonly longAction?: LongAction | undefined;
   /** The experiment on the settled cluster, see `drills.ts`. */
   readonly drill?: 'long-action' | 'failover-time' | undefined;
+  /** Only with `--remotes`. */
+  readonly remotes?: RemoteSettings;
 }
 
 export function drawSettings(seed: number, nodes?: number): Settings {
@@ -297,7 +301,7 @@ const drawFeatures = (random: Random): Features => ({
   isCloneUnique: random.chance(0.25),
 });
 
-function drawWeights<Kind extends string>(
+export function drawWeights<Kind extends string>(
   random: Random,
   kinds: readonly Kind[],
 ): Readonly<Partial<Record<Kind, number>>> {

@@ -56,7 +56,7 @@ export class AgentInputChecker extends Checker {
   }
 
   readonly #keyOf = (service: string, node: NodeName): string =>
-    `${service} ${node} ${this.#world.findNode(node)?.boots}`;
+    `${service} ${node} ${this.#world.findHost(node)?.boots}`;
 
   #fail(text: string): never {
     return this.#world.fail('agent-input', text);

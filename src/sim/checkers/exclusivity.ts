@@ -1,5 +1,5 @@
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
-import type { NodeName } from '../../core/model/names.ts';
+import { type NodeName, nodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
@@ -45,8 +45,8 @@ export class ExclusivityChecker extends Checker {
         truth.setPossiblyActive(service, node, 'promoted');
         return;
       case 'migrate_to': {
-        const target = this.#world.findNode(parameters.CRM_meta_migrate_target ?? '');
-        if (target !== undefined) truth.setPossiblyActive(service, target.member.name, 'started');
+        const target = nodeName(parameters.CRM_meta_migrate_target ?? '');
+        if (this.#world.findHost(target) !== undefined) truth.setPossiblyActive(service, target, 'started');
         return;
       }
       default:
@@ -71,12 +71,12 @@ export class ExclusivityChecker extends Checker {
   }
 
   override actionInterrupted({ node, service, action }: AgentRun): void {
-    if (action === 'start' && this.#world.findNode(node)?.isPowered)
+    if (action === 'start' && this.#world.findHost(node)?.isPowered)
       this.#interruptedStarts.add(this.#keyOf(service, node));
   }
 
   readonly #keyOf = (service: string, node: NodeName): string =>
-    `${service} ${node} ${this.#world.findNode(node)?.boots}`;
+    `${service} ${node} ${this.#world.findHost(node)?.boots}`;
 
   override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
     if (!quorate) this.#timesWithoutQuorum.set(node, Number.POSITIVE_INFINITY);

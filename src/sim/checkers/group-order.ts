@@ -62,7 +62,7 @@ export class GroupOrderChecker extends Checker {
 
   /** After a power loss, all services are inactive. */
   #keyOf(service: string, node: NodeName): string {
-    return `${service} ${node} ${this.#world.findNode(node)?.boots}`;
+    return `${service} ${node} ${this.#world.findHost(node)?.boots}`;
   }
 
   #read(service: string, node: NodeName): Activity {

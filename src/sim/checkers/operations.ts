@@ -79,6 +79,8 @@ export class FailCountChecker extends Checker {
         const count = attribute(element, 'value') ?? '0';
         if (match === null || count === 'INFINITY') continue;
         const [, resource = '', action] = match;
+        // The loss of a connection makes operations fail without a run of their agent.
+        if (this.#world.findRemoteHost(node) ?? this.#world.findRemoteHost(resource)) continue;
         const failures = this.#failures.get(`${node} ${this.#world.serviceOf(resource)} ${action}`) ?? 0;
         if (Number(count) > failures) {
           messages.push(

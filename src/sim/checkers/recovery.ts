@@ -30,6 +30,8 @@ export function findRecoveryProblems(world: World, brokenNode: SimNode): readonl
     cib: withChildren(cib, cib.children.map(replaceState)),
     now: dc.clock(),
   });
-  const offline = status.nodes.filter(node => node.name !== name && (!node.online || node.unclean));
+  const offline = status.nodes.filter(
+    node => node.kind === 'cluster' && node.name !== name && (!node.online || node.unclean),
+  );
   return [...offline.map(node => `${node.name} is not online`), ...findPlannedActions(graph)];
 }

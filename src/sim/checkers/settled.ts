@@ -118,7 +118,8 @@ function compareWithGroundTruth(world: World, status: ClusterStatus): readonly s
   const reportedServices = new Map<string, Map<string, string>>();
   const addResource = (resource: ResourceStatus): void => {
     for (const child of resource.children) addResource(child);
-    if (resource.kind !== 'primitive' || resource.flags.fenceDevice) return;
+    if (resource.kind !== 'primitive' || resource.flags.fenceDevice || resource.flags.remoteConnection)
+      return;
     const service = world.serviceOf(resource.id);
     const nodes = reportedServices.get(service) ?? new Map<string, string>();
     reportedServices.set(service, nodes);

@@ -110,8 +110,8 @@ const describeGraph = ({ synapses }: TransitionGraph): string =>
     .flatMap(({ actions }) => actions.map(({ operationKey, node }) => `${operationKey}@${node?.name ?? ''}`))
     .join(' ');
 
-const describeAction = ({ resource, operation, interval, call }: ExecutorAction): string =>
-  `${resource}_${operation}_${interval} call ${call}`;
+const describeAction = ({ resource, operation, interval, call, node }: ExecutorAction): string =>
+  `${resource}_${operation}_${interval}${node === undefined ? '' : `@${node}`} call ${call}`;
 
 function describeExecutorRequest(request: ExecutorRequest): string {
   switch (request.kind) {

@@ -1,6 +1,7 @@
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import * as executor from '../../core/daemons/executor/executor.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
+import { Links } from '../remote/link.ts';
 import type { RunPlan } from './agents.ts';
 import { type AgentRun, planAgentRun } from './agents.ts';
 import { describeExecutorEffect, describeExecutorEvent } from './describe.ts';
@@ -25,6 +26,7 @@ interface AgentChild {
 /** A process `pacemaker-execd` of a simulated node, with its running agents. */
 export class ExecutorProcess {
   readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
+  readonly links: Links;
   readonly #node: SimNode;
   readonly #children = new Map<number, AgentChild>();
   #client: SupervisorProcess | undefined;
@@ -32,6 +34,7 @@ export class ExecutorProcess {
 
   constructor(node: SimNode) {
     this.#node = node;
+    this.links = new Links(node, event => this.handle(event));
     const clock = node.clockFromNow();
     this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
       env: () => ({ now: clock(), clockOffset: node.clock() - clock() }),
@@ -81,6 +84,7 @@ export class ExecutorProcess {
   end({ leavesAgents = false } = {}): void {
     const { world, orphans } = this.#node;
     this.process.end();
+    this.links.end();
     for (const child of this.#children.values()) {
       if (!child.fencing) world.notifyCheckers(checker => checker.actionInterrupted(child.run));
       this.#reportEnd(child, undefined);
@@ -101,7 +105,8 @@ export class ExecutorProcess {
     const node = this.#node;
     const kept = reply.kind === 'listed' ? reply.unacknowledged : [];
     for (const result of reply.kind === 'result' ? [reply.result] : kept)
-      node.world.notifyCheckers(checker => checker.resultReported(node.member.name, result));
+      if (result.action.node === undefined)
+        node.world.notifyCheckers(checker => checker.resultReported(node.member.name, result));
     this.#lastReplyTime = Math.max(node.world.now + node.random.within(0, 3), this.#lastReplyTime);
     node.schedule(this.#lastReplyTime - node.world.now, () => {
       if (node.supervisor === supervisor && supervisor.executor === this) {
@@ -212,7 +217,7 @@ const PERFORMERS: Performers = {
   'kill-client': process => process.killClient(),
   'save-active-resource': (process, effect) => process.keep(effect),
   log: () => {},
-  'open-link': () => {},
-  'send-on-link': () => {},
-  'close-link': () => {},
+  'open-link': ({ links }, effect) => links.perform(effect),
+  'send-on-link': ({ links }, effect) => links.perform(effect),
+  'close-link': ({ links }, effect) => links.perform(effect),
 };

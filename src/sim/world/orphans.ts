@@ -2,6 +2,8 @@ import type { AgentRun } from './agents.ts';
 import type { ScheduledEvent } from './event-queue.ts';
 import type { SimNode } from './node.ts';
 
+type Host = Pick<SimNode, 'schedule' | 'random' | 'note'>;
+
 const MAX_START_MS = 8000;
 
 /**
@@ -9,12 +11,12 @@ const MAX_START_MS = 8000;
  * another process, such as the init system: only a stop cancels that.
  */
 export class Orphans {
-  readonly #node: SimNode;
+  readonly #node: Host;
   /** By service. */
   readonly #starts = new Map<string, ScheduledEvent>();
   #agents: ScheduledEvent[] = [];
 
-  constructor(node: SimNode) {
+  constructor(node: Host) {
     this.#node = node;
   }
 

@@ -77,7 +77,9 @@ type CheckerName =
   | 'monitors'
   | 'recovery'
   | 'long-actions'
-  | 'failover-time';
+  | 'failover-time'
+  | 'single-holder'
+  | 'channels';
 
 /** Numbers of events by checker, then by `judged` or the name of an excuse. */
 export type VerdictCounts = Record<string, Record<string, number>>;

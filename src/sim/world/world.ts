@@ -16,6 +16,8 @@ import { parseXml } from '../../core/xml/parse.ts';
 import type { Bug } from '../bugs.ts';
 import { buildCib, nodeNameAt } from '../configuration.ts';
 import { Network } from '../corosync/network.ts';
+import { listHosts } from '../remote/configuration.ts';
+import { RemoteHost } from '../remote/host.ts';
 import type { Settings } from '../settings.ts';
 import { type AgentBehaviour, type AgentRun, NO_FAILURES } from './agents.ts';
 import type { Checker } from './checker.ts';
@@ -60,6 +62,7 @@ export class World {
   readonly verdicts = new Verdicts(line => this.note(line));
   readonly network: Network;
   readonly nodes: readonly SimNode[];
+  readonly remoteHosts: readonly RemoteHost[];
   readonly powerSwitches: PowerSwitches;
   /** Indexes of nodes that stay off until they are repaired. */
   readonly keptPoweredOff = new Set<number>();
@@ -117,6 +120,7 @@ export class World {
           random: random.fork(),
         }),
     );
+    this.remoteHosts = listHosts(settings.remotes).map(spec => new RemoteHost(this, spec, random.fork()));
     this.powerSwitches = createPowerSwitches(this);
   }
 
@@ -140,6 +144,14 @@ export class World {
 
   findNode(name: string): SimNode | undefined {
     return this.nodes.find(({ member }) => member.name === name);
+  }
+
+  findRemoteHost(name: string): RemoteHost | undefined {
+    return this.remoteHosts.find(host => host.name === name);
+  }
+
+  findHost(name: string): SimNode | RemoteHost | undefined {
+    return this.findNode(name) ?? this.findRemoteHost(name);
   }
 
   note(line: string): void {
@@ -195,6 +207,8 @@ export class World {
   }
 
   readonly canMigrate = (from: NodeName, to: NodeName): boolean => {
+    if (this.findRemoteHost(from) ?? this.findRemoteHost(to))
+      return this.findHost(to)?.isPowered === true && !this.findHost(to)?.isFrozen;
     const source = this.findNode(from);
     const target = this.findNode(to);
     if (source === undefined || target === undefined || !target.isPowered || target.isFrozen) return false;
@@ -242,7 +256,7 @@ function createPowerSwitches(world: World): PowerSwitches {
     else switchOff(node);
   };
   const originalNames = world.nodes.map(({ member }) => member.name);
-  return {
+  const switches: PowerSwitches = {
     // The switch of a host that was replaced stays in its place.
     hasNode: name => findNode(name) !== undefined || originalNames.includes(name),
     names: () => world.nodes.map(({ member }) => member.name),
@@ -254,4 +268,13 @@ function createPowerSwitches(world: World): PowerSwitches {
         node.powerOff();
       }),
   };
+  return addRemoteSwitches(world, switches);
 }
+
+const addRemoteSwitches = (world: World, switches: PowerSwitches): PowerSwitches => ({
+  ...switches,
+  hasNode: name => switches.hasNode(name) || world.findRemoteHost(name) !== undefined,
+  on: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.powerOn() : switches.on(name)),
+  off: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.powerOff() : switches.off(name)),
+  cycle: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.reset() : switches.cycle(name)),
+});
