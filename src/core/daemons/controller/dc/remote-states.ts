@@ -108,6 +108,8 @@ export function handleRemoteStateChanges(
     const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
     const previous = previousStates.get(name);
     if (previous === remote) continue;
+    // A transition from before was computed without the attributes of the node, even without its name.
+    if (isConnected && previous?.isConnected !== true) requestTransition(turn, `${name} is connected`);
     const isDc = turn.state.dcState !== undefined;
     if (
       isConnected !== (previous?.isConnected ?? false) &&

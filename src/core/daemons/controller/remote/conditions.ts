@@ -1,4 +1,5 @@
 /** Conditions on remote nodes for the orders of the DC. */
+import type { GraphAction } from '../../../transition/graph.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
@@ -43,4 +44,12 @@ export function checkConnectionOrder(
     `cannot run ${resource.id}: pacemaker-execd is of a release without remote nodes; restart it`,
   );
   return 'unsupported';
+}
+
+/** A daemon may refuse the orders of its holder once the next one has connected. So those do not run during `migrate_from`. */
+export function conflictsWithMove(action: GraphAction, running: readonly GraphAction[]): boolean {
+  const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction) =>
+    move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
+  if (action.routerNode === undefined && action.operation !== 'migrate_from') return false;
+  return running.some(other => isMoveOf(action, other) || isMoveOf(other, action));
 }
