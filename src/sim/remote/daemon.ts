@@ -77,7 +77,8 @@ export class RemoteDaemon {
   handle(client: Client, request: RemoteRequest): void {
     const reply = { kind: 'reply', id: request.id, code: 0, call: 0 } as const;
     if (request.kind === 'execute') {
-      this.#checkCommander(client);
+      // A monitor from before a move can be delayed by a cut.
+      if (request.action.operation !== 'monitor') this.checkCommander(client);
       const isRegistered = this.#resources.has(request.action.resource);
       client.receive({ ...reply, code: isRegistered ? this.#lastCall + 1 : NOT_REGISTERED });
       if (isRegistered) this.#enqueue(request.action);
@@ -99,8 +100,8 @@ export class RemoteDaemon {
     return { version: '1.1', ...(this.#isOldRelease ? {} : { uptimeSeconds }) };
   }
 
-  /** No two holders give orders to one daemon: after an order of a newer connection, none of an older one arrives. */
-  #checkCommander(client: Client): void {
+  /** No two holders give orders to one daemon: after an order of a newer connection, no older one sends an order. */
+  checkCommander(client: Client): void {
     const { world, name } = this.#host;
     const place = this.#clients.get(client) ?? 0;
     if (place < this.#commander.place)

@@ -76,6 +76,7 @@ class Link implements Client {
   }
 
   send(request: RemoteRequest): void {
+    if (request.kind === 'execute') this.#daemon?.checkCommander(this);
     this.#toHost.push(() => {
       if (this.#parts.host.daemon === this.#daemon) this.#daemon?.handle(this, request);
       else this.disconnect('connection reset');

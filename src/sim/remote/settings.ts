@@ -80,6 +80,8 @@ export function addRemotes(settings: Settings): Settings {
     // The remote hosts have power switches only, and no size.
     watchdogs: false,
     fabricFencing: false,
+    // No device could unfence a guest.
+    unfencing: settings.unfencing && !remotes.hasGuest && remotes.replicas === 0,
     features: { ...settings.features, placement: 'default' },
     // Two partitions would both use a remote node.
     noQuorumPolicy: settings.noQuorumPolicy === 'ignore' ? 'stop' : settings.noQuorumPolicy,

@@ -1,3 +1,4 @@
+import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { memoize } from '../../core/base/memoize.ts';
 import { Random } from '../../core/base/random.ts';
@@ -228,7 +229,7 @@ export class World {
   }
 
   schedule(input: { cib: XmlElement; now: Instant; transition: number }): ComputedTransition {
-    const plan = schedule({ ...input, previousHistories: this.#previousHistories });
+    const plan = schedule({ ...input, cib: restrictRemoteNodes(input.cib).cib, previousHistories: this.#previousHistories });
     const { graph, problems, status } = plan;
     this.#previousHistories = status.nodeHistories;
     return { graph, problems, decisions: describeDecisions(plan) };

@@ -11,7 +11,7 @@
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
  * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
  */
-import { conflictsWithMove } from '../remote/conditions.ts';
+import { waitsForConnection } from '../remote/conditions.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
@@ -48,7 +48,7 @@ export function limitsFor(
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
-      return hasCapacity(action, running) && !conflictsWithMove(action, running) && !isUnsafe(state, activeTransition, action);
+      return hasCapacity(action, running) && !waitsForConnection(state, action, running) && !isUnsafe(state, activeTransition, action);
     },
   };
 }

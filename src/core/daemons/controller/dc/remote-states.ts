@@ -4,7 +4,9 @@
  * 1. A fenced node is recorded as fenced, and has no history and no attributes, before the next action starts. For a guest
  *    node, the fencing is the pseudo-action that follows the stop of its container.
  * 2. The DC clears `holder` only when that node is fenced or has left in order, or if it is lost and nodes are not fenced.
+ * 3. The attribute `shutdown` ends with the connection on which it was requested. It would keep the next one from starting.
  */
+import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import { listClusterNodes } from '../../../cib/cluster-nodes.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import {
@@ -22,7 +24,6 @@ import { findNodeState, readIncarnation } from '../../incarnations.ts';
 import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
 import {
-  deleteNodeAttribute,
   log,
   sendAlerts,
   type Turn,
@@ -43,6 +44,7 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
   for (const remote of remotes.values()) {
     const { name, holder, isFenced, xml } = remote;
     if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
+    if (holder === undefined) deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
     if (!isFenced || child(xml, 'lrm') === undefined) continue;
     // The condition spares the history of a connection that has started meanwhile.
     const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;
@@ -72,7 +74,6 @@ function isGone({ view, options }: ControllerState, cib: XmlElement, holder: Nod
 }
 
 function clearHolder(turn: Turn, { name, xml }: RemoteState): void {
-  deleteNodeAttribute(turn, name, 'shutdown');
   writeClusterState(turn, createRemoteStateUpdate(name, DISCONNECTED));
   if (child(xml, 'lrm') === undefined)
     requestTransition(turn, `the history of ${name} was lost with its holder`);

@@ -35,7 +35,7 @@ function executeHistoryRequest(turn: Turn, request: HistoryRequest): void {
       if (request.transitionKey !== undefined) acknowledgeOrder(turn, request.transitionKey, SUCCESS);
       return;
     case 'lrm_fail':
-      recordFailure(turn, request.resource, 'Simulated failure');
+      recordSimulatedFailure(turn, request.resource);
       return;
     case 'clear_failcount':
       deleteLastFailure(turn, request.resource);
@@ -45,8 +45,8 @@ function executeHistoryRequest(turn: Turn, request: HistoryRequest): void {
   }
 }
 
-/** Records a failure as if a monitor had failed. The resource itself is not touched. */
-export function recordFailure(turn: Turn, resource: string, exitReason: string): void {
+/** Records a failure for `crm_resource --fail`, as if a monitor had failed. The resource itself is not touched. */
+function recordSimulatedFailure(turn: Turn, resource: string): void {
   const { history, nextCall, runningParameters } = turn.state.local;
   const resourceHistory = history?.get(resource);
   if (history === undefined || resourceHistory === undefined) return;
@@ -66,7 +66,7 @@ export function recordFailure(turn: Turn, resource: string, exitReason: string):
     call: nextCall,
     executionStatus: EXECUTION.error,
     exitStatus: OCF.unknownError,
-    exitReason,
+    exitReason: 'Simulated failure',
     changedAt: hostNow(turn.env),
     parameters: runningParameters.get(resource) ?? {},
     origin: 'do_update_resource',

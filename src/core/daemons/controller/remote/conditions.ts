@@ -46,10 +46,14 @@ export function checkConnectionOrder(
   return 'unsupported';
 }
 
-/** A daemon may refuse the orders of its holder once the next one has connected. So those do not run during `migrate_from`. */
-export function conflictsWithMove(action: GraphAction, running: readonly GraphAction[]): boolean {
+/**
+ * An action on a remote node waits until the node has a holder. It does not run during the `migrate_from` of the connection:
+ * a daemon may refuse the orders of its holder once the next one has connected.
+ */
+export function waitsForConnection(state: ControllerState, action: GraphAction, running: readonly GraphAction[]): boolean {
   const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction) =>
     move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
-  if (action.routerNode === undefined && action.operation !== 'migrate_from') return false;
-  return running.some(other => isMoveOf(action, other) || isMoveOf(other, action));
+  if (action.routerNode === undefined)
+    return action.operation === 'migrate_from' && running.some(other => isMoveOf(action, other));
+  return findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined || running.some(other => isMoveOf(other, action));
 }

@@ -20,7 +20,6 @@ import { sectionOf } from '../../../cib/sections.ts';
 import { lastRecordId } from '../../../history/format-record.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
 import {
-  isFailure,
   isLastFailure,
   isRecurring,
   type OperationRecord,
@@ -31,10 +30,10 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
 import { findNodeState } from '../../incarnations.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';
-import { recordFailure } from '../node/history-requests.ts';
-import { rejectOrders } from '../node/waiting-orders.ts';
+import { createLocalProbe } from '../node/local-probes.ts';
+import { acceptOrder, rejectOrders } from '../node/waiting-orders.ts';
 import type { Connection, ControllerState, LocalState } from '../state.ts';
-import { deleteNodeAttribute, log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
+import { log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
 import { endsConnection, hasRunningOperation } from './conditions.ts';
 import { updateConnection } from './connections.ts';
 import { applyDaemonState, continueDaemonRequests, deleteAttributes } from './daemon-requests.ts';
@@ -175,7 +174,7 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
     writeDisconnection(turn, name, connection.isLost ? 'failed' : ending === 'stop' ? 'stopped' : 'vanished');
   if (!connection.isLost || present === undefined) return;
   updateServedNode(turn, name, { connection: undefined });
-  if (successor === undefined && ending === undefined) recordUnmonitoredLoss(turn, name, connection);
+  if (successor === undefined && ending === undefined) probeUnmonitoredConnection(turn, connection);
 }
 
 /** The executor has no connection. */
@@ -193,8 +192,7 @@ function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): v
 
 /** `vanished`: the connection has ended with the executor, or is being replaced. */
 function writeDisconnection(turn: Turn, name: NodeName, cause: 'stopped' | 'failed' | 'vanished'): void {
-  if (cause === 'vanished') deleteNodeAttribute(turn, name, 'shutdown');
-  else deleteAttributes(turn, name);
+  if (cause !== 'vanished') deleteAttributes(turn, name);
   writeFields(turn, name, { ...DISCONNECTED, expected_up: cause === 'stopped' ? 'false' : undefined });
 }
 
@@ -204,13 +202,9 @@ const writeFields = (turn: Turn, name: NodeName, fields: AttributeValues): void 
   );
 
 /** Without a monitor, the connection would count as working for ever. */
-function recordUnmonitoredLoss(turn: Turn, name: NodeName, { openedBy }: Connection): void {
-  const isReported = (record: OperationRecord) =>
-    isRecurring(record)
-      ? !isLastFailure(record) || record.call > openedBy.call
-      : isFailure(record) && record.call > openedBy.call;
-  if (readOwnRecords(turn.state, name).some(isReported)) return;
-  recordFailure(turn, name, 'The connection to the node was lost');
+function probeUnmonitoredConnection(turn: Turn, { openedBy }: Connection): void {
+  const records = readOwnRecords(turn.state, nodeName(openedBy.resource));
+  if (!records.some(record => isRecurring(record) && !isLastFailure(record))) acceptOrder(turn, createLocalProbe(turn, openedBy));
 }
 
 /** The records of the connection resource on this node. */

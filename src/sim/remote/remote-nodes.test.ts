@@ -1,0 +1,332 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readRemoteStates } from '../../core/cib/remote-states.ts';
+import { findHistoryElement } from '../../core/history/node-history.ts';
+import { readOperationRecords } from '../../core/history/operation-record.ts';
+import type { ClientRequest } from '../../core/messages/client.ts';
+import { nodeName, resourceId } from '../../core/model/names.ts';
+import { attribute, child, walk } from '../../core/xml/element.ts';
+import { parseXml } from '../../core/xml/parse.ts';
+import type { Bug } from '../bugs.ts';
+import { ExclusivityChecker } from '../checkers/exclusivity.ts';
+import { Clients } from '../clients.ts';
+import { copyLimitsOf } from '../configuration.ts';
+import { drawSettings, type Settings } from '../settings.ts';
+import { NO_FAILURES } from '../world/agents.ts';
+import { Checker } from '../world/checker.ts';
+import { World } from '../world/world.ts';
+import { findDc, readCibOfDc, setConnectionRole } from './faults.ts';
+import { RemoteScenario } from './scenario.ts';
+import type { RemoteSettings } from './settings.ts';
+
+const R1 = nodeName('r1');
+const SERVICE = resourceId('resident-r1');
+
+const REMOTES: RemoteSettings = {
+  ...{ remoteNodes: [R1], hasGuest: false, isGuestMigratable: false, replicas: 0, reconnectInterval: 0 },
+  ...{ release: '3.0', clockOffset: 0, isHarmless: false, faults: {} },
+};
+
+function createSettings(remotes: RemoteSettings): Settings {
+  const drawn = drawSettings(1, 3);
+  return {
+    ...drawn,
+    ...{ remotes, resources: [], constraints: [], faults: {}, clients: {}, diskDelay: 3, encodeMessages: true },
+    ...{ watchdogs: false, unfencing: false, fenceDevices: 'one', fencingAction: 'reboot', noQuorumPolicy: 'stop' },
+    quorum: { votes: [1, 1, 1], option: 'none' },
+    times: { ...drawn.times, jitter: 1, slowShare: 0, detectionTime: 1000 },
+    agents: { ...NO_FAILURES, monitor: 40, start: 1000, stop: 200 },
+    fencing: { duration: 2000, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 },
+    features: {
+      ...{ failureTimeout: 0, startDelay: 0, shutdownLock: false, needsBothDevices: false, clonesGroup: false },
+      ...{ onFail: 'default', placement: 'default', avoidsLoad: false, ticketLossPolicy: 'none', isCloneUnique: false },
+    },
+  };
+}
+
+/** Three cluster nodes and the remote node r1, after their start. Each scenario also fails if a service runs twice. */
+class Cluster {
+  readonly world: World;
+  /** Since the start has ended: runs of agents without recurring monitors, and fencings. */
+  events: string[] = [];
+  readonly alerts: string[] = [];
+
+  constructor(change: Partial<RemoteSettings> = {}, bug?: Bug) {
+    const remotes = { ...REMOTES, ...change };
+    const world = new World({ settings: createSettings(remotes), ...(bug && { bug }) });
+    this.world = world;
+    const observer = new Checker();
+    observer.actionStarted = ({ node, service, action, parameters }) => {
+      if (action === 'meta-data' || (parameters.CRM_meta_interval ?? '0') !== '0') return;
+      this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
+    };
+    observer.messageSent = (_from, { to, body }) => {
+      if (to === 'fencer' && body.kind === 'result' && body.entry.ok) this.events.push(`fenced ${body.entry.target}`);
+    };
+    observer.executorRequested = (index, request) => {
+      const { CRM_alert_node: node, CRM_alert_desc: text } = request.kind === 'alert' ? request.alert.environment : {};
+      if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
+    };
+    world.addChecker(observer);
+    world.addChecker(new RemoteScenario(world, remotes, new Clients(world, world.node(0).random, { acknowledged: () => {} })));
+    world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
+    for (const node of world.nodes) node.powerOn();
+    this.run(70);
+  }
+
+  /** Returns the events of this time. */
+  run(seconds: number): readonly string[] {
+    this.world.queue.runFor(seconds * 1000);
+    return this.events.splice(0);
+  }
+
+  runUntil(event: string): void {
+    this.world.queue.runFor(60_000, () => this.events.includes(event));
+    assert.ok(this.events.splice(0).includes(event), event);
+  }
+
+  state(name: string = R1) {
+    const state = readRemoteStates(readCibOfDc(this.world)).get(name);
+    assert.ok(state !== undefined);
+    return state;
+  }
+
+  holder(name: string = R1) {
+    const node = this.world.findNode(this.state(name).holder ?? '');
+    assert.ok(node !== undefined, `${name} has a holder`);
+    return node;
+  }
+
+  /** A node that is not the holder. */
+  get other() {
+    return this.world.node((this.holder().index + 1) % 3);
+  }
+
+  host(name: string = R1) {
+    const host = this.world.findRemoteHost(name);
+    assert.ok(host !== undefined);
+    return host;
+  }
+
+  get records() {
+    const history = child(findHistoryElement(this.state().xml) ?? this.state().xml, 'lrm_resource', SERVICE);
+    return history === undefined ? [] : readOperationRecords(history);
+  }
+
+  get attributes() {
+    const pairs = [...walk(this.state().xml)].filter(({ name }) => name === 'nvpair');
+    return pairs.map(pair => attribute(pair, 'name'));
+  }
+
+  locate(service: string = SERVICE) {
+    return [...this.world.truth.activeOn(service).keys()];
+  }
+
+  request(request: ClientRequest, node = findDc(this.world)) {
+    const replies: unknown[] = [];
+    node?.supervisor?.request(request, 'test', reply => replies.push(reply !== 'lost' && (reply.ok || reply.message)));
+    this.world.queue.runFor(30_000, () => replies.length > 0);
+    return replies[0];
+  }
+
+  configure(section: string, content: string): void {
+    const parsed = parseXml(`<${section}>${content}</${section}>`);
+    assert.ok(parsed.ok);
+    const modify = { kind: 'cib', operation: 'modify', allowCreate: true } as const;
+    assert.equal(this.request({ ...modify, section, input: parsed.root }), true);
+  }
+
+  prefer(resource: string, node: string, score = 'INFINITY'): void {
+    this.configure('constraints', `<rsc_location id="prefer-${resource}" rsc="${resource}" node="${node}" score="${score}"/>`);
+  }
+
+  setMaintenance(value: boolean): void {
+    const pair = `<nvpair id="maintenance" name="maintenance-mode" value="${value}"/>`;
+    this.configure('crm_config', `<cluster_property_set id="cib-bootstrap-options">${pair}</cluster_property_set>`);
+  }
+
+  setAttribute(): void {
+    this.request({ kind: 'attribute', operation: 'update', node: R1, name: 'color', value: 'red' });
+  }
+}
+
+const withoutProbes = (events: readonly string[]) => events.filter(event => !event.startsWith('probe'));
+
+test('a connection moves without an action on the services; history, call ids and attributes continue', () => {
+  const cluster = new Cluster();
+  const [first, next] = [cluster.holder().member.name, cluster.other.member.name];
+  cluster.setAttribute();
+  cluster.prefer(R1, next);
+  assert.deepEqual(cluster.run(20), []);
+  assert.deepEqual([cluster.state().holder, cluster.state().isConnected, cluster.attributes], [next, true, ['color']]);
+  const [start, monitor] = cluster.records;
+  assert.deepEqual([start?.operation, start?.node, monitor?.interval, monitor?.node], ['start', first, 10_000, next]);
+  assert.ok((monitor?.call ?? 0) > (start?.call ?? 0));
+});
+
+test('after the loss of the holder, the services are probed when that node is fenced, and keep their attributes', () => {
+  const cluster = new Cluster();
+  const holder = cluster.holder();
+  cluster.setAttribute();
+  cluster.run(1);
+  holder.powerOff();
+  assert.deepEqual(cluster.run(9).slice(0, 2), [`fenced ${holder.member.name}`, `probe ${SERVICE} r1`]);
+  assert.deepEqual(withoutProbes(cluster.run(30)), []);
+  assert.deepEqual([cluster.locate(), cluster.attributes], [[R1], ['color']]);
+});
+
+test('a restart of pacemakerd on the holder or on all nodes touches nothing', () => {
+  const cluster = new Cluster();
+  cluster.setAttribute();
+  cluster.run(1);
+  const describe = () => [cluster.state().incarnation, cluster.attributes, cluster.records.map(({ xml }) => xml)];
+  const before = describe();
+  for (const nodes of [[cluster.holder()], cluster.world.nodes]) {
+    for (const node of nodes) node.endSupervisor(false);
+    assert.deepEqual(cluster.run(30), []);
+    assert.deepEqual(describe(), before);
+  }
+});
+
+test('after the end of the executor, the connection starts again and the services are only probed', () => {
+  const cluster = new Cluster();
+  cluster.holder().endExecutor();
+  const events = cluster.run(30);
+  assert.ok(events.includes(`probe ${SERVICE} r1`));
+  assert.deepEqual(withoutProbes(events), []);
+});
+
+test('a lost remote node is fenced before its service starts elsewhere, and is connected after reconnect_interval', () => {
+  const cluster = new Cluster({ reconnectInterval: 60 });
+  cluster.setAttribute();
+  cluster.host().endDaemon();
+  const [fencing, start] = withoutProbes(cluster.run(30));
+  assert.equal(fencing, 'fenced r1');
+  assert.match(start ?? '', /^start resident-r1 n\d$/);
+  const { isFenced, isConnected, holder } = cluster.state();
+  assert.deepEqual([isFenced, isConnected, holder, cluster.records, cluster.attributes], [true, false, undefined, [], []]);
+  cluster.run(50);
+  assert.deepEqual([cluster.state().isFenced, cluster.locate()], [false, [R1]]);
+});
+
+test('the fencing by an administrator ends the connection at once, and is not repeated', () => {
+  const cluster = new Cluster();
+  assert.equal(cluster.request({ kind: 'fencer', operation: 'fence', target: R1, action: 'reboot' }), true);
+  cluster.world.queue.runFor(500);
+  assert.equal(cluster.state().holder, undefined);
+  assert.deepEqual(cluster.run(100).filter(event => event.startsWith('fenced')), ['fenced r1']);
+});
+
+test('a daemon that is terminated has its services moved away, and its node is not fenced', () => {
+  const cluster = new Cluster();
+  const { daemon } = cluster.host();
+  daemon?.terminate();
+  cluster.world.queue.runFor(10_000, () => cluster.host().daemon !== daemon);
+  assert.deepEqual(cluster.events.slice(0, 1), [`stop ${SERVICE} r1`]);
+  assert.ok(!cluster.run(60).includes('fenced r1'));
+  assert.deepEqual([cluster.attributes, cluster.locate()], [[], [R1]]);
+});
+
+test('in maintenance mode the daemon exits without a failure, and the services continue', () => {
+  const cluster = new Cluster();
+  cluster.setMaintenance(true);
+  cluster.run(2);
+  assert.equal(cluster.state().isInMaintenance, true);
+  cluster.host().daemon?.terminate();
+  cluster.run(40);
+  assert.equal(cluster.state().isConnected, false);
+  cluster.setMaintenance(false);
+  assert.deepEqual(withoutProbes(cluster.run(20)), []);
+  assert.deepEqual([cluster.state().isInMaintenance, cluster.state().isConnected, cluster.locate()], [false, true, [R1]]);
+});
+
+test('a start that has ended with its holder and its daemon is followed by a stop', () => {
+  const cluster = new Cluster();
+  cluster.request({ kind: 'controller', operation: 'fail', resource: SERVICE, node: R1 }, cluster.other);
+  cluster.runUntil(`start ${SERVICE} r1`);
+  cluster.holder().endExecutor();
+  cluster.host().endDaemon(300);
+  assert.deepEqual(withoutProbes(cluster.run(30)), [`stop ${SERVICE} r1`, `start ${SERVICE} r1`]);
+});
+
+test('a remote node whose connection has vanished and cannot start again is fenced, even without a history', () => {
+  const cluster = new Cluster();
+  cluster.request({ kind: 'controller', operation: 'refresh', resource: SERVICE, node: R1 }, cluster.other);
+  cluster.runUntil(`probe ${SERVICE} r1`);
+  cluster.holder().endExecutor();
+  cluster.request(setConnectionRole(R1, 'Stopped'));
+  assert.equal(withoutProbes(cluster.run(30))[0], 'fenced r1');
+});
+
+test('a service that the DC does not probe keeps its history when the holder is lost', () => {
+  const cluster = new Cluster();
+  cluster.configure('constraints', '<rsc_location id="home-r1" resource-discovery="never"/>');
+  cluster.run(2);
+  cluster.holder().reset();
+  assert.deepEqual(cluster.run(60).filter(event => event.endsWith('r1 r1')), []);
+  assert.equal(cluster.records[0]?.operation, 'start');
+});
+
+test('a node is removed only without its connection, whose stop keeps the history and sends alerts', () => {
+  const cluster = new Cluster();
+  const { name } = cluster.holder().member;
+  const remove = { kind: 'controller', operation: 'remove-node', node: R1 } as const;
+  assert.equal(cluster.request(remove), `node r1 is still connected to ${name}: stop its connection first`);
+  cluster.configure('configuration', '<alerts><alert id="a" path="/a"><select><select_nodes/></select></alert></alerts>');
+  cluster.request(setConnectionRole(R1, 'Stopped'));
+  assert.ok(!cluster.run(10).includes('fenced r1'));
+  assert.equal(cluster.records[0]?.operation, 'stop');
+  const senders = new Set([name, findDc(cluster.world)?.member.name]);
+  assert.deepEqual(cluster.alerts.toSorted(), [...senders].map(node => `lost on ${node}`).toSorted());
+  cluster.request({ kind: 'cib', operation: 'delete', xpath: "//primitive[@id='r1']" });
+  assert.equal(cluster.request(remove), true);
+  assert.deepEqual(cluster.run(10), []);
+  assert.equal(readRemoteStates(readCibOfDc(cluster.world)).size, 0);
+});
+
+test('a guest whose daemon is killed is recovered by a restart of its machine, without a fence device', () => {
+  const cluster = new Cluster({ hasGuest: true });
+  const { name } = cluster.holder('guest').member;
+  const resources = findHistoryElement(readCibOfDc(cluster.world)?.children[1]?.children.find(state => attribute(state, 'uname') === name));
+  assert.equal(attribute(child(resources ?? cluster.state().xml, 'lrm_resource', 'guest') ?? cluster.state().xml, 'container'), 'machine');
+  cluster.host('guest').endDaemon();
+  cluster.runUntil(`start machine ${name}`);
+  assert.deepEqual([cluster.state('guest').isFenced, child(cluster.state('guest').xml, 'lrm')], [true, undefined]);
+  assert.deepEqual(withoutProbes(cluster.run(30)), ['start resident-guest guest']);
+});
+
+test('a bundle promotes another replica after the host of the promoted one is fenced', () => {
+  const cluster = new Cluster({ replicas: 2 });
+  const findPromoted = () => [...cluster.world.truth.activeOn('store')].find(([, role]) => role === 'promoted')?.[0];
+  const [host = ''] = cluster.locate(`cell-podman-${findPromoted()?.at(-1)}`);
+  cluster.world.findHost(host)?.powerOff();
+  const events = cluster.run(100).filter(event => /^(fenced|promote)/.test(event));
+  assert.equal(events[0], `fenced ${host}`);
+  assert.ok(findPromoted() !== undefined);
+});
+
+test('remote nodes wait for the last node with an executor of an earlier release', () => {
+  let isOld = true;
+  const withOldExecutor: Bug = {
+    name: 'old-executor',
+    description: '',
+    executorEffect: (effect, { index }) => {
+      if (!isOld || index !== 2 || effect.kind !== 'reply' || effect.reply.kind !== 'listed') return [effect];
+      const { connections: _, ...reply } = effect.reply;
+      return [{ ...effect, reply }];
+    },
+  };
+  const cluster = new Cluster({}, withOldExecutor);
+  assert.equal(cluster.host().daemon?.newestClient, undefined);
+  isOld = false;
+  cluster.world.node(2).endExecutor();
+  cluster.run(20);
+  assert.deepEqual(cluster.locate(), [R1]);
+
+  isOld = true;
+  cluster.world.node(2).endExecutor();
+  cluster.run(10);
+  cluster.prefer(R1, 'n3');
+  assert.deepEqual(withoutProbes(cluster.run(20)), []);
+  assert.notEqual(cluster.holder().member.name, 'n3');
+});
