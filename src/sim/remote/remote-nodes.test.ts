@@ -31,15 +31,41 @@ function createSettings(remotes: RemoteSettings): Settings {
   const drawn = drawSettings(1, 3);
   return {
     ...drawn,
-    ...{ remotes, resources: [], constraints: [], faults: {}, clients: {}, diskDelay: 3, encodeMessages: true },
-    ...{ watchdogs: false, unfencing: false, fenceDevices: 'one', fencingAction: 'reboot', noQuorumPolicy: 'stop' },
+    ...{
+      remotes,
+      resources: [],
+      constraints: [],
+      faults: {},
+      clients: {},
+      diskDelay: 3,
+      encodeMessages: true,
+    },
+    ...{
+      watchdogs: false,
+      unfencing: false,
+      fenceDevices: 'one',
+      fencingAction: 'reboot',
+      noQuorumPolicy: 'stop',
+    },
     quorum: { votes: [1, 1, 1], option: 'none' },
     times: { ...drawn.times, jitter: 1, slowShare: 0, detectionTime: 1000 },
     agents: { ...NO_FAILURES, monitor: 40, start: 1000, stop: 200 },
     fencing: { duration: 2000, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 },
     features: {
-      ...{ failureTimeout: 0, startDelay: 0, shutdownLock: false, needsBothDevices: false, clonesGroup: false },
-      ...{ onFail: 'default', placement: 'default', avoidsLoad: false, ticketLossPolicy: 'none', isCloneUnique: false },
+      ...{
+        failureTimeout: 0,
+        startDelay: 0,
+        shutdownLock: false,
+        needsBothDevices: false,
+        clonesGroup: false,
+      },
+      ...{
+        onFail: 'default',
+        placement: 'default',
+        avoidsLoad: false,
+        ticketLossPolicy: 'none',
+        isCloneUnique: false,
+      },
     },
   };
 }
@@ -61,14 +87,22 @@ class Cluster {
       this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
     };
     observer.messageSent = (_from, { to, body }) => {
-      if (to === 'fencer' && body.kind === 'result' && body.entry.ok) this.events.push(`fenced ${body.entry.target}`);
+      if (to === 'fencer' && body.kind === 'result' && body.entry.ok)
+        this.events.push(`fenced ${body.entry.target}`);
     };
     observer.executorRequested = (index, request) => {
-      const { CRM_alert_node: node, CRM_alert_desc: text } = request.kind === 'alert' ? request.alert.environment : {};
+      const { CRM_alert_node: node, CRM_alert_desc: text } =
+        request.kind === 'alert' ? request.alert.environment : {};
       if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
     };
     world.addChecker(observer);
-    world.addChecker(new RemoteScenario(world, remotes, new Clients(world, world.node(0).random, { acknowledged: () => {} })));
+    world.addChecker(
+      new RemoteScenario(
+        world,
+        remotes,
+        new Clients(world, world.node(0).random, { acknowledged: () => {} }),
+      ),
+    );
     world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
     for (const node of world.nodes) node.powerOn();
     this.run(70);
@@ -124,7 +158,9 @@ class Cluster {
 
   request(request: ClientRequest, node = findDc(this.world)) {
     const replies: unknown[] = [];
-    node?.supervisor?.request(request, 'test', reply => replies.push(reply !== 'lost' && (reply.ok || reply.message)));
+    node?.supervisor?.request(request, 'test', reply =>
+      replies.push(reply !== 'lost' && (reply.ok || reply.message)),
+    );
     this.world.queue.runFor(30_000, () => replies.length > 0);
     return replies[0];
   }
@@ -137,12 +173,18 @@ class Cluster {
   }
 
   prefer(resource: string, node: string, score = 'INFINITY'): void {
-    this.configure('constraints', `<rsc_location id="prefer-${resource}" rsc="${resource}" node="${node}" score="${score}"/>`);
+    this.configure(
+      'constraints',
+      `<rsc_location id="prefer-${resource}" rsc="${resource}" node="${node}" score="${score}"/>`,
+    );
   }
 
   setMaintenance(value: boolean): void {
     const pair = `<nvpair id="maintenance" name="maintenance-mode" value="${value}"/>`;
-    this.configure('crm_config', `<cluster_property_set id="cib-bootstrap-options">${pair}</cluster_property_set>`);
+    this.configure(
+      'crm_config',
+      `<cluster_property_set id="cib-bootstrap-options">${pair}</cluster_property_set>`,
+    );
   }
 
   setAttribute(): void {
@@ -158,9 +200,15 @@ test('a connection moves without an action on the services; history, call ids an
   cluster.setAttribute();
   cluster.prefer(R1, next);
   assert.deepEqual(cluster.run(20), []);
-  assert.deepEqual([cluster.state().holder, cluster.state().isConnected, cluster.attributes], [next, true, ['color']]);
+  assert.deepEqual(
+    [cluster.state().holder, cluster.state().isConnected, cluster.attributes],
+    [next, true, ['color']],
+  );
   const [start, monitor] = cluster.records;
-  assert.deepEqual([start?.operation, start?.node, monitor?.interval, monitor?.node], ['start', first, 10_000, next]);
+  assert.deepEqual(
+    [start?.operation, start?.node, monitor?.interval, monitor?.node],
+    ['start', first, 10_000, next],
+  );
   assert.ok((monitor?.call ?? 0) > (start?.call ?? 0));
 });
 
@@ -179,7 +227,11 @@ test('a restart of pacemakerd on the holder or on all nodes touches nothing', ()
   const cluster = new Cluster();
   cluster.setAttribute();
   cluster.run(1);
-  const describe = () => [cluster.state().incarnation, cluster.attributes, cluster.records.map(({ xml }) => xml)];
+  const describe = () => [
+    cluster.state().incarnation,
+    cluster.attributes,
+    cluster.records.map(({ xml }) => xml),
+  ];
   const before = describe();
   for (const nodes of [[cluster.holder()], cluster.world.nodes]) {
     for (const node of nodes) node.endSupervisor(false);
@@ -204,7 +256,10 @@ test('a lost remote node is fenced before its service starts elsewhere, and is c
   assert.equal(fencing, 'fenced r1');
   assert.match(start ?? '', /^start resident-r1 n\d$/);
   const { isFenced, isConnected, holder } = cluster.state();
-  assert.deepEqual([isFenced, isConnected, holder, cluster.records, cluster.attributes], [true, false, undefined, [], []]);
+  assert.deepEqual(
+    [isFenced, isConnected, holder, cluster.records, cluster.attributes],
+    [true, false, undefined, [], []],
+  );
   cluster.run(50);
   assert.deepEqual([cluster.state().isFenced, cluster.locate()], [false, [R1]]);
 });
@@ -214,7 +269,10 @@ test('the fencing by an administrator ends the connection at once, and is not re
   assert.equal(cluster.request({ kind: 'fencer', operation: 'fence', target: R1, action: 'reboot' }), true);
   cluster.world.queue.runFor(500);
   assert.equal(cluster.state().holder, undefined);
-  assert.deepEqual(cluster.run(100).filter(event => event.startsWith('fenced')), ['fenced r1']);
+  assert.deepEqual(
+    cluster.run(100).filter(event => event.startsWith('fenced')),
+    ['fenced r1'],
+  );
 });
 
 test('a daemon that is terminated has its services moved away, and its node is not fenced', () => {
@@ -237,7 +295,10 @@ test('in maintenance mode the daemon exits without a failure, and the services c
   assert.equal(cluster.state().isConnected, false);
   cluster.setMaintenance(false);
   assert.deepEqual(withoutProbes(cluster.run(20)), []);
-  assert.deepEqual([cluster.state().isInMaintenance, cluster.state().isConnected, cluster.locate()], [false, true, [R1]]);
+  assert.deepEqual(
+    [cluster.state().isInMaintenance, cluster.state().isConnected, cluster.locate()],
+    [false, true, [R1]],
+  );
 });
 
 test('a start that has ended with its holder and its daemon is followed by a stop', () => {
@@ -263,7 +324,10 @@ test('a service that the DC does not probe keeps its history when the holder is 
   cluster.configure('constraints', '<rsc_location id="home-r1" resource-discovery="never"/>');
   cluster.run(2);
   cluster.holder().reset();
-  assert.deepEqual(cluster.run(60).filter(event => event.endsWith('r1 r1')), []);
+  assert.deepEqual(
+    cluster.run(60).filter(event => event.endsWith('r1 r1')),
+    [],
+  );
   assert.equal(cluster.records[0]?.operation, 'start');
 });
 
@@ -272,7 +336,10 @@ test('a node is removed only without its connection, whose stop keeps the histor
   const { name } = cluster.holder().member;
   const remove = { kind: 'controller', operation: 'remove-node', node: R1 } as const;
   assert.equal(cluster.request(remove), `node r1 is still connected to ${name}: stop its connection first`);
-  cluster.configure('configuration', '<alerts><alert id="a" path="/a"><select><select_nodes/></select></alert></alerts>');
+  cluster.configure(
+    'configuration',
+    '<alerts><alert id="a" path="/a"><select><select_nodes/></select></alert></alerts>',
+  );
   cluster.request(setConnectionRole(R1, 'Stopped'));
   assert.ok(!cluster.run(10).includes('fenced r1'));
   assert.equal(cluster.records[0]?.operation, 'stop');
@@ -287,17 +354,29 @@ test('a node is removed only without its connection, whose stop keeps the histor
 test('a guest whose daemon is killed is recovered by a restart of its machine, without a fence device', () => {
   const cluster = new Cluster({ hasGuest: true });
   const { name } = cluster.holder('guest').member;
-  const resources = findHistoryElement(readCibOfDc(cluster.world)?.children[1]?.children.find(state => attribute(state, 'uname') === name));
-  assert.equal(attribute(child(resources ?? cluster.state().xml, 'lrm_resource', 'guest') ?? cluster.state().xml, 'container'), 'machine');
+  const resources = findHistoryElement(
+    readCibOfDc(cluster.world)?.children[1]?.children.find(state => attribute(state, 'uname') === name),
+  );
+  assert.equal(
+    attribute(
+      child(resources ?? cluster.state().xml, 'lrm_resource', 'guest') ?? cluster.state().xml,
+      'container',
+    ),
+    'machine',
+  );
   cluster.host('guest').endDaemon();
   cluster.runUntil(`start machine ${name}`);
-  assert.deepEqual([cluster.state('guest').isFenced, child(cluster.state('guest').xml, 'lrm')], [true, undefined]);
+  assert.deepEqual(
+    [cluster.state('guest').isFenced, child(cluster.state('guest').xml, 'lrm')],
+    [true, undefined],
+  );
   assert.deepEqual(withoutProbes(cluster.run(30)), ['start resident-guest guest']);
 });
 
 test('a bundle promotes another replica after the host of the promoted one is fenced', () => {
   const cluster = new Cluster({ replicas: 2 });
-  const findPromoted = () => [...cluster.world.truth.activeOn('store')].find(([, role]) => role === 'promoted')?.[0];
+  const findPromoted = () =>
+    [...cluster.world.truth.activeOn('store')].find(([, role]) => role === 'promoted')?.[0];
   const [host = ''] = cluster.locate(`cell-podman-${findPromoted()?.at(-1)}`);
   cluster.world.findHost(host)?.powerOff();
   const events = cluster.run(100).filter(event => /^(fenced|promote)/.test(event));

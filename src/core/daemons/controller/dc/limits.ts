@@ -11,7 +11,7 @@
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
  * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
  */
-import { waitsForConnection } from '../remote/conditions.ts';
+
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
@@ -25,6 +25,7 @@ import {
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
+import { waitsForConnection } from '../remote/conditions.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
@@ -48,7 +49,11 @@ export function limitsFor(
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
-      return hasCapacity(action, running) && !waitsForConnection(state, action, running) && !isUnsafe(state, activeTransition, action);
+      return (
+        hasCapacity(action, running) &&
+        !waitsForConnection(state, action, running) &&
+        !isUnsafe(state, activeTransition, action)
+      );
     },
   };
 }

@@ -6,7 +6,7 @@
  * 2. The DC clears `holder` only when that node is fenced or has left in order, or if it is lost and nodes are not fenced.
  * 3. The attribute `shutdown` ends with the connection on which it was requested. It would keep the next one from starting.
  */
-import { deleteShutdownAttribute } from '../node/shutdown.ts';
+
 import { listClusterNodes } from '../../../cib/cluster-nodes.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import {
@@ -21,16 +21,10 @@ import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
 import { findNodeState, readIncarnation } from '../../incarnations.ts';
+import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
-import {
-  log,
-  sendAlerts,
-  type Turn,
-  updateDcState,
-  updateState,
-  writeClusterState,
-} from '../turn.ts';
+import { log, sendAlerts, type Turn, updateDcState, updateState, writeClusterState } from '../turn.ts';
 import { requestTransition } from './transition-requests.ts';
 
 /** Returns whether anything had to be written. */
@@ -44,7 +38,8 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
   for (const remote of remotes.values()) {
     const { name, holder, isFenced, xml } = remote;
     if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
-    if (holder === undefined) deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
+    if (holder === undefined)
+      deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
     if (!isFenced || child(xml, 'lrm') === undefined) continue;
     // The condition spares the history of a connection that has started meanwhile.
     const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;

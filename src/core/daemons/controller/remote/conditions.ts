@@ -1,9 +1,10 @@
 /** Conditions on remote nodes for the orders of the DC. */
-import type { GraphAction } from '../../../transition/graph.ts';
+
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
 import type { ControllerState } from '../state.ts';
 import { log, type Turn } from '../turn.ts';
 import { getServedNode } from './served-node.ts';
@@ -50,10 +51,17 @@ export function checkConnectionOrder(
  * An action on a remote node waits until the node has a holder. It does not run during the `migrate_from` of the connection:
  * a daemon may refuse the orders of its holder once the next one has connected.
  */
-export function waitsForConnection(state: ControllerState, action: GraphAction, running: readonly GraphAction[]): boolean {
+export function waitsForConnection(
+  state: ControllerState,
+  action: GraphAction,
+  running: readonly GraphAction[],
+): boolean {
   const isMoveOf = (move: GraphAction, { routerNode, node }: GraphAction) =>
     move.operation === 'migrate_from' && routerNode !== undefined && move.resource?.id === node?.name;
   if (action.routerNode === undefined)
     return action.operation === 'migrate_from' && running.some(other => isMoveOf(action, other));
-  return findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined || running.some(other => isMoveOf(other, action));
+  return (
+    findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined ||
+    running.some(other => isMoveOf(other, action))
+  );
 }

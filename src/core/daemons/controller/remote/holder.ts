@@ -204,7 +204,8 @@ const writeFields = (turn: Turn, name: NodeName, fields: AttributeValues): void 
 /** Without a monitor, the connection would count as working for ever. */
 function probeUnmonitoredConnection(turn: Turn, { openedBy }: Connection): void {
   const records = readOwnRecords(turn.state, nodeName(openedBy.resource));
-  if (!records.some(record => isRecurring(record) && !isLastFailure(record))) acceptOrder(turn, createLocalProbe(turn, openedBy));
+  if (!records.some(record => isRecurring(record) && !isLastFailure(record)))
+    acceptOrder(turn, createLocalProbe(turn, openedBy));
 }
 
 /** The records of the connection resource on this node. */
