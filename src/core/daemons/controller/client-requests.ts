@@ -292,12 +292,16 @@ function removeNode(turn: Turn, node: NodeName): ClientReply {
       'invalid',
       `node ${node} is still connected to ${remote.holder}: stop its connection first`,
     );
+  // The DC deletes the `node_state` of a remote node after the last history of its connection.
+  if (remote !== undefined)
+    refreshHistory(turn, { kind: 'controller', operation: 'refresh', resource: resourceId(node) });
   const entry = childrenNamed((cib && sectionOf(cib, 'nodes')) ?? element('nodes'), 'node').find(
     element => attribute(element, 'uname') === node,
   );
-  const id = quoteXPath((entry && attribute(entry, 'id')) ?? node);
-  const xpaths = [`/cib/configuration/nodes/node[@id=${id}]`, `/cib/status/node_state[@id=${id}]`];
-  for (const xpath of (entry ?? remote) === undefined ? [] : xpaths) {
+  const id = quoteXPath((entry && attribute(entry, 'id')) ?? '');
+  const xpaths = [`/cib/configuration/nodes/node[@id=${id}]`];
+  if (remote === undefined) xpaths.push(`/cib/status/node_state[@id=${id}]`);
+  for (const xpath of entry === undefined ? [] : xpaths) {
     writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
   }
   multicast(turn, { kind: 'rm_node_cache', node });

@@ -26,7 +26,6 @@ import { resolveKey } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
 import { findActionLimit, findQueuePlaces, nodeOf, setQueueState } from './queues.ts';
-import { applyPseudoAction } from './remote-states.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -112,7 +111,6 @@ function dispatchOtherAction(turn: Turn, action: GraphAction): void {
       dispatchClusterAction(turn, action);
       return;
     case 'pseudo_event':
-      applyPseudoAction(turn, action);
       completeAction(turn, action.id, { failed: false });
   }
 }

@@ -7,15 +7,19 @@
  * 3. The attribute `shutdown` ends with the connection on which it was requested. It would keep the next one from starting.
  */
 
+import { memoize } from '../../../base/memoize.ts';
 import { listClusterNodes } from '../../../cib/cluster-nodes.ts';
-import { isRemoteNode } from '../../../cib/remote-nodes.ts';
+import { isRemoteNode, listConfiguredRemoteNodes } from '../../../cib/remote-nodes.ts';
 import {
   createRemoteStateUpdate,
   DISCONNECTED,
   type RemoteState,
   readRemoteStates,
 } from '../../../cib/remote-states.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { findHistoryElement } from '../../../history/node-history.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
+import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
@@ -40,6 +44,14 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
     if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
     if (holder === undefined)
       deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
+    if (holder === undefined && isObsolete(cib, remote)) {
+      writeClusterState(turn, {
+        operation: 'delete',
+        xpath: `/cib/status/node_state[@id=${quoteXPath(name)}]`,
+      });
+      deleteAttributes(turn, name);
+      continue;
+    }
     if (!isFenced || child(xml, 'lrm') === undefined) continue;
     // The condition spares the history of a connection that has started meanwhile.
     const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;
@@ -58,6 +70,15 @@ function recordFencing(turn: Turn, name: NodeName, incarnation: string): void {
   );
 }
 
+/** While a cluster node has a history of the connection, the scheduler would fence a node without a `node_state`. */
+function isObsolete(cib: XmlElement, { name, isExpectedUp }: RemoteState): boolean {
+  if (isExpectedUp || listConfiguredRemoteNodes(cib).includes(name)) return false;
+  const histories = (sectionOf(cib, 'status')?.children ?? []).flatMap(
+    state => findHistoryElement(state) ?? [],
+  );
+  return !histories.some(resources => child(resources, 'lrm_resource', name) !== undefined);
+}
+
 function isGone({ view, options }: ControllerState, cib: XmlElement, holder: NodeName): boolean {
   const nodeState = findNodeState(cib, holder);
   if (nodeState !== undefined) {
@@ -74,11 +95,22 @@ function clearHolder(turn: Turn, { name, xml }: RemoteState): void {
     requestTransition(turn, `the history of ${name} was lost with its holder`);
 }
 
-/** Carries out the pseudo-actions `stonith` and `maintenance_nodes`. The others have no effect. */
-export function applyPseudoAction(
-  turn: Turn,
-  { operation, downed = [], maintenance = [] }: GraphAction,
-): void {
+/** Carries out the pseudo-actions `stonith` and `maintenance_nodes` that have fired. Returns whether there were any. */
+export function applyPseudoActions(turn: Turn, before: ActiveTransition, after: ActiveTransition): boolean {
+  const fired = listNodeChanges(after.index).filter(
+    ({ id }) => getActionPhase(before, id) !== getActionPhase(after, id),
+  );
+  for (const action of fired) applyPseudoAction(turn, action);
+  return fired.length > 0;
+}
+
+const listNodeChanges = memoize(({ actions }: ActiveTransition['index']): readonly GraphAction[] =>
+  actions.filter(
+    ({ kind, downed, maintenance }) => kind === 'pseudo_event' && (downed ?? maintenance) !== undefined,
+  ),
+);
+
+function applyPseudoAction(turn: Turn, { operation, downed = [], maintenance = [] }: GraphAction): void {
   const { cib } = turn.state;
   for (const name of operation === 'stonith' ? downed.map(nodeName) : []) {
     if (!isRemoteNode(cib, name)) continue;

@@ -34,6 +34,7 @@ import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 import { hasUnansweredRecall, recallQueuedOrders } from './queues.ts';
+import { applyPseudoActions } from './remote-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
@@ -107,6 +108,7 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
     activeTransition: selection.activeTransition,
     lastInputs: { ...inputs, activeTransition: selection.activeTransition },
   });
+  const hasChangedNodes = applyPseudoActions(turn, activeTransition, selection.activeTransition);
   dispatchActions(turn, selection.actions);
   if (selection.actions.length > 0) {
     recordDispatch(turn, selection.actions);
@@ -114,7 +116,7 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
   }
   if (selection.verdict !== 'active') finishTransition(turn, selection.activeTransition, selection.verdict);
   else checkForStall(turn, selection.activeTransition, ready);
-  return false;
+  return hasChangedNodes;
 }
 
 type AdvanceInputs = NonNullable<DcState['lastInputs']>;
