@@ -77,6 +77,8 @@ export function addRemotes(settings: Settings): Settings {
   const supported: Settings = {
     ...settings,
     remotes,
+    longAction: undefined,
+    drill: undefined,
     // The remote hosts have power switches only, and no size.
     watchdogs: false,
     fabricFencing: false,

@@ -12,6 +12,7 @@ function startCluster({
   hosts = '',
   level = '',
   hasSbd = true,
+  status = '',
 } = {}) {
   const options = `<cluster_property_set id="s"><nvpair id="t" name="stonith-watchdog-timeout" value="${timeout}"/></cluster_property_set>`;
   const list = `<instance_attributes id="p"><nvpair id="h" name="pcmk_host_list" value="${hosts}"/></instance_attributes>`;
@@ -21,7 +22,7 @@ function startCluster({
   const sections = `<crm_config>${options}</crm_config><resources>${restriction}</resources><fencing-topology>${levels}</fencing-topology>`;
   const cluster = new FencerCluster({
     devices,
-    cib: `<cib><configuration>${sections}</configuration><status/></cib>`,
+    cib: `<cib><configuration>${sections}</configuration><status>${status}</status></cib>`,
   });
   if (hasSbd) cluster.host = { ...TEST_HOST, watchdogTimeout: seconds(5) };
   return cluster;
@@ -105,4 +106,14 @@ test('the device watchdog answers queries while fencing by watchdog is enabled',
   const disabled = startCluster({ timeout: '0' });
   disabled.sendRequest('n1', { operation: 'query-device', device: 'watchdog' });
   assert.deepEqual(disabled.takeAnswers(), ['no-such-object']);
+});
+
+test('a remote node counts as fenced by its watchdog only if it has no connection at the end', () => {
+  for (const isConnected of [true, false]) {
+    const status = `<node_state id="r1" uname="r1" remote_node="true" in_ccm="${isConnected}"/>`;
+    const cluster = startCluster({ status });
+    cluster.requestFencing('n1', 'r1');
+    cluster.advanceTo(11_000);
+    assert.deepEqual(cluster.takeAnswers(), [isConnected ? 'failed' : 'ok']);
+  }
 });
