@@ -137,7 +137,7 @@ class Simulation {
     // Before ExclusivityChecker, because it needs the possibly active nodes before the action.
     world.addChecker(this.#failCountChecker);
     world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
-    // This checker and UnjustifiedStopChecker model only cluster nodes.
+    // The checkers with this condition model only cluster nodes.
     if (this.#remotes === undefined) world.addChecker(new ConstraintOrderChecker(world, facts.plans));
     world.addChecker(this.#attributeChecker);
     world.addChecker(this.#exactFailCountChecker);
@@ -151,7 +151,7 @@ class Simulation {
     world.addChecker(this.#monitorChecker);
     this.#historyChecker = new HistoryChecker(world, copyLimitsOf(settings));
     world.addChecker(this.#historyChecker);
-    world.addChecker(new ExplanationChecker(world));
+    if (this.#remotes === undefined) world.addChecker(new ExplanationChecker(world));
   }
 
   run(): void {
