@@ -74,6 +74,8 @@ export class RemoteCluster extends Cluster {
     const cluster = new RemoteCluster(hosts, members, await ScriptedServices.install(hosts));
     await cluster.waitForNodes(...members);
     await cluster.enableFencing();
+    // Each host sees the load of the whole machine, and would run one action at a time.
+    await cluster.run('crm_attribute -n load-threshold -v 10000%');
     return cluster;
   }
 

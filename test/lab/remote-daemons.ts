@@ -60,7 +60,7 @@ export async function installDaemon(hosts: Hosts, host: string, kind: DaemonKind
   // Debian has crm_node, which many agents call, in the package for cluster nodes.
   const installation =
     kind === 'ours'
-      ? `dpkg -i ${packageFile}`
+      ? `dpkg --remove --force-depends pacemaker && dpkg -i ${packageFile}`
       : `[ ! -e /usr/sbin/crm_node ] || cp /usr/sbin/crm_node /usr/local/sbin
          dpkg --remove --force-depends pacemaker && dpkg -i --force-depends ${packageFile}`;
   await hosts.execute(host, `${installation} && systemctl enable --now pacemaker_remote`);

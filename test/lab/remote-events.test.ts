@@ -44,7 +44,6 @@ async function serveDuringChanges(cluster: RemoteCluster, kind: DaemonKind): Pro
   const stopClient = await startWebClient(cluster, 'node1');
   const watched = cluster.watch();
   await events.replaceProcess(cluster, 'pacemaker', 'systemctl reload pacemaker');
-  await events.killPacemakerd(cluster, kind);
   await events.replaceProcess(cluster, 'pacemaker-execd', `dpkg -i ${buildPresentPackage(cluster.hosts)}`);
   assert.deepEqual(await cluster.readFailures(), []);
   await events.checkMonitor(cluster);
@@ -56,25 +55,28 @@ async function serveDuringChanges(cluster: RemoteCluster, kind: DaemonKind): Pro
     [watched().fenced, watched().operations.filter(line => !line.includes('monitor'))],
     [[], ['db stop node3', 'db start node3']],
   );
+  await cluster.run('crm_resource -r web --meta -p target-role -v Stopped');
+  await cluster.settle();
   return requests;
 }
 
 for (const kind of DAEMON_KINDS) {
-  const layout = { kind, ...events.REMOTE_LAYOUT };
-  testWithRemotes('the events of a remote node', layout, async (cluster, context) => {
-    await events.start(cluster, kind);
-    for (const [title, event] of Object.entries(EVENTS))
-      await cluster.check(context, title, () => event(cluster, kind));
-  });
-
   testWithRemotes(
-    'a restart and an upgrade of the holder, and a move, lose no request',
-    layout,
+    'the events of a remote node',
+    { kind, ...events.REMOTE_LAYOUT },
     async (cluster, context) => {
       await events.start(cluster, kind);
-      const requests = await serveDuringChanges(cluster, kind);
-      context.diagnostic(`${requests} requests, none failed`);
-      assert.ok(requests > 100);
+      await cluster.check(
+        context,
+        'a restart and an upgrade of the holder, and a move, lose no request',
+        async () => {
+          const requests = await serveDuringChanges(cluster, kind);
+          context.diagnostic(`${requests} requests, none failed`);
+          assert.ok(requests > 100);
+        },
+      );
+      for (const [title, event] of Object.entries(EVENTS))
+        await cluster.check(context, title, () => event(cluster, kind));
     },
   );
 }

@@ -102,9 +102,11 @@ async function expectFencing(
   await cluster.waitFor('the remote node is probed again', async () =>
     events().operations.includes('db monitor node3'),
   );
+  await cluster.services.waitUntilActive('db', { on: REMOTE });
+  // The cleanup can cause further probes.
+  const { operations } = events();
   await recover(cluster);
-  const { fenced, operations } = events();
-  assert.deepEqual(fenced, [REMOTE]);
+  assert.deepEqual(events().fenced, [REMOTE]);
   assert.deepEqual(
     operations.filter(line => line.endsWith(REMOTE)),
     ['db monitor node3', 'db start node3'],
