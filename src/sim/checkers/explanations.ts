@@ -57,7 +57,8 @@ export class ExplanationChecker extends Checker {
     const { service, node, action } = run;
     if (['monitor', 'notify', 'meta-data'].includes(action)) return;
     this.#reported.set(keyOf(service, node), 'unknown');
-    if (this.#observation === undefined) return;
+    // Another partition has transitions of its own.
+    if (this.#observation?.plan.membership.peers.includes(node) !== true) return;
     this.#observation.runs.push(run);
     this.#observation.lastRunAt = this.#world.now;
   }

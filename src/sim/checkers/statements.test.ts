@@ -23,6 +23,7 @@ test('"is running" needs an active service that stays', () => {
   assert.deepEqual(check({ active: [] }), ['it is stopped on n1']);
   assert.deepEqual(check({ active: ['n1', 'n2'] }), ['it is started on n2']);
   assert.deepEqual(check({ runs: ['stop n1'] }), ['a stop followed']);
+  assert.deepEqual(check({ runs: ['stop n2'] }), []);
   assert.deepEqual(check({ roleOn: () => 'unknown' }), []);
 });
 

@@ -110,8 +110,10 @@ function checkFuture(text: string, { service, nodes, facts }: Subject): string |
     const isKept = findNodes(operations).some(node => target === undefined || node === target);
     if (match !== undefined && !isKept) return `no ${operations[0]} followed`;
   }
+  // A stop on another node ends nothing: it completes a migration.
+  const ownNodes = nodes.filter(node => text.split(/[ ,;]+/).includes(node));
   const excluded = listExcluded(text).find(operation =>
-    findNodes([operation]).some(node => nodes.includes(node)),
+    findNodes([operation]).some(node => (operation === 'stop' ? ownNodes : nodes).includes(node)),
   );
   return excluded && `a ${excluded} followed`;
 }

@@ -46,6 +46,7 @@ function presentText(decision: ResourceDecision): string {
   if (decision.isFailureIgnored)
     return `${resource} counts as running on ${activeNodes.join(', ')} despite a failure (on-fail=ignore)`;
   if (hasFailed) return `${resource} has failed on ${activeNodes.join(', ')}`;
+  if (decision.isUncertain) return `${resource} may be running on ${activeNodes.join(', ')}`;
   return `${resource} is running on ${activeNodes.join(', ')}${promotion?.isPromoted ? ' (Promoted)' : ''}`;
 }
 

@@ -1,5 +1,5 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
-import { isFailure, isPending } from '../../history/operation-record.ts';
+import { isFailure, isMigration, isPending, type OperationRecord } from '../../history/operation-record.ts';
 import { listUnreachableNodes } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
@@ -30,6 +30,8 @@ export interface Progress {
   readonly pending?: { readonly operation: string; readonly node: string };
   /** The resource counts as active only because its failure is ignored. */
   readonly isFailureIgnored?: true;
+  /** The resource need not be active on all of its nodes. */
+  readonly isUncertain?: true;
   /** The resource counts as stopped, but its probes are running on these nodes. */
   readonly probing?: readonly string[];
   /** The partition has no quorum, and nodes outside it may run the resource. */
@@ -102,19 +104,32 @@ export function getProgress(resource: Resource): Progress {
   };
 }
 
-/** The last monitor on its node has failed. All results of a recurring monitor have the same call. */
-function hasIgnoredFailure({ id, flags, activeOn, cluster, status }: Resource): boolean {
-  if (!flags.failureIgnored) return false;
-  return activeOn.some(({ name }) => {
-    const history = cluster.status.nodeHistories
-      .get(name)
-      ?.resources.find(other => other.id === (status.historyId ?? id));
-    const records = history?.records.filter(record => !isPending(record)) ?? [];
-    const [last] = records.toSorted(
-      (left, right) => right.call - left.call || (right.lastChange ?? 0) - (left.lastChange ?? 0),
-    );
-    return last !== undefined && isFailure(last);
+function listRecords(
+  { id, cluster, status }: Resource,
+  node: Pick<Node, 'name'>,
+): readonly OperationRecord[] {
+  const history = cluster.status.nodeHistories
+    .get(node.name)
+    ?.resources.find(other => other.id === (status.historyId ?? id));
+  return history?.records ?? [];
+}
+
+/** The last operation on its node has failed. All runs of a monitor have one call, and a changed clock hides their order. */
+function hasIgnoredFailure(resource: Resource): boolean {
+  if (!resource.flags.failureIgnored) return false;
+  return resource.activeOn.some(node => {
+    const records = listRecords(resource, node).filter(record => !isPending(record));
+    const lastCall = Math.max(...records.map(({ call }) => call));
+    return records.some(record => record.call === lastCall && isFailure(record));
   });
+}
+
+/** After an interrupted migration, the resource counts as active on both nodes without a proof. */
+function hasOpenMigration(resource: Resource): boolean {
+  const { activeOn } = resource;
+  return (
+    activeOn.length > 1 && resource.cluster.nodes.some(node => listRecords(resource, node).some(isMigration))
+  );
 }
 
 /** What qualifies the state that the CIB shows. */
@@ -122,6 +137,7 @@ function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   return {
     ...(hasIgnoredFailure(resource) && { isFailureIgnored: true }),
+    ...(hasOpenMigration(resource) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
     ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
   };
@@ -179,13 +195,12 @@ function holderReasons(resource: Resource): readonly Reason[] {
 }
 
 function pendingReasons(resource: Resource): readonly Reason[] {
-  const { id, status, cluster } = resource;
+  const { id, status } = resource;
   const { pendingAction: operation = '', pendingNode } = status;
   if (!isBusy(resource) || !pendingNode?.online) return [];
-  const since = cluster.status.nodeHistories
-    .get(pendingNode.name)
-    ?.resources.find(history => history.id === (status.historyId ?? id))
-    ?.records.find(record => isPending(record) && record.operation === operation)?.lastChange;
+  const since = listRecords(resource, pendingNode).find(
+    record => isPending(record) && record.operation === operation,
+  )?.lastChange;
   const seconds = getAge(resource, since);
   return [{ kind: 'pending-operation', resource: id, node: pendingNode.name, operation, seconds }];
 }
