@@ -1,5 +1,5 @@
 /** A web server as a resource of the cluster, and a client that requests it every 50 ms from another host. */
-import { copyFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Cluster } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
@@ -32,6 +32,7 @@ export async function startWebClient(cluster: Cluster, host?: string): Promise<(
   const server = (await cluster.findNodeOf('web')) as string;
   const client = host ?? (hosts.names.find(name => name !== server) as string);
   const stopFile = join(hosts.sharedFolder, 'stop');
+  rmSync(stopFile, { force: true });
   const url = `http://10.77.0.${server.slice(4)}:${PORT}/`;
   const output = hosts.execute(client, `cd ${hosts.sharedFolder} && ./node web-client.ts ${url} ${stopFile}`);
   // After a failure, the client ends together with the hosts.

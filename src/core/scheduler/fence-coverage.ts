@@ -83,7 +83,7 @@ export const readWatchdogOption = ({ options }: ClusterStatus): number =>
 const listWatchdogDevices = ({ resourceById }: ClusterStatus) =>
   [...resourceById.values()].filter(({ agent }) => agent?.type === WATCHDOG_AGENT);
 
-function isFencedByWatchdog(status: ClusterStatus, target: string): boolean {
+export function isFencedByWatchdog(status: ClusterStatus, target: string): boolean {
   if (readWatchdogOption(status) === 0) return false;
   const lists = listWatchdogDevices(status)
     .map(device => Object.fromEntries(readParameters(status, device, undefined)))

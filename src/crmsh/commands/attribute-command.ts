@@ -1,4 +1,5 @@
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -18,6 +19,7 @@ interface AttributeCommandOptions {
 /** Creates a command that shows, sets and deletes attributes in one kind of attribute set. */
 export function createAttributeCommand({ target, set, term }: AttributeCommandOptions): Command {
   const usage = `${target === 'node' ? 'NODE' : 'RSC'} {set NAME VALUE | delete NAME | show NAME}`;
+  const addEntry = (cib: XmlElement, id: string) => (target === 'node' ? addNodeEntries(cib, [id]) : cib);
   const findTarget = (cib: XmlElement, id: string) =>
     listObjects(cib).find(object =>
       target === 'node'
@@ -28,7 +30,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
   async function printValue(session: Session, id: string, name: string): Promise<boolean> {
     const cib = await session.queryCib();
     if (cib === undefined) return false;
-    const object = findTarget(cib, id);
+    const object = findTarget(addEntry(cib, id), id);
     if (object === undefined) return session.error(`${target} ${id} does not exist`);
     const value = getAttributeValue(object.element, set, name);
     if (value === undefined) return session.error(`${target} ${id} has no ${term} ${name}`);
@@ -47,7 +49,8 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
         return session.error(`usage: ${command} ${usage}`);
       }
       if (action === 'show') return printValue(session, id, name);
-      return changeConfiguration(session, cib => {
+      return changeConfiguration(session, present => {
+        const cib = addEntry(present, id);
         const object = findTarget(cib, id);
         if (object === undefined) return { problem: `${target} ${id} does not exist` };
         const location = { kind: object.kind, object: object.id, set, name };

@@ -1,7 +1,8 @@
+import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { type CrmObject, isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { Session } from '../shell/session.ts';
 
-/** Names of all configured nodes. */
+/** Names of all configured nodes, also of remote and guest nodes. */
 export const listNodes = (session: Session): Promise<readonly string[]> =>
   listIds(session, object => object.kind === 'node');
 
@@ -14,6 +15,6 @@ async function listIds(
   isIncluded: (object: CrmObject) => boolean,
 ): Promise<readonly string[]> {
   const cib = await session.queryCib();
-  const objects = cib === undefined ? [] : listObjects(cib);
+  const objects = cib === undefined ? [] : listObjects(addNodeEntries(cib, listRemoteNodeNames(cib)));
   return objects.filter(isIncluded).map(object => object.id);
 }

@@ -1,4 +1,5 @@
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { setAttributeValue } from '../../core/crm-language/attribute-values.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
@@ -19,12 +20,12 @@ async function selectNodes(
 ): Promise<readonly string[] | undefined> {
   const cib = await session.queryCib();
   if (cib === undefined) return undefined;
-  const nodes = listObjects(cib)
+  const words = operands.filter(word => !['--all', '--force', '-F'].includes(word));
+  const complete = addNodeEntries(cib, operands.includes('--all') ? listRemoteNodeNames(cib) : words);
+  const nodes = listObjects(complete)
     .filter(({ kind }) => kind === 'node')
     .map(({ id }) => id);
-  const names = operands
-    .filter(word => !['--all', '--force', '-F'].includes(word))
-    .map(word => resolveNodeNameInCib(cib, word));
+  const names = words.map(word => resolveNodeNameInCib(complete, word));
   const selectedNodes = operands.includes('--all') ? nodes : names;
   const unknownNode = names.find(node => !nodes.includes(node));
   if (unknownNode !== undefined) {
@@ -55,7 +56,7 @@ const setNodeAttribute = (
           { kind: 'node', object: node, set: 'instance_attributes', name },
           value,
         ),
-      cib,
+      addNodeEntries(cib, nodes),
     ),
   }));
 
@@ -162,6 +163,31 @@ export const NODE_LEVEL: Level = {
       },
       complete: listNodes,
     },
+    'add-remote': {
+      usage: 'HOST [-n NAME] [-g RESOURCE] [--standby] [-y]',
+      checksOperands: true,
+      summary: 'add a host as a remote or guest node, which runs services without being a member',
+      help: `Gives the host and all nodes a common key, starts pacemaker_remote on the host, and connects to it.
+
+-n, --name NAME       name of the node (default: HOST, or the host's own name if HOST is an address)
+-g, --guest RESOURCE  the host is this running resource of the cluster, usually a virtual machine
+--standby             no service moves there before "node online"
+-y, --yes             replace the key of another cluster without a confirmation`,
+      run: async (session, { words }) =>
+        session.usesCibFile
+          ? session.error(NEEDS_CLUSTER)
+          : (await import('../setup/arguments.ts')).runAddRemote(session, words.slice(1)),
+    },
+    'remove-remote': {
+      usage: '[-y] NODE',
+      checksOperands: true,
+      summary: 'move all services away from a remote or guest node, remove it, and delete its key',
+      run: async (session, { words }) =>
+        session.usesCibFile
+          ? session.error(NEEDS_CLUSTER)
+          : (await import('../setup/arguments.ts')).runRemoveRemote(session, words.slice(1)),
+      complete: listNodes,
+    },
     attribute: createAttributeCommand({
       target: 'node',
       set: 'instance_attributes',
@@ -231,7 +257,10 @@ async function beginTransientStandby(session: Session, nodes: readonly string[])
 
 async function printNodes(session: Session, selectedNode: string | undefined): Promise<boolean> {
   const cib = await session.queryCib();
-  const nodes = cib === undefined ? [] : listObjects(cib).filter(({ kind }) => kind === 'node');
+  const nodes =
+    cib === undefined
+      ? []
+      : listObjects(addNodeEntries(cib, listRemoteNodeNames(cib))).filter(({ kind }) => kind === 'node');
   const shownNodes = nodes.filter(({ id }) => selectedNode === undefined || isSameNodeName(id, selectedNode));
   if (selectedNode !== undefined && shownNodes.length === 0) {
     return session.error(`node ${selectedNode} does not exist`);

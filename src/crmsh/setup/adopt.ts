@@ -7,6 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
+import { findNodeByName } from '../../core/model/names.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
@@ -27,6 +28,16 @@ import {
   listNodeAttributes,
   type TakeoverRecord,
 } from './takeover-record.ts';
+import {
+  formatHold,
+  formatRemoteAttribute,
+  HOLD,
+  hasHolds,
+  listConnectedNodes,
+  RELEASE_HOLDS,
+  STAGES,
+  type Stage,
+} from './takeover-remotes.ts';
 
 /** Has the record while the takeover is in progress, so that a second run can continue it. */
 const RECORD_FILE = '/var/lib/pacemaker/takeover.json';
@@ -57,6 +68,7 @@ interface Takeover {
 
 interface Step {
   readonly title: string;
+  readonly isForRemotes?: boolean;
   /** Prints the error if the step fails. */
   readonly run: (takeover: Takeover, record: TakeoverRecord) => Promise<boolean>;
 }
@@ -73,6 +85,11 @@ const STEPS: readonly Step[] = [
   },
   { title: 'Start the new cluster manager on all nodes', run: startAll },
   { title: 'Restore the temporary node attributes and the tickets', run: restoreAttributes },
+  {
+    title: 'Connect to the remote and guest nodes again, and restore their attributes',
+    isForRemotes: true,
+    run: connectRemotes,
+  },
   { title: 'Check that it finds the same active resources', run: checkActiveResources },
   { title: 'Simulate the end of maintenance, which must not affect any service', run: rehearseEnd },
   { title: 'Restore maintenance-mode', run: endMaintenance },
@@ -89,9 +106,10 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   if (packages === undefined || !(await simulateInstallation(session, hosts, packages))) return false;
   const record = await createRecord(session, nodes, hosts);
   if (record === undefined) return false;
+  const steps = STEPS.filter(({ isForRemotes }) => !isForRemotes || record.remoteNodes?.length);
   session.writeLine(
     `\nThis replaces the cluster manager on ${hosts.map(({ name }) => name).join(', ')}. All services continue to run, but ` +
-      `until the end, the cluster does not recover them after a failure.\n${STEPS.map(({ title }, index) => `  ${index + 1}. ${title}`).join('\n')}`,
+      `until the end, the cluster does not recover them after a failure.\n${steps.map(({ title }, index) => `  ${index + 1}. ${title}`).join('\n')}`,
   );
   if (!(await session.confirm('Continue'))) {
     return session.error('not confirmed; nothing was changed (-y confirms)');
@@ -99,8 +117,8 @@ export async function adoptCluster(session: Session, words: readonly string[]): 
   const { runCommand } = session.io;
   const saved = await writeHostFile(runCommand, { path: RECORD_FILE, content: JSON.stringify(record) });
   if (saved.status !== 0) return session.error(`cannot write ${RECORD_FILE}: ${describeFailure(saved)}`);
-  for (const [index, { title, run }] of STEPS.entries()) {
-    session.writeLine(`${index + 1}/${STEPS.length} ${title}`);
+  for (const [index, { title, run }] of steps.entries()) {
+    session.writeLine(`${index + 1}/${steps.length} ${title}`);
     if (!(await run({ session, hosts, packages }, record))) {
       return session.error(
         `step ${index + 1} failed. The services run, but the cluster does not manage them. When the reason is repaired, ` +
@@ -122,7 +140,7 @@ async function createRecord(
   const { runCommand } = session.io;
   const cib = await readXml(session, 'cibadmin --query');
   const maintenanceMode = cib && findMaintenanceMode(cib);
-  if (cib === undefined || maintenanceMode === 'true') {
+  if (cib === undefined || maintenanceMode === 'true' || hasHolds(cib)) {
     const file = await readHostFile(runCommand, { path: RECORD_FILE });
     if (file.status === 0) {
       session.info('continuing the interrupted takeover');
@@ -150,10 +168,14 @@ async function createRecord(
     return undefined;
   }
   const tickets = formatTickets(idleCib);
+  const remoteNodes = listConnectedNodes(report);
   return {
     ...(maintenanceMode === undefined ? {} : { maintenanceMode }),
     active: listActiveResources(report),
-    attributes: listNodeAttributes(idleCib),
+    attributes: listNodeAttributes(idleCib).filter(
+      ({ node }) => remoteNodes.includes(node) || findNodeByName(hosts, node) !== undefined,
+    ),
+    remoteNodes,
     ...(tickets === undefined ? {} : { tickets }),
   };
 }
@@ -172,8 +194,8 @@ async function beginMaintenance({ session }: Takeover): Promise<boolean> {
 }
 
 /** Executes a script on this host and prints the error. */
-async function runHere(session: Session, script: string): Promise<boolean> {
-  const result = await session.io.runCommand({ script, timeoutSeconds: IDLE_TIMEOUT_SECONDS + 10 });
+async function runHere(session: Session, script: string, input = ''): Promise<boolean> {
+  const result = await session.io.runCommand({ script, input, timeoutSeconds: IDLE_TIMEOUT_SECONDS + 10 });
   return result.status === 0 || session.error(describeFailure(result));
 }
 
@@ -207,15 +229,56 @@ async function startAll(takeover: Takeover): Promise<boolean> {
 /** Without them, the cluster would move services with a rule for such an attribute, and demote promoted instances. */
 async function restoreAttributes(
   { session }: Takeover,
-  { attributes, tickets }: TakeoverRecord,
+  { attributes, tickets, remoteNodes = [] }: TakeoverRecord,
 ): Promise<boolean> {
-  const commands = attributes.map(({ node, name, value }) => {
-    const [quotedNode, quotedName, quotedValue] = [node, name, value].map(quoteForShell);
-    return `attrd_updater --node ${quotedNode} --name ${quotedName} --update ${quotedValue}`;
-  });
+  const commands = attributes
+    .filter(({ node }) => !remoteNodes.includes(node))
+    .map(({ node, name, value }) => {
+      const [quotedNode, quotedName, quotedValue] = [node, name, value].map(quoteForShell);
+      return `attrd_updater --node ${quotedNode} --name ${quotedName} --update ${quotedValue}`;
+    });
   if (tickets !== undefined)
     commands.push(`cibadmin --modify --allow-create --scope status --xml-text ${quoteForShell(tickets)}`);
   return commands.length === 0 || runHere(session, `set -e\n${commands.join('\n')}`);
+}
+
+async function connectRemotes(
+  { session }: Takeover,
+  { remoteNodes = [], attributes }: TakeoverRecord,
+): Promise<boolean> {
+  for (const stage of STAGES) {
+    const isOpen = await openConnections(session, stage, remoteNodes);
+    const isHeld = await runHere(
+      session,
+      `${SET_MAINTENANCE} --update true && ${WAIT_UNTIL_IDLE} && ${RELEASE_HOLDS}`,
+    );
+    if (!isOpen || !isHeld) return false;
+    const report = await readXml(session, READ_STATUS);
+    const connected = report === undefined ? [] : listConnectedNodes(report);
+    const commands = attributes.filter(({ node }) => connected.includes(node)).map(formatRemoteAttribute);
+    if (!(await runHere(session, `set -e\n${commands.join('\n')}`))) return false;
+    const missing = remoteNodes.filter(name => !connected.includes(name));
+    if (missing.length === 0) break;
+    if (stage === STAGES.at(-1))
+      return session.error(`no connection to ${missing.join(', ')}; see "crm status"`);
+  }
+  return true;
+}
+
+/** Ends the maintenance mode only if the cluster would then do nothing but start these connections. */
+async function openConnections(session: Session, stage: Stage, names: readonly string[]): Promise<boolean> {
+  if (!(await runHere(session, `${WAIT_UNTIL_IDLE} && ${RELEASE_HOLDS}`))) return false;
+  const cib = await readXml(session, 'cibadmin --query');
+  if (cib === undefined) return session.error('cannot read the CIB');
+  if (!(await runHere(session, HOLD, formatHold(cib, stage)))) return false;
+  const report = await readXml(session, SIMULATE);
+  if (report === undefined) return session.error('crm_simulate failed');
+  const interventions = listInterventions(report, names);
+  if (interventions.length > 0)
+    return session.error(
+      `the connections stay closed, because the cluster would also:\n${interventions.map(line => `  ${line}\n`).join('')}`,
+    );
+  return runHere(session, `${SET_MAINTENANCE} --update false && ${WAIT_UNTIL_IDLE}`);
 }
 
 async function checkActiveResources({ session }: Takeover, { active }: TakeoverRecord): Promise<boolean> {

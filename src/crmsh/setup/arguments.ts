@@ -1,4 +1,4 @@
-/** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh. */
+/** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh, and those for remote nodes. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
@@ -167,6 +167,34 @@ export async function runRemove(session: Session, words: readonly string[]): Pro
   const { removeNodes } = await import('./remove.ts');
   const includesLocalHost = values.force === true || session.options.force;
   return runWithAnswers(session, values.yes, () => removeNodes(session, names, { includesLocalHost }));
+}
+
+const REMOTE_OPTIONS = {
+  ...YES,
+  name: { type: 'string', short: 'n' },
+  guest: { type: 'string', short: 'g' },
+  standby: { type: 'boolean' },
+} as const satisfies ParseArgsOptionsConfig;
+
+export async function runAddRemote(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, REMOTE_OPTIONS);
+  if (parsed === undefined) return false;
+  const { values, positionals } = parsed;
+  const [host] = positionals;
+  if (host === undefined || positionals.length > 1) return session.error('usage: add-remote HOST');
+  if (!/^\w[\w.:%-]*$/.test(host)) return session.error(`${host} is neither a host name nor an address`);
+  const options = { host, name: values.name, container: values.guest, isStandby: values.standby === true };
+  const { addRemoteHost } = await import('./remote-hosts.ts');
+  return runWithAnswers(session, values.yes, () => addRemoteHost(session, options));
+}
+
+export async function runRemoveRemote(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, YES);
+  if (parsed === undefined) return false;
+  const [name, extra] = parsed.positionals;
+  if (name === undefined || extra !== undefined) return session.error('usage: remove-remote NODE');
+  const { removeRemoteHost } = await import('./remote-hosts.ts');
+  return runWithAnswers(session, parsed.values.yes, () => removeRemoteHost(session, name));
 }
 
 export async function runAdopt(session: Session, words: readonly string[]): Promise<boolean> {

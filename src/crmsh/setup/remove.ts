@@ -30,7 +30,8 @@ async function removeOneNode(
   const hosts = await findClusterHosts(session, nodes);
   const position = findNodePosition(nodes, hosts, name);
   const host = hosts[position];
-  if (host === undefined) return session.error(`the cluster has no node ${name}`);
+  if (host === undefined)
+    return session.error(`the cluster has no node ${name}; "crm node remove-remote" removes a remote node`);
   const others = hosts.filter(candidate => candidate !== host);
   const isLocal = host.host === undefined;
   if (isLocal && !includesLocalHost) {

@@ -7,9 +7,12 @@ import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { hostTime } from '../../system/clock.ts';
 import { SchemaValidator } from '../../system/schema/schema-validator.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
@@ -20,7 +23,7 @@ import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { parseClusterState } from './cluster-state.ts';
-import { listInterventions, listUnsupportedResources } from './takeover-record.ts';
+import { listInterventions } from './takeover-record.ts';
 
 /** The installed package needs about half of it. */
 const MIN_FREE_MEGABYTES = 300;
@@ -71,7 +74,10 @@ export function checkCluster(
   hosts: readonly ClusterHost[],
 ): readonly string[] {
   const { isReady, onlineNodes } = parseClusterState(report);
-  const unsupported = listUnsupportedResources(cib);
+  const status = readClusterStatus({ cib, ...hostTime() });
+  const watched = status.nodes.filter(
+    ({ kind, online, name }) => kind === 'remote' && online && isFencedByWatchdog(status, name),
+  );
   const isSetTwice = [...walk(cib)].filter(pair => attribute(pair, 'name') === 'maintenance-mode').length > 1;
   return [
     ...(isReady ? [] : ['the cluster has no DC with quorum']),
@@ -84,9 +90,13 @@ export function checkCluster(
         ({ name }) =>
           `${name} is in the CIB, but not in corosync.conf; delete it: crm_node --force --remove ${name}`,
       ),
-    ...(unsupported.length > 0
-      ? [`Pacemaker Remote and DLM cannot be taken over yet: ${unsupported.join(', ')}`]
-      : []),
+    ...watched.map(
+      ({ name }) =>
+        `sbd would reset the remote node ${name} without its connection; put it in standby, and stop pacemaker_remote there first`,
+    ),
+    ...status.nodes
+      .filter(({ kind, unclean }) => kind !== 'cluster' && unclean)
+      .map(({ name }) => `the state of ${name} is unknown; it must be fenced first`),
     ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
   ];
 }

@@ -7,7 +7,6 @@ import {
   listActiveResources,
   listInterventions,
   listNodeAttributes,
-  listUnsupportedResources,
 } from './takeover-record.ts';
 
 function parse(text: string) {
@@ -44,16 +43,6 @@ test('the record has the attributes of agents, not those that control a node', (
   assert.deepEqual(listNodeAttributes(cib), [{ node: 'n1', name: 'pingd', value: '100' }]);
   assert.equal(findMaintenanceMode(cib), 'false');
   assert.equal(findMaintenanceMode(REPORT), undefined);
-});
-
-test('Pacemaker Remote and DLM are recognized in the configuration', () => {
-  const cib = parse(`<cib><resources>
-    <primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
-    <clone id="c"><primitive id="dlm" class="ocf" provider="pacemaker" type="controld"/></clone>
-    <primitive id="vm" class="ocf" provider="heartbeat" type="VirtualDomain"><meta_attributes id="m">
-      <nvpair id="vm-node" name="remote-node" value="guest"/></meta_attributes></primitive>
-    <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2"/></resources></cib>`);
-  assert.deepEqual(listUnsupportedResources(cib), ['r1', 'dlm', 'vm-node']);
 });
 
 test('only actions that affect a service or a node prevent the end of maintenance', () => {

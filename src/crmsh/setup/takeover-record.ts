@@ -10,6 +10,8 @@ export interface TakeoverRecord {
   readonly active: readonly string[];
   /** Temporary node attributes, which are deleted when the cluster manager stops on all nodes. */
   readonly attributes: readonly NodeAttribute[];
+  /** The remote and guest nodes that are online. */
+  readonly remoteNodes?: readonly string[];
   /** The XML of the tickets' states, which are deleted, too. Absent if there are none. */
   readonly tickets?: string;
 }
@@ -25,11 +27,13 @@ const CONTROL_ATTRIBUTE = /^(?:#.*|shutdown|terminate|probe_complete)$/;
 
 /**
  * Lists the active resources of a report of `crm_mon`. Fence devices are left out: that they run only means that a node
- * monitors them. So are the numbers of clone instances, which can change.
+ * monitors them. So are the connections to remote nodes, which any node may open, and the numbers of clone instances.
  */
 export function listActiveResources(report: XmlElement): readonly string[] {
   const resources = [...walk(report)].filter(
-    element => element.name === 'resource' && !attribute(element, 'resource_agent')?.startsWith('stonith:'),
+    element =>
+      element.name === 'resource' &&
+      !/^stonith:|^ocf:+pacemaker:remote$/.test(attribute(element, 'resource_agent') ?? ''),
   );
   return resources
     .flatMap(resource => {
@@ -62,21 +66,6 @@ export function formatTickets(cib: XmlElement): string | undefined {
     : formatXml(element('status', {}, [tickets]));
 }
 
-/** Resources that cannot be taken over: Pacemaker Remote has a protocol of its own, and DLM uses Pacemaker's libraries. */
-export function listUnsupportedResources(cib: XmlElement): readonly string[] {
-  const isUnsupported = (element: XmlElement): boolean => {
-    const read = (name: string) => attribute(element, name);
-    if (element.name === 'nvpair') return read('name') === 'remote-node';
-    if (element.name === 'bundle') return true;
-    return (
-      element.name === 'primitive' &&
-      read('provider') === 'pacemaker' &&
-      /^(?:remote|controld)$/.test(read('type') ?? '')
-    );
-  };
-  return [...walk(cib)].filter(isUnsupported).map(element => attribute(element, 'id') ?? '');
-}
-
 export function findMaintenanceMode(cib: XmlElement): string | undefined {
   const options = [...walk(cib)].find(({ name }) => name === 'crm_config');
   const pair = [...walk(options ?? cib)].find(
@@ -104,8 +93,11 @@ export function compareActiveResources(
   ];
 }
 
-/** Lists the actions in a report of `crm_simulate` that would affect a service or a node. */
-export function listInterventions(report: XmlElement): readonly string[] {
+/** Lists the actions in a report of `crm_simulate` that would affect a service or a node. The `connections` may start. */
+export function listInterventions(
+  report: XmlElement,
+  connections: readonly string[] = [],
+): readonly string[] {
   const summary = [...walk(report)].filter(({ name }) => name === 'actions');
   const fenceDevices = new Set(
     [...walk(report)]
@@ -116,6 +108,10 @@ export function listInterventions(report: XmlElement): readonly string[] {
     .flatMap(actions => actions.children)
     .filter(action => attribute(action, 'blocked') !== 'true')
     .filter(action => !fenceDevices.has((attribute(action, 'resource') ?? '').replace(/:\d+$/, '')))
+    .filter(
+      action =>
+        attribute(action, 'action') !== 'start' || !connections.includes(attribute(action, 'resource') ?? ''),
+    )
     .map(describeAction);
 }
 

@@ -1,0 +1,83 @@
+/** The key that the nodes share with all remote and guest nodes. Its owner can run any agent as root on those. */
+import { randomBytes } from 'node:crypto';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+
+const KEY_BYTES = 256;
+
+/** In the place of a key: the host has certificates, which its administrator distributes. */
+export const CERTIFICATE = 'certificate:';
+
+/** Sets `$key` to the path of the key, and `$certificate` if the host uses X.509 instead. */
+export const FIND_KEY = `setting() { cat /etc/default/pacemaker /etc/sysconfig/pacemaker 2>/dev/null | sed -n "s/^ *\\(export *\\)\\?$1=//p" | tail -n 1 | tr -d "\\"'"; }
+key=$(setting PCMK_authkey_location); key=\${key:-/etc/pacemaker/authkey}; certificate=$(setting PCMK_cert_file)`;
+
+const READ_KEY = `${FIND_KEY}
+if [ -n "$certificate" ]; then echo ${CERTIFICATE}; elif [ -s "$key" ]; then base64 -w0 "$key"; fi`;
+
+/** Pacemaker's controller reads the key as a member of haclient. */
+const WRITE_KEY = `${FIND_KEY}
+set -e; umask 077
+group=root; ! getent group haclient >/dev/null || group=haclient
+[ -d "$(dirname "$key")" ] || install -d -m 750 -g $group "$(dirname "$key")"
+base64 -d >"$key.new"; chgrp $group "$key.new"; chmod 640 "$key.new"; sync "$key.new"; mv "$key.new" "$key"`;
+
+/** Returns the key in base64, empty if the host has none. Prints the error if this fails. */
+export async function readKey(session: Session, host: ClusterHost): Promise<string | undefined> {
+  const result = await runOnHost(session, host, { script: READ_KEY });
+  if (result.status === 0) return result.output.trim();
+  session.error(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
+  return undefined;
+}
+
+export async function writeKey(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  key: string,
+): Promise<boolean> {
+  const results = await runOnHosts(session, hosts, { script: WRITE_KEY, input: key });
+  return reportFailures(session, hosts, results, 'write the key of Pacemaker Remote');
+}
+
+/** Gives the cluster's key to the nodes without one, and creates it if none has it. No key is replaced. */
+export async function shareKey(session: Session, hosts: readonly ClusterHost[]): Promise<string | undefined> {
+  const results = await runOnHosts(session, hosts, { script: READ_KEY });
+  const keys = new Map<ClusterHost, string>();
+  for (const [index, result] of results.entries()) {
+    const host = hosts[index] as ClusterHost;
+    if (result.status === 0) keys.set(host, result.output.trim());
+    else
+      session.warn(
+        `${host.name} cannot be reached. Without the key it cannot connect to remote nodes; later: crm cluster copy /etc/pacemaker/authkey ${host.name}`,
+      );
+  }
+  const owners = Map.groupBy(keys.keys(), host => keys.get(host) ?? '');
+  const present = [...owners.keys()].filter(key => key !== '');
+  if (present.length > 1) {
+    const groups = present.map(key =>
+      owners
+        .get(key)
+        ?.map(({ name }) => name)
+        .join(', '),
+    );
+    session.error(
+      `the nodes have different keys for Pacemaker Remote (${groups.join(' / ')}); copy the right one to all: crm cluster copy /etc/pacemaker/authkey`,
+    );
+    return undefined;
+  }
+  const [key = randomBytes(KEY_BYTES).toString('base64')] = present;
+  return key === CERTIFICATE || (await writeKey(session, owners.get('') ?? [], key)) ? key : undefined;
+}
+
+/** For a new node of the cluster. */
+export async function copyKey(
+  session: Session,
+  { from, to }: { readonly from: ClusterHost; readonly to: ClusterHost },
+): Promise<boolean> {
+  const key = await readKey(session, from);
+  if (key === CERTIFICATE)
+    session.warn(`${to.name} needs a certificate for Pacemaker Remote, as ${from.name} has`);
+  return key !== undefined && (key === '' || key === CERTIFICATE || writeKey(session, [to], key));
+}
