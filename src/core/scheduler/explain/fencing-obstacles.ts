@@ -11,12 +11,14 @@ type Obstacle = Facts['fencing-impossible']['obstacle'];
 /** No reason if nothing in the CIB prevents the fencing. */
 export function fencingObstacles({ name: target, cluster, status }: Node): readonly Reason[] {
   const { options, quorate } = cluster.status;
-  if (status.kind !== 'cluster') return [];
+  const isRemote = status.kind === 'remote';
+  if (status.kind === 'guest' || (isRemote && !options.fencingEnabled)) return [];
   const create = (obstacle: Obstacle, devices: readonly string[] = []) => [
     { kind: 'fencing-impossible', node: target, obstacle, devices } as const,
   ];
   if (!options.fencingEnabled) return create('disabled');
-  if (!quorate && options.noQuorumPolicy !== 'ignore') return create('no-quorum');
+  const needsQuorum = options.noQuorumPolicy !== 'ignore' && !(isRemote && options.fenceRemoteWithoutQuorum);
+  if (!quorate && needsQuorum) return create('no-quorum');
   const coverage = findFenceCoverage(cluster.status, target, ({ online }) => online);
   if (coverage.obstacle !== undefined) return create(coverage.obstacle, coverage.devices);
   const hasFailed = (device: string): boolean => findFailures(cluster, device).length > 0;
