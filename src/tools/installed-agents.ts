@@ -112,7 +112,7 @@ export function findTraceObstacle(environment: Environment, agent: AgentReferenc
   const text = isAccessible(resolved.program, constants.R_OK)
     ? readFileSync(resolved.program, 'latin1')
     : undefined;
-  return text === undefined || /^[^#\n]*(?:\.|source)\s+\S*(?:shellfuncs|agent\.sh)|trace_ra/im.test(text)
+  return text === undefined || /^[^#\n]*(?:shellfuncs|\/agent\.sh|trace_ra)/im.test(text)
     ? undefined
     : 'it is not a shell script that loads ocf-shellfuncs';
 }
