@@ -29,6 +29,8 @@ const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt '${CONN
 const WRITER = `while sleep 0.25; do
   echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${PSQL} 2>/dev/null
 done | while read -r id; do echo "$id $EPOCHREALTIME"; done`;
+/** On a lab host, the service that does this at boot sometimes fails. */
+const CREATE_RUN_FOLDER = 'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
 /** Once the primary is demoted, its checkpointer does not react, so that the shutdown never ends. */
 const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
   kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
@@ -114,7 +116,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
       }
     });
     if (!losesNode) return;
-    await waitUntil(`${primary} has booted`, () => hosts.succeeds(primary, 'test -d /run/postgresql'));
+    await waitUntil(`${primary} has booted`, () => hosts.succeeds(primary, CREATE_RUN_FOLDER));
     await runPart(findPart(/^crm cluster start/), [primary]);
     await cluster.waitUntilOnline();
     await settle('node1', 2);
@@ -122,6 +124,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
 
   try {
     await hosts.allowSsh();
+    await hosts.executeOnAll(CREATE_RUN_FOLDER);
     const packageFile = buildPresentPackage(hosts);
     await Promise.all(NODES.map(node => hosts.execute(node, `dpkg -i ${packageFile}`)));
     await hosts.execute('node1', 'crm cluster init -y -N node1 -N node2 -N node3');
