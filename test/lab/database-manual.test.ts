@@ -69,11 +69,12 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
       await cluster.readStatus(host),
     )?.[1];
   const settle = async (host: string, standbys: number) => {
+    const begin = Date.now();
     const isReplicating = async () => {
       const scores = (await cluster.readStatus(host)).match(
         /name="master-postgres" value="(?:1001|1000|990)"/g,
       );
-      return scores?.length === standbys + 1 && readWrites().at(-1)?.time > Date.now() - 2000;
+      return scores?.length === standbys + 1 && readWrites().at(-1)?.time > begin;
     };
     await waitUntil(
       'the client writes, and the standbys replicate',
@@ -89,7 +90,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     const primary = await findPrimary('node1');
     const survivors = NODES.filter(node => !losesNode || node !== primary);
     const begin = Date.now();
-    const isInterrupted = async () => readWrites().at(-1).time < Date.now() - 1000;
+    const isInterrupted = async () => readWrites().at(-1).time < Date.now() - PAUSE_MS;
     await Promise.all([cause(primary), waitUntil('the writes are interrupted', isInterrupted, SLOW_MS)]);
     await settle(survivors[0], survivors.length - 1);
     const times = [begin, ...readWrites().flatMap(({ time }) => (time > begin ? time : []))].sort();
