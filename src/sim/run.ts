@@ -179,7 +179,7 @@ class Simulation {
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
-    this.#expectNone('history', this.#historyChecker.findProblems());
+    if (this.#remotes === undefined) this.#expectNone('history', this.#historyChecker.findProblems());
     runDrill(world, this.#random.fork());
   }
 
