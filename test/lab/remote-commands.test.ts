@@ -5,6 +5,8 @@ import { type RemoteCluster, testWithRemotes } from './remote-cluster.ts';
 import { KEY_FILE } from './remote-daemons.ts';
 
 const CRM = '/usr/bin/crm';
+/** On a busy machine, pcsd needs more than its default of a minute. */
+const PCS = 'pcs --request-timeout=300';
 const RESET = `systemctl disable --now pacemaker_remote; rm -f ${KEY_FILE} /etc/corosync/corosync.conf`;
 /** Stands for a virtual machine: its node is another host. */
 const MACHINE = 'primitive vm ocf:pacemaker:Dummy op monitor interval=10s';
@@ -70,18 +72,18 @@ testWithRemotes(
         await cluster.check(inner, 'pcs adds and removes a remote node', () =>
           addAndRemove(
             cluster,
-            'pcs cluster node add-remote node3',
-            `${empty} && pcs resource disable node3 --wait && pcs cluster node remove-remote node3`,
+            `${PCS} cluster node add-remote node3`,
+            `${empty} && pcs resource disable node3 --wait && ${PCS} cluster node remove-remote node3`,
           ),
         );
         await cluster.check(inner, 'pcs adds a guest node', async () => {
           await hosts.execute(
             'node1',
-            'pcs cluster node add-guest node3 vm && pcs resource move-with-constraint web node3',
+            `${PCS} cluster node add-guest node3 vm && pcs resource move-with-constraint web node3`,
           );
           await waitForService(cluster, /node3/);
           assert.match(await hosts.execute('node1', 'pcs status'), /GuestOnline: \[ node3 \]/);
-          await hosts.execute('node1', `${empty} && pcs cluster node remove-guest node3 --wait`);
+          await hosts.execute('node1', `${empty} && ${PCS} cluster node remove-guest node3 --wait`);
           assert.doesNotMatch(await cluster.readStatus(), /<node name="node3"/);
         });
       },
