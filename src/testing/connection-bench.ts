@@ -7,17 +7,18 @@ import type { RemoteDaemon, RemoteMessage, RemoteRequest, RemoteResult } from '.
 import { createAction, ExecutorBench } from './executor-bench.ts';
 
 /** An action of the connection to the remote node `far`. */
-export const createConnectionAction = (
+function createConnectionAction(
   call: number,
   operation: string,
-  properties: Partial<ExecutorAction> = {},
-) =>
-  createAction(call, operation, {
+  properties: Partial<ExecutorAction>,
+): ExecutorAction {
+  return createAction(call, operation, {
     resource: 'far',
     agent: { standard: 'ocf', provider: 'pacemaker', type: 'remote' },
     parameters: { server: '10.0.0.9' },
     ...properties,
   });
+}
 
 /** For tests of the executor's connections: the test has the part of `pacemaker-remoted`. */
 export class ConnectionBench extends ExecutorBench {

@@ -39,14 +39,14 @@ export interface Problem {
   readonly lasts?: 'here' | 'there';
 }
 
-export interface Attempts {
+interface Attempts {
   readonly until: Instant;
   /** With a link: when its attempt is given up. Without one: when the next attempt starts. */
   readonly nextAt: Instant;
   readonly isSingle?: true;
 }
 
-export interface Link {
+interface Link {
   readonly id: LinkId;
   /** When the daemon has answered `register`. */
   readonly registeredAt?: Instant;
