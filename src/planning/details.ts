@@ -13,7 +13,7 @@ import { listOptionSets, type Operation, type OptionKind } from './form-edits.ts
 const PROBE_RESULTS: readonly number[] = [OCF.ok, OCF.notRunning, OCF.runningPromoted];
 
 /** The outcome of a failed operation in words; empty after a success. */
-export function describeFailure(record: OperationRecord): string {
+function describeFailure(record: OperationRecord): string {
   const expected = isProbe(record) ? PROBE_RESULTS : [record.expectedExitStatus];
   return record.executionStatus === EXECUTION.done && expected.includes(record.exitStatus)
     ? ''

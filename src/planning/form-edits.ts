@@ -17,8 +17,7 @@ import {
 
 type Values = Readonly<Record<string, string>>;
 
-export const OPTION_KINDS = ['property', 'rsc_defaults', 'op_defaults'] as const;
-export type OptionKind = (typeof OPTION_KINDS)[number];
+export type OptionKind = 'property' | 'rsc_defaults' | 'op_defaults';
 
 /** The attributes of an `op`. An existing one has its `id`. */
 export type Operation = Values;

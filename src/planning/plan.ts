@@ -228,7 +228,7 @@ function appendActions(
 }
 
 /** Secrets are hidden: if only a password has changed, both texts are the same. */
-export function listDifferences(cib: XmlElement, changed: XmlElement): readonly Difference[] {
+function listDifferences(cib: XmlElement, changed: XmlElement): readonly Difference[] {
   if (getConfiguration(cib) === getConfiguration(changed)) return [];
   const keys = new Set(
     listChangedObjects(cib, changed).flatMap(({ before, after }) =>
