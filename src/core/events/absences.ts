@@ -3,6 +3,7 @@
  * its next start, or promotion. The recorder has judged each event against the status of its time, so that any part of
  * the record can be read by itself.
  */
+import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 
@@ -128,18 +129,34 @@ export function listAbsences(events: readonly ClusterEvent[]): readonly Recorded
   return reader.absences;
 }
 
-/** The absences that these events end, which follow the earlier ones. Cheaper than `listAbsences` of all. */
+/** Positions of the events that the absences depend on: those of each resource, and without a name those of all. */
+const indexEvents = memoize((events: readonly ClusterEvent[]) => {
+  const positions = new Map<string, number[]>();
+  for (const [i, event] of events.entries()) {
+    const key = 'resource' in event ? event.resource : '';
+    if (!positions.has(key)) positions.set(key, []);
+    if (key !== '' || /^(?:lost|fencing|joined|settled)$/.test(event.kind)) positions.get(key)?.push(i);
+  }
+  return positions;
+});
+
+/** The absences that the `newest` events end. Unlike `listAbsences`, it does not read a whole record for each start. */
 export function findEndedAbsences(
-  earlier: readonly (readonly ClusterEvent[])[],
-  events: readonly ClusterEvent[],
+  recorded: readonly ClusterEvent[],
+  { waiting, newest }: Readonly<Record<'waiting' | 'newest', readonly ClusterEvent[]>>,
 ): ReadonlyMap<ClusterEvent | undefined, RecordedAbsence> {
   const resources = new Set(
-    events.flatMap(event => (event.kind === 'result' && event.isAvailable ? event.resource : [])),
+    newest.flatMap(event => (event.kind === 'result' && event.isAvailable ? event.resource : [])),
   );
   if (resources.size === 0) return new Map();
-  const reader = new AbsenceReader();
-  for (const part of [...earlier, events])
-    for (const event of part)
-      if (event.kind !== 'result' || resources.has(event.resource)) reader.read(event);
-  return new Map(reader.absences.map(absence => [absence.end, absence]));
+  const index = indexEvents(recorded);
+  const positions = ['', ...resources]
+    .flatMap(key => index.get(key) ?? [])
+    .sort((left, right) => left - right);
+  const events = [
+    ...positions.flatMap(i => recorded[i] ?? []),
+    ...waiting.filter(event => event.kind !== 'result' || resources.has(event.resource)),
+    ...newest,
+  ];
+  return new Map(listAbsences(events).map(absence => [absence.end, absence]));
 }

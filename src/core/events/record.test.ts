@@ -61,6 +61,11 @@ test('a node that has missed the newest events gets only these', () => {
   );
 });
 
+test('two nodes that have recorded a fact in the same millisecond find their difference', () => {
+  const [own, other] = [merge([create(1)]), merge([create(1, { author: 'b' })])];
+  assert.deepEqual(mergeEvents(other, selectDifferingEvents(own, summarizeRecord(other))).record, own);
+});
+
 test('a reader keeps unknown fields, and omits unknown kinds and damaged lines', () => {
   const events = [create(1, { newField: 1 }), create(2, { kind: 'new-kind' })];
   assert.deepEqual(parseEventLines(`${formatEventLines(events)}\n{"id":\nnull`), events.slice(0, 1));

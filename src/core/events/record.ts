@@ -86,7 +86,7 @@ export type Part = readonly [order: number, checksum: number];
 const PART_LENGTH = 64;
 
 function computeChecksum(events: readonly ClusterEvent[]): number {
-  return hashText(events.map(({ id, order }) => `${id} ${order}`).join());
+  return hashText(events.map(({ id, order, author }) => `${id} ${order} ${author}`).join());
 }
 
 function splitAt(events: readonly ClusterEvent[], orders: readonly number[]): readonly ClusterEvent[][] {

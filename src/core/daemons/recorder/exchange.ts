@@ -5,11 +5,13 @@
  * peer drops its own event when that one arrives, and sends it only if that takes too long: so the times are usually those
  * of one clock, and no event is lost with the DC.
  */
+import { memoize } from '../../base/memoize.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
 import { findEndedAbsences } from '../../events/absences.ts';
 import type { ClusterEvent } from '../../events/event.ts';
 import {
   compareEvents,
+  type EventRecord,
   measureEvent,
   mergeEvents,
   selectDifferingEvents,
@@ -77,7 +79,7 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
   if (isLate) return;
-  logEvents(turn, [record.events], news);
+  logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);
 }
 
@@ -118,19 +120,21 @@ export function exchangeEvents(turn: Turn): void {
   turn.set({ backlog: rest.length === 0 ? undefined : { events: rest, since } });
 }
 
+const listIds = memoize(({ events }: EventRecord) => new Set(events.map(({ id }) => id)));
+
 /** A node that joins writes its results again. */
 function queueObserved(turn: Turn): void {
   const { record, outbox } = turn.state;
   const fresh = new Map(turn.observed.map(event => [event.id, event]));
-  const earlier = [record.events, outbox?.events ?? []];
-  for (const part of earlier) for (const { id } of part) fresh.delete(id);
-  const events = [...fresh.values()];
+  const waiting = outbox?.events ?? [];
+  for (const { id } of waiting) fresh.delete(id);
+  const events = [...fresh.values()].filter(({ id }) => !listIds(record).has(id));
   const lastOrder = events.at(-1)?.order;
   if (lastOrder === undefined) return;
-  logEvents(turn, earlier, events);
+  logEvents(turn, record.events, { waiting, newest: events });
   turn.set({
     lastOrder,
-    outbox: { events: [...(outbox?.events ?? []), ...events], since: outbox?.since ?? turn.env.now },
+    outbox: { events: [...waiting, ...events], since: outbox?.since ?? turn.env.now },
   });
 }
 
@@ -146,11 +150,11 @@ function* splitIntoMessages(events: readonly ClusterEvent[]): Generator<readonly
 
 function logEvents(
   turn: Turn,
-  earlier: readonly (readonly ClusterEvent[])[],
-  events: readonly ClusterEvent[],
+  recorded: readonly ClusterEvent[],
+  events: Parameters<typeof findEndedAbsences>[1],
 ): void {
-  const absences = findEndedAbsences(earlier, events);
-  for (const event of events)
+  const absences = findEndedAbsences(recorded, events);
+  for (const event of events.newest)
     for (const text of describeEvent(event, absences.get(event)))
       turn.effects.push({ kind: 'log', level: selectLevel(event), text });
 }

@@ -12,7 +12,14 @@ import {
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { idOf, type XmlElement } from '../../xml/element.ts';
 import { listChangedChildren } from './changed-children.ts';
-import { findProbedRole, isPromotable, isProvidedElsewhere, isService, nameOf } from './services.ts';
+import {
+  findProbedRole,
+  isCloned,
+  isPromotable,
+  isProvidedElsewhere,
+  isService,
+  nameOf,
+} from './services.ts';
 import { type Turn, toPrintableLine } from './state.ts';
 
 /** After its arrival, a node writes the results that it has collected meanwhile. */
@@ -137,8 +144,10 @@ function judgeService(result: Result, time: Instant) {
     outcome === 'active'
       ? !needsPromotion || findProbedRole(record) === 'promoted'
       : outcome === 'ok' && (needsPromotion ? /^promote$/ : /^(?:start|migrate_from)$/).test(operation);
-  if (isAvailable)
-    return { isAvailable, ...(!isProvidedElsewhere(cib, resource, [node]) && { isAlone: true }) };
+  if (isAvailable) {
+    const isAlone = !isCloned(cib, resource) || !isProvidedElsewhere(cib, resource, [node]);
+    return { isAvailable, ...(isAlone && { isAlone }) };
+  }
   const hasFailed =
     outcome === 'failed' && operation === 'monitor' && (!isProbe(record) || expectedExitStatus === OCF.ok);
   const hasEnded = needsPromotion

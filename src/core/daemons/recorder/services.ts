@@ -40,17 +40,25 @@ function isPromotableClone(resource: XmlElement): boolean {
   );
 }
 
-const listPromotable = memoize((resources: XmlElement): ReadonlySet<string | undefined> => {
-  const clones = resources.children.filter(
-    resource => resource.name !== 'primitive' && isPromotableClone(resource),
-  );
-  return new Set(
-    clones.flatMap(clone => [...walk(clone)].filter(({ name }) => name === 'primitive').map(idOf)),
+/** For each primitive in a clone or bundle, whether that is promotable. */
+const indexClones = memoize((resources: XmlElement): ReadonlyMap<string | undefined, boolean> => {
+  const clones = resources.children.filter(({ name }) => /^(?:clone|master|bundle)$/.test(name));
+  return new Map(
+    clones.flatMap(clone =>
+      [...walk(clone)]
+        .filter(({ name }) => name === 'primitive')
+        .map(part => [idOf(part), isPromotableClone(clone)]),
+    ),
   );
 });
 
-export const isPromotable = (cib: XmlElement, resource: string): boolean =>
-  listPromotable(sectionOf(cib, 'resources') ?? cib).has(stripInstanceNumber(resource));
+const findClone = (cib: XmlElement, resource: string): boolean | undefined =>
+  indexClones(sectionOf(cib, 'resources') ?? cib).get(stripInstanceNumber(resource));
+
+export const isCloned = (cib: XmlElement, resource: string): boolean =>
+  findClone(cib, resource) !== undefined;
+
+export const isPromotable = (cib: XmlElement, resource: string): boolean => findClone(cib, resource) === true;
 
 /** Nothing depends on a running fence device. */
 export const isService = (history: XmlElement): boolean => attribute(history, 'class') !== 'stonith';
@@ -103,13 +111,9 @@ function providesService(cib: XmlElement, history: XmlElement): boolean {
   return role === 'promoted' || (role === 'started' && !isPromotable(cib, idOf(history) ?? ''));
 }
 
-const indexHistories = memoize(
-  (resources: XmlElement) => new Map(resources.children.map(history => [idOf(history), history])),
-);
-
 export function findHistory(nodeState: XmlElement | undefined, resource: string): XmlElement | undefined {
   const resources = findHistoryElement(nodeState);
-  return resources && indexHistories(resources).get(resource);
+  return resources?.children.find(history => idOf(history) === resource);
 }
 
 /** Whether a node provides the service that is online and not one of `excluded`. */
