@@ -11,7 +11,7 @@ import { sectionOf } from './sections.ts';
 /** Value of `features` in the `node_state` of a cluster node whose `pacemakerd` and executor support remote nodes. */
 export const REMOTE_FEATURE = 'remote-nodes';
 
-export const hasRemoteFeature = (features: string | undefined): boolean =>
+const hasRemoteFeature = (features: string | undefined): boolean =>
   features?.split(' ').includes(REMOTE_FEATURE) === true;
 
 interface Restriction {

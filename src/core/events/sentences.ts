@@ -176,7 +176,7 @@ const SUCCESSES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `not running (exit status 7): no pid file` */
-export function describeFailure({ executionStatus, exitStatus, exitReason }: EventOfKind<'result'>): string {
+function describeFailure({ executionStatus, exitStatus, exitReason }: EventOfKind<'result'>): string {
   const status =
     executionStatus === EXECUTION.done
       ? `${formatExitStatus(exitStatus)} (exit status ${exitStatus})`

@@ -4,7 +4,7 @@ import { drawWeights, type Settings } from '../settings.ts';
 import { NO_FAILURES } from '../world/agents.ts';
 
 /** After these, the services on a remote node continue, and it is not fenced. They are injected one at a time. */
-export const HARMLESS_REMOTE_FAULTS = [
+const HARMLESS_REMOTE_FAULTS = [
   'move-connection',
   'restart-holder',
   'restart-during-move',

@@ -74,14 +74,14 @@ test('a promotion waits for the probes of the other instances', () => {
   assert.deepEqual(startActions(recordResult(first.activeTransition, 2, { failed: false })).ids, [1]);
 });
 
-test('a promotion waits neither for probes on remote nodes nor for monitors or other resources', () => {
+test('a promotion waits neither for probes on remote nodes that are down nor for monitors or other resources', () => {
   const recurring = action(2, 'b', 'monitor', { attributes: [['CRM_meta_interval', '10000']] });
   const remote = action(3, 'r', 'monitor', { routerNode: 'b' });
   const otherResource = action(4, 'b', 'monitor', {
     resource: { id: 'web', class: 'ocf', provider: 'heartbeat', type: 'Dummy' },
   });
   const activeTransition = transitionOf(action(1, 'a', 'promote'), recurring, remote, otherResource);
-  assert.deepEqual(startActions(activeTransition).ids, [1, 2, 3, 4]);
+  assert.deepEqual(startActions(activeTransition).ids, [1, 2, 4]);
 });
 
 test('a node shuts down only after its outstanding actions', () => {
