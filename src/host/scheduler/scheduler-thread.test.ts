@@ -98,7 +98,10 @@ test('a remote node that an old node does not support prevents no action of othe
   const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
   assert.ok(keys.includes('web_start_0'), keys.join(' '));
   assert.ok(!keys.some(key => key?.startsWith('stonith') || key?.startsWith('r1')), keys.join(' '));
-  assert.match(problems.join('\n'), /the remote node r1 is not used until all nodes support it: upgrade Pacemaker on b/);
+  assert.match(
+    problems.join('\n'),
+    /the remote node r1 is not used until all nodes support it: upgrade Pacemaker on b/,
+  );
 });
 
 test('a large graph arrives whole, also after a change of the CIB, and its large input is saved', async () => {
