@@ -151,6 +151,15 @@ test('that stop also follows on a node whose failures expire at once, because it
   assert.deepEqual(cluster.actions, ['start b', 'stop b', 'start b']);
 });
 
+test('a service that ends after the clock of its node was set back is recovered', () => {
+  const cluster = startCluster();
+  cluster.find('b').setClock(-3_600_000);
+  cluster.run(5);
+  cluster.world.truth.set('db', 'b', undefined);
+  cluster.run(20);
+  assert.deepEqual(cluster.actions, ['start b', 'stop b', 'start b']);
+});
+
 test('an ignored failure of a first monitor is cleared by the next transition after its expiry', () => {
   const cluster = createCluster({
     text: `${DB.replace('10s', '10s on-fail=ignore start-delay=5s')}rsc_defaults failure-timeout=20s\n`,

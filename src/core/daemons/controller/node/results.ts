@@ -1,6 +1,6 @@
 /** Records the results of operations in the history. */
 
-import { durationBetween } from '../../../base/time.ts';
+import { durationBetween, type Instant, instant } from '../../../base/time.ts';
 import {
   createRecords,
   isSuperseded,
@@ -144,6 +144,17 @@ function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefine
   return findShutdownTime(cib, turn.env.node.id);
 }
 
+/** The results of a recurring operation have one call, so the scheduler orders them by their times. The clock may have been set back. */
+function changeTimeAfterEarlierRuns(
+  { state }: Turn,
+  { resource, call }: ExecutorAction,
+  time: Instant,
+): Instant {
+  const records = [...(state.local.history?.get(resource)?.records.values() ?? [])];
+  const latest = Math.max(0, ...records.map(record => (record.call === call ? (record.lastChange ?? 0) : 0)));
+  return Math.floor(time / 1000) < latest ? instant((latest + 1) * 1000) : time;
+}
+
 function createOperationResult(turn: Turn, result: ExecutorResult): OperationResult {
   const { action, startedAt, endedAt, queuedAt, changedAt, exitReason } = result;
   const reloadRules = reloadRulesOf(turn, action.agent);
@@ -154,7 +165,10 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     executionStatus: result.status,
     exitStatus: result.exitStatus,
     ...(exitReason === undefined ? {} : { exitReason }),
-    changedAt: action.interval > 0 ? (changedAt ?? startedAt) : changeTimeAfterPeers(turn, action, startedAt),
+    changedAt:
+      action.interval > 0
+        ? changeTimeAfterEarlierRuns(turn, action, changedAt ?? startedAt)
+        : changeTimeAfterPeers(turn, action, startedAt),
     executionTime: durationBetween(startedAt, endedAt),
     queueTime: durationBetween(queuedAt, startedAt),
     ...(reloadRules === undefined ? {} : { reloadRules }),
