@@ -42,6 +42,7 @@ class Trial {
       nodes: NODES,
       quorum: { votes: NODES.map(() => 1), option: 'none' },
       times: { base: 1, jitter: 20, slowShare: 0.1, slow: 300, detectionTime: 1000, mergeTime: 200 },
+      ringChange: () => {},
       note: () => {},
     });
     for (const index of NODES.keys()) this.start(index);
@@ -61,6 +62,7 @@ class Trial {
       schedule: (delay, run) => this.queue.schedule(delay, run),
       membership: membership => received.push({ view: layer.view, membership }),
       message: (_from, { body }) => received.push({ view: layer.view, label: body.kind }),
+      ringChange: () => {},
       note: () => {},
       fail: text => assert.fail(text),
     });
