@@ -81,16 +81,6 @@ class Recorder extends Checker {
   }
 }
 
-/** During a long action, the rest of a transition continues under the number of the next one. */
-function listFirstTransition(operations, planned: readonly Action[]) {
-  const open = planned.map(formatAction);
-  return operations.filter(operation => {
-    const index = open.indexOf(formatAction(operation));
-    if (index >= 0) open.splice(index, 1);
-    return index >= 0 || operation.transition === operations[0].transition;
-  });
-}
-
 test(`for ${CHANGES} random changes, the executors run the actions of the plan`, context => {
   let [changes, withActions, actions, withFollowUps] = [0, 0, 0, 0];
   const unforeseen: string[] = [];
@@ -112,19 +102,14 @@ test(`for ${CHANGES} random changes, the executors run the actions of the plan`,
       recorder.operations = [];
       assert.ok(cluster.request(world.node(0), write).ok);
       settle(cluster);
+      const executed = recorder.operations.filter(
+        ({ transition }) => transition === recorder.operations[0]?.transition,
+      );
       const planned = plan.actions.filter(
         ({ resource, operation }) => resource !== '' && !/cancel|delete|clear/.test(operation),
       );
-      const executed = listFirstTransition(recorder.operations, planned);
-      // The next transition can move a resource again before its first monitor.
-      const superseded = planned.filter(
-        action =>
-          action.operation === 'monitor' &&
-          !executed.map(formatAction).includes(formatAction(action)) &&
-          recorder.operations.map(formatAction).includes(formatAction({ ...action, operation: 'stop' })),
-      );
       assert.deepEqual(
-        [...executed, ...superseded].map(formatAction).sort(),
+        executed.map(formatAction).sort(),
         planned.map(formatAction).sort(),
         `seed ${seed}: ${JSON.stringify(plan.differences)}`,
       );

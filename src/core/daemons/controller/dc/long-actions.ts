@@ -51,7 +51,8 @@ export function findEarlyRun(
   for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';
   if (followUps >= MAX_EARLY_FOLLOW_UPS || transition.abortPriority > 0 || plannedConfiguration === undefined)
     return undefined;
-  if (getRunningActions(transition).length > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
+  // An undisturbed transition runs as it was planned and shown to the administrator.
+  if (carried.size === 0 || getRunningActions(transition).length > MAX_RUNNING_AT_FOLLOW_UP) return undefined;
   return hasFinishedFamily(plannedConfiguration)(transition) ? 'follow-up' : undefined;
 }
 
