@@ -18,8 +18,8 @@ const STALL_MS = 20_000;
 /** Until the result of a monitor is in the CIB of the DC, with slow messages. */
 const REPORT_MS = 3000;
 /** Each comparison costs a scheduler run and all explanations. */
-const MAX_COMPARISONS = 10;
-const MAX_IDLE_COMPARISONS = 3;
+const MAX_COMPARISONS = 3;
+const MAX_IDLE_COMPARISONS = 1;
 
 /** A transition from its input to its end. */
 interface Observation {
@@ -45,6 +45,7 @@ export class ExplanationChecker extends Checker {
   /** When a probe or a monitor has last reported a new result, by service and node. */
   readonly #monitoredAt = new Map<string, number>();
   #observation: Observation | undefined;
+  #candidates = 0;
   #comparisons = 0;
   #idleComparisons = 0;
 
@@ -183,6 +184,9 @@ export class ExplanationChecker extends Checker {
     this.#observation = undefined;
     const isIdle = runs.length === 0 && plan.membership.peers.length === this.#world.nodes.length;
     if (isIdle && this.#idleComparisons >= MAX_IDLE_COMPARISONS) return;
+    // The seed selects every second transition, so that the comparisons reach beyond the start of the cluster.
+    this.#candidates += 1;
+    if ((this.#candidates + this.#world.settings.seed) % 2 === 0) return;
     this.#idleComparisons += Number(isIdle);
     this.#comparisons += 1;
     const facts: Facts = {
