@@ -41,7 +41,9 @@ function isDoubtful({ loss }: OpenAbsence): boolean {
 class AbsenceReader {
   readonly #ended: RecordedAbsence[] = [];
   readonly #open = new Map<string, OpenAbsence>();
-  readonly #lastReturns = new Map<string, ClusterEvent>();
+  readonly #lastReturns = new Map<string, EventOfKind<'result'>>();
+  /** Resources and nodes whose last result is a failed probe, while the service has returned on another node. */
+  readonly #failedProbes = new Set<string>();
 
   get absences(): readonly RecordedAbsence[] {
     const open = [...this.#open]
@@ -56,11 +58,22 @@ class AbsenceReader {
   }
 
   read(event: ClusterEvent): void {
+    if (event.kind === 'result' && this.#isSurplusStop(event)) return;
     if ('awaySince' in event && event.awaySince !== undefined)
       this.#begin(event.resource, event.awaySince, event);
     else if (event.kind === 'result' && event.isAvailable) this.#end(event);
     else if (event.kind === 'lost' || event.kind === 'fencing') this.#readLoss(event);
     else if (event.kind === 'joined' || event.kind === 'settled') this.#withdrawLosses(event);
+  }
+
+  /** After a failed probe, a resource is stopped on a node where it has never run. */
+  #isSurplusStop({ resource, node, operation, outcome }: EventOfKind<'result'>): boolean {
+    const key = `${resource} ${node}`;
+    const followsFailedProbe = this.#failedProbes.delete(key);
+    const lastReturn = this.#lastReturns.get(resource);
+    if (operation === 'probe' && outcome === 'failed' && lastReturn !== undefined && lastReturn.node !== node)
+      this.#failedProbes.add(key);
+    return followsFailedProbe && operation === 'stop';
   }
 
   #begin(resource: string, since: Instant, cause: ClusterEvent): void {

@@ -138,7 +138,11 @@ export class HistoryChecker extends Checker {
   }
 
   #toVirtualTime(time: number, { author, id }: ClusterEvent): number {
-    return time - (this.#offsets.get(`${author} ${id}`) ?? Number.NaN);
+    // An event without a line in the log has no offset of its own.
+    const offset =
+      this.#offsets.get(`${author} ${id}`) ??
+      [...this.#offsets].find(([key]) => key.startsWith(`${author} `))?.[1];
+    return time - (offset ?? Number.NaN);
   }
 
   #findResult(event: EventOfKind<'result'>): ReportedResult | undefined {
@@ -201,7 +205,7 @@ export class HistoryChecker extends Checker {
     const { resource, durationMs, outcome } = result;
     const time = this.#toVirtualTime(result.time, result);
     const outage = this.#listOutages(resource).find(
-      ({ end = -1 }) => end <= time && end >= time - durationMs,
+      ({ begin, end = -1 }) => begin > 0 && end <= time && end >= time - durationMs,
     );
     if (outage?.end === undefined || outcome !== 'ok' || absence?.hasUnknownBegin) return [];
     const { begin, end } = outage;
