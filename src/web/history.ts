@@ -1,6 +1,6 @@
 /**
  * The history of the cluster: a copy of the record of `pacemakerd`, and in a folder the CIB before each of the last
- * transitions. The folder can also have `journal.jsonl`, in which releases up to 0.2.0 kept a history of their own.
+ * transitions. The folder can also have `journal.jsonl`, in which release 0.1.0 kept a history of its own.
  */
 import { EventEmitter } from 'node:events';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';

@@ -41,7 +41,9 @@ function listCommands(page: string): readonly string[][] {
 }
 
 const listOptions = (words: readonly string[]) =>
-  words.filter(word => /^--?[a-zA-Z1]/.test(word)).map(word => word.replace(/[=)].*/, ''));
+  words
+    .filter(word => /^--?[a-zA-Z1]/.test(word) && !word.endsWith(':'))
+    .map(word => word.replace(/[=)].*/, ''));
 
 const findUndocumented = (words: readonly string[], help: string) =>
   listOptions(words).find(option => !new RegExp(`${option}(?![\\w-])`).test(help));

@@ -14,6 +14,7 @@ const CONSTANTS = {
   'characters of all node attributes': 'core/daemons/attributes/table.ts MAX_TABLE_LENGTH',
   'changes that wait on one node': 'core/daemons/cib-manager/write.ts MAX_UNSENT',
   'clients of one `pacemakerd`': 'host/ipc/client-listener.ts MAX_CLIENTS',
+  'open requests of one client': 'host/ipc/client-listener.ts MAX_OPEN_REQUESTS',
   'bytes that a client has not read': 'host/ipc/line-channel.ts MAX_BACKLOG_BYTES',
   'scheduler runs in a row without a cause':
     'core/daemons/controller/dc/transition-requests.ts MAX_FOLLOW_UPS',
