@@ -51,6 +51,8 @@ export class DurabilityChecker extends Checker {
     this.#changes = [...this.#changes, change];
     if (needsClocks && this.#wasClockSet) this.#drop('lost-disk-and-clocks', other => other === change);
     this.hostChanged();
+    if (!hasMajority(peers, configuredNodes) && this.#wasClockSet && hasLaterTermElsewhere(nodes, peers))
+      this.#drop('quorum-passed', other => other === change);
     // A disk can be lost between its node's report and the reply to the client.
     if (value <= (this.#lostValues.get(counter) ?? 0))
       this.#drop('lost-disks', other => other === change && !this.#isOnMajority(change, nodes));
@@ -113,3 +115,14 @@ const hasFailingDisk = ({ supervisor }: SimNode): boolean =>
 /** The nodes that have the change on their disks. */
 const findHolders = ({ counter, value }: Change, nodes: readonly SimNode[]): readonly NodeName[] =>
   nodes.filter(({ disk }) => readCounter(disk.durable, counter) >= value).map(({ member }) => member.name);
+
+/** An absent node has acted alone before, in a term that the clocks of the peers have not reached. */
+function hasLaterTermElsewhere(nodes: readonly SimNode[], peers: readonly NodeName[]): boolean {
+  const findTerm = (isPeer: boolean) =>
+    Math.max(
+      ...nodes
+        .filter(({ member }) => peers.includes(member.name) === isPeer)
+        .map(({ disk }) => disk.stored?.lineage?.term ?? 0),
+    );
+  return findTerm(false) >= findTerm(true);
+}
