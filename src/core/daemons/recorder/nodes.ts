@@ -48,8 +48,10 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   turn.observe(key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
 }
 
-function findLastSeen(turn: Turn, node: string): Instant {
-  return instant(turn.time - (turn.env.now - (turn.state.lastSeen.get(node) ?? turn.env.now)));
+/** Without a note, the node was alive one detection time ago: otherwise the membership would have changed. */
+function findLastSeen({ state, env, time }: Turn, node: string): Instant {
+  const lastSeen = state.lastSeen.get(node) ?? env.now - (state.membership?.detectionTime ?? 0);
+  return instant(time - (env.now - lastSeen));
 }
 
 /** The services that end with the node. */
@@ -99,7 +101,8 @@ export function noteFencingRequest(turn: Turn, target: string): void {
       ? isOnline(state)
       : membership?.members.some(({ name }) => name === target);
   // A lost node that is back has rebooted, or has stopped its services.
-  if (isUp && !turn.state.goneNodes.has(target))
+  // An earlier request that is still pending may have switched it off.
+  if (isUp && !turn.state.goneNodes.has(target) && !lastSeen.has(target))
     turn.set({ lastSeen: new Map(lastSeen).set(target, turn.env.now) });
 }
 
