@@ -42,8 +42,8 @@ class AbsenceReader {
   readonly #ended: RecordedAbsence[] = [];
   readonly #open = new Map<string, OpenAbsence>();
   readonly #lastReturns = new Map<string, EventOfKind<'result'>>();
-  /** Resources and nodes whose last result is a failed probe, while the service has returned on another node. */
-  readonly #failedProbes = new Set<string>();
+  /** The one node on which a service has returned, until another event of the service or the node. */
+  readonly #providers = new Map<string, string>();
 
   get absences(): readonly RecordedAbsence[] {
     const open = [...this.#open]
@@ -66,14 +66,12 @@ class AbsenceReader {
     else if (event.kind === 'joined' || event.kind === 'settled') this.#withdrawLosses(event);
   }
 
-  /** After a failed probe, a resource is stopped on a node where it has never run. */
-  #isSurplusStop({ resource, node, operation, outcome }: EventOfKind<'result'>): boolean {
-    const key = `${resource} ${node}`;
-    const followsFailedProbe = this.#failedProbes.delete(key);
-    const lastReturn = this.#lastReturns.get(resource);
-    if (operation === 'probe' && outcome === 'failed' && lastReturn !== undefined && lastReturn.node !== node)
-      this.#failedProbes.add(key);
-    return followsFailedProbe && operation === 'stop';
+  /** A stop on another node than that of the service: after a failed probe, or sorted too late by the clock of its partition. */
+  #isSurplusStop({ resource, node, operation, isAvailable, isAlone }: EventOfKind<'result'>): boolean {
+    const provider = this.#providers.get(resource);
+    if (isAlone) this.#providers.set(resource, node);
+    else if (isAvailable || provider === node) this.#providers.delete(resource);
+    return operation === 'stop' && provider !== undefined && provider !== node;
   }
 
   #begin(resource: string, since: Instant, cause: ClusterEvent): void {
@@ -120,6 +118,7 @@ class AbsenceReader {
   }
 
   #readLoss(event: EventOfKind<'lost' | 'fencing'>): void {
+    for (const [resource, node] of this.#providers) if (node === event.node) this.#providers.delete(resource);
     for (const { resource, since } of event.services) this.#begin(resource, since, event);
     if (event.kind === 'lost' || event.failure !== undefined || event.action === 'on') return;
     for (const absence of this.#open.values())
