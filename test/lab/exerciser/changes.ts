@@ -82,9 +82,14 @@ const upgradeDuringPartition: FaultKind = (target, random) => {
 };
 
 /** Installs a package, again if the host is fenced meanwhile. */
-function installPackage({ hosts }: Target, host: string, packageFile: string): Promise<void> {
+async function installPackage({ hosts }: Target, host: string, packageFile: string): Promise<void> {
+  const executor = 'systemctl show -P InvocationID pacemaker-execd';
+  const outdated = (await hosts.execute(host, executor).catch(() => '')).trim();
   const install = () => hosts.succeeds(host, `dpkg -i ${packageFile}`);
-  return waitUntil(`${packageFile} is installed on ${host}`, install, 180_000);
+  await waitUntil(`${packageFile} is installed on ${host}`, install, 180_000);
+  // As docs/upgrades.md requires. A busy executor is replaced later.
+  const isReplaced = `[ "$(${executor})" != "${outdated}" ] && systemctl is-active pacemaker-execd`;
+  await waitUntil('the executor is replaced', () => hosts.succeeds(host, isReplaced), 20_000).catch(() => {});
 }
 
 export const CHANGES: Readonly<Record<string, FaultKind>> = {
