@@ -38,6 +38,15 @@ function isDoubtful({ loss }: OpenAbsence): boolean {
   return loss?.hasQuorum === false;
 }
 
+/** Either the lost node joins, or a node that has lost it joins another partition. */
+const endsSeparation = (
+  { node, author }: EventOfKind<'joined'>,
+  loss: EventOfKind<'lost'> | undefined,
+): boolean =>
+  loss !== undefined &&
+  (loss.node === node ||
+    (loss.observers.some(name => name === node) && !loss.observers.some(name => name === author)));
+
 class AbsenceReader {
   readonly #ended: RecordedAbsence[] = [];
   readonly #open = new Map<string, OpenAbsence>();
@@ -128,7 +137,7 @@ class AbsenceReader {
   /** If a lost node returns and the cluster has nothing to start, its services have continued. */
   #withdrawLosses(event: EventOfKind<'joined' | 'settled'>): void {
     for (const [resource, absence] of this.#open) {
-      if (event.kind === 'joined') absence.hasRejoined ||= absence.loss?.node === event.node;
+      if (event.kind === 'joined') absence.hasRejoined ||= endsSeparation(event, absence.loss);
       else if (event.hasQuorum && absence.loss !== undefined && (absence.hasRejoined || isDoubtful(absence)))
         this.#open.delete(resource);
     }
