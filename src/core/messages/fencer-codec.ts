@@ -46,6 +46,7 @@ export function encodeFencerMessage(message: FencerMessage): XmlElement {
         st_requested_action: message.requestedAction,
         st_clientname: message.client,
         last: message.last,
+        st_target_incarnation: message.targetIncarnation,
       });
     case 'run-result':
       return element(ROOT, {
@@ -169,6 +170,7 @@ function decodeRun(from: XmlElement, id: string): FenceRun {
     requestedAction: (attribute(from, 'st_requested_action') ?? action) as FencingAction,
     client: readText(from, 'st_clientname'),
     last: readBoolean(from, 'last'),
+    ...readOptionalText(from, 'st_target_incarnation', 'targetIncarnation'),
   };
 }
 

@@ -94,6 +94,8 @@ export const FENCER_MESSAGE = variants('kind', {
     client: TEXT,
     /** The fencing is complete if this run succeeds. The peer sends the result if the coordinator has left by then. */
     last: BOOLEAN,
+    /** After the first run, for a peer that has joined since: see `daemons/incarnations.ts`. Release 0.1.0 does not send it. */
+    targetIncarnation: optional(TEXT),
   }),
   /** To all, from the peer that used the device. */
   'run-result': record({

@@ -190,7 +190,7 @@ function reportFailure(turn: Turn, fencing: PlannedFencing, operation: FencingOp
 function orderRun(
   turn: Turn,
   fencing: PlannedFencing,
-  { id, target, action, client }: FencingOperation,
+  { id, target, action, client, targetIncarnation }: FencingOperation,
   { peer, offered }: planning.Candidate,
 ): void {
   const { plan, runCount } = fencing;
@@ -221,6 +221,7 @@ function orderRun(
     requestedAction: action,
     client,
     last: planning.isLastStep(plan),
+    ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
   });
 }
 

@@ -20,6 +20,18 @@ test('a result names the incarnation from before the first agent ran, also for a
   assert.deepEqual(listIncarnations(cluster), ['n3-0/1', 'n3-0/1', 'n3-0/1']);
 });
 
+test('a peer that has missed the first run merges its request into the pending fencing', () => {
+  const cluster = new FencerCluster();
+  const n2 = nodeName('n2');
+  cluster.recordIncarnation('n3', 'n3-0/1');
+  cluster.join(['n1', 'n2']);
+  cluster.requestFencing('n1', 'n3');
+  cluster.states.set(n2, { ...cluster.states.get(n2), operations: new Map() } as never);
+  for (const exitStatus of [1, 1]) cluster.finishAgent(exitStatus);
+  cluster.requestFencing('n2', 'n3');
+  assert.equal(cluster.states.get(n2)?.operations.size, 1);
+});
+
 test('a running target has its own incarnation, even if no DC has recorded it', () => {
   const cluster = new FencerCluster();
   cluster.requestFencing('n1', 'n3');

@@ -112,7 +112,9 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
     ...{ id, target, action, client, coordinator, origin: coordinator },
     mergedRequests: [],
   };
-  const incarnation = order.run === 1 ? { targetIncarnation: findIncarnation(turn, target) } : {};
+  const targetIncarnation =
+    order.run === 1 ? findIncarnation(turn, target) : (operation.targetIncarnation ?? order.targetIncarnation);
+  const incarnation = targetIncarnation === undefined ? {} : { targetIncarnation };
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
   setOperation(turn, { ...operation, ...incarnation, coordinator, run: order });
   if (order.peer === turn.env.node.name) acceptRun(turn, order);
