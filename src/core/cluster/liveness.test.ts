@@ -29,3 +29,22 @@ test('processes that started at different times send their signs of life togethe
   const [first = 0] = times;
   assert.deepEqual(times, [first, first, first, first + 5000, first + 5000, first + 5000]);
 });
+
+test('a slow ring, which delivers the frames of one process after the other, excludes none', () => {
+  const cluster = new FakeCorosync();
+  for (const host of cluster.hosts) cluster.start(host);
+  passTime(cluster, 10_000);
+  const transmit = cluster.transmit.bind(cluster);
+  let waiting: Parameters<typeof transmit>[] = [];
+  cluster.transmit = (...frame) => void waiting.push(frame);
+  for (const host of [...cluster.hosts, ...cluster.hosts]) {
+    passTime(cluster, 10_000);
+    const due = waiting.filter(([from]) => from === host);
+    waiting = waiting.filter(([from]) => from !== host);
+    for (const frame of due) transmit(...frame);
+  }
+  assert.deepEqual(
+    cluster.hosts.flatMap(({ logs }) => logs),
+    [],
+  );
+});

@@ -39,8 +39,9 @@ function sendSignOfLife<Payload>(turn: Turn<Payload>): void {
 
 function countSilence<Payload>(turn: Turn<Payload>): void {
   update(turn, { lastTickAt: turn.env.now });
-  // Without any frame, Corosync is forming a ring, or this process was suspended itself.
-  if (![...turn.state.processes.values()].some(({ silentTicks }) => silentTicks === 0)) return;
+  // Only an interval counts in which a frame of this process has returned. Otherwise Corosync is slow or forms a ring,
+  // or this process was suspended itself.
+  if (turn.state.processes.get(turn.state.self ?? '')?.silentTicks !== 0) return;
   const processes = new Map<ProcessKey, Process>();
   for (const [key, process] of turn.state.processes) {
     const silentTicks = process.silentTicks + 1;
