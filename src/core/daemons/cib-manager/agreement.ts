@@ -297,6 +297,7 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     storedUpTo: isStored ? 0 : -1,
     progress: new Map(),
     awaitedReports: [],
+    isReportInFlight: false,
     hasReportedTerm: false,
     hasReported: false,
     reportedProblem: undefined,

@@ -406,3 +406,16 @@ function toggleNode(cluster: CibCluster, node: Node): void {
   if (!node.isUp) cluster.start(node);
   else if (cluster.nodes.filter(({ isUp }) => isUp).length > 1) cluster.stop(node);
 }
+
+test('a peer answers the requests of all nodes for its progress with one report, and does not repeat it', () => {
+  const cluster = startCibCluster(1);
+  const [first, ...others] = cluster.nodes;
+  const sent = recordMessages(cluster);
+  const { round } = first.state.agreement;
+  for (let repetition = 0; repetition < 2; repetition += 1) {
+    for (const { name: from } of others)
+      cluster.step(first, { kind: 'message', from, body: { kind: 'progress-request', round } });
+    cluster.settleMessages();
+  }
+  assert.deepEqual(sent, ['n1 progress']);
+});

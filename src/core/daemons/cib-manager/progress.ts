@@ -1,6 +1,9 @@
 /**
  * A write is answered when enough peers have it. To save messages, only as many peers as needed report this to the node
  * that sent the write: those that follow it in the order of names. If they take too long, it asks all peers.
+ *
+ * In a busy cluster all nodes ask at once. So a peer answers all of them with one report, repeats none, and sends the next
+ * one only when that has returned: the slower Corosync is, the fewer reports it gets.
  */
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
@@ -46,17 +49,23 @@ export function isReporter(
 export function recordProgress(turn: Turn, from: NodeName, round: string, progress: Progress): void {
   const { agreed } = turn;
   if (agreed === undefined || agreed.round !== round) return;
-  turn.setAgreed(agreed, { progress: new Map(agreed.progress).set(from, progress) });
+  turn.setAgreed(agreed, {
+    progress: new Map(agreed.progress).set(from, progress),
+    isReportInFlight: agreed.isReportInFlight && from !== turn.self,
+  });
 }
 
-/** Reports the present progress to `origin` at once, and again when all writes applied so far are durable. */
+/** Reports the present progress to all peers, and again when all writes applied so far are durable. */
 export function handleProgressRequest(turn: Turn, origin: NodeName, round: string): void {
   const { agreed } = turn;
   if (agreed === undefined || agreed.round !== round || origin === turn.self) return;
   const { applied, lastPersistentWrite } = agreed;
-  const targets = [readProgress(agreed), { applied, durable: lastPersistentWrite }];
+  const { sharedProgress } = agreed;
+  const targets = [readProgress(agreed), { applied, durable: lastPersistentWrite }].filter(
+    target => sharedProgress === undefined || !hasReached(sharedProgress, target),
+  );
   turn.setAgreed(agreed, {
-    awaitedReports: [...agreed.awaitedReports, ...targets.map(target => ({ origin, target }))],
+    awaitedReports: [...agreed.awaitedReports, ...targets.map(target => ({ target }))],
   });
 }
 
@@ -95,19 +104,20 @@ export function readOwnProgress(turn: Turn, agreed: Agreed): Progress {
 function reportProgress(turn: Turn, progress: Progress): void {
   const { agreed } = turn;
   if (agreed === undefined) return;
-  const origins = new Set<NodeName>();
+  const origins = new Set<NodeName | undefined>();
   for (const { origin, target } of agreed.awaitedReports)
     if (hasReached(progress, target)) origins.add(origin);
   const isFirst = !agreed.hasReported && progress.durable >= 0;
   const { problem } = progress;
   const isNewTerm = !agreed.hasReportedTerm && progress.hasTerm === true;
   const isForAll = isFirst || isNewTerm || problem !== agreed.reportedProblem;
-  if (origins.size === 0 && !isForAll) return;
+  if (!isForAll && (origins.size === 0 || agreed.isReportInFlight)) return;
   const report = { kind: 'progress', round: agreed.round, ...progress } as const;
   // The first report of a round goes to all peers: any of them can wait for writes of the previous round.
-  if (isForAll) turn.multicast(report);
-  else for (const origin of origins) turn.send(origin, report);
+  if (isForAll || origins.has(undefined)) turn.multicast(report);
+  else for (const origin of origins) if (origin !== undefined) turn.send(origin, report);
   turn.setAgreed(agreed, {
+    ...(origins.has(undefined) && { sharedProgress: progress, isReportInFlight: true }),
     reportedProblem: problem,
     hasReportedTerm: agreed.hasReportedTerm || isNewTerm,
     hasReported: agreed.hasReported || isFirst,

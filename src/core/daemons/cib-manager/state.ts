@@ -122,6 +122,9 @@ export interface Agreed extends Omit<RoundResult, 'lineage'> {
   readonly progress: ReadonlyMap<NodeName, Progress>;
   /** Progress that other nodes wait for from this one before they answer their writes. */
   readonly awaitedReports: readonly AwaitedReport[];
+  /** The last answer to a request for progress, and whether it has yet to arrive here. */
+  readonly sharedProgress?: Progress;
+  readonly isReportInFlight: boolean;
   readonly hasReportedTerm: boolean;
   readonly hasReported: boolean;
   /** The problem with this node's disk that the peers know. */
@@ -129,7 +132,8 @@ export interface Agreed extends Omit<RoundResult, 'lineage'> {
 }
 
 interface AwaitedReport {
-  readonly origin: NodeName;
+  /** Absent: the report is for all peers. */
+  readonly origin?: NodeName;
   readonly target: Progress;
 }
 
