@@ -22,3 +22,12 @@ test('the stop after a failed probe begins an absence only on the node of the se
     ]).map(({ from }) => from);
   assert.deepEqual([listBegins('a'), listBegins('b')], [[2900], []]);
 });
+
+test('an absence is withdrawn if the service runs when the cluster has settled', () => {
+  const countAbsences = (rest: object) =>
+    listAbsences([
+      result(3000, 'a', 'stop', { awaySince: 2900 }),
+      { kind: 'settled', author: 'b', time: 4000, hasQuorum: true, ...rest },
+    ]).length;
+  assert.deepEqual([countAbsences({}), countAbsences({ running: ['db'] })], [1, 0]);
+});

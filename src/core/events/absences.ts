@@ -136,6 +136,7 @@ class AbsenceReader {
 
   /** If a lost node returns and the cluster has nothing to start, its services have continued. */
   #withdrawLosses(event: EventOfKind<'joined' | 'settled'>): void {
+    if (event.kind === 'settled') for (const resource of event.running ?? []) this.#open.delete(resource);
     for (const [resource, absence] of this.#open) {
       if (event.kind === 'joined') absence.hasRejoined ||= endsSeparation(event, absence.loss);
       else if (event.hasQuorum && absence.loss !== undefined && (absence.hasRejoined || isDoubtful(absence)))

@@ -129,7 +129,11 @@ const FACT = variants('kind', {
     services: list(LOST_SERVICE),
   }),
   /** The scheduler has found nothing more to do. */
-  settled: open({ hasQuorum: BOOLEAN }),
+  settled: open({
+    hasQuorum: BOOLEAN,
+    /** Services that run, although the record has them as away: the clocks of partitions can sort a stop after a later start. */
+    running: optional(list(TEXT)),
+  }),
   /** The clock of the author was set. */
   clock: open({ stepMs: number() }),
 });

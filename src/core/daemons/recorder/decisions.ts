@@ -2,9 +2,10 @@
  * Events of the DC: the decisions of each transition that it starts, and the end of its work. A transition that replaces an
  * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
  */
+import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../history/operation-record.ts';
-import { findHistory, listNodeStates } from './services.ts';
+import { findHistory, isProvidedElsewhere, listNodeStates } from './services.ts';
 import { type OpenDecision, type Turn, toPrintableLine } from './state.ts';
 
 /** For one subject; a clone has some for each instance. */
@@ -105,8 +106,20 @@ function reportEnd(turn: Turn): void {
   const last = [record.events.slice(-2), outbox?.events ?? [], turn.observed]
     .flat()
     .findLast(({ kind }) => kind !== 'input');
-  if (last !== undefined && last.kind !== 'settled')
-    turn.report({ kind: 'settled', hasQuorum: membership?.quorate === true }, { isUrgent: false });
+  if (last === undefined || last.kind === 'settled') return;
+  const hasQuorum = membership?.quorate === true;
+  const running = hasQuorum ? listRunningAbsentees(turn) : [];
+  turn.report({ kind: 'settled', hasQuorum, ...(running.length > 0 && { running }) }, { isUrgent: false });
+}
+
+function listRunningAbsentees({
+  state: { record, outbox, cib, goneNodes },
+  observed,
+}: Turn): readonly string[] {
+  if (cib === undefined) return [];
+  return listAbsences([...record.events, ...(outbox?.events ?? []), ...observed])
+    .filter(({ resource, to }) => to === undefined && isProvidedElsewhere(cib, resource, [...goneNodes]))
+    .map(({ resource }) => resource);
 }
 
 /** Each node follows the decisions and their results, so that a new DC repeats none. After a failure, the same decision is a new attempt. */

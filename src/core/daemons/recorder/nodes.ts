@@ -7,7 +7,7 @@ import { isFailure, readOperationRecords } from '../../history/operation-record.
 import { isTrue } from '../../model/boolean.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import type { EventOf, FencingEnded } from '../daemon-messages.ts';
-import { findNodeState, isSameBoot } from '../incarnations.ts';
+import { findNodeState, isSameBoot, readIncarnation } from '../incarnations.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
 import { type Turn, toPrintableLine } from './state.ts';
@@ -110,7 +110,12 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
   if (!ok && !turn.state.goneNodes.has(node))
     turn.set({ lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
-  const hasEnded = ok && action !== 'on' && (!isManual || ended.targetIncarnation !== undefined);
+  // A late result can name an incarnation that has been replaced since.
+  const isPresentTarget =
+    ended.targetIncarnation === undefined
+      ? !isManual
+      : ended.targetIncarnation === readIncarnation(turn.state.cib, node);
+  const hasEnded = ok && action !== 'on' && isPresentTarget;
   turn.observe(`${id} ${ok}`, {
     ...({ kind: 'fencing', node, action, origin, client } as const),
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
