@@ -1,4 +1,5 @@
 /** Compares the sentences of `--why` and the findings of `core/health` for one CIB with the services of the simulation. */
+import { memoize } from '../../core/base/memoize.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { createOverview, type Overview } from '../../core/health/overview.ts';
 import type { ResourceRow } from '../../core/health/rows.ts';
@@ -32,12 +33,15 @@ export interface Comparison {
 
 const isService = ({ kind, flags }: ResourceStatus): boolean => kind === 'primitive' && !flags.fenceDevice;
 
-export function compareExplanations(plan: Schedule, facts: Facts): readonly Comparison[] {
-  const explanations = plan.status.resources.flatMap(({ id }) => {
+const listExplanations = memoize((plan: Schedule) =>
+  plan.status.resources.flatMap(({ id }) => {
     const answer = explain(plan, { about: 'resource', resource: id });
     return 'unknown' in answer ? [] : answer;
-  });
-  const statements = explanations.flatMap(({ subject, decision }) => {
+  }),
+);
+
+export function compareExplanations(plan: Schedule, facts: Facts): readonly Comparison[] {
+  const statements = listExplanations(plan).flatMap(({ subject, decision }) => {
     const resource = plan.status.resourceById.get(subject);
     if (resource === undefined || !isService(resource)) return [];
     return {
@@ -126,17 +130,20 @@ function listExcluded(text: string): readonly string[] {
   return isFinal ? ['start', 'stop', 'promote', 'demote', 'migrate_to'] : [];
 }
 
-export function compareHealth({ status }: Schedule, facts: Facts): readonly Comparison[] {
+export function compareHealth(plan: Schedule, facts: Facts): readonly Comparison[] {
+  const { status } = plan;
   const overview = createOverview(status);
   const services = new Set(
     [...status.resourceById.values()].filter(isService).map(({ id }) => facts.serviceOf(id)),
   );
   const rows = overview.resources.filter(({ id }) => services.has(id));
   return [
-    ...rows.map(row => ({
-      statement: `the row of ${row.id}`,
-      contradiction: checkRow(row, overview, facts),
-    })),
+    ...rows
+      .filter(({ id }) => !hasExpiredFailure(plan, id, facts))
+      .map(row => ({
+        statement: `the row of ${row.id}`,
+        contradiction: checkRow(row, overview, facts),
+      })),
     ...overview.problems.map(problem => ({
       statement: problem.text,
       contradiction: checkProblem(problem, rows, facts),
@@ -151,6 +158,13 @@ export function compareHealth({ status }: Schedule, facts: Facts): readonly Comp
         overview.cluster.quorate === facts.isQuorate ? undefined : 'Corosync reports the opposite',
     },
   ];
+}
+
+/** `failure-timeout` hides a failure until the next monitor has run. */
+function hasExpiredFailure(plan: Schedule, service: string, facts: Facts): boolean {
+  return listExplanations(plan).some(
+    ({ subject, decision }) => 'isFailureExpired' in decision && facts.serviceOf(subject) === service,
+  );
 }
 
 /** The other cells state no role. */

@@ -45,6 +45,8 @@ function presentText(decision: ResourceDecision): string {
   if (activeNodes.length === 0) return `${resource} is not running${plannedNode === undefined ? '' : ' yet'}`;
   if (decision.isFailureIgnored)
     return `${resource} counts as running on ${activeNodes.join(', ')} despite a failure (on-fail=ignore)`;
+  if (decision.isFailureExpired)
+    return `${resource} counts as running on ${activeNodes.join(', ')} because its failure has expired`;
   if (hasFailed) return `${resource} has failed on ${activeNodes.join(', ')}`;
   if (decision.isUncertain) return `${resource} may be running on ${activeNodes.join(', ')}`;
   return `${resource} is running on ${activeNodes.join(', ')}${promotion?.isPromoted ? ' (Promoted)' : ''}`;

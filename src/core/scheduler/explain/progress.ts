@@ -30,6 +30,8 @@ export interface Progress {
   readonly pending?: { readonly operation: string; readonly node: string };
   /** The resource counts as active only because its failure is ignored. */
   readonly isFailureIgnored?: true;
+  /** Or because its failure has expired. */
+  readonly isFailureExpired?: true;
   /** The resource need not be active on all of its nodes. */
   readonly isUncertain?: true;
   /** The resource counts as stopped, but its probes are running on these nodes. */
@@ -115,8 +117,7 @@ function listRecords(
 }
 
 /** The last operation on its node has failed. All runs of a monitor have one call, and a changed clock hides their order. */
-function hasIgnoredFailure(resource: Resource): boolean {
-  if (!resource.flags.failureIgnored) return false;
+function endsWithFailure(resource: Resource): boolean {
   return resource.activeOn.some(node => {
     const records = listRecords(resource, node).filter(record => !isPending(record));
     const lastCall = Math.max(...records.map(({ call }) => call));
@@ -135,8 +136,10 @@ function hasOpenMigration(resource: Resource): boolean {
 /** What qualifies the state that the CIB shows. */
 function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
+  const { failureIgnored, failed } = resource.flags;
+  const hasHiddenFailure = (failureIgnored || !failed) && endsWithFailure(resource);
   return {
-    ...(hasIgnoredFailure(resource) && { isFailureIgnored: true }),
+    ...(hasHiddenFailure && (failureIgnored ? { isFailureIgnored: true } : { isFailureExpired: true })),
     ...(hasOpenMigration(resource) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
     ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
