@@ -183,16 +183,23 @@ function checkRecoveryDuringLongAction(world: World, random: Random, runs: Runs)
   if (!why.includes(`waits for the start of slow on ${slowNode}`))
     fail(`--why does not name that start: ${why}`);
   const victims = listDispensable(world).filter(({ member }) => member.name !== slowNode);
-  if (victims.length > 0) {
-    const victim = random.pick(victims);
-    destroy(victim);
-    const isRequested = () =>
-      (findDc(world)?.supervisor?.process.state.controller.dcState?.fencingRequests.size ?? 0) > 0;
-    const fencingLimitMs = getDetectionTime(world) + 2 * limitMs;
-    if (!runUntil(world, fencingLimitMs, () => victim.isFenced || isRequested()))
-      fail(`the lost node is not fenced within ${fencingLimitMs} ms`);
-  }
+  const fencingLimitMs = getDetectionTime(world) + 2 * limitMs;
+  if (victims.length > 0 && !isFencedAfterLoss(random.pick(victims), fencingLimitMs))
+    fail(`the lost node is not fenced within ${fencingLimitMs} ms`);
   world.verdicts.judge('long-actions');
+}
+
+/** Destroys the node. Returns whether the DC requests its fencing within the limit. */
+function isFencedAfterLoss(victim: SimNode, limitMs: number): boolean {
+  const { world, member } = victim;
+  const listFencings = () => findDc(world)?.supervisor?.process.state.fencer.history ?? [];
+  const earlierFencings = new Set(listFencings().map(({ id }) => id));
+  destroy(victim);
+  // A fast device needs less than one step.
+  const isRequested = () =>
+    (findDc(world)?.supervisor?.process.state.controller.dcState?.fencingRequests.size ?? 0) > 0 ||
+    listFencings().some(({ id, target }) => target === member.name && !earlierFencings.has(id));
+  return runUntil(world, limitMs, () => victim.isFenced || isRequested());
 }
 
 function crash(world: World, service: string): void {

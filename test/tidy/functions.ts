@@ -22,7 +22,9 @@ export function findFunctions(text: string): FunctionSize[] {
       (candidate, i) =>
         i > start && candidate.startsWith(`${indent}}`) && !candidate.startsWith(`${indent}}:`),
     );
-    if (end > start) functions.push({ name, lines: end - start + 1 });
+    // An arrow function without a block has no closing line before the end of the outer function.
+    const hasBlock = !lines.slice(start, end).some(inner => indent !== '' && inner.startsWith('}'));
+    if (end > start && hasBlock) functions.push({ name, lines: end - start + 1 });
   }
   return functions;
 }
