@@ -233,10 +233,12 @@ export const stopDaemonInMaintenance: RemoteEvent = async cluster => {
   await cluster.settle();
   const events = cluster.watch();
   await cluster.hosts.execute(REMOTE, 'systemctl stop pacemaker_remote');
-  await cluster.waitFor('the node is offline', async () => !(await cluster.isOnline(REMOTE)));
+  // The node counts as online again as soon as the next start of its connection is pending.
+  const isConnected = async () => (await readState(cluster)).includes('in_ccm="true"');
+  await cluster.waitFor('the connection has ended', async () => !(await isConnected()));
   assert.equal(cluster.services.findHost('db'), REMOTE);
   await cluster.hosts.execute(REMOTE, 'systemctl start pacemaker_remote');
-  await cluster.waitForNodes(REMOTE);
+  await cluster.waitFor('the node is connected', isConnected);
   assert.deepEqual(await cluster.readFailures(), []);
   await cluster.run(`crm_attribute -t nodes -N ${REMOTE} -n maintenance -D`);
   await recover(cluster);

@@ -76,7 +76,8 @@ function applyResourceHistory(
     resource.nextRole = 'Unknown';
     applyState(draft, place, 'ignore');
   } else {
-    applyState(draft, place, applyRecords(draft, place, history));
+    const onFail = applyRecords(draft, place, history);
+    applyState(draft, place, onFail, { isKnown: attribute(xml, 'needs-probe') !== 'true' });
   }
   const { targetRole } = resource.configuration;
   if (targetRole !== undefined) {
@@ -156,11 +157,13 @@ function addRecurringOperations(
   }
 }
 
+const KNOWN = { isKnown: true };
+
 /** Applies the role that the history has resulted in, and the reaction to failures. */
-function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail): void {
+function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKnown } = KNOWN): void {
   const { resource, node } = place;
   const isActive = compareRoles(resource.role, 'Stopped') > 0;
-  if (resource.role !== 'Unknown') addKnownNode(place);
+  if (isKnown && resource.role !== 'Unknown') addKnownNode(place);
   if (isActive && !node.online && !node.maintenance && resource.flags.managed) {
     fenceForActiveResource(draft, place);
   }

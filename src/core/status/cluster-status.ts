@@ -145,6 +145,8 @@ export interface NodeStatus {
   readonly remoteFenced: boolean;
   readonly remoteMaintenance: boolean;
   readonly remoteReset: boolean;
+  /** The cluster node that gives the orders for a remote node. Pacemaker does not record it. */
+  readonly holder: string | undefined;
   readonly isHistoryRead: boolean;
   readonly attributes: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, string>;

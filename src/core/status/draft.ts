@@ -58,6 +58,7 @@ export class NodeDraft implements NodeStatus {
   remoteFenced = false;
   remoteMaintenance = false;
   remoteReset = false;
+  holder: string | undefined = undefined;
   isHistoryRead = false;
   readonly attributes: Map<string, string>;
   readonly utilization = new Map<string, string>();

@@ -156,6 +156,7 @@ export function updateRemoteNode(node: NodeDraft): void {
 /** Reads the `node_state` of a remote or guest node. */
 export function readRemoteNodeState(draft: Draft, node: NodeDraft, nodeState: XmlElement): void {
   node.nodeState = nodeState;
+  node.holder = readRemoteState(nodeState).holder;
   node.remoteMaintenance = (parseInteger(attribute(nodeState, 'node_in_maintenance')) ?? 0) > 0;
   if (!node.remoteReset) {
     node.unclean = false;

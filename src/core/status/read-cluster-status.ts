@@ -8,6 +8,7 @@ import {
   type NodeHistory,
   readNodeHistory,
 } from '../history/node-history.ts';
+import { isTrue } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { applyNodeHistory } from './apply-history.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
@@ -77,6 +78,8 @@ function readStatus(
     similar = addNodeHistory(draft, nodeState, { previous, similar }) ?? similar;
     readNodeState(draft, nodeState);
   }
+  // With shutdown locks, the history of a remote node is applied at once, and needs the role of its connection.
+  if (draft.options.shutdownLock) nodeStates.sort((left, right) => rankByKind(left) - rankByKind(right));
   while (applyHistories(draft, nodeStates, { includeUnknown: false }));
   applyHistories(draft, nodeStates, { includeUnknown: draft.options.fencingEnabled });
   for (const container of draft.containersToStop) {
@@ -89,6 +92,8 @@ function readStatus(
     if (!node.isHistoryRead) updateRemoteNode(node);
   }
 }
+
+const rankByKind = (nodeState: XmlElement): number => Number(isTrue(attribute(nodeState, 'remote_node')));
 
 function addNodeHistory(
   { nodeHistories, historyOfState }: Draft,

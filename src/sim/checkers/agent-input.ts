@@ -14,6 +14,8 @@ export class AgentInputChecker extends Checker {
   readonly #world: World;
   /** By service and node. */
   readonly #settings = new Map<string, string | undefined>();
+  /** By service and node: the connection to the remote node on which the cluster has last had the parameters. */
+  readonly #connections = new Map<string, unknown>();
 
   constructor(world: World) {
     super();
@@ -35,6 +37,11 @@ export class AgentInputChecker extends Checker {
     }
     const started = this.#settings.get(this.#keyOf(service, node));
     const isActive = this.#world.truth.roleOn(service, node) !== undefined;
+    const hasNewConnection = this.#connections.get(this.#keyOf(service, node)) !== this.#findConnection(node);
+    if (action === 'stop' && started !== undefined && parameters.setting === undefined && hasNewConnection) {
+      this.#world.verdicts.excuse('deleted-without-connection');
+      return;
+    }
     if (action === 'stop' && started === undefined && isActive && parameters.setting !== undefined)
       this.#world.verdicts.excuse('unknown-parameters');
     else this.#world.verdicts.judge('agent-input');
@@ -49,10 +56,16 @@ export class AgentInputChecker extends Checker {
     // After a refresh, the cluster knows only the parameters with which a probe has found the service.
     const isProbe = action === 'monitor' && (parameters.CRM_meta_interval ?? '0') === '0';
     const isActive = status === OCF.ok || status === OCF.runningPromoted;
-    if (action === 'start' || action === 'migrate_from' || (isProbe && isActive))
+    if (action === 'start' || action === 'migrate_from' || (isProbe && isActive)) {
       this.#settings.set(key, isActive ? parameters.setting : undefined);
+      this.#connections.set(key, this.#findConnection(node));
+    }
     const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
     if (isStopped) this.#settings.delete(key);
+  }
+
+  #findConnection(node: NodeName): unknown {
+    return this.#world.remoteHosts.find(({ name }) => name === node)?.daemon?.newestClient;
   }
 
   readonly #keyOf = (service: string, node: NodeName): string =>

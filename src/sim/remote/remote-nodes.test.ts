@@ -301,6 +301,15 @@ test('in maintenance mode the daemon exits without a failure, and the services c
   );
 });
 
+test('in maintenance mode the early exit of Pacemaker 2.1.5 is no failure', () => {
+  const cluster = new Cluster({ release: '2.1.5' });
+  cluster.setMaintenance(true);
+  cluster.run(2);
+  cluster.host().daemon?.terminate();
+  cluster.run(40);
+  assert.doesNotMatch(JSON.stringify(readCibOfDc(cluster.world)), /last_failure|fail-count/);
+});
+
 test('a start that has ended with its holder and its daemon is followed by a stop', () => {
   const cluster = new Cluster();
   cluster.request({ kind: 'controller', operation: 'fail', resource: SERVICE, node: R1 }, cluster.other);

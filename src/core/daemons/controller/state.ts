@@ -160,6 +160,8 @@ export interface Connection {
   readonly openedBy: ExecutorAction;
   readonly daemon: RemoteDaemon | undefined;
   readonly isLost: boolean;
+  /** From `migrate_to` until a probe has found that no other node has connected. */
+  readonly isLeaving: boolean;
   /** Until the request is answered. */
   readonly isShutdownRequested: boolean;
   /** The configuration for which the node's watchdog was checked. */
@@ -233,6 +235,8 @@ export interface ResourceHistory {
   };
   /** `shutdown-lock`: since when the resource is reserved for this node, in seconds. */
   readonly lock?: string;
+  /** `needs-probe`: the records are from an earlier connection to the remote node. The next record ends that. */
+  readonly needsProbe?: true;
   /** By id. */
   readonly records: ReadonlyMap<string, OperationRecord>;
 }

@@ -113,7 +113,9 @@ export function handleRunOrder(turn: Turn, coordinator: NodeName, order: FenceRu
     mergedRequests: [],
   };
   const targetIncarnation =
-    order.run === 1 ? findIncarnation(turn, target) : (operation.targetIncarnation ?? order.targetIncarnation);
+    order.run === 1
+      ? findIncarnation(turn, target)
+      : (operation.targetIncarnation ?? order.targetIncarnation);
   const incarnation = targetIncarnation === undefined ? {} : { targetIncarnation };
   // A coordinator that was in another partition continues, although a peer has taken over meanwhile.
   setOperation(turn, { ...operation, ...incarnation, coordinator, run: order });

@@ -1,6 +1,6 @@
 import type { Action } from '../model/action.ts';
 import { findActions, findNewestAction } from '../model/action-index.ts';
-import { is, requireAction, setFlag } from '../model/action-state.ts';
+import { is, isRecurring, requireAction, setFlag } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
 import { isGuestNode, type Node } from '../model/node.ts';
@@ -164,6 +164,11 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
     relate(stop, fencing, flags, 'container-first');
   } else if (node.connection !== undefined) {
     relate(findNewestAction(node.connection, 'stop'), fencing, ORDER.ordered, 'connection-last');
+    // Without a stop, only the probes prove that the host resource has ended.
+    for (const action of launcher?.actions ?? []) {
+      if (action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster')
+        relate(action, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
+    }
   }
   orderActionsAroundFencing(cluster, fencing);
 }

@@ -128,9 +128,21 @@ function orderOther(
     });
   }
   const host = findCurrentNode(connection);
-  if (host !== undefined && state === 'stopped')
+  if ((host !== undefined && state === 'stopped') || findProbingHolder(action) !== undefined)
     orderBeforeStop(action, connection, ORDER.unrunnableFirstBlocks);
   else orderAfterStart(connection, action, 0);
+}
+
+/**
+ * The holder of a working connection runs the probes before that connection stops. The next connection may never start,
+ * and a resource without a probe would count as stopped.
+ */
+export function findProbingHolder(action: Action): Node | undefined {
+  const { connection, status } = action.node ?? {};
+  if (action.task !== 'monitor' || isRecurring(action) || status?.kind !== 'remote') return undefined;
+  if (connection === undefined || connection.flags.failed || connection.partialMigration !== undefined)
+    return undefined;
+  return connection.activeOn.find(host => host.name === status.holder && host.online && !host.unclean);
 }
 
 /** Tasks that Pacemaker defines. Recurring operations with other names have no ordering on guest nodes. */

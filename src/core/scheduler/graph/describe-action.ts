@@ -1,5 +1,6 @@
 import { FEATURE_SET } from '../../model/version.ts';
 import type { ActionKind, GraphAction, GraphInput, GraphResource } from '../../transition/graph.ts';
+import { findProbingHolder } from '../actions/remote.ts';
 import type { Action } from '../model/action.ts';
 import { formatActionKey, formatNotifyKey } from '../model/action-index.ts';
 import { is } from '../model/action-state.ts';
@@ -26,6 +27,8 @@ function findRouterNode(action: Action): Node | undefined {
   const connection = action.node?.connection;
   if (action.task === 'stonith' || action.node === undefined || connection === undefined) return undefined;
   if (action.node.status.kind === 'cluster') return undefined;
+  const holder = findProbingHolder(action);
+  if (holder !== undefined) return holder;
   const currentHost = findCurrentNode(connection);
   const nextHost = connection.assignedNode;
   if (currentHost === undefined || nextHost === undefined || currentHost === nextHost)

@@ -55,9 +55,20 @@ export function withPendingMigrationOnly(history: History, resource: string): Hi
   return withEntry(history, resource, { agent: resourceHistory.agent, records });
 }
 
-export function formatResource(id: string, { agent, lock, records }: ResourceHistory): XmlElement {
+export function formatResource(
+  id: string,
+  { agent, lock, needsProbe, records }: ResourceHistory,
+): XmlElement {
   const { type, class: standard, provider, container } = agent;
-  const attributes = { id, type, class: standard, provider, container, 'shutdown-lock': lock };
+  const attributes = {
+    id,
+    type,
+    class: standard,
+    provider,
+    container,
+    'shutdown-lock': lock,
+    'needs-probe': needsProbe,
+  };
   const entries = [...records.values()].map(({ xml }) => xml);
   return element('lrm_resource', attributes, entries);
 }
@@ -77,6 +88,7 @@ export function readResources(elements: readonly XmlElement[]): History {
     history.set(id, {
       agent: readAgent(resource),
       ...(lock === undefined ? {} : { lock }),
+      ...(attribute(resource, 'needs-probe') === 'true' && { needsProbe: true }),
       records: new Map(readOperationRecords(resource).map(record => [record.id ?? '', record])),
     });
   }

@@ -87,6 +87,7 @@ function readConnection({
     openedBy,
     daemon,
     isLost: phase === 'lost',
+    isLeaving: phase === 'leaving',
     isShutdownRequested: shutdown === 'requested',
     checkedConfiguration: undefined,
   };
@@ -111,6 +112,8 @@ function followResult(turn: Turn, { action, status, exitStatus, daemon }: Execut
   const name = nodeName(action.resource);
   const { operation } = action;
   const isSuccess = status === EXECUTION.done && exitStatus === OCF.ok;
+  if (isSuccess && (operation === 'migrate_to' || operation === 'monitor'))
+    updateConnection(turn, name, { isLeaving: operation === 'migrate_to' });
   if (operation === 'migrate_to' && isSuccess && getServedNode(turn.state, name).isHeld)
     onServedNode(turn, name, dropMonitors);
   if (!endsConnection(operation) && !(operation === 'monitor' && exitStatus === OCF.notRunning)) return;

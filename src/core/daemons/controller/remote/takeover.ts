@@ -2,15 +2,22 @@
  * The history of a remote node when its holder changes. Invariants:
  *
  * 1. After a move of the connection the history continues, with its call ids.
- * 2. After any other start the history is deleted, so that the DC probes the resources. The history of a resource stays if it
- *    may be active and the DC would not probe it, or if it has a shutdown lock.
+ * 2. After any other start the DC probes the resources. Until then a running one counts as running: it may be deleted from
+ *    the configuration first. The history of another one stays if it may be active and the DC would not probe it, or if it
+ *    has a shutdown lock.
  * 3. A start, promotion or migration without a result from the daemon becomes a failed probe, so that the resource is
  *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
  */
 import { milliseconds } from '../../../base/time.ts';
 import { createRecords, lastRecordId } from '../../../history/format-record.ts';
 import { findHistoryElement } from '../../../history/node-history.ts';
-import { isLastFailure, isPending, mayBeActive, OperationRecord } from '../../../history/operation-record.ts';
+import {
+  isLastFailure,
+  isMigration,
+  isPending,
+  mayBeActive,
+  OperationRecord,
+} from '../../../history/operation-record.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
@@ -54,6 +61,7 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
   const kept = new Map<string, ResourceHistory>();
   for (const [resource, history] of recorded) {
     const records = [...history.records.values()];
+    const last = history.records.get(lastRecordId(resource));
     const interrupted = findInterruption(resource, history);
     const needsRecord = mayBeActive(records) && !isProbedByDc(cib, resource, turn.env.node.name);
     // No result and no probe will replace a pending record.
@@ -61,8 +69,22 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
     if (cause !== undefined)
       kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
     else if (needsRecord || history.lock !== undefined) kept.set(resource, history);
+    else if (last !== undefined && showsRunning(last, records))
+      kept.set(resource, {
+        agent: history.agent,
+        records: new Map([[lastRecordId(resource), last]]),
+        needsProbe: true,
+      });
   }
   return kept;
+}
+
+/** `last` is the record of the last operation that does not recur and is no migration. */
+function showsRunning(last: OperationRecord, records: readonly OperationRecord[]): boolean {
+  const { operation, executionStatus, exitStatus, call } = last;
+  if (executionStatus !== EXECUTION.done || operation === 'stop') return false;
+  if (records.some(record => isMigration(record) && (isPending(record) || record.call > call))) return false;
+  return exitStatus === OCF.ok || exitStatus === OCF.runningPromoted;
 }
 
 const isPendingAction = (record: OperationRecord): boolean => isPending(record) && record.interval === 0;

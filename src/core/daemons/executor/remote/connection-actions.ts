@@ -107,7 +107,8 @@ function beginConnection(turn: Turn, connection: Connection, { action, effect, d
 }
 
 function probe(turn: Turn, connection: Connection): Outcome {
-  if (!isUp(connection)) {
+  // Another node has taken the connection over.
+  if (!isUp(connection) || connection.successor === 'connected') {
     close(turn, connection);
     return NOT_RUNNING;
   }
@@ -120,7 +121,11 @@ const describeLoss = (connection: Connection): string =>
   `Lost the connection to ${formatAddress(connection)}: ${connection.problem?.reason}`;
 
 function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
-  if (connection.phase === 'lost') return createError(describeLoss(connection));
+  if (connection.phase === 'lost') {
+    // The daemon of Pacemaker 2.1.5 exits before the answer to its request. In maintenance mode a stop follows, and no failure.
+    const mayBeStopped = connection.shutdown === 'requested' || connection.shutdown === 'refused';
+    return mayBeStopped && run.deadline > turn.now ? undefined : createError(describeLoss(connection));
+  }
   if (!isUp(connection)) return NOT_RUNNING;
   if (run.deadline <= turn.now) {
     loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);

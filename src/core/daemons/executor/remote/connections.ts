@@ -89,14 +89,14 @@ export function handleConnectionRequest(turn: Turn, request: ConnectionRequest):
   changeConnection(turn, request.node, connection => {
     if (request.kind === 'node-fenced') {
       if (isUp(connection)) loseConnection(turn, connection, 'the node was fenced');
+    } else if (request.kind === 'answer-shutdown') {
+      if (connection.shutdown !== 'requested') return;
+      connection.shutdown = request.isAccepted ? 'accepted' : 'refused';
+      if (isRegistered(connection))
+        sendCommand(turn, connection, { kind: 'shutdown-answer', isAccepted: request.isAccepted });
     } else if (!isRegistered(connection)) return;
     else if (request.kind === 'channel') handleChannelOutput(turn, connection, request.message);
-    else if (request.kind === 'check-watchdog')
-      sendCommand(turn, connection, { kind: 'check', watchdogTimeout: request.timeout });
-    else if (connection.shutdown === 'requested') {
-      connection.shutdown = request.isAccepted ? 'accepted' : 'refused';
-      sendCommand(turn, connection, { kind: 'shutdown-answer', isAccepted: request.isAccepted });
-    }
+    else sendCommand(turn, connection, { kind: 'check', watchdogTimeout: request.timeout });
   });
 }
 
