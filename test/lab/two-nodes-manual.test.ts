@@ -23,10 +23,8 @@ testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts
 
   await hosts.execute('node2', 'crm cluster stop');
   await run('systemctl stop pacemaker corosync && crm cluster start');
-  await waitUntil('node2 is unclean', async () =>
-    /name="node2"[^>]* unclean="true"/.test(await cluster.readStatus()),
-  );
-  assert.match(await run('crm_mon -1'), /partition WITHOUT quorum/);
+  await waitUntil('node1 is the DC', async () => /Current DC: node1/.test(await run('crm_mon -1 || true')));
+  assert.match(await run('crm_mon -1'), /partition WITHOUT quorum.*node2: UNCLEAN/s);
   assert.equal(await cluster.findNodeOf('web'), undefined);
   for (const command of readCommands('two-nodes.md')) await run(command);
   await waitUntil('web runs on node1', async () => (await cluster.findNodeOf('web')) === 'node1');

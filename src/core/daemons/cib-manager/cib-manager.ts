@@ -22,6 +22,7 @@ import { hasMajority } from '../../cluster/votes.ts';
 import type { CibMessage } from '../../messages/cib.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
+import { withAttribute } from '../../xml/element.ts';
 import type { SupervisorEnv } from '../contract.ts';
 import type {
   Announcement,
@@ -139,7 +140,9 @@ function handleEvent(turn: Turn, event: Event): void {
 
 function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: EventOf<'started'>): void {
   for (const problem of problems) turn.log('err', problem);
-  const stored = { cib: addMissingStatus(cib ?? emptyCib()), lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
+  // Until the election, tools would show the DC and the quorum of the time at which the file was written.
+  const loaded = withAttribute(addMissingStatus(cib ?? emptyCib()), 'dc-uuid', undefined);
+  const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
   turn.set(cib === undefined ? stored : { ...restoreStatus(stored, status), stored });
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: turn.cib } });
   agreement.sendPosition(turn);

@@ -53,3 +53,13 @@ test('the saved writes count only for the configuration and the term on disk', (
   assert.equal(restoreWrites({ cib: withAttribute(disk.cib, 'epoch', '1') }), 0);
   assert.equal(restoreWrites({ lineage: { term: lineage.term - 1, writes: 0 } }), 0);
 });
+
+test('a restarted node shows no DC before it has found one', () => {
+  const bench = new Bench();
+  bench.configureResource();
+  bench.run(1000);
+  assert.notEqual(attribute(bench.node('a').supervisor.cib.cib, 'dc-uuid'), undefined);
+  for (const name of ['a', 'b', 'c']) bench.killNode(name);
+  bench.startNode('a');
+  assert.equal(attribute(bench.node('a').supervisor.cib.cib, 'dc-uuid'), undefined);
+});
