@@ -1,5 +1,6 @@
 import { parseInteger } from '../base/integer.ts';
 import { instant, milliseconds } from '../base/time.ts';
+import { readRemoteStates } from '../cib/remote-states.ts';
 import type { NodeHistory, ResourceHistory } from '../history/node-history.ts';
 import { isPending, isRecurring, type OperationRecord } from '../history/operation-record.ts';
 import { stripInstanceNumber } from '../model/names.ts';
@@ -59,6 +60,7 @@ function applyResourceHistory(
 ): ResourceDraft | undefined {
   const { id, xml, records } = history;
   if (records.length === 0 && !draft.options.shutdownLock) return undefined;
+  if (node.pending && isFormerConnection(draft, node, id)) return undefined;
   let resource = resourceOfHistory(draft, node, id);
   if (resource === undefined) {
     if (records.length === 0) return undefined;
@@ -86,6 +88,15 @@ function applyResourceHistory(
   }
   if (compareRoles(roleElsewhere, resource.role) > 0) resource.role = roleElsewhere;
   return resource;
+}
+
+/**
+ * The history of a node that is joining is from before its absence. A connection in it would count as a second one, and
+ * both would be stopped with all services of the remote node. Only the holder gives orders.
+ */
+function isFormerConnection({ cib, nodeByName }: Draft, node: NodeDraft, id: string): boolean {
+  const remote = nodeByName.get(id)?.kind === 'remote' ? readRemoteStates(cib).get(id) : undefined;
+  return remote?.isExpectedUp === true && remote.holder !== node.name;
 }
 
 /** Returns the reaction to the failures that still count. */
