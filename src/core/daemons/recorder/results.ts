@@ -111,14 +111,18 @@ function observeResult(turn: Turn, result: Result): void {
  * messages for a new membership.
  */
 function findEndTime(turn: Turn, { node, record }: Result): Instant {
-  const { arrivals, membership, membershipAt = 0 } = turn.state;
+  const { arrivals, membership, membershipAt = 0, lastSeen, goneNodes } = turn.state;
   if (record.lastChange === undefined) return turn.time;
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
   const delay = turn.time - latestEnd;
   const [memberTime, ringTime] = [turn.env.now - (arrivals.get(node) ?? 0), turn.env.now - membershipAt];
   const wasAway = memberTime < JOIN_TIME_MS && delay > memberTime;
+  const detectionTime = membership?.detectionTime ?? 0;
+  // After the fencing of a member, held messages can precede the membership without it.
+  const isFencingMember = [...lastSeen.keys()].some(name => !goneNodes.has(name));
   const wasHeld =
-    ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + (membership?.detectionTime ?? 0);
+    (isFencingMember && delay > 0 && delay < detectionTime) ||
+    (ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + detectionTime);
   return wasAway || wasHeld ? instant(latestEnd) : turn.time;
 }
 

@@ -111,9 +111,14 @@ function providesService(cib: XmlElement, history: XmlElement): boolean {
   return role === 'promoted' || (role === 'started' && !isPromotable(cib, idOf(history) ?? ''));
 }
 
+/** Each stop of a service is compared with the histories of all nodes. */
+const indexHistories = memoize(
+  (resources: XmlElement) => new Map(resources.children.map(history => [idOf(history), history])),
+);
+
 export function findHistory(nodeState: XmlElement | undefined, resource: string): XmlElement | undefined {
   const resources = findHistoryElement(nodeState);
-  return resources?.children.find(history => idOf(history) === resource);
+  return resources && indexHistories(resources).get(resource);
 }
 
 /** Whether a node provides the service that is online and not one of `excluded`. */

@@ -40,6 +40,8 @@ function presentText(decision: ResourceDecision): string {
   const busy = Object.entries(PENDING).find(([operation]) => operation === pending?.operation)?.[1];
   if (busy !== undefined) return `${resource} ${busy} on ${pending?.node}`;
   if (decision.probing !== undefined) return `${resource} is being probed on ${decision.probing.join(', ')}`;
+  if (decision.unprobed !== undefined)
+    return `${resource} has not been probed on ${decision.unprobed.join(', ')}`;
   if (decision.isInMinority && activeNodes.length === 0)
     return `${resource} is not running in this partition`;
   if (activeNodes.length === 0) return `${resource} is not running${plannedNode === undefined ? '' : ' yet'}`;

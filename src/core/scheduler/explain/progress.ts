@@ -1,5 +1,6 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
 import { isFailure, isMigration, isPending, type OperationRecord } from '../../history/operation-record.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
 import { listUnreachableNodes } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
@@ -36,6 +37,8 @@ export interface Progress {
   readonly isUncertain?: true;
   /** The resource counts as stopped, but its probes are running on these nodes. */
   readonly probing?: readonly string[];
+  /** An unmanaged instance counts as stopped, but these nodes have not probed it. */
+  readonly unprobed?: readonly string[];
   /** The partition has no quorum, and nodes outside it may run the resource. */
   readonly isInMinority?: true;
   /** The resource stops and starts again on its node. */
@@ -133,15 +136,29 @@ function hasOpenMigration(resource: Resource): boolean {
   );
 }
 
+function listUnprobedNodes(resource: Resource): readonly string[] {
+  const top = getTopResource(resource);
+  if (resource.activeOn.length > 0 || resource.flags.managed || top.kind !== 'clone') return [];
+  const id = stripInstanceNumber(resource.id);
+  const { nodes, status } = resource.cluster;
+  const hasHistory = ({ name }: Node) =>
+    status.nodeHistories.get(name)?.resources.some(other => stripInstanceNumber(other.id) === id);
+  return nodes
+    .filter(node => node.online && node.status.kind === 'cluster' && !hasHistory(node))
+    .map(({ name }) => name);
+}
+
 /** What qualifies the state that the CIB shows. */
 function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
+  const unprobed = listUnprobedNodes(resource);
   const { failureIgnored, failed } = resource.flags;
   const hasHiddenFailure = (failureIgnored || !failed) && endsWithFailure(resource);
   return {
     ...(hasHiddenFailure && (failureIgnored ? { isFailureIgnored: true } : { isFailureExpired: true })),
     ...(hasOpenMigration(resource) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
+    ...(unprobed.length > 0 && { unprobed }),
     ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
   };
 }
