@@ -139,7 +139,7 @@ export function compareHealth(plan: Schedule, facts: Facts): readonly Comparison
   const rows = overview.resources.filter(({ id }) => services.has(id));
   return [
     ...rows
-      .filter(({ id }) => !hasExpiredFailure(plan, id, facts))
+      .filter(({ id }) => !hasHiddenState(plan, id, facts))
       .map(row => ({
         statement: `the row of ${row.id}`,
         contradiction: checkRow(row, overview, facts),
@@ -160,10 +160,11 @@ export function compareHealth(plan: Schedule, facts: Facts): readonly Comparison
   ];
 }
 
-/** `failure-timeout` hides a failure until the next monitor has run. */
-function hasExpiredFailure(plan: Schedule, service: string, facts: Facts): boolean {
+/** The CIB lacks the state, and `--why` reports that: a failure has expired, or a refresh was not followed by a probe. */
+function hasHiddenState(plan: Schedule, service: string, facts: Facts): boolean {
   return listExplanations(plan).some(
-    ({ subject, decision }) => 'isFailureExpired' in decision && facts.serviceOf(subject) === service,
+    ({ subject, decision }) =>
+      ('isFailureExpired' in decision || 'unprobed' in decision) && facts.serviceOf(subject) === service,
   );
 }
 
