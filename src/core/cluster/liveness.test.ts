@@ -48,3 +48,18 @@ test('a slow ring, which delivers the frames of one process after the other, exc
     [],
   );
 });
+
+test('a join that waits for the greeting of a hanging process is reported as pending until its membership', () => {
+  const cluster = new FakeCorosync();
+  const [first, hanging, last] = cluster.hosts;
+  for (const host of [first, hanging]) cluster.start(host);
+  passTime(cluster, 10_000);
+  const transmit = cluster.transmit.bind(cluster);
+  cluster.transmit = (from, frame) => from === hanging || transmit(from, frame);
+  first.ringChanges.length = 0;
+  cluster.start(last);
+  passTime(cluster, 2000);
+  assert.deepEqual(first.ringChanges, ['pending a b']);
+  passTime(cluster, 20_000);
+  assert.equal(first.ringChanges[1], 'complete a c');
+});

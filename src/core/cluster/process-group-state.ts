@@ -126,6 +126,8 @@ export interface State<Payload> {
   readonly isViewOutdated: boolean;
   /** The last effect `ring-change` had `isPending`. Unlike `isViewOutdated`, it outlasts the connection. */
   readonly isRingChangePending: boolean;
+  /** A process has joined. From this time on, its missing membership is reported. */
+  readonly slowJoinAt?: Instant | undefined;
   /** The names that the nodes had in their last greetings. */
   readonly names: NamesById;
   /** Refused incarnations that were logged. */

@@ -19,15 +19,15 @@
  * 6. Each message of this node to all peers or to itself arrives here exactly once and in its order. If the connection
  *    to Corosync was lost, or this node was excluded, it may arrive here only.
  * 7. A change of the ring is reported at once, and again after its membership. Between the two, the peers of the previous
- *    membership may have received different messages.
+ *    membership may have received different messages. The join of a process is reported in the same way if its membership
+ *    takes long: a process that hangs delays it, and the node of the new one must not be fenced for that.
  */
 
 import { unreachable } from '../base/assert.ts';
-import { addDuration, earliest, type Instant } from '../base/time.ts';
+import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
 import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
-  computeRestartTime,
   listAbsences,
   recordDepartures,
   removeOverdueNodes,
@@ -42,7 +42,6 @@ import {
   type Env,
   type Event,
   log,
-  type Membership,
   NO_CONNECTION,
   NO_REPORT,
   NO_VIEW,
@@ -54,8 +53,11 @@ import {
   transmit,
   update,
 } from './process-group-state.ts';
+import { reportMembership, reportRingChange } from './process-reports.ts';
 import { selectCompatible } from './protocol-selection.ts';
 import { hasMajority } from './votes.ts';
+
+const SLOW_JOIN = milliseconds(1000);
 
 export function step<Payload>(
   state: State<Payload>,
@@ -68,8 +70,8 @@ export function step<Payload>(
 }
 
 export function deadline<Payload>(state: State<Payload>): Instant | undefined {
-  const { isolatedAt, searchEnd, absentNodes } = state;
-  return earliest(isolatedAt, searchEnd, livenessDeadline(state), returnDeadline(absentNodes));
+  const { isolatedAt, searchEnd, slowJoinAt, absentNodes } = state;
+  return earliest(isolatedAt, searchEnd, slowJoinAt, livenessDeadline(state), returnDeadline(absentNodes));
 }
 
 function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void {
@@ -135,12 +137,6 @@ function isolate<Payload>(turn: Turn<Payload>, members: readonly Node[]): void {
   reportMembership(turn, { members, peers: [name], quorate: false, configuredNodes });
   reportRingChange(turn, false);
   for (const payload of pending) turn.effects.push({ kind: 'message', from: name, payload });
-}
-
-function reportRingChange<Payload>(turn: Turn<Payload>, isPending: boolean): void {
-  if (turn.state.isRingChangePending === isPending) return;
-  update(turn, { isRingChangePending: isPending });
-  turn.effects.push({ kind: 'ring-change', isPending });
 }
 
 // Sending
@@ -210,7 +206,8 @@ function handleProcesses<Payload>(
   else if (joined.length === 0) installIfComplete(turn);
   else {
     awaitGreetings(turn);
-    update(turn, { announced: NO_REPORT });
+    const slowJoinAt = turn.state.slowJoinAt ?? addDuration(turn.env.now, SLOW_JOIN);
+    update(turn, { announced: NO_REPORT, ...(turn.state.phase === 'joined' && { slowJoinAt }) });
     greetIfDue(turn);
   }
 }
@@ -429,24 +426,6 @@ function updateBoots<Payload>(
   return restarted;
 }
 
-const sortByName = (nodes: readonly Node[]): readonly Node[] =>
-  [...nodes].sort((left, right) => (left.name < right.name ? -1 : 1));
-
-function reportMembership<Payload>(turn: Turn<Payload>, report: Omit<Membership, 'restartTime'>): void {
-  const restartTime = computeRestartTime(turn.env.reconnectTime);
-  const self = turn.env.node;
-  const members = report.members.filter(
-    node => isNamed(node) && (node.id === self.id || !isSameNodeName(node.name, self.name)),
-  );
-  const membership = { ...report, members: sortByName(members), restartTime };
-  if (areEqual(turn.state.membership, membership)) return;
-  update(turn, { membership });
-  turn.effects.push({ kind: 'membership', membership });
-}
-
-const areEqual = (left: Membership | undefined, right: Membership): boolean =>
-  JSON.stringify(left) === JSON.stringify(right);
-
 // Silent processes
 
 function handleTick<Payload>(turn: Turn<Payload>): void {
@@ -454,6 +433,8 @@ function handleTick<Payload>(turn: Turn<Payload>): void {
     isolate(turn, [turn.env.node]);
     installIfComplete(turn);
   }
+  const { slowJoinAt } = turn.state;
+  if (slowJoinAt !== undefined && slowJoinAt <= turn.env.now) reportRingChange(turn, true);
   endSearchIfDue(turn);
   removeOverdueAbsentNodes(turn);
   checkLiveness(turn);

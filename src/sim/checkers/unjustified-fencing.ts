@@ -58,6 +58,7 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #duplicateRequests = new Map<string, NodeName>();
   readonly #lastRuns = new Map<NodeName, number>();
   readonly #memberships = new Map<NodeName, EventOf<'membership'>>();
+  readonly #timesWithoutQuorum = new Map<NodeName, number>();
   #wasDiskLost = false;
 
   constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
@@ -91,7 +92,8 @@ export class UnjustifiedFencingChecker extends Checker {
       verdicts.justify('client-request', event);
       return;
     }
-    if (this.#downNodes.get(dc)?.has(target)) this.#fail(`${event}, which it has recorded as down`);
+    if (this.#downNodes.get(dc)?.has(target) && !this.#mayHavePassedQuorum(from))
+      this.#fail(`${event}, which it has recorded as down`);
     const cause = this.#findCause(dc, target);
     if (cause === 'unconfirmed-fencing' && isPending) this.#duplicateRequests.set(id, from);
     if (cause !== undefined) verdicts.justify(cause, event);
@@ -115,6 +117,15 @@ export class UnjustifiedFencingChecker extends Checker {
     const isRefused = outages.hadMixedReleases && membership.quorate && !membership.peers.includes(name);
     const isAbsent = isRefused || !isMember(membership, name);
     return isAbsent && outages.explainsAbsence(dc, target) ? 'separated' : undefined;
+  }
+
+  /** A quorum device supports the partition, and one of its peers has just been without quorum. */
+  #mayHavePassedQuorum(dc: NodeName): boolean {
+    const { members = [], peers = [] } = this.#memberships.get(dc) ?? {};
+    const { nodes, now } = this.#world;
+    const wasAlone = (peer: NodeName) =>
+      (this.#timesWithoutQuorum.get(peer) ?? -AFTERMATH_MS) + AFTERMATH_MS > now;
+    return 2 * members.length <= nodes.length && peers.some(wasAlone) && this.#wasQuorumEndangered();
   }
 
   #wasQuorumEndangered(): boolean {
@@ -143,6 +154,7 @@ export class UnjustifiedFencingChecker extends Checker {
   override membershipReported(membership: EventOf<'membership'>, name: NodeName): void {
     const previous = this.#memberships.get(name);
     this.#memberships.set(name, membership);
+    if (previous?.quorate === false) this.#timesWithoutQuorum.set(name, this.#world.now);
     // The pending fencing ends with the departure of its coordinator.
     if (previous?.peers.some(peer => !membership.peers.includes(peer)))
       for (const [id, dc] of this.#duplicateRequests) if (dc === name) this.#duplicateRequests.delete(id);
