@@ -1,4 +1,5 @@
 import { isRemoteAgent } from '../cib/remote-nodes.ts';
+import { readRemoteState } from '../cib/remote-states.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { translateToNewestSchema } from '../cib/upgrade/upgrade.ts';
 import {
@@ -8,7 +9,6 @@ import {
   type NodeHistory,
   readNodeHistory,
 } from '../history/node-history.ts';
-import { isTrue } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { applyNodeHistory } from './apply-history.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
@@ -78,8 +78,8 @@ function readStatus(
     similar = addNodeHistory(draft, nodeState, { previous, similar }) ?? similar;
     readNodeState(draft, nodeState);
   }
-  // With shutdown locks, the history of a remote node is applied at once, and needs the role of its connection.
-  if (draft.options.shutdownLock) nodeStates.sort((left, right) => rankByKind(left) - rankByKind(right));
+  // With shutdown locks, the history of a remote node is applied at once. It needs that of its holder first.
+  if (draft.options.shutdownLock) nodeStates.sort((left, right) => rankByHolder(left) - rankByHolder(right));
   while (applyHistories(draft, nodeStates, { includeUnknown: false }));
   applyHistories(draft, nodeStates, { includeUnknown: draft.options.fencingEnabled });
   for (const container of draft.containersToStop) {
@@ -93,7 +93,8 @@ function readStatus(
   }
 }
 
-const rankByKind = (nodeState: XmlElement): number => Number(isTrue(attribute(nodeState, 'remote_node')));
+const rankByHolder = (nodeState: XmlElement): number =>
+  Number(readRemoteState(nodeState).holder !== undefined);
 
 function addNodeHistory(
   { nodeHistories, historyOfState }: Draft,

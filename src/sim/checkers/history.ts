@@ -221,12 +221,24 @@ export class HistoryChecker extends Checker {
     return [`${resource} was unavailable from ${begin} to ${end}, but is recorded as away since ${from}`];
   }
 
+  /** Whether an agent has later reported the success of a start that was running at this time. */
+  #wasStarting(resource: string, time: number): boolean {
+    return (this.#results.get(resource) ?? []).some(
+      ({ time: end, result: { action, exitStatus, startedAt, endedAt } }) =>
+        action.operation === 'start' &&
+        exitStatus === 0 &&
+        end >= time &&
+        end - (endedAt - startedAt) <= time,
+    );
+  }
+
   /** Returns whether a fault has kept the true times from the cluster. */
   #excuse({ begin, end, cause }: Span): boolean {
     const faults = this.#faults.filter(({ time }) => time >= begin - MAX_FAULT_MS && time <= end);
     const hasEndedUnnoticed =
       faults.some(({ kind, time }) => kind === 'end-service' && time === begin) &&
-      !(cause.kind === 'result' && cause.operation === 'monitor');
+      (!(cause.kind === 'result' && cause.operation === 'monitor') ||
+        this.#wasStarting(cause.resource, begin));
     const hasTwoClocks = new Set(this.#offsets.values()).size > 1;
     const isDisturbed = faults.some(({ kind, time }) => kind !== 'end-service' && time !== begin);
     if (!hasEndedUnnoticed && !hasTwoClocks && !isDisturbed) return false;

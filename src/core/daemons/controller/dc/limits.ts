@@ -51,7 +51,8 @@ export function limitsFor(
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
       return (
         hasCapacity(action, running) &&
-        !waitsForConnection(state, action, running) &&
+        // After an abort no connection starts. The order is rejected, which ends it.
+        (activeTransition.abortPriority > 0 || !waitsForConnection(state, action, running)) &&
         !isUnsafe(state, activeTransition, action)
       );
     },
