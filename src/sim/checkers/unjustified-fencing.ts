@@ -2,6 +2,8 @@ import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
 import { readIncarnation } from '../../core/daemons/incarnations.ts';
+import { findHistoryElement } from '../../core/history/node-history.ts';
+import { mayBeActive, readOperationRecords } from '../../core/history/operation-record.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { FenceRequest, FenceRun } from '../../core/messages/fencer.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
@@ -35,7 +37,9 @@ const OUTAGES = [
 
 function isRecordedAsDown(state: XmlElement | undefined): boolean {
   if (state === undefined) return false;
-  return attribute(state, 'expected') === 'down' && attribute(state, 'crmd') === 'offline';
+  if (attribute(state, 'expected') !== 'down' || attribute(state, 'crmd') !== 'offline') return false;
+  // A shutdown in maintenance mode leaves the resources running.
+  return !findHistoryElement(state)?.children.some(history => mayBeActive(readOperationRecords(history)));
 }
 
 /**

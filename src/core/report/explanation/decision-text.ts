@@ -77,7 +77,8 @@ function futureText({ fencing, uncleanNode, joining, isInMinority }: ResourceDec
       ? `will ${step}${isConditional ? ', unless it may be active outside this partition' : ''}`
       : `cannot ${step} until ${joining.join(' and ')} ${joining.length === 1 ? 'has' : 'have'} joined`;
   const subject = nodes.join(' and ');
-  return fencing?.isPossible === false
+  const isImpossible = fencing === undefined ? isInMinority : !fencing.isPossible;
+  return isImpossible
     ? `cannot ${step} until ${subject} ${nodes.length === 1 ? 'is' : 'are'} fenced`
     : `will ${step} after ${subject} ${nodes.length === 1 ? 'was' : 'were'} fenced`;
 }

@@ -153,7 +153,9 @@ function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   const unprobed = listUnprobedNodes(resource);
   const { failureIgnored, failed } = resource.flags;
-  const hasHiddenFailure = (failureIgnored || !failed) && endsWithFailure(resource);
+  const hasHiddenFailure =
+    (failureIgnored || (!failed && resource.activeOn.every(({ online }) => online))) &&
+    endsWithFailure(resource);
   return {
     ...(hasHiddenFailure && (failureIgnored ? { isFailureIgnored: true } : { isFailureExpired: true })),
     ...(hasOpenMigration(resource) && { isUncertain: true }),

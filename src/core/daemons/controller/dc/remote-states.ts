@@ -28,7 +28,15 @@ import { findNodeState, readIncarnation } from '../../incarnations.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
-import { log, sendAlerts, type Turn, updateDcState, updateState, writeClusterState } from '../turn.ts';
+import {
+  log,
+  sendAlerts,
+  type Turn,
+  updateDcState,
+  updateState,
+  writeCib,
+  writeClusterState,
+} from '../turn.ts';
 import { requestTransition } from './transition-requests.ts';
 
 /** Returns whether anything had to be written. */
@@ -132,6 +140,7 @@ export function handleRemoteStateChanges(
   after: XmlElement,
 ): void {
   const previousStates = readRemoteStates(before);
+  keepExpectedNodes(turn, previousStates, after);
   for (const remote of before === undefined ? [] : readRemoteStates(after).values()) {
     const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
     const previous = previousStates.get(name);
@@ -155,6 +164,16 @@ export function handleRemoteStateChanges(
       isExpectedUp !== previous?.isExpectedUp
     )
       requestNextTransition(turn, `the connection to ${name} has changed`);
+  }
+}
+
+/** A CIB whose nodes have all rebooted can prevail. Without its field, a node with services would count as never used. */
+function keepExpectedNodes(turn: Turn, previous: ReadonlyMap<string, RemoteState>, cib: XmlElement): void {
+  for (const { name, isExpectedUp } of previous.values()) {
+    const xml = readRemoteStates(cib).get(name)?.xml;
+    const isForgotten = isExpectedUp && (xml === undefined || attribute(xml, 'expected_up') === undefined);
+    if (isForgotten && listConfiguredRemoteNodes(cib).includes(name))
+      writeCib(turn, createRemoteStateUpdate(name, { expected_up: 'true' }), { kind: 'other' });
   }
 }
 

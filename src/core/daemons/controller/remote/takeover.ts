@@ -1,7 +1,7 @@
 /**
  * The history of a remote node when its holder changes. Invariants:
  *
- * 1. After a move of the connection the history continues, with its call ids.
+ * 1. After a move of the connection the history continues, with its call ids, as that of the new holder.
  * 2. After any other start the DC probes the resources. Until then a running one counts as running: it may be deleted from
  *    the configuration first. The history of another one stays if it may be active and the DC would not probe it, or if it
  *    has a shutdown lock.
@@ -21,7 +21,7 @@ import {
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
 import { nodeStateOf, readResources } from '../node/history.ts';
 import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
@@ -50,11 +50,20 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
     const { cib, local } = inner.state;
     updateLocal(inner, { executor: 'listing', listing: local.listing ?? EMPTY_LISTING });
     if (takeover === 'resumed' || cib === undefined) return;
-    const recorded = readResources(findHistoryElement(nodeStateOf(cib, name))?.children ?? []);
+    const resources = findHistoryElement(nodeStateOf(cib, name))?.children ?? [];
+    const recorded = readResources(resources.map(resource => adoptRecords(resource, executingNode(inner))));
     updateLocal(inner, {
       history: takeover === 'moved' ? recorded : selectKeptHistory(inner, cib, recorded),
     });
   });
+}
+
+/** The scheduler sorts the records of one `on_node` by their calls, and others by the clocks of their nodes. */
+function adoptRecords(resource: XmlElement, holder: string): XmlElement {
+  return withChildren(
+    resource,
+    resource.children.map(record => withAttribute(record, 'on_node', holder)),
+  );
 }
 
 function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
