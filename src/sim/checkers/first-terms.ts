@@ -22,7 +22,7 @@ export class FirstTerms extends Checker {
 
   /** Chooses the CIB with the latest term, as the nodes would if they had one identity. */
   chooseCibIfRefused(): void {
-    if (this.#founders.size < 2) return;
+    if (this.#founders.size === 0) return;
     const [latest] = this.#world.nodes
       .flatMap(({ supervisor }) =>
         supervisor?.process.state.cib.agreement.kind === 'refused' ? supervisor : [],

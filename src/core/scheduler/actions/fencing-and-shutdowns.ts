@@ -35,6 +35,8 @@ const isProbedOn = (resource: Resource, node: Node): boolean =>
 function orderStarts(resource: Resource, fencing: Action): void {
   const target = fencing.node;
   if (target === undefined) return;
+  // The fencing of a guest waits for the stop of its container, which needs this connection.
+  if (target.connection?.launcher?.activeOn.some(host => host.connection === resource)) return;
   for (let i = resource.actions.length - 1; i >= 0; i -= 1) {
     const action = resource.actions[i] as Action;
     if (action.requires === 'fencing') {

@@ -184,7 +184,7 @@ function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): v
     const records = readOwnRecords(turn.state, name);
     const last = records.find(({ id }) => id === lastRecordId(name));
     const hasFailed = records.some(record => isLastFailure(record) && record.call > (last?.call ?? 0));
-    const isStopped = last?.operation === 'stop' && isSuccess(last);
+    const isStopped = last?.operation === 'stop' && isSuccess(last) && !last.exitReason;
     writeDisconnection(turn, name, isStopped ? 'stopped' : hasFailed ? 'failed' : 'vanished');
   }
   if (getServedNode(turn.state, name).pendingWrites.size === 0) deleteServedNode(turn, name);

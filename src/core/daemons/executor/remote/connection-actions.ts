@@ -169,6 +169,9 @@ function continueStop(turn: Turn, connection: Connection, run: ActionRun): Conne
   const isHandedOver = connection.successor === 'connected';
   const mustWait = connection.phase === 'leaving' && (!isHandedOver || isBusy(connection));
   if (mustWait && waitForHalfTimeout(turn, run)) return undefined;
+  const wasUp = isUp(connection);
   close(turn, connection);
-  return isHandedOver ? { ...OK, isHandedOver } : OK;
+  if (isHandedOver) return { ...OK, isHandedOver };
+  // The holder reads the reason: only the stop of a working connection proves that the node runs nothing.
+  return wasUp ? OK : { ...OK, exitReason: 'The connection had already ended' };
 }
