@@ -103,8 +103,12 @@ class AbsenceReader {
     const lastReturn = this.#lastReturns.get(resource);
     this.#open.delete(resource);
     this.#lastReturns.set(resource, end);
+    // After a refresh, the copies on other nodes are unknown until their probes.
+    const isFoundElsewhere =
+      outcome === 'active' && open?.cause.kind === 'result' && open.cause.node !== end.node;
     const hasSurvived =
-      open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined));
+      isFoundElsewhere ||
+      (open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined)));
     if (open !== undefined && !hasSurvived)
       this.#ended.push({
         resource,

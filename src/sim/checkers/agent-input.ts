@@ -38,8 +38,8 @@ export class AgentInputChecker extends Checker {
     const started = this.#settings.get(this.#keyOf(service, node));
     const isActive = this.#world.truth.roleOn(service, node) !== undefined;
     const hasNewConnection = this.#connections.get(this.#keyOf(service, node)) !== this.#findConnection(node);
-    if (action === 'stop' && started !== undefined && parameters.setting === undefined && hasNewConnection) {
-      this.#world.verdicts.excuse('deleted-without-connection');
+    if (action === 'stop' && started !== undefined && started !== parameters.setting && hasNewConnection) {
+      this.#world.verdicts.excuse('earlier-connection');
       return;
     }
     if (action === 'stop' && started === undefined && isActive && parameters.setting !== undefined)
@@ -58,8 +58,9 @@ export class AgentInputChecker extends Checker {
     const isActive = status === OCF.ok || status === OCF.runningPromoted;
     if (action === 'start' || action === 'migrate_from' || (isProbe && isActive)) {
       this.#settings.set(key, isActive ? parameters.setting : undefined);
-      this.#connections.set(key, this.#findConnection(node));
     }
+    if (isActive && parameters.setting === this.#settings.get(key))
+      this.#connections.set(key, this.#findConnection(node));
     const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
     if (isStopped) this.#settings.delete(key);
   }

@@ -56,7 +56,7 @@ export const EXCUSES = {
   'disturbed-count': 'fail-counts',
   'repeated-monitor': 'single-dispatch',
   'unknown-parameters': 'agent-input',
-  'deleted-without-connection': 'agent-input',
+  'earlier-connection': 'agent-input',
   'pending-fencing': 'joins',
   'two-first-terms': 'joins',
   'unnoticed-end': 'history',
