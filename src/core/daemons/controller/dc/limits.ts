@@ -9,7 +9,8 @@
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
- * 6. No resource changes during a stop that it depends on and that the transition lacks (`unplanned-stops.ts`).
+ * 6. No resource changes during a stop that it depends on and that the transition lacks, and no node is unfenced during one of
+ *    its operations (`unplanned-stops.ts`).
  */
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
@@ -42,6 +43,7 @@ export function limitsFor(
     batch: findBatchLimit(state, activeTransition),
     hasRoom: (action, running) => {
       if (!ready) return false;
+      if (state.dcState?.delayedActions.has(action.id) === true) return false;
       const node = nodeOf(action);
       if (action.operation === 'do_shutdown') {
         return !hasOpenActions(activeTransition, node) && !hasIncomingMigration(state, node);
@@ -59,10 +61,9 @@ export function limitsFor(
   };
 }
 
-/** See invariants 2 to 4 and 6. */
+/** See invariants 2 to 4. */
 function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
   if (action.operation === 'promote' && hasOpenProbe(state, activeTransition, action)) return true;
-  if (state.dcState?.delayedActions.has(action.id) === true) return true;
   return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
 }
 

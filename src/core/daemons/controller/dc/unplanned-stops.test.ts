@@ -29,6 +29,21 @@ test('a running stop is unplanned unless the transition stops the resource on th
   assert.equal(findAwaited(createAction(2, 'b', 'stop')), undefined);
 });
 
+test('the unfencing of a node waits for its running operation', () => {
+  const state = createStoppingBench().controller('a');
+  const findAwaited = (name: string) => {
+    const attributes = [['CRM_meta_stonith_action', 'on']];
+    const action = { kind: 'crm_event', id: 1, operation: 'stonith', node: { name }, attributes };
+    const transition = beginTransition({
+      id: 1,
+      settings: {},
+      synapses: [{ actions: [action], inputs: [] }],
+    });
+    return findDelayedActions(state, transition).get(1)?.operationKey;
+  };
+  assert.deepEqual([findAwaited('b'), findAwaited('c')], ['r_stop_0', undefined]);
+});
+
 test('a new DC starts no resource during a stop that the previous DC has ordered', () => {
   const bench = createStoppingBench();
   const vote = { kind: 'vote', round: 9, featureSet: FEATURE_SET, uptime: milliseconds(0) } as const;

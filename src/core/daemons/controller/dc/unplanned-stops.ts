@@ -1,7 +1,8 @@
 /**
  * A start, stop, demotion or promotion that an earlier DC has ordered can still be running. The scheduler counts that resource
  * as active or as promoted, and may start a database whose file system is being unmounted. So the changes of
- * resources that depend on the operation wait. Its result aborts the transition.
+ * resources that depend on the operation wait. So does an unfencing of its node: a start from before the fencing would
+ * reach the storage again. The result of the operation aborts the transition.
  */
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
@@ -11,6 +12,7 @@ import {
   type ActiveTransition,
   getActionAttribute,
   getActionPhase,
+  getFencingAction,
 } from '../../../transition/active-transition.ts';
 import { listActions } from '../../../transition/continuation.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -38,7 +40,10 @@ export function findDelayedActions(
   const { synapses } = transition.graph;
   const actions = listActions(synapses);
   const changes = actions.filter(({ kind, operation }) => kind === 'rsc_op' && CHANGE.test(operation));
-  if (changes.length === 0) return new Map();
+  const unfencings = actions.filter(
+    action => action.operation === 'stonith' && getFencingAction(action) === 'on',
+  );
+  if (changes.length + unfencings.length === 0) return new Map();
   // The scheduler repeats a pending start, so that the graph has its orderings, but not those of a clone.
   const isOrdered = (action: GraphAction) =>
     action.operation !== 'start' ||
@@ -47,12 +52,18 @@ export function findDelayedActions(
   const planned = new Set(changes.filter(isOrdered).map(identifyAction));
   // The graph orders the fencing of a node like the end of all its operations.
   const fenced = new Set(actions.filter(isFencing).map(({ node }) => node?.name));
-  const inFlight = listRunningOperations(state).filter(
+  const operations = listRunningOperations(state);
+  const inFlight = operations.filter(
     running => !planned.has(identifyAction(running)) && !fenced.has(running.node?.name),
   );
   const held = findHeldActions(synapses, { inFlight, configuration: getConfiguration(state) });
   const ids = new Set(changes.map(({ id }) => id));
-  return new Map([...held].filter(([id]) => ids.has(id)));
+  const delayed = new Map([...held].filter(([id]) => ids.has(id)));
+  for (const { id, node } of unfencings) {
+    const running = operations.find(operation => operation.node?.name === node?.name);
+    if (running !== undefined) delayed.set(id, running);
+  }
+  return delayed;
 }
 
 /** The executor of a node continues while its `pacemakerd` is away. */
