@@ -179,7 +179,8 @@ function checkRecoveryDuringLongAction(world: World, random: Random, runs: Runs)
     fail(`bystander is not back within ${limitMs} ms`);
   world.queue.runFor(limitMs);
   if (runs.findNode('dependent stop') !== undefined) fail('dependent was stopped');
-  const why = askWhy(world, 'dependent');
+  // `--why` leaves out the operations of the present second, and the clock of their node can be ahead.
+  const why = [0, 1000].map(delay => askWhy(world, 'dependent', delay)).join(' ');
   if (!why.includes(`waits for the start of slow on ${slowNode}`))
     fail(`--why does not name that start: ${why}`);
   const victims = listDispensable(world).filter(({ member }) => member.name !== slowNode);
@@ -208,7 +209,8 @@ function crash(world: World, service: string): void {
   world.notifyCheckers(checker => checker.serviceChanged(service));
 }
 
-function askWhy(world: World, resource: string): string {
+function askWhy(world: World, resource: string, delayMs: number): string {
+  world.queue.runFor(delayMs);
   const explanations = explain(schedule(readInput(world)), { about: 'resource', resource });
   if ('unknown' in explanations) return '';
   return explanations

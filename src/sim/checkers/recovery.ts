@@ -11,6 +11,13 @@ import { findPlannedActions } from './settled.ts';
  */
 export function findRecoveryProblems(world: World, brokenNode: SimNode): readonly string[] {
   const { name } = brokenNode.member;
+  const isRefused = world.nodes.some(
+    node => node !== brokenNode && node.supervisor?.process.state.cib.agreement.kind === 'refused',
+  );
+  if (isRefused) {
+    world.verdicts.excuse('foreign-cib');
+    return [];
+  }
   if (world.truth.isAnythingActiveOn(name)) return [`services are still active on ${name}`];
   const dc = world.nodes.find(
     node => node !== brokenNode && node.supervisor?.process.state.controller.dcState !== undefined,

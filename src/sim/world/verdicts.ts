@@ -63,6 +63,7 @@ export const EXCUSES = {
   'two-clocks': 'history',
   'delayed-report': 'history',
   'late-failure': 'settling',
+  'foreign-cib': 'recovery',
   'interrupted-transition': 'explanations',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',

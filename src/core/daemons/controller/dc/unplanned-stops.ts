@@ -10,7 +10,6 @@ import { findHistoryElement } from '../../../history/node-history.ts';
 import { isPending, readOperationRecords } from '../../../history/operation-record.ts';
 import {
   type ActiveTransition,
-  getActionAttribute,
   getActionPhase,
   getFencingAction,
 } from '../../../transition/active-transition.ts';
@@ -44,11 +43,9 @@ export function findDelayedActions(
     action => action.operation === 'stonith' && getFencingAction(action) === 'on',
   );
   if (changes.length + unfencings.length === 0) return new Map();
-  // The scheduler repeats a pending start, so that the graph has its orderings, but not those of a clone.
-  const isOrdered = (action: GraphAction) =>
-    action.operation !== 'start' ||
-    getActionAttribute(action, 'CRM_meta_clone_max') === undefined ||
-    getActionPhase(transition, action.id) === 'running';
+  // The scheduler repeats a pending start, but without the orderings of its group or clone.
+  const isOrdered = ({ operation, id }: GraphAction) =>
+    operation !== 'start' || getActionPhase(transition, id) === 'running';
   const planned = new Set(changes.filter(isOrdered).map(identifyAction));
   // The graph orders the fencing of a node like the end of all its operations.
   const fenced = new Set(actions.filter(isFencing).map(({ node }) => node?.name));
