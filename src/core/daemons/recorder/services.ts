@@ -146,13 +146,15 @@ export function listLostServices(
     findHistoryElement(listNodeStates(cib).find(state => nameOf(state) === node))?.children ?? [];
   return histories.flatMap(history => {
     const resource = idOf(history) ?? '';
+    const last = findLastAction(readOperationRecords(history));
+    // After its `migrate_to`, a service is on the target.
+    const isArriving = last?.operation === 'migrate_from' && isPending(last);
     if (
       !isService(history) ||
-      !providesService(cib, history) ||
+      !(isArriving || providesService(cib, history)) ||
       isProvidedElsewhere(cib, resource, [node, ...excluded])
     )
       return [];
-    const last = findLastAction(readOperationRecords(history));
     const isEnding = last !== undefined && isPending(last) && /^(?:stop|demote)$/.test(last.operation ?? '');
     const stopBegin = isEnding && last.lastChange !== undefined ? last.lastChange * 1000 : since;
     return { resource, since: instant(Math.floor(Math.min(since, stopBegin))) };
