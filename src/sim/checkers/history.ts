@@ -167,6 +167,8 @@ export class HistoryChecker extends Checker {
       event.failure !== undefined ||
       event.action === 'on' ||
       event.isManual === true ||
+      // The timeout of a watchdog also passes for a host that was never on.
+      (event.delegate === event.node && this.#world.settings.watchdogs) ||
       this.#stoppedNodes.has(event.node)
     );
   }

@@ -53,6 +53,7 @@ export class UnjustifiedStopChecker extends Checker {
   readonly #causes = new Map<Family | NodeName, Map<Cause, number>>();
   /** Until when a family counts as running on a node. */
   readonly #locations = new Map<Family, Map<NodeName, number>>();
+  readonly #failedCalls = new Set<string>();
   readonly #failedFamilies = new Set<Family>();
   /** Nodes that a failure may keep in standby. */
   readonly #failedNodes = new Set<NodeName>();
@@ -167,7 +168,12 @@ export class UnjustifiedStopChecker extends Checker {
   // Failures
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
-    if (isFailedResult(result)) this.#recordFailure(node, result.action.resource, result.action.operation);
+    const { resource, operation, call } = result.action;
+    const key = `${resource} ${node} ${call}`;
+    // The next success of a monitor ends a block, and only then the fail count takes effect.
+    if (isFailedResult(result)) this.#failedCalls.add(key);
+    else if (!this.#failedCalls.delete(key)) return;
+    this.#recordFailure(node, resource, operation);
   }
 
   override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
