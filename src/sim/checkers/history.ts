@@ -167,7 +167,7 @@ export class HistoryChecker extends Checker {
       event.failure !== undefined ||
       event.action === 'on' ||
       event.isManual === true ||
-      // The timeout of a watchdog also passes for a host that was never on.
+      // The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing.
       (event.delegate === event.node && this.#world.settings.watchdogs) ||
       this.#stoppedNodes.has(event.node)
     );

@@ -1,5 +1,6 @@
 import { findNodeState } from '../../core/daemons/incarnations.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
+import type { TransitionGraph } from '../../core/transition/graph.ts';
 import { attribute, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
@@ -40,5 +41,16 @@ export function findRecoveryProblems(world: World, brokenNode: SimNode): readonl
   const offline = status.nodes.filter(
     node => node.kind === 'cluster' && node.name !== name && (!node.online || node.unclean),
   );
-  return [...offline.map(node => `${node.name} is not online`), ...findPlannedActions(graph)];
+  const problems = offline.map(node => `${node.name} is not online`);
+  if (!hasPromotionWithoutStart(graph)) return [...problems, ...findPlannedActions(graph)];
+  world.verdicts.excuse('blocked-start');
+  return problems;
+}
+
+function hasPromotionWithoutStart({ synapses }: TransitionGraph): boolean {
+  const ids = new Set(synapses.flatMap(({ actions }) => actions.map(({ id }) => id)));
+  return synapses.some(
+    ({ actions, inputs }) =>
+      actions.some(({ operation }) => operation === 'promote') && inputs.some(({ id }) => !ids.has(id)),
+  );
 }

@@ -17,6 +17,8 @@ export interface Facts {
   /** Also the nodes whose `pacemakerd` is away. They count as online during their grace period. */
   readonly members: readonly string[];
   readonly isQuorate: boolean;
+  /** Such a partition fences the lost nodes, like one with quorum. */
+  readonly ignoresQuorum: boolean;
   readonly nodes: readonly string[];
   /** `unknown`: an agent was changing the service, or no agent had reported its state yet. */
   readonly roleOn: (service: string, node: string) => ActiveRole | 'stopped' | 'unknown';
@@ -90,7 +92,8 @@ function checkPresent(text: string, { service, nodes, facts }: Subject): string 
   }
   if (!/^\S+ is not running/.test(text)) return undefined;
   const active = roles.find(({ role }) => role === 'started' || role === 'promoted');
-  if (active !== undefined || facts.isQuorate || text.includes('in this partition')) return describe(active);
+  if (active !== undefined || facts.isQuorate || facts.ignoresQuorum || text.includes('in this partition'))
+    return describe(active);
   const elsewhere = nodes.find(node => ['started', 'promoted'].includes(facts.roleOn(service, node)));
   return elsewhere && `it is active on ${elsewhere}`;
 }

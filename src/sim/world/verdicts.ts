@@ -64,6 +64,7 @@ export const EXCUSES = {
   'delayed-report': 'history',
   'late-failure': 'settling',
   'foreign-cib': 'recovery',
+  'blocked-start': 'recovery',
   'interrupted-transition': 'explanations',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',

@@ -140,9 +140,9 @@ function checkForStall(turn: Turn, activeTransition: ActiveTransition, ready: bo
   } else if (dcState?.stallDeadline === undefined) {
     updateDcState(turn, { stallDeadline: addDuration(turn.env.now, STALL_TIMEOUT) });
   } else if (dcState.stallDeadline <= turn.env.now) {
-    // An abort alone would leave the notifications waiting.
-    finishTransition(turn, activeTransition, 'incomplete');
     requestTransition(turn, 'the transition has stalled');
+    // The abort alone would leave the notifications waiting.
+    finishTransition(turn, turn.state.dcState?.activeTransition ?? activeTransition, 'incomplete');
   }
 }
 
