@@ -12,6 +12,7 @@ import {
   type ActiveTransition,
   getActionPhase,
   getFencingAction,
+  isProbe,
 } from '../../../transition/active-transition.ts';
 import { listActions } from '../../../transition/continuation.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -42,7 +43,8 @@ export function findDelayedActions(
   const unfencings = actions.filter(
     action => action.operation === 'stonith' && getFencingAction(action) === 'on',
   );
-  if (changes.length + unfencings.length === 0) return new Map();
+  const monitors = actions.filter(action => action.operation === 'monitor' && !isProbe(action));
+  if (changes.length + unfencings.length + monitors.length === 0) return new Map();
   // The scheduler repeats a pending start, but without the orderings of its group or clone.
   const isOrdered = ({ operation, id }: GraphAction) =>
     operation !== 'start' || getActionPhase(transition, id) === 'running';
@@ -59,6 +61,12 @@ export function findDelayedActions(
   for (const { id, node } of unfencings) {
     const running = operations.find(operation => operation.node?.name === node?.name);
     if (running !== undefined) delayed.set(id, running);
+  }
+  // A monitor that is queued behind a stop would fail.
+  const stops = new Map(inFlight.map(running => [identifyAction(running), running]));
+  for (const monitor of monitors) {
+    const stop = stops.get(identifyAction({ ...monitor, operation: 'stop', attributes: [] }));
+    if (stop !== undefined) delayed.set(monitor.id, stop);
   }
   return delayed;
 }
