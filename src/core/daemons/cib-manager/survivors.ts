@@ -48,7 +48,10 @@ export function findTermNeed(turn: Turn): TermNeed {
   // A cluster without a term has no confirmed change, and is often configured on its first node.
   if (isOutvoted && lineage.term > 0) return { kind: 'after-fencing', targets: uncertain };
   const rivals = isOutvoted ? uncertain : uncertain.filter(name => !view.members.includes(name));
-  const targets = rivals.filter(name => isExpectedUp(findNodeState(cib, name)));
+  // After a reboot no node is known. The absent one can be fencing this one, and would start the later term.
+  const fencesUnseen =
+    lineage.term > 0 && isTrue(readOptions(cib, hostNow(turn.env)).get('startup-fencing') ?? 'true');
+  const targets = rivals.filter(name => isToBeFenced(findNodeState(cib, name), fencesUnseen));
   if (targets.length > 0 && canFence(cib, hostNow(turn.env))) return { kind: 'after-fencing', targets };
   return isOutvoted ? NO_NEED : { kind: 'for-change' };
 }
@@ -93,8 +96,10 @@ export function refuseOverdueChanges(turn: Turn): void {
 /** The DC records a fenced node like one that has left in order. */
 const isOff = (state: XmlElement | undefined): boolean => state !== undefined && hasLeftInOrder(state);
 
-const isExpectedUp = (state: XmlElement | undefined): boolean =>
-  state !== undefined && attribute(state, 'expected') === 'member';
+function isToBeFenced(state: XmlElement | undefined, fencesUnseen: boolean): boolean {
+  const expected = state && attribute(state, 'expected');
+  return expected === 'member' || (expected === undefined && fencesUnseen);
+}
 
 function canFence(cib: XmlElement, now: Instant): boolean {
   const options = readOptions(cib, now);
