@@ -150,10 +150,21 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
 export function isTargetUnresolved(result: EvaluatedResult): boolean {
   const { draft, resource, record } = result;
   if (record.operation === 'migrate_from')
-    return record.executionStatus === EXECUTION.pending && sourceMovedOn(result);
+    return record.executionStatus === EXECUTION.pending ? sourceMovedOn(result) : isLoneFailure(result);
   const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
   const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
   return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
+}
+
+/** A failed `migrate_from` that no stop has followed, and whose source has lost its history. */
+function isLoneFailure(result: EvaluatedResult): boolean {
+  const { draft, resource, record } = result;
+  const migration = hasResult(record, OCF.ok) ? undefined : migrationOf(result, 'target');
+  return (
+    migration !== undefined &&
+    findMigrateTo(draft, resource.id, migration) === undefined &&
+    !hasChangedSince(draft, resource.id, migration.target, record)
+  );
 }
 
 function requireRestart({ resource }: EvaluatedResult): void {
