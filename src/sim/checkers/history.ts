@@ -74,6 +74,11 @@ export class HistoryChecker extends Checker {
     this.#faults.push({ kind, time: this.#world.now });
   }
 
+  /** A crash loop lasts beyond its injection, and can leave its node without a history. */
+  override daemonInterrupted(index: number): void {
+    if (this.#world.node(index).lastingFault === 'crash-loop') this.faultInjected('crash-pacemakerd');
+  }
+
   override hostChanged(): void {
     for (const service of this.#outages.keys()) this.serviceChanged(service);
   }
