@@ -8,7 +8,7 @@ import { changeSections, changeSetting, findValue, type Section } from './docume
 const IDLE_ROTATIONS = 6;
 
 const DEFAULT_COEFFICIENT_MS = 650;
-/** What the default adds to the token timeout of eight nodes. With 32 nodes, it would notice a lost one after 50 s. */
+/** The addition of the default to the token timeout of eight nodes. With 32 nodes, it would notice a lost one after 50 s. */
 const MAX_ADDED_TOKEN_MS = 6 * DEFAULT_COEFFICIENT_MS;
 
 const DEFAULT_JOIN_MS = 50;

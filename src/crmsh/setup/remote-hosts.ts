@@ -76,7 +76,7 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   return isAdded && awaitConnection(session, node);
 }
 
-/** Prints what prevents the host from becoming a node. */
+/** Prints the obstacles to using the host as a node. */
 async function inspectHost(session: Session, cib: XmlElement, { host, name, container }: AddOptions) {
   const result = await session.io.runCommand({ host, script: INSPECT });
   const read = (key: string): string => new RegExp(`^${key} (.*)`, 'm').exec(result.output)?.[1] ?? '';

@@ -148,7 +148,7 @@ function listUnprobedNodes(resource: Resource): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** What qualifies the state that the CIB shows. */
+/** The doubts about the state in the CIB. */
 function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   const unprobed = listUnprobedNodes(resource);
