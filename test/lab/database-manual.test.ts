@@ -85,7 +85,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await wait(10_000);
   };
 
-  /** `cause` gets the primary. `describe` returns what the incident must name. */
+  /** `cause` gets the primary. `describe` returns the expected text of the incident. */
   const observe = async (title: string, { cause, describe, losesNode = false }) => {
     const primary = await findPrimary('node1');
     const survivors = NODES.filter(node => !losesNode || node !== primary);

@@ -12,8 +12,8 @@
  * 3. Processes with different memberships or messages before the change of the ring see each other leave, then join.
  *    The same holds for a process that was restarted. A node that was restarted is also reported as left.
  *    If Corosync was stopped in order, its node stays a member for a while; see `absent-nodes.ts`.
- * 4. A process that has not sent anything for some seconds, in which the ring has returned the frames of another one, is
- *    excluded by a multicast of that one. When it reads that message, it reports itself as isolated and rejoins.
+ * 4. A process that has not sent anything for some seconds is excluded by a multicast, unless the ring is too slow to
+ *    return the observer's own frames. When it reads that message, it reports itself as isolated and rejoins.
  * 5. Processes with incompatible protocol versions are never in one membership; see `selectCompatible`. Nor are two
  *    nodes with one name; see `node-identity.ts`.
  * 6. Each message of this node to all peers or to itself arrives here exactly once and in its order. If the connection

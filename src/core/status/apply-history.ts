@@ -168,10 +168,8 @@ function addRecurringOperations(
   }
 }
 
-const KNOWN = { isKnown: true };
-
 /** Applies the role that the history has resulted in, and the reaction to failures. */
-function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKnown } = KNOWN): void {
+function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKnown = true } = {}): void {
   const { resource, node } = place;
   const isActive = compareRoles(resource.role, 'Stopped') > 0;
   if (isKnown && resource.role !== 'Unknown') addKnownNode(place);

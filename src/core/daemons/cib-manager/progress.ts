@@ -59,8 +59,7 @@ export function recordProgress(turn: Turn, from: NodeName, round: string, progre
 export function handleProgressRequest(turn: Turn, origin: NodeName, round: string): void {
   const { agreed } = turn;
   if (agreed === undefined || agreed.round !== round || origin === turn.self) return;
-  const { applied, lastPersistentWrite } = agreed;
-  const { sharedProgress } = agreed;
+  const { applied, lastPersistentWrite, sharedProgress } = agreed;
   const targets = [readProgress(agreed), { applied, durable: lastPersistentWrite }].filter(
     target => sharedProgress === undefined || !hasReached(sharedProgress, target),
   );

@@ -3,7 +3,8 @@
  * its history. Invariants:
  *
  * 1. A node gives orders only while `holder` in the remote node's `node_state` has its name. It sets that field only if it is
- *    empty, and never for a connection that moves away. The field is cleared by the holder, or by the DC when the holder is fenced (`dc/remote-states.ts`).
+ *    empty, and never for a connection that moves away. The field is cleared by the holder, or by the DC when the holder is
+ *    fenced (`dc/remote-states.ts`).
  * 2. When the connection has moved, the holder names its successor, after its last operation has ended and is recorded.
  * 3. `incarnation` identifies the connection. A fencing counts only for the incarnation that it names, and ends that connection.
  * 4. `expected_up` is set before the first order, and cleared only by a fencing or by the stop of a working connection. Until

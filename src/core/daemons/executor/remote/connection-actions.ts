@@ -107,8 +107,8 @@ function beginConnection(turn: Turn, connection: Connection, { action, effect, d
 }
 
 function probe(turn: Turn, connection: Connection): Outcome {
-  // Another node has taken the connection over.
-  if (!isUp(connection) || connection.successor === 'connected') {
+  const isHandedOver = connection.successor === 'connected';
+  if (!isUp(connection) || isHandedOver) {
     close(turn, connection);
     return NOT_RUNNING;
   }
