@@ -117,7 +117,8 @@ export class Clients {
         this.#world.verdicts.excuse('empty-cib');
         return;
       }
-      const { quorate, peers } = from?.supervisor?.membership ?? NO_MEMBERSHIP;
+      // After a freeze, the newest membership can still be unread.
+      const { quorate, peers } = from?.supervisor?.process.state.recorder.membership ?? NO_MEMBERSHIP;
       this.#listener.acknowledged(counter, value, { quorate, peers });
       this.#world.note(`counter ${counter} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
     });

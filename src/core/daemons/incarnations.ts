@@ -24,3 +24,9 @@ export function readIncarnation(cib: XmlElement | undefined, node: string): stri
   const nodeState = findNodeState(cib, node);
   return (nodeState && attribute(nodeState, 'incarnation')) ?? NO_INCARNATION;
 }
+
+/** The node was down, and its new `pacemakerd` has not joined yet. */
+export const isReturning = (nodeState: XmlElement): boolean =>
+  attribute(nodeState, 'crmd') === 'online' &&
+  attribute(nodeState, 'join') === 'down' &&
+  attribute(nodeState, 'expected') === 'down';

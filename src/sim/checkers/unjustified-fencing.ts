@@ -1,3 +1,4 @@
+import { compareMarks, lastChangeOf, type Mark } from '../../core/cib/lineage.ts';
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
@@ -34,6 +35,11 @@ const OUTAGES = [
   'other-release',
   'power-loss',
 ] as const;
+
+function findLastChange(node: SimNode | undefined): Mark | undefined {
+  const lineage = node?.supervisor?.process.state.cib.lineage;
+  return lineage && lastChangeOf(lineage);
+}
 
 function isRecordedAsDown(state: XmlElement | undefined): boolean {
   if (state === undefined) return false;
@@ -168,11 +174,14 @@ export class UnjustifiedFencingChecker extends Checker {
         this.#currentRequests.delete(member);
     }
     const node = this.#world.findNode(name);
-    // After the loss of a disk, the CIB of a joining node can replace that of a majority.
-    const hasNewPeer = membership.peers.some(peer => !previous?.peers.includes(peer));
-    const mayLoseRecords =
-      (!membership.quorate && this.#wasQuorumEndangered()) || (this.#wasDiskLost && hasNewPeer);
-    if (node !== undefined && mayLoseRecords) this.#downNodes.delete(node);
+    if (node === undefined) return;
+    // The CIB of a joining node prevails if it has a later change, or after the loss of a disk.
+    const mayPrevail = (peer: NodeName) =>
+      !previous?.peers.includes(peer) &&
+      (this.#wasDiskLost ||
+        compareMarks(findLastChange(this.#world.findNode(peer)), findLastChange(node)) > 0);
+    if ((!membership.quorate && this.#wasQuorumEndangered()) || membership.peers.some(mayPrevail))
+      this.#downNodes.delete(node);
   }
 
   override diskLost(): void {

@@ -65,6 +65,7 @@ export class UnjustifiedStopChecker extends Checker {
     this.#plans = plans;
     this.#families = new Families(world.settings);
     this.#copyLimits = copyLimitsOf(world.settings);
+    for (const { member } of world.nodes) this.#add(member.name, 'new-node');
     outages.observers.add(elapsedMs => this.#sample(elapsedMs));
   }
 

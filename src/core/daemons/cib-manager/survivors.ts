@@ -17,7 +17,7 @@ import { isTrue } from '../../model/boolean.ts';
 import type { NodeName } from '../../model/names.ts';
 import { attribute, walk, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
-import { findNodeState } from '../incarnations.ts';
+import { findNodeState, isReturning } from '../incarnations.ts';
 import { hasLeftInOrder, readOptions } from './maintenance.ts';
 import type { PendingWrite } from './state.ts';
 import type { Turn } from './turn.ts';
@@ -98,7 +98,8 @@ const isOff = (state: XmlElement | undefined): boolean => state !== undefined &&
 
 function isToBeFenced(state: XmlElement | undefined, fencesUnseen: boolean): boolean {
   const expected = state && attribute(state, 'expected');
-  return expected === 'member' || (expected === undefined && fencesUnseen);
+  if (expected === undefined) return fencesUnseen;
+  return expected === 'member' || (state !== undefined && isReturning(state));
 }
 
 function canFence(cib: XmlElement, now: Instant): boolean {

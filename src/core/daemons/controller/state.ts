@@ -324,6 +324,8 @@ export interface Join {
   readonly phase: 'offered' | 'integrated' | 'accepted' | 'confirmed' | 'refused';
   /** Until when the scheduler waits for this join. Absent: it does not wait. */
   readonly awaitedUntil?: Instant | undefined;
+  /** The answer to the request waits for the end of a fencing. */
+  readonly isDeferred?: true;
   /** Present once the join is confirmed. */
   readonly incarnation?: string;
   readonly features?: string | undefined;

@@ -13,6 +13,7 @@ import {
   handleJoinConfirm,
   handleJoinRequest,
   isOverdue,
+  markOverdue,
   offerJoin,
   resumeJoinLimits,
 } from './joins.ts';
@@ -38,6 +39,33 @@ test('a node is not accepted while it is being fenced', () => {
   updateDcState(turn, { fencingRequests: new Map() });
   assert.equal(continueJoins(turn), true);
   assert.equal(phaseOf(turn), 'accepted');
+});
+
+test('the time of a fencing does not make a waiting node overdue, and the scheduler waits for its join afterwards', () => {
+  const request = {
+    target: b,
+    action: 'off',
+    actionId: 1,
+    transition: 1,
+    deadline: instant(900_000),
+  } as const;
+  for (const wasOverdue of [false, true]) {
+    const turn = createDcTurn({ fencingRequests: new Map([[1, request]]) });
+    updateState(turn, { cibAgreed: true });
+    offerJoin(turn, [b]);
+    handleJoinRequest(turn, b, { kind: 'join_request', join: 1, featureSet: FEATURE_SET, cib: {} });
+    continueJoins(turn);
+    const ended = after(turn, 100_000);
+    if (wasOverdue) markOverdue(ended, b);
+    enforceJoinLimits(ended);
+    updateDcState(ended, { fencingRequests: new Map() });
+    assert.equal(continueJoins(ended), true);
+    enforceJoinLimits(ended);
+    assert.equal(isOverdue(ended.state, b), wasOverdue);
+    const late = after(ended, 5000);
+    enforceJoinLimits(late);
+    assert.deepEqual([continueJoins(late), isOverdue(late.state, b)], [false, true]);
+  }
 });
 
 test('the scheduler waits 5 s for a join, and runs again when the node joins later', () => {

@@ -2,7 +2,8 @@
  * Peers join the DC in four messages: offer, request, acknowledgement, confirmation. Invariants:
  *
  * 1. The scheduler does not run while a peer is joining, for at most `JOIN_WAIT`. The peer can still join later.
- * 2. The DC does not accept a node during its fencing.
+ * 2. The DC does not accept a node during its fencing, and that time does not make the node overdue. Afterwards the scheduler
+ *    waits for the join: the node may have started services under another DC since the agent has run.
  * 3. The DC refuses a node with an incompatible feature set.
  * 4. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
  *    (`node-states.ts`). Only a confirmed join ends or renews the limit: a restart of its `pacemakerd` does not.
@@ -90,7 +91,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   const restartedPeers = new Set(turn.state.dcState?.restartedPeers);
   if (!restartedPeers.delete(from)) return;
   updateDcState(turn, { restartedPeers });
-  failActionsOn(turn, [from]);
+  failActionsOn(turn, [from], ['running']);
 }
 
 function setJoin(turn: Turn, name: NodeName, join: Join): void {
@@ -110,34 +111,44 @@ export function continueJoins(turn: Turn): boolean {
   let isAwaited = false;
   for (const [name, join] of dcState.joins) {
     if (join.phase === 'integrated' && !isBeingFenced(dcState, name)) {
-      const awaitedUntil = findEndOfWait(turn, name);
-      setJoin(turn, name, { id: join.id, phase: 'accepted', awaitedUntil });
-      send(turn, name, { kind: 'join_ack_nack', join: join.id, accepted: true });
-      isAwaited ||= awaitedUntil !== undefined;
+      isAwaited = acceptJoin(turn, name, join) || isAwaited;
+    } else if (join.phase === 'integrated') {
+      if (!join.isDeferred) setJoin(turn, name, { id: join.id, phase: 'integrated', isDeferred: true });
     } else if (join.awaitedUntil !== undefined) {
-      if (join.phase !== 'integrated' && join.awaitedUntil > turn.env.now) isAwaited = true;
+      if (join.awaitedUntil > turn.env.now) isAwaited = true;
       else setJoin(turn, name, { ...join, awaitedUntil: undefined });
     }
   }
   return isAwaited;
 }
 
+/** Returns whether the scheduler waits for the confirmation. */
+function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): boolean {
+  const awaitedUntil = isDeferred ? addDuration(turn.env.now, JOIN_WAIT) : findEndOfWait(turn, name);
+  if (isDeferred) resumeJoinLimits(turn, [name]);
+  setJoin(turn, name, { id, phase: 'accepted', awaitedUntil });
+  send(turn, name, { kind: 'join_ack_nack', join: id, accepted: true });
+  return awaitedUntil !== undefined;
+}
+
 const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>
   [...fencingRequests.values()].some(({ target, action }) => target === name && action !== 'on');
 
-/** No node can join without an agreed CIB. A limit that has passed meanwhile leaves the time for one join. */
-export function resumeJoinLimits(turn: Turn): void {
+/** No node can join without an agreed CIB, or during its fencing. A limit that has passed meanwhile leaves the time for one join. */
+export function resumeJoinLimits(turn: Turn, nodes = [...turn.state.joinLimits.keys()]): void {
   const { now } = turn.env;
   const joinLimits = new Map(turn.state.joinLimits);
   for (const [name, limit] of joinLimits)
-    if (limit !== 'overdue' && limit <= now) joinLimits.set(name, addDuration(now, JOIN_WAIT));
+    if (nodes.includes(name) && limit !== 'overdue' && limit <= now)
+      joinLimits.set(name, addDuration(now, JOIN_WAIT));
   updateState(turn, { joinLimits });
 }
 
 export function enforceJoinLimits(turn: Turn): void {
   if (!turn.state.cibAgreed) return;
   for (const [name, limit] of turn.state.joinLimits) {
-    if (limit === 'overdue' || limit > turn.env.now) continue;
+    if (limit === 'overdue' || limit > turn.env.now || turn.state.dcState?.joins.get(name)?.isDeferred)
+      continue;
     const reason = `${name} has not joined within ${formatDuration(turn.state.options.joinLimit)}`;
     log(turn, 'err', `${reason}: its pacemakerd or its pacemaker-execd does not work`);
     markOverdue(turn, name);

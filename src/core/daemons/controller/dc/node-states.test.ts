@@ -58,6 +58,13 @@ function writeState({
   });
 }
 
+test('one of two nodes that is lost while it returns is expected, because it has quorum, too', () => {
+  const state = { configuredNodes: [{ name: a }, { name: b }] };
+  const write = (join: string) =>
+    writeState({ nodeState: { ...ONLINE, join, expected: 'down' }, membership: 'left', state })[0];
+  assert.deepEqual([write('down'), write('member')], ['false offline down member', 'false offline down -']);
+});
+
 test('the node_state of a peer follows its join', () => {
   const phases = ['offered', 'accepted', 'confirmed', 'refused'] as const;
   assert.deepEqual(

@@ -9,6 +9,7 @@
  * 4. A fenced or overdue node counts as offline until it joins, even while the cluster layer reports it as a member.
  * 5. Only a fencing or an order to exit makes a node expected to be down. The attribute `shutdown`, with which the scheduler
  *    would not fence the node, ends with the `pacemakerd` that has requested it.
+ * 6. Without a majority, a node that is lost while it returns is expected again: it can have quorum, too.
  */
 
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
@@ -18,6 +19,7 @@ import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/nam
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
+import { isReturning } from '../../incarnations.ts';
 import { nodeStateOf, xpathOfLrm } from '../node/history.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import type { ControllerState, DcState } from '../state.ts';
@@ -122,7 +124,7 @@ function computeFields(
   name: NodeName,
   nodeState: XmlElement | undefined,
 ): MembershipFields | undefined {
-  const { view, unrecordedFencings } = turn.state;
+  const { view, unrecordedFencings, configuredNodes } = turn.state;
   const fencing = unrecordedFencings.get(name);
   if (fencing !== undefined)
     return {
@@ -131,8 +133,12 @@ function computeFields(
       ...(fencing.isManual ? { 'crm-debug-origin': MANUAL_ORIGIN } : {}),
     };
   const expected = dcState.shutdownOrders.has(name) ? 'down' : undefined;
-  if (!view.members.has(name))
-    return nodeState === undefined || hasNeverJoined(nodeState) ? undefined : { ...OFFLINE, expected };
+  if (!view.members.has(name)) {
+    if (nodeState === undefined || hasNeverJoined(nodeState)) return undefined;
+    const isRival =
+      isReturning(nodeState) && view.quorate && !hasMajority(view.members.keys(), configuredNodes);
+    return { ...OFFLINE, expected: expected ?? (isRival ? 'member' : undefined) };
+  }
   const isDown = (expected ?? (nodeState && attribute(nodeState, 'expected'))) === 'down';
   if (isOverdue(turn.state, name)) {
     // A node that runs nothing is not fenced again and again. As a pending node, it would block all starts.

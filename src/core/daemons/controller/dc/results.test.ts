@@ -86,6 +86,17 @@ test('the running actions on a lost node fail', () => {
   assert.equal(phaseOf(turn), 'failed');
 });
 
+test('the waiting actions on a lost node fail, so that no notification delays the recovery', () => {
+  const synapses = [{ id: 0, priority: 1_000_000, actions: [createAction(1, b, 'notify')], inputs: [] }];
+  const turn = createDcTurn({
+    activeTransition: beginTransition({ id: TRANSITION, settings: {}, synapses }),
+  });
+  failActionsOn(turn, [b], ['running']);
+  assert.equal(phaseOf(turn), 'waiting');
+  failActionsOn(turn, [b]);
+  assert.equal(phaseOf(turn), 'failed');
+});
+
 test('a failure that is deleted after the transition causes another one', () => {
   const turn = createTurn();
   updateDcState(turn, { activeTransition: undefined });

@@ -20,6 +20,7 @@ import type { OrderOutcome } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION } from '../../../model/operation-status.ts';
 import {
+  type ActionPhase,
   abortActions,
   findAction,
   findSynapse,
@@ -201,15 +202,19 @@ function abortTransition(turn: Turn, priority: number, reason: string): void {
   });
 }
 
-/** Fails the running resource actions of these nodes: their results will not arrive. */
-export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
+/** Fails the resource actions of nodes that will not carry them out. A waiting notification would outlast the abort. */
+export function failActionsOn(
+  turn: Turn,
+  nodes: readonly NodeName[],
+  phases: readonly ActionPhase[] = ['running', 'waiting'],
+): void {
   const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined) return;
+  if (activeTransition === undefined || nodes.length === 0) return;
   for (const action of activeTransition.index.actions) {
     if (action.kind !== 'rsc_op' || action.node === undefined) continue;
     if (
       !nodes.includes(nodeName(action.routerNode ?? action.node.name)) ||
-      getActionPhase(activeTransition, action.id) !== 'running'
+      !phases.includes(getActionPhase(activeTransition, action.id))
     )
       continue;
     completeAction(turn, action.id, { failed: true });

@@ -135,9 +135,13 @@ const STALL_TIMEOUT = seconds(60);
 
 function checkForStall(turn: Turn, activeTransition: ActiveTransition, ready: boolean): void {
   const { dcState } = turn.state;
-  if (!ready || getRunningActions(activeTransition).length > 0) {
+  if (getRunningActions(activeTransition).length > 0) {
     updateDcState(turn, { stallDeadline: undefined });
-  } else if (dcState?.stallDeadline === undefined) {
+    return;
+  }
+  // A `pacemakerd` in a crash loop interrupts the agreement again and again, which must not renew the wait.
+  if (!ready) return;
+  if (dcState?.stallDeadline === undefined) {
     updateDcState(turn, { stallDeadline: addDuration(turn.env.now, STALL_TIMEOUT) });
   } else if (dcState.stallDeadline <= turn.env.now) {
     requestTransition(turn, 'the transition has stalled');
