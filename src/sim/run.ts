@@ -219,7 +219,7 @@ class Simulation {
       if (!isAtRest) settledSince = undefined;
       lastVersion = version;
       // A slow fencing can delay a first monitor, and with it a failure, until after the clean-up.
-      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.isBlockedAfterCleanUp(cib)) {
+      if (isAtRest && !isCleanUpRepeated && cib && this.#settledChecker.hasLateFailure(cib)) {
         isCleanUpRepeated = true;
         this.#clients.cleanUpFailures();
       }

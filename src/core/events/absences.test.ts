@@ -31,3 +31,26 @@ test('an absence is withdrawn if the service runs when the cluster has settled',
     ]).length;
   assert.deepEqual([countAbsences({}), countAbsences({ running: ['db'] })], [1, 0]);
 });
+
+const FENCING = { kind: 'fencing', author: 'b', node: 'a', action: 'off', time: 5000, lastSeen: 4000 };
+
+test('a fencing ends a service whose start the CIB did not have yet', () => {
+  const absences = listAbsences([
+    result(1000, 'a', 'start', { isAvailable: true, isAlone: true }),
+    { kind: 'lost', author: 'b', node: 'a', part: 'pacemakerd', time: 3000, services: [] },
+    { ...FENCING, services: [] },
+  ]);
+  assert.deepEqual(
+    absences.map(({ from }) => from),
+    [4000],
+  );
+});
+
+test('a clone that a probe finds on another node was not away', () => {
+  const countAbsences = (operation: string, outcome: string) =>
+    listAbsences([
+      { ...FENCING, services: [{ resource: 'db', since: 4000 }] },
+      result(6000, 'b', operation, { outcome, isAvailable: true }),
+    ]).length;
+  assert.deepEqual([countAbsences('start', 'ok'), countAbsences('probe', 'active')], [1, 0]);
+});

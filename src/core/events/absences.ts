@@ -105,7 +105,7 @@ class AbsenceReader {
     this.#lastReturns.set(resource, end);
     // After a refresh, the copies on other nodes are unknown until their probes.
     const isFoundElsewhere =
-      outcome === 'active' && open?.cause.kind === 'result' && open.cause.node !== end.node;
+      operation === 'probe' && open !== undefined && 'node' in open.cause && open.cause.node !== end.node;
     const hasSurvived =
       isFoundElsewhere ||
       (open?.loss !== undefined && (outcome === 'active' || (isDoubtful(open) && !open.hasRejoined)));
@@ -131,8 +131,16 @@ class AbsenceReader {
   }
 
   #readLoss(event: EventOfKind<'lost' | 'fencing'>): void {
-    for (const [resource, node] of this.#providers) if (node === event.node) this.#providers.delete(resource);
     for (const { resource, since } of event.services) this.#begin(resource, since, event);
+    // Without its `pacemakerd`, the services of a node continue.
+    if (event.kind === 'lost' && event.part === 'pacemakerd') return;
+    for (const [resource, node] of this.#providers) {
+      if (node !== event.node) continue;
+      this.#providers.delete(resource);
+      // The CIB lacks the results that the node could not write before its fencing.
+      if (event.kind === 'fencing' && event.lastSeen !== undefined)
+        this.#begin(resource, event.lastSeen, event);
+    }
     if (event.kind === 'lost' || event.failure !== undefined || event.action === 'on') return;
     for (const absence of this.#open.values())
       if (absence.loss?.node === event.node && absence.loss.hasQuorum) absence.loss = undefined;

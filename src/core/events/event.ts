@@ -127,6 +127,8 @@ const FACT = variants('kind', {
     isManual: FLAG,
     failure: optional(TEXT),
     services: list(LOST_SERVICE),
+    /** Present if the fencing has ended the node: until when the node is known to have run. */
+    lastSeen: optional(TIME),
   }),
   /** The scheduler has found nothing more to do. */
   settled: open({

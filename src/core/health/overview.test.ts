@@ -55,6 +55,12 @@ test('rows show where each resource is active and in which role', () => {
   assert.deepEqual(problemsOf(overview), ['Fencing is disabled']);
 });
 
+test('an unmanaged clone without a probe is unknown on that node', () => {
+  const history = ALL_RUNNING.filter(entry => !entry.startsWith('n2'));
+  const overview = overviewOf({ history, options: { 'maintenance-mode': 'true' } });
+  assert.deepEqual(rowOf(overview, 'db'), ['unknown', 'not probed', { n1: 'promoted', n2: 'unknown' }]);
+});
+
 test('a resource that should run and does not is a problem, and so is its failure', () => {
   const overview = overviewOf({
     history: [...ALL_RUNNING.slice(0, 1), 'n1 web start 1', ...ALL_RUNNING.slice(2)],

@@ -8,6 +8,7 @@ import {
   isImplicitConnection,
 } from '../report/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../status/cluster-status.ts';
+import { endsWithFailure, listUnprobedNodes } from '../status/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import {
   isInSpareReplica,
@@ -17,7 +18,7 @@ import {
   listMissingMembers,
 } from './expectations.ts';
 
-/** State of a resource on a node. `unknown`: the node is lost, so the resource may be active. */
+/** State of a resource on a node. `unknown`: the node is lost or has not probed the resource, so it may be active. */
 export type CellState = 'running' | 'unpromoted' | 'promoted' | 'busy' | 'unknown' | 'failed';
 
 /** `attention`: it runs, but something has failed. `off`: stopped on purpose. */
@@ -85,15 +86,15 @@ interface RowInput {
 function createRow(input: RowInput): ResourceRow {
   const { id, parent, instances } = input;
   const [first] = instances as readonly [ResourceStatus];
-  const cells = getCells(instances);
-  const { state, remark = '' } = judgeRow(input, Object.values(cells));
+  const cells = getCells(input);
+  const { state, remark = '' } = judgeRow(input, cells);
   return { id, parent, kind: first.kind, agent: formatAgent(first), state, remark, cells };
 }
 
 /** If several parts of a resource are on a node, the last of these states counts. */
 const CELL_ORDER: readonly CellState[] = ['running', 'unpromoted', 'promoted', 'busy', 'unknown', 'failed'];
 
-function getCells(instances: readonly ResourceStatus[]): Record<string, CellState> {
+function getCells({ instances, status }: RowInput): Record<string, CellState> {
   const cells: Record<string, CellState> = {};
   const add = (node: NodeStatus, state: CellState): void => {
     const known = cells[node.name];
@@ -101,7 +102,8 @@ function getCells(instances: readonly ResourceStatus[]): Record<string, CellStat
       cells[node.name] = state;
   };
   const visit = (resource: ResourceStatus): void => {
-    for (const node of resource.activeOn) add(node, getCellState(resource, node));
+    for (const node of resource.activeOn) add(node, getCellState(status, resource, node));
+    for (const node of listUnprobedNodes(status, resource)) add(node, 'unknown');
     const { pendingAction, pendingNode } = resource;
     if (pendingNode !== undefined && pendingAction !== 'monitor') add(pendingNode, 'busy');
     for (const part of getParts(resource)) visit(part);
@@ -110,22 +112,31 @@ function getCells(instances: readonly ResourceStatus[]): Record<string, CellStat
   return cells;
 }
 
-function getCellState(resource: ResourceStatus, node: NodeStatus): CellState {
+function getCellState(status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): CellState {
   if (!node.online && node.unclean) return 'unknown';
-  if (resource.flags.failed) return 'failed';
+  const { failed, failureIgnored } = resource.flags;
+  // After the expiry of a failure, the scheduler counts the resource as active until the next result.
+  if (failed || (!failureIgnored && hasExpiredFailure(status, resource, node))) return 'failed';
   const role = getDisplayRole(resource);
   return role === 'Promoted' ? 'promoted' : role === 'Unpromoted' ? 'unpromoted' : 'running';
 }
+
+const hasExpiredFailure = (status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean =>
+  resource.kind === 'primitive' && node.online && endsWithFailure(status, resource, node);
 
 type Judgement = Pick<ResourceRow, 'state'> & Partial<Pick<ResourceRow, 'remark'>>;
 
 const UNKNOWN_FROM_HERE: Judgement = { state: 'unknown', remark: 'unknown from here' };
 
-function judgeRow(input: RowInput, cells: readonly CellState[]): Judgement {
+function judgeRow(input: RowInput, cellsByNode: ResourceRow['cells']): Judgement {
   const { instances, status, isMinority } = input;
+  const cells = Object.values(cellsByNode);
   if (cells.includes('unknown') && isMinority) return UNKNOWN_FROM_HERE;
   if (cells.includes('failed')) return { state: 'failed', remark: 'failed' };
-  if (cells.includes('unknown')) return { state: 'unknown', remark: 'on a lost node' };
+  if (cells.includes('unknown')) {
+    const isLost = status.nodes.some(({ name, online }) => !online && cellsByNode[name] === 'unknown');
+    return { state: 'unknown', remark: isLost ? 'on a lost node' : 'not probed' };
+  }
   if (cells.includes('busy')) return { state: 'busy', remark: getPendingState(instances) };
   if (cells.length === 0) return judgeInactiveRow(input);
   const missing = status.options.stopAll ? 0 : instances.flatMap(listMissingMembers).length;

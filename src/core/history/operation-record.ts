@@ -204,3 +204,9 @@ export function mayBeActive(records: readonly OperationRecord[]): boolean {
 const isInactiveAfter = ({ operation, exitStatus }: OperationRecord): boolean =>
   (operation === 'stop' && exitStatus === OCF.ok) ||
   (operation === 'monitor' && exitStatus === OCF.notRunning);
+
+/** A probe that has found its service active is recorded like a failure, but the service is healthy. */
+export const isDiscovery = (record: OperationRecord): boolean =>
+  isProbe(record) &&
+  record.executionStatus === EXECUTION.done &&
+  (record.exitStatus === OCF.ok || record.exitStatus === OCF.runningPromoted);

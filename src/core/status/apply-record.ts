@@ -34,6 +34,7 @@ import {
   isTargetUnresolved,
   migratedAway,
   sourceMovedOn,
+  wasTargetOverlooked,
 } from './migrations.ts';
 import {
   findOperation,
@@ -220,7 +221,9 @@ function applyPending(result: EvaluatedResult): void {
   const { operation } = record;
   if (isOlderThanLastFailure(result)) return;
   // Dependent resources wait for a start, which the executor runs after the pending operation.
-  if (operation === 'start' || (operation === 'migrate_from' && sourceMovedOn(result))) {
+  const mayHaveArrived =
+    operation === 'migrate_from' && (sourceMovedOn(result) || wasTargetOverlooked(result));
+  if (operation === 'start' || mayHaveArrived) {
     resource.flags.startPending = true;
     setActive(resource);
   } else if (operation === 'promote') {

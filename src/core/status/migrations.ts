@@ -143,6 +143,16 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
   return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
 }
 
+/** For a pending `migrate_from`: whether the source was read before it was known that this remote node is online. */
+export function wasTargetOverlooked(result: EvaluatedResult): boolean {
+  const { draft, resource, node } = result;
+  const migration = migrationOf(result, 'target');
+  if (migration === undefined || node.kind === 'cluster' || resource.activeOn.includes(node)) return false;
+  const to = findMigrateTo(draft, resource.historyId ?? resource.id, migration);
+  const isSourceRead = draft.nodeByName.get(migration.source)?.isHistoryRead === true;
+  return isSourceRead && to !== undefined && to.executionStatus !== EXECUTION.pending;
+}
+
 /**
  * Whether this record is the only sign that the resource may be active on the target of a migration, so that it must not
  * expire: a `migrate_to` whose target still has the pending record, or that pending record when the source has moved on.

@@ -9,11 +9,12 @@
  *    service must be stopped even if another one cannot be.
  * 5. An instance that is restarted because of an ordering is promoted only by the next transition, but this graph
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
- * 6. An action that precedes an unfencing does not wait for the probes that follow it, although the graph can order it so.
+ * 6. A stop does not wait for a probe or a connection that waits for it, although the graph can order it so (`loops.ts`).
  */
 import { memoize } from '../base/memoize.ts';
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
+import { breakLoops } from './loops.ts';
 
 /** What follows the end of the transition: nothing, waiting for an event, or another run of the scheduler. */
 type Completion = 'done' | 'wait' | 'restart';
@@ -64,7 +65,7 @@ export function beginTransition(
 ): ActiveTransition {
   const actions = graph.synapses.flatMap(synapse => synapse.actions);
   const positions = new Map(actions.map((action, position) => [action.id, position]));
-  const synapses = prioritize(breakUnfencingLoops(graph.synapses)).map(synapse => ({
+  const synapses = prioritize(breakLoops(graph.synapses)).map(synapse => ({
     synapse,
     actions: synapse.actions.map(({ id }) => positions.get(id) ?? 0),
     inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
@@ -80,29 +81,6 @@ export function beginTransition(
   for (const id of running) phases[positions.get(id) ?? 0] = PHASE.running;
   return { graph, index: { positions, actions, synapses }, phases, abortPriority: 0, completion: 'done' };
 }
-
-function breakUnfencingLoops(synapses: readonly Synapse[]): readonly Synapse[] {
-  const isUnfencing = (action: GraphAction) =>
-    action.operation === 'stonith' && getFencingAction(action) === 'on';
-  let result = synapses;
-  for (const unfencing of synapses) {
-    if (unfencing.inputs.length === 0 || !unfencing.actions.some(isUnfencing)) continue;
-    const [earlier, own] = [collectIds(unfencing.inputs), collectIds(unfencing.actions)];
-    const later = synapses.flatMap(({ inputs, actions }) =>
-      inputs.some(({ id }) => own.has(id)) ? actions : [],
-    );
-    const probes = collectIds(later.filter(({ operation }) => operation === 'monitor'));
-    result = result.map(synapse =>
-      synapse.actions.some(({ id }) => earlier.has(id))
-        ? { ...synapse, inputs: synapse.inputs.filter(({ id }) => !probes.has(id)) }
-        : synapse,
-    );
-  }
-  return result;
-}
-
-const collectIds = (actions: readonly { readonly id: number }[]): ReadonlySet<number> =>
-  new Set(actions.map(({ id }) => id));
 
 /** A stopped service is more urgent than the recurring monitor of an active one. */
 export function putMonitorsLast(synapses: readonly Synapse[]): readonly Synapse[] {

@@ -194,7 +194,6 @@ export class ExplanationChecker extends Checker {
       peers: plan.membership.peers,
       members: plan.membership.members.map(({ name }) => name),
       isQuorate: plan.membership.quorate,
-      ignoresQuorum: this.#world.settings.noQuorumPolicy === 'ignore',
       nodes: this.#world.nodes.map(({ member }) => member.name),
       roleOn: (service, node) => roles.get(keyOf(service, node)) ?? 'stopped',
       nodesOf: (service, operation) =>

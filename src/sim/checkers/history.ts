@@ -13,6 +13,7 @@ import { listAbsences, type RecordedAbsence } from '../../core/events/absences.t
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
+import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import type { FaultKind } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
@@ -50,6 +51,9 @@ export class HistoryChecker extends Checker {
   readonly #results = new Map<string, ReportedResult[]>();
   readonly #faults: { readonly kind: FaultKind; readonly time: number }[] = [];
   readonly #stoppedNodes = new Set<string>();
+  readonly #usedNodes = new Set<string>();
+  readonly #switchTimes = new Map<string, number>();
+  readonly #unreportedCuts = new Set<number | undefined>();
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
   readonly #offsets = new Map<string, number>();
 
@@ -60,7 +64,9 @@ export class HistoryChecker extends Checker {
   }
 
   override serviceChanged(service: string): void {
-    const roles = [...this.#world.truth.activeOn(service).values()];
+    const active = this.#world.truth.activeOn(service);
+    for (const node of active.keys()) this.#usedNodes.add(node);
+    const roles = [...active.values()];
     const needsPromotion = (this.#limits.get(service)?.promoted ?? 0) > 0;
     const isAvailable = needsPromotion ? roles.includes('promoted') : roles.length > 0;
     const outages = this.#listOutages(service);
@@ -74,11 +80,6 @@ export class HistoryChecker extends Checker {
     this.#faults.push({ kind, time: this.#world.now });
   }
 
-  /** A crash loop lasts beyond its injection, and can leave its node without a history. */
-  override daemonInterrupted(index: number): void {
-    if (this.#world.node(index).lastingFault === 'crash-loop') this.faultInjected('crash-pacemakerd');
-  }
-
   override hostChanged(): void {
     for (const service of this.#outages.keys()) this.serviceChanged(service);
   }
@@ -89,6 +90,14 @@ export class HistoryChecker extends Checker {
 
   override powerSwitchedOff(node: NodeName): void {
     this.#stoppedNodes.add(node);
+    this.#switchTimes.set(node, this.#world.now);
+  }
+
+  /** A request for a node that is cut off already shows that the success of the agent has not arrived. */
+  override messageSent(_from: NodeName, { to, body }: PeerMessage): void {
+    if (to !== 'fencer' || body.kind !== 'request' || body.action === 'on') return;
+    if (this.#world.findNode(body.target)?.isCutOff)
+      this.#unreportedCuts.add(this.#switchTimes.get(body.target));
   }
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
@@ -173,7 +182,7 @@ export class HistoryChecker extends Checker {
       event.action === 'on' ||
       event.isManual === true ||
       // The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing.
-      (event.delegate === event.node && this.#world.settings.watchdogs) ||
+      (event.delegate === event.node && this.#world.settings.watchdogs && !this.#usedNodes.has(event.node)) ||
       this.#stoppedNodes.has(event.node)
     );
   }
@@ -243,9 +252,10 @@ export class HistoryChecker extends Checker {
   #excuse({ begin, end, cause }: Span): boolean {
     const faults = this.#faults.filter(({ time }) => time >= begin - MAX_FAULT_MS && time <= end);
     const hasEndedUnnoticed =
-      faults.some(({ kind, time }) => kind === 'end-service' && time === begin) &&
-      (!(cause.kind === 'result' && cause.operation === 'monitor') ||
-        this.#wasStarting(cause.resource, begin));
+      this.#unreportedCuts.has(begin) ||
+      (faults.some(({ kind, time }) => kind === 'end-service' && time === begin) &&
+        (!(cause.kind === 'result' && cause.operation === 'monitor') ||
+          this.#wasStarting(cause.resource, begin)));
     const hasTwoClocks = new Set(this.#offsets.values()).size > 1;
     const isDisturbed = faults.some(({ kind, time }) => kind !== 'end-service' && time !== begin);
     if (!hasEndedUnnoticed && !hasTwoClocks && !isDisturbed) return false;

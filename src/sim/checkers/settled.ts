@@ -69,11 +69,11 @@ export class SettledChecker {
     for (const failure of this.#runScheduler(cib).status.failures) this.#earlyFailures.add(keyOf(failure));
   }
 
-  /** Whether a resource is blocked (`on-fail=block`) although the clean-up has deleted all failures that preceded it. */
-  isBlockedAfterCleanUp(cib: XmlElement): boolean {
+  /** Whether a failure lasts (`on-fail=block` or `ignore`) although the clean-up has deleted all failures that preceded it. */
+  hasLateFailure(cib: XmlElement): boolean {
     const { failures, resourceById } = this.#runScheduler(cib).status;
     if (failures.some(failure => this.#earlyFailures.has(keyOf(failure)))) return false;
-    return [...resourceById.values()].some(({ flags }) => flags.blocked);
+    return [...resourceById.values()].some(({ flags }) => flags.blocked || flags.failureIgnored);
   }
 
   #runScheduler(cib: XmlElement): { readonly status: ClusterStatus; readonly problems: readonly string[] } {

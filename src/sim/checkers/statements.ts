@@ -17,8 +17,6 @@ export interface Facts {
   /** Also the nodes whose `pacemakerd` is away. They count as online during their grace period. */
   readonly members: readonly string[];
   readonly isQuorate: boolean;
-  /** Such a partition fences the lost nodes, like one with quorum. */
-  readonly ignoresQuorum: boolean;
   readonly nodes: readonly string[];
   /** `unknown`: an agent was changing the service, or no agent had reported its state yet. */
   readonly roleOn: (service: string, node: string) => ActiveRole | 'stopped' | 'unknown';
@@ -92,8 +90,7 @@ function checkPresent(text: string, { service, nodes, facts }: Subject): string 
   }
   if (!/^\S+ is not running/.test(text)) return undefined;
   const active = roles.find(({ role }) => role === 'started' || role === 'promoted');
-  if (active !== undefined || facts.isQuorate || facts.ignoresQuorum || text.includes('in this partition'))
-    return describe(active);
+  if (active !== undefined || facts.isQuorate || text.includes('in this partition')) return describe(active);
   const elsewhere = nodes.find(node => ['started', 'promoted'].includes(facts.roleOn(service, node)));
   return elsewhere && `it is active on ${elsewhere}`;
 }
@@ -141,12 +138,10 @@ export function compareHealth(plan: Schedule, facts: Facts): readonly Comparison
   );
   const rows = overview.resources.filter(({ id }) => services.has(id));
   return [
-    ...rows
-      .filter(({ id }) => !hasHiddenState(plan, id, facts))
-      .map(row => ({
-        statement: `the row of ${row.id}`,
-        contradiction: checkRow(row, overview, facts),
-      })),
+    ...rows.map(row => ({
+      statement: `the row of ${row.id}`,
+      contradiction: checkRow(row, overview, facts),
+    })),
     ...overview.problems.map(problem => ({
       statement: problem.text,
       contradiction: checkProblem(problem, rows, facts),
@@ -161,14 +156,6 @@ export function compareHealth(plan: Schedule, facts: Facts): readonly Comparison
         overview.cluster.quorate === facts.isQuorate ? undefined : 'Corosync reports the opposite',
     },
   ];
-}
-
-/** The CIB lacks the state, and `--why` reports that: a failure has expired, or a refresh was not followed by a probe. */
-function hasHiddenState(plan: Schedule, service: string, facts: Facts): boolean {
-  return listExplanations(plan).some(
-    ({ subject, decision }) =>
-      ('isFailureExpired' in decision || 'unprobed' in decision) && facts.serviceOf(subject) === service,
-  );
 }
 
 /** The other cells state no role. */

@@ -6,17 +6,10 @@ import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findHistoryElement } from '../../history/node-history.ts';
-import {
-  isFailure,
-  isProbe,
-  mayBeActive,
-  type OperationRecord,
-  readOperationRecords,
-} from '../../history/operation-record.ts';
+import { isDiscovery, isFailure, mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
 import { type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
-import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
@@ -257,12 +250,6 @@ function hasMatchingFailure(resource: XmlElement, { failedOperation, interval }:
       !isDiscovery(record),
   );
 }
-
-/** A probe that has found its service active is recorded like a failure, but the service is healthy. */
-const isDiscovery = (record: OperationRecord): boolean =>
-  isProbe(record) &&
-  record.executionStatus === EXECUTION.done &&
-  (record.exitStatus === OCF.ok || record.exitStatus === OCF.runningPromoted);
 
 /** A fail count can outlast its failure in the history, for example if it was counted during a refresh. */
 function hasFailCount(state: XmlElement, id: string, { failedOperation, interval }: Refresh): boolean {

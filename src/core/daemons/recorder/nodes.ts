@@ -115,12 +115,13 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
     ended.targetIncarnation === undefined
       ? !isManual
       : ended.targetIncarnation === readIncarnation(turn.state.cib, node);
-  const hasEnded = ok && action !== 'on' && isPresentTarget;
+  const lastSeen = ok && action !== 'on' && isPresentTarget ? findLastSeen(turn, node) : undefined;
   turn.observe(`${id} ${ok}`, {
     ...({ kind: 'fencing', node, action, origin, client } as const),
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(failure && { failure: toPrintableLine(failure.reason ?? failure.refusal) }),
-    services: hasEnded ? markAsGone(turn, node, findLastSeen(turn, node)) : [],
+    services: lastSeen === undefined ? [] : markAsGone(turn, node, lastSeen),
+    ...(lastSeen !== undefined && { lastSeen }),
   });
 }
 

@@ -1,7 +1,7 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
-import { isFailure, isMigration, isPending, type OperationRecord } from '../../history/operation-record.ts';
-import { stripInstanceNumber } from '../../model/names.ts';
-import { listUnreachableNodes } from '../../status/unreachable-nodes.ts';
+import { isMigration, isPending } from '../../history/operation-record.ts';
+import { endsWithFailure, listRecords, listUnprobedNodes } from '../../status/doubts.ts';
+import { listNodesOutsideMinority } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
@@ -109,59 +109,32 @@ export function getProgress(resource: Resource): Progress {
   };
 }
 
-function listRecords(
-  { id, cluster, status }: Resource,
-  node: Pick<Node, 'name'>,
-): readonly OperationRecord[] {
-  const history = cluster.status.nodeHistories
-    .get(node.name)
-    ?.resources.find(other => other.id === (status.historyId ?? id));
-  return history?.records ?? [];
-}
-
-/** The last operation on its node has failed. All runs of a monitor have one call, and a changed clock hides their order. */
-function endsWithFailure(resource: Resource): boolean {
-  return resource.activeOn.some(node => {
-    const records = listRecords(resource, node).filter(record => !isPending(record));
-    const lastCall = Math.max(...records.map(({ call }) => call));
-    return records.some(record => record.call === lastCall && isFailure(record));
-  });
-}
-
 /** After an interrupted migration, the resource counts as active on both nodes without a proof. */
 function hasOpenMigration(resource: Resource): boolean {
   const { activeOn } = resource;
   return (
-    activeOn.length > 1 && resource.cluster.nodes.some(node => listRecords(resource, node).some(isMigration))
+    activeOn.length > 1 &&
+    resource.cluster.nodes.some(node =>
+      listRecords(resource.cluster.status, resource.status, node).some(isMigration),
+    )
   );
-}
-
-function listUnprobedNodes(resource: Resource): readonly string[] {
-  const top = getTopResource(resource);
-  if (resource.activeOn.length > 0 || resource.flags.managed || top.kind !== 'clone') return [];
-  const id = stripInstanceNumber(resource.id);
-  const { nodes, status } = resource.cluster;
-  const hasHistory = ({ name }: Node) =>
-    status.nodeHistories.get(name)?.resources.some(other => stripInstanceNumber(other.id) === id);
-  return nodes
-    .filter(node => node.online && node.status.kind === 'cluster' && !hasHistory(node))
-    .map(({ name }) => name);
 }
 
 /** The doubts about the state in the CIB. */
 function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
-  const unprobed = listUnprobedNodes(resource);
+  const { status } = resource.cluster;
+  const unprobed = listUnprobedNodes(status, resource.status).map(({ name }) => name);
   const { failureIgnored, failed } = resource.flags;
   const hasHiddenFailure =
     (failureIgnored || (!failed && resource.activeOn.every(({ online }) => online))) &&
-    endsWithFailure(resource);
+    resource.activeOn.some(node => endsWithFailure(status, resource.status, node.status));
   return {
     ...(hasHiddenFailure && (failureIgnored ? { isFailureIgnored: true } : { isFailureExpired: true })),
     ...(hasOpenMigration(resource) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
     ...(unprobed.length > 0 && { unprobed }),
-    ...(listUnreachableNodes(resource.cluster.status).length > 0 && { isInMinority: true }),
+    ...(listNodesOutsideMinority(status).length > 0 && { isInMinority: true }),
   };
 }
 
@@ -220,7 +193,7 @@ function pendingReasons(resource: Resource): readonly Reason[] {
   const { id, status } = resource;
   const { pendingAction: operation = '', pendingNode } = status;
   if (!isBusy(resource) || !pendingNode?.online) return [];
-  const since = listRecords(resource, pendingNode).find(
+  const since = listRecords(resource.cluster.status, status, pendingNode).find(
     record => isPending(record) && record.operation === operation,
   )?.lastChange;
   const seconds = getAge(resource, since);
