@@ -189,6 +189,7 @@ class Simulation {
     const deadline = world.now + MAX_RECOVERY_MS;
     for (;;) {
       this.#clients.endMaintenance();
+      if (this.#settings.faults['add-foreign-host'] === undefined) this.#firstTerms.chooseCibIfRefused();
       this.#runFor(QUERY_INTERVAL_MS);
       const problems = findRecoveryProblems(world, brokenNode);
       if (problems.length === 0) break;

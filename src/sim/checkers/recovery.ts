@@ -15,7 +15,7 @@ export function findRecoveryProblems(world: World, brokenNode: SimNode): readonl
   const isRefused = world.nodes.some(
     node => node !== brokenNode && node.supervisor?.process.state.cib.agreement.kind === 'refused',
   );
-  if (isRefused) {
+  if (isRefused && world.settings.faults['add-foreign-host'] !== undefined) {
     world.verdicts.excuse('foreign-cib');
     return [];
   }
