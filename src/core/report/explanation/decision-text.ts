@@ -18,7 +18,10 @@ export function formatDecision(decision: Decision): string {
       : `${resource} ${decision.fencing?.isPossible === false ? 'is assigned to' : 'will run on'} ${plannedNode}, not on ${requestedNode}`;
   }
   if (uncleanNode !== undefined && activeNodes.length === 1) {
-    const next = plannedNode === undefined ? '' : `, and ${futureText(decision, `start on ${plannedNode}`)}`;
+    const next =
+      plannedNode === undefined || decision.isUnmanaged
+        ? ''
+        : `, and ${futureText(decision, `start on ${plannedNode}`)}`;
     return `${resource} may still be running on ${uncleanNode}${next}`;
   }
   const step = findNextStep(decision);
@@ -50,13 +53,15 @@ function presentText(decision: ResourceDecision): string {
   if (decision.isFailureExpired)
     return `${resource} counts as running on ${activeNodes.join(', ')} because its failure has expired`;
   if (hasFailed) return `${resource} has failed on ${activeNodes.join(', ')}`;
-  if (decision.isUncertain) return `${resource} may be running on ${activeNodes.join(', ')}`;
+  if (decision.isUncertain || decision.uncleanNode !== undefined)
+    return `${resource} may be running on ${activeNodes.join(', ')}`;
   return `${resource} is running on ${activeNodes.join(', ')}${promotion?.isPromoted ? ' (Promoted)' : ''}`;
 }
 
 /** The words after "will"; `undefined` if nothing changes. */
 function findNextStep(decision: ResourceDecision): string | undefined {
   const { activeNodes, plannedNode, restarts, pending, promotion } = decision;
+  if (decision.isUnmanaged) return undefined;
   if (plannedNode === undefined)
     return activeNodes.length === 0 || pending?.operation === 'stop' ? undefined : 'be stopped';
   const promoted = promotion?.willBePromoted ? ' and promoted' : '';
@@ -68,9 +73,10 @@ function findNextStep(decision: ResourceDecision): string | undefined {
   return promotion.willBePromoted ? 'be promoted' : 'be demoted';
 }
 
-function futureText({ fencing, uncleanNode, joining, isInMinority }: ResourceDecision, step: string): string {
+function futureText(decision: ResourceDecision, step: string): string {
+  const { fencing, uncleanNode, joining, isInMinority, ignoresQuorum } = decision;
   // The controller holds such a start back: see `controller/dc/active-elsewhere.ts`.
-  const isConditional = isInMinority && step !== 'be stopped' && step !== 'be demoted';
+  const isConditional = isInMinority && !ignoresQuorum && step !== 'be stopped' && step !== 'be demoted';
   const nodes = fencing?.nodes ?? (uncleanNode === undefined ? [] : [uncleanNode]);
   if (nodes.length === 0)
     return joining === undefined

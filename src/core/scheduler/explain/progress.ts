@@ -27,6 +27,8 @@ import { isBusy, isChange, isFencing, isStalled, listAwaited } from './waits.ts'
 export interface Progress {
   /** The cluster neither stops nor starts the resource until an administrator acts. */
   readonly isBlocked?: true;
+  /** The resource is active, and stays where it is. */
+  readonly isUnmanaged?: true;
   readonly hasFailed?: true;
   readonly pending?: { readonly operation: string; readonly node: string };
   /** The resource counts as active only because its failure is ignored. */
@@ -41,6 +43,8 @@ export interface Progress {
   readonly unprobed?: readonly string[];
   /** The partition has no quorum, and nodes outside it may run the resource. */
   readonly isInMinority?: true;
+  /** The partition starts resources nevertheless. */
+  readonly ignoresQuorum?: true;
   /** The resource stops and starts again on its node. */
   readonly restarts?: true;
   /** The resource must stop, but its stop never begins. */
@@ -98,6 +102,7 @@ export function getProgress(resource: Resource): Progress {
   return {
     ...(joining.length > 0 && { joining }),
     ...(flags.blocked && activeOn.length > 0 && { isBlocked: true }),
+    ...(!flags.managed && activeOn.length > 0 && { isUnmanaged: true }),
     ...(flags.failed && activeOn.length > 0 && { hasFailed: true }),
     ...getDoubts(resource),
     ...(source?.online && { pending: { operation: 'migrate_to', node: source.name } }),
@@ -125,6 +130,7 @@ function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   const { status } = resource.cluster;
   const unprobed = listUnprobedNodes(status, resource.status).map(({ name }) => name);
+  const isInMinority = listNodesOutsideMinority(status).length > 0;
   const { failureIgnored, failed } = resource.flags;
   const hasHiddenFailure =
     (failureIgnored || (!failed && resource.activeOn.every(({ online }) => online))) &&
@@ -134,7 +140,8 @@ function getDoubts(resource: Resource): Progress {
     ...(hasOpenMigration(resource) && { isUncertain: true }),
     ...(probing.length > 0 && { probing }),
     ...(unprobed.length > 0 && { unprobed }),
-    ...(listNodesOutsideMinority(status).length > 0 && { isInMinority: true }),
+    ...(isInMinority && { isInMinority }),
+    ...(isInMinority && status.options.noQuorumPolicy === 'ignore' && { ignoresQuorum: true }),
   };
 }
 
