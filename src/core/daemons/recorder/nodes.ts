@@ -19,6 +19,8 @@ export const identifyCib = (cib: XmlElement | undefined): string =>
     : `${formatVersion(cib)} ${listNodeStates(cib).map(state => attribute(state, 'incarnation'))}`;
 
 const MINUTE_MS = 60_000;
+/** The messages that have waited for a new membership arrive within this time of it. */
+export const RELEASE_TIME_MS = 1000;
 
 export function observeMembership(turn: Turn, membership: EventOf<'membership'>): void {
   const { membership: previous, cib, arrivals, lastSeen } = turn.state;
@@ -26,6 +28,9 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   const members = membership.members.map(({ name }) => name);
   const lostNodes = previous?.members.map(({ name }) => name).filter(name => !members.includes(name)) ?? [];
   const detectedSince = now - (membership.detectionTime ?? 0);
+  // A request for a fencing that Corosync has held for this membership is no sign of life.
+  const findSignOfLife = (name: string, time = lastSeen.get(name) ?? 0) =>
+    now - time > RELEASE_TIME_MS ? time : 0;
   turn.set({
     membership,
     membershipAt: now,
@@ -34,7 +39,7 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
       ...lastSeen,
       ...lostNodes
         .filter(name => !turn.state.goneNodes.has(name))
-        .map(name => [name, instant(Math.max(detectedSince, lastSeen.get(name) ?? 0))] as const),
+        .map(name => [name, instant(Math.max(detectedSince, findSignOfLife(name)))] as const),
     ]),
   });
   for (const node of lostNodes) {

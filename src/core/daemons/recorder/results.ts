@@ -12,6 +12,7 @@ import {
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { idOf, type XmlElement } from '../../xml/element.ts';
 import { listChangedChildren } from './changed-children.ts';
+import { RELEASE_TIME_MS } from './nodes.ts';
 import {
   findProbedRole,
   isCloned,
@@ -24,8 +25,6 @@ import { type Turn, toPrintableLine } from './state.ts';
 
 /** After its arrival, a node writes the results that it has collected meanwhile. */
 const JOIN_TIME_MS = 30_000;
-/** After a new membership, the messages that have waited for it arrive within this time. */
-const RELEASE_TIME_MS = 1000;
 
 interface Result {
   readonly cib: XmlElement;
