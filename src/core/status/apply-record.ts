@@ -302,6 +302,9 @@ function checkExpiry(result: EvaluatedResult): Expiry {
   const effective = getFailCount(resource, node, { now, effective: true });
   const expiresAt = effective.lastFailure + timeout + 1;
   if (effective.count > 0 && now < expiresAt) addRecheckTime(draft, expiresAt);
+  // An expired count that has outlasted its record is cleared when a later result is old enough.
+  const isOutlasted = total.count > 0 && effective.count === 0 && result.failures.lastFailure === undefined;
+  if (isOutlasted && now < record.lastChange + timeout) addRecheckTime(draft, record.lastChange + timeout);
   if (isCurrent) return NOT_EXPIRED;
   if (total.count > 0) {
     return effective.count === 0 ? { expired: true, reason: 'it expired' } : NOT_EXPIRED;
