@@ -1,5 +1,6 @@
 import { findNodeState } from '../../core/daemons/incarnations.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
+import { beginTransition, selectActions } from '../../core/transition/active-transition.ts';
 import type { TransitionGraph } from '../../core/transition/graph.ts';
 import { attribute, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import type { SimNode } from '../world/node.ts';
@@ -42,15 +43,15 @@ export function findRecoveryProblems(world: World, brokenNode: SimNode): readonl
     node => node.kind === 'cluster' && node.name !== name && (!node.online || node.unclean),
   );
   const problems = offline.map(node => `${node.name} is not online`);
-  if (!hasPromotionWithoutStart(graph)) return [...problems, ...findPlannedActions(graph)];
+  if (!isBlocked(graph)) return [...problems, ...findPlannedActions(graph)];
   world.verdicts.excuse('blocked-start');
   return problems;
 }
 
-function hasPromotionWithoutStart({ synapses }: TransitionGraph): boolean {
-  const ids = new Set(synapses.flatMap(({ actions }) => actions.map(({ id }) => id)));
-  return synapses.some(
-    ({ actions, inputs }) =>
-      actions.some(({ operation }) => operation === 'promote') && inputs.some(({ id }) => !ids.has(id)),
-  );
+/** The graph lacks an action that others wait for, and nothing but notifications can run. */
+function isBlocked(graph: TransitionGraph): boolean {
+  const { actions } = selectActions(beginTransition(graph), { batch: 0, hasRoom: () => true });
+  const ids = new Set(graph.synapses.flatMap(({ actions }) => actions.map(({ id }) => id)));
+  const lacksInput = graph.synapses.some(({ inputs }) => inputs.some(({ id }) => !ids.has(id)));
+  return lacksInput && actions.every(({ operation }) => operation === 'notify');
 }
