@@ -16,6 +16,8 @@ export class AgentInputChecker extends Checker {
   readonly #settings = new Map<string, string | undefined>();
   /** By service and node: the connection to the remote node on which the cluster has last had the parameters. */
   readonly #connections = new Map<string, unknown>();
+  /** Until the stop, which gets the parameters of that start and not those of a probe. */
+  readonly #interruptedStarts = new Set<string>();
 
   constructor(world: World) {
     super();
@@ -56,13 +58,22 @@ export class AgentInputChecker extends Checker {
     // After a refresh, the cluster knows only the parameters with which a probe has found the service.
     const isProbe = action === 'monitor' && (parameters.CRM_meta_interval ?? '0') === '0';
     const isActive = status === OCF.ok || status === OCF.runningPromoted;
-    if (action === 'start' || action === 'migrate_from' || (isProbe && isActive)) {
+    if (
+      action === 'start' ||
+      action === 'migrate_from' ||
+      (isProbe && isActive && !this.#interruptedStarts.has(key))
+    ) {
       this.#settings.set(key, isActive ? parameters.setting : undefined);
     }
     if (isActive && parameters.setting === this.#settings.get(key))
       this.#connections.set(key, this.#findConnection(node));
     const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
     if (isStopped) this.#settings.delete(key);
+    if (isStopped && action === 'stop') this.#interruptedStarts.delete(key);
+  }
+
+  override actionInterrupted({ node, service, action }: AgentRun): void {
+    if (action === 'start') this.#interruptedStarts.add(this.#keyOf(service, node));
   }
 
   #findConnection(node: NodeName): unknown {
