@@ -228,6 +228,10 @@ function applyPending(result: EvaluatedResult): void {
     setActive(resource);
   } else if (operation === 'promote') {
     resource.role = 'Promoted';
+  } else if ((operation === 'stop' || operation === 'demote') && lacksHolder(result)) {
+    // No result will follow. Starts wait for the fencing of a lost cluster node, but a remote node need not be fenced.
+    setActive(resource);
+    if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
     const target = draft.nodeByName.get(record.migrationTarget ?? '');
     if (target !== undefined) addStop(draft, resource, target);
@@ -235,6 +239,11 @@ function applyPending(result: EvaluatedResult): void {
   if (resource.pendingAction !== undefined || isProbe(record)) return;
   resource.pendingAction = operation;
   resource.pendingNode = node;
+}
+
+function lacksHolder({ draft, node }: EvaluatedResult): boolean {
+  const holder = draft.nodeByName.get(node.holder ?? '');
+  return node.kind !== 'cluster' && (!node.online || holder?.online !== true || holder.unclean);
 }
 
 /** Whether the same operation has failed since this pending record was written. */
