@@ -53,6 +53,12 @@ export class DurabilityChecker extends Checker {
     this.hostChanged();
     if (!hasMajority(peers, configuredNodes) && this.#wasClockSet && hasLaterTermElsewhere(nodes, peers))
       this.#drop('quorum-passed', other => other === change);
+    if (
+      !hasMajority(peers, configuredNodes) &&
+      findTerm(nodes, peers, true) === 0 &&
+      findTerm(nodes, peers, false) > 0
+    )
+      this.#drop('unknown-term', other => other === change);
     // A disk can be lost between its node's report and the reply to the client.
     if (value <= (this.#lostValues.get(counter) ?? 0))
       this.#drop('lost-disks', other => other === change && !this.#isOnMajority(change, nodes));
@@ -117,12 +123,13 @@ const findHolders = ({ counter, value }: Change, nodes: readonly SimNode[]): rea
   nodes.filter(({ disk }) => readCounter(disk.durable, counter) >= value).map(({ member }) => member.name);
 
 /** An absent node has acted alone before, in a term that the clocks of the peers have not reached. */
-function hasLaterTermElsewhere(nodes: readonly SimNode[], peers: readonly NodeName[]): boolean {
-  const findTerm = (isPeer: boolean) =>
-    Math.max(
-      ...nodes
-        .filter(({ member }) => peers.includes(member.name) === isPeer)
-        .map(({ disk }) => disk.stored?.lineage?.term ?? 0),
-    );
-  return findTerm(false) >= findTerm(true);
-}
+const hasLaterTermElsewhere = (nodes: readonly SimNode[], peers: readonly NodeName[]): boolean =>
+  findTerm(nodes, peers, false) >= findTerm(nodes, peers, true);
+
+/** The highest term on the disks of the peers, or of the other nodes. */
+const findTerm = (nodes: readonly SimNode[], peers: readonly NodeName[], isPeer: boolean): number =>
+  Math.max(
+    ...nodes
+      .filter(({ member }) => peers.includes(member.name) === isPeer)
+      .map(({ disk }) => disk.stored?.lineage?.term ?? 0),
+  );

@@ -40,6 +40,7 @@ export const EXCUSES = {
   'leave-after-power-loss': 'exclusivity',
   'no-quorum': 'durability',
   'quorum-passed': 'durability',
+  'unknown-term': 'durability',
   'mutual-fencing': 'durability',
   'lost-disks': 'durability',
   'lost-disk-and-clocks': 'durability',
