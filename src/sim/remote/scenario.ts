@@ -4,10 +4,11 @@ import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { resourceId } from '../../core/model/names.ts';
-import type { XmlElement } from '../../core/xml/element.ts';
+import { idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
 import type { Clients } from '../clients.ts';
 import { drawDelay, pickWeighted } from '../faults.ts';
+import type { FaultKind } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
@@ -27,6 +28,7 @@ export class RemoteScenario extends Checker {
   readonly #random: Random;
   #busyAt = 0;
   #hasInjected = false;
+  #hadPowerCut = false;
 
   constructor(world: World, settings: RemoteSettings, clients: Clients) {
     super();
@@ -104,8 +106,28 @@ export class RemoteScenario extends Checker {
           () => {},
         );
       }
+      if (world.isRepaired && this.#hadPowerCut) this.#stopForgottenServices();
       this.#visitPeriodically();
     });
+  }
+
+  override faultInjected(kind: FaultKind): void {
+    this.#hadPowerCut ||= kind === 'cut-power';
+  }
+
+  /** Services that neither the configuration nor a history names. */
+  #stopForgottenServices(): void {
+    const world = this.#world;
+    const cib = readCibOfDc(world);
+    const ids = new Set([...(cib === undefined ? [] : walk(cib))].map(idOf));
+    for (const service of world.truth.services()) {
+      if (cib === undefined || !service.startsWith('extra-') || ids.has(service)) continue;
+      for (const { name } of this.#remoteHosts.filter(({ name }) => world.truth.roleOn(service, name))) {
+        world.verdicts.excuse('forgotten-service');
+        world.truth.set(service, name, undefined);
+        world.truth.setPossiblyActive(service, name, undefined);
+      }
+    }
   }
 
   /** The differences between the `node_state` of the remote nodes and the truth. */

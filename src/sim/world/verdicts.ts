@@ -64,6 +64,7 @@ export const EXCUSES = {
   'two-clocks': 'history',
   'delayed-report': 'history',
   'late-failure': 'settling',
+  'forgotten-service': 'settling',
   'foreign-cib': 'recovery',
   'blocked-start': 'recovery',
   'interrupted-transition': 'explanations',

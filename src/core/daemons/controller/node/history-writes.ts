@@ -66,7 +66,9 @@ function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resour
 /** Merges an `lrm` element into this node's `node_state`. */
 function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: Instant): void {
   const { id, name: uname } = turn.env.node;
-  const input = element('status', {}, [element('node_state', { id, uname }, [lrm])]);
+  // The DC would take the node of a bundle for a cluster node that has never joined, and delete its `node_state`.
+  const remote_node = turn.holder === undefined ? undefined : 'true';
+  const input = element('status', {}, [element('node_state', { id, uname, remote_node }, [lrm])]);
   writeCib(turn, { operation: 'modify', section: 'status', input, allowCreate: true }, purpose, sendBy);
 }
 
