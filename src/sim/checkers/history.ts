@@ -51,7 +51,8 @@ export class HistoryChecker extends Checker {
   readonly #results = new Map<string, ReportedResult[]>();
   readonly #faults: { readonly kind: FaultKind; readonly time: number }[] = [];
   readonly #stoppedNodes = new Set<string>();
-  readonly #usedNodes = new Set<string>();
+  /** When each node first had an active service. */
+  readonly #firstUses = new Map<string, number>();
   readonly #switchTimes = new Map<string, number>();
   readonly #unreportedCuts = new Set<number | undefined>();
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
@@ -65,7 +66,8 @@ export class HistoryChecker extends Checker {
 
   override serviceChanged(service: string): void {
     const active = this.#world.truth.activeOn(service);
-    for (const node of active.keys()) this.#usedNodes.add(node);
+    for (const node of active.keys())
+      if (!this.#firstUses.has(node)) this.#firstUses.set(node, this.#world.now);
     const roles = [...active.values()];
     const needsPromotion = (this.#limits.get(service)?.promoted ?? 0) > 0;
     const isAvailable = needsPromotion ? roles.includes('promoted') : roles.length > 0;
@@ -177,12 +179,15 @@ export class HistoryChecker extends Checker {
     if (event.kind !== 'result' && event.kind !== 'fencing') return true;
     this.#world.verdicts.judge('history');
     if (event.kind === 'result') return this.#findResult(event) !== undefined;
+    const isUnused = !(
+      (this.#firstUses.get(event.node) ?? Number.NaN) <= this.#toVirtualTime(event.time, event)
+    );
     return (
       event.failure !== undefined ||
       event.action === 'on' ||
       event.isManual === true ||
       // The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing.
-      (event.delegate === event.node && this.#world.settings.watchdogs && !this.#usedNodes.has(event.node)) ||
+      (event.delegate === event.node && this.#world.settings.watchdogs && isUnused) ||
       this.#stoppedNodes.has(event.node)
     );
   }
