@@ -297,6 +297,7 @@ interface Expiry {
 }
 
 const NOT_EXPIRED: Expiry = { expired: false, reason: undefined };
+const EXPIRED: Expiry = { expired: true, reason: 'it expired' };
 
 function checkExpiry(result: EvaluatedResult): Expiry {
   const { draft, resource, node, record } = result;
@@ -311,18 +312,20 @@ function checkExpiry(result: EvaluatedResult): Expiry {
   const effective = getFailCount(resource, node, { now, effective: true });
   const expiresAt = effective.lastFailure + timeout + 1;
   if (effective.count > 0 && now < expiresAt) addRecheckTime(draft, expiresAt);
-  // An expired count that has outlasted its record is cleared when a later result is old enough.
-  const isOutlasted = total.count > 0 && effective.count === 0 && result.failures.lastFailure === undefined;
-  if (isOutlasted && now < record.lastChange + timeout) addRecheckTime(draft, record.lastChange + timeout);
-  if (isCurrent) return NOT_EXPIRED;
-  if (total.count > 0) {
-    return effective.count === 0 ? { expired: true, reason: 'it expired' } : NOT_EXPIRED;
-  }
+  const expiry = total.count === 0 ? expireUncounted(result) : effective.count === 0 ? EXPIRED : NOT_EXPIRED;
+  if (expiry.reason !== undefined && now < record.lastChange + timeout)
+    addRecheckTime(draft, record.lastChange + timeout);
+  return isCurrent ? NOT_EXPIRED : expiry;
+}
+
+/** The expiry of a record without a fail count. */
+function expireUncounted(result: EvaluatedResult): Expiry {
+  const { resource, node, record } = result;
   if (!isLastFailure(record)) return { expired: true, reason: undefined };
   if (resource.reconnectInterval > 0) return { expired: true, reason: 'reconnect interval is set' };
   // An ignored failure has no fail count. While its record stays, each transition would schedule the monitor again.
   const isUncounted = record.interval > 0 && node.online && failurePolicy(result).onFail === 'ignore';
-  return { expired: true, reason: isUncounted ? 'it expired' : undefined };
+  return isUncounted ? EXPIRED : { expired: true, reason: undefined };
 }
 
 /** The failed monitor of a remote connection does not expire before the remote node has been fenced. */
