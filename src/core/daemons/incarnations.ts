@@ -30,3 +30,6 @@ export const isReturning = (nodeState: XmlElement): boolean =>
   attribute(nodeState, 'crmd') === 'online' &&
   attribute(nodeState, 'join') === 'down' &&
   attribute(nodeState, 'expected') === 'down';
+
+export const hasIncarnation = (cib: XmlElement | undefined, node: string): boolean =>
+  readIncarnation(cib, node) !== NO_INCARNATION;

@@ -127,7 +127,7 @@ const FACT = variants('kind', {
     isManual: FLAG,
     failure: optional(TEXT),
     services: list(LOST_SERVICE),
-    /** Present if the fencing has ended the node: until when the node is known to have run. */
+    /** Present if the fencing has ended a node that had joined: until when the node is known to have run. */
     lastSeen: optional(TIME),
   }),
   /** The scheduler has found nothing more to do. */

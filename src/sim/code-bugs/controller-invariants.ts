@@ -40,6 +40,16 @@ export const CONTROLLER_INVARIANT_BUGS = [
     },
   ),
   ...createBugs(
+    { file: 'daemons/controller/dc/limits.ts', test: 'daemons/controller/dc/limits.test.ts' },
+    {
+      'failure-cleared-before-stop': [
+        'a failure is cleared while its recovery waits',
+        'return !hasOpenStop(activeTransition, action);',
+        'return true;',
+      ],
+    },
+  ),
+  ...createBugs(
     { file: 'daemons/controller/dc/limits.ts', test: 'daemons/controller/dc/transitions.test.ts' },
     {
       'action-while-joining': ['actions start while a peer is joining', 'if (!ready) return false;', ''],

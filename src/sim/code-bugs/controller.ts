@@ -16,8 +16,8 @@ export const CONTROLLER_BUGS = [
       ],
       'join-without-timeout': [
         'a node that does not answer stops all transitions',
-        ' && join.awaitedUntil > turn.env.now',
-        '',
+        'if (join.awaitedUntil > turn.env.now)',
+        'if (join.awaitedUntil > 0)',
       ],
       'restart-renews-join-limit': [
         'a node in a crash loop is never fenced',
@@ -61,7 +61,7 @@ export const CONTROLLER_BUGS = [
     {
       'no-follow-up': [
         'no scheduler run follows a transition',
-        "else if (verdict !== 'terminated' && hasRealActions(activeTransition)) requestFollowUp(turn);",
+        "else if (verdict !== 'terminated' && hasRunActions(activeTransition)) requestFollowUp(turn);",
         '',
       ],
     },

@@ -7,7 +7,7 @@ import { isFailure, readOperationRecords } from '../../history/operation-record.
 import { isTrue } from '../../model/boolean.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import type { EventOf, FencingEnded } from '../daemon-messages.ts';
-import { findNodeState, isSameBoot, readIncarnation } from '../incarnations.ts';
+import { findNodeState, hasIncarnation, isSameBoot, readIncarnation } from '../incarnations.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
 import { type Turn, toPrintableLine } from './state.ts';
@@ -126,7 +126,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(failure && { failure: toPrintableLine(failure.reason ?? failure.refusal) }),
     services: lastSeen === undefined ? [] : markAsGone(turn, node, lastSeen),
-    ...(lastSeen !== undefined && { lastSeen }),
+    ...(lastSeen !== undefined && hasIncarnation(turn.state.cib, node) && { lastSeen }),
   });
 }
 

@@ -3,7 +3,7 @@
  *
  * 1. A node counts as fenced only when the fencer reports success; a timeout or the node's absence prove nothing.
  * 2. The success counts only while the incarnation that it names is the last one that has joined (`../../incarnations.ts`).
- * 3. After `fencing-max-attempts` failures in a row, or without a device, the DC waits for a change in the cluster.
+ * 3. After `fencing-max-attempts` failures in a row, or a few without a device, the DC waits for a change in the cluster.
  */
 
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
@@ -27,7 +27,7 @@ import type { ControllerState } from '../state.ts';
 import { log, type Turn, updateDcState, updateState, writeNodeAttribute } from '../turn.ts';
 import { isConfirmedManually } from './node-states.ts';
 import { completeAction } from './results.ts';
-import { requestTransition } from './transition-requests.ts';
+import { requestFollowUp, requestTransition } from './transition-requests.ts';
 
 const DEFAULT_TIMEOUT = 60_000;
 /** The fencer gets this many times the timeout, because it may try several levels, each more than once. */
@@ -99,8 +99,12 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
     `fencing of ${target} failed: ${outcome.message}`,
   );
   if (isCurrent) completeAction(turn, actionId, { failed: true });
-  if (outcome.refusal === 'no-device' || failureCount >= turn.state.options.maxFencingAttempts) {
+  if (failureCount >= turn.state.options.maxFencingAttempts) {
     waitForChange(turn, target);
+  } else if (outcome.refusal === 'no-device') {
+    waitForChange(turn, target);
+    // The fencer of a peer may be about to register its device.
+    requestFollowUp(turn);
   } else {
     requestTransition(turn, `fencing of ${target} failed`);
   }

@@ -166,3 +166,12 @@ test('a migration counts as an action of both nodes', () => {
   const migrations = [migration(1), migration(2), migration(3)];
   assert.deepEqual(startActions(createTransition(migrations, { 'migration-limit': '2' })).ids, [1, 2]);
 });
+
+test('a failure is cleared after the stop of its resource on that node', () => {
+  const clear = action(1, 'a', 'clear_failcount', { kind: 'crm_event' });
+  const hasRoom = (transition: ActiveTransition) => limitsFor(dc(), transition, true).hasRoom(clear, []);
+  const stopping = transitionOf(clear, action(2, 'a', 'stop'));
+  assert.equal(hasRoom(stopping), false);
+  assert.equal(hasRoom(recordResult(stopping, 2, { failed: false })), true);
+  assert.equal(hasRoom(transitionOf(clear, action(2, 'b', 'stop'))), true);
+});

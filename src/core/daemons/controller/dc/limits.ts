@@ -11,6 +11,8 @@
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
  * 6. No resource changes during a stop that it depends on and that the transition lacks, and no node is unfenced during one of
  *    its operations (`unplanned-stops.ts`).
+ * 7. A failure is cleared after the stop of its resource, if the transition has one. Until then only the failure shows that
+ *    the service may have ended.
  */
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
@@ -48,6 +50,7 @@ export function limitsFor(
       if (action.operation === 'do_shutdown') {
         return !hasOpenActions(activeTransition, node) && !hasIncomingMigration(state, node);
       }
+      if (action.operation === 'clear_failcount') return !hasOpenStop(activeTransition, action);
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
@@ -91,6 +94,15 @@ function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, acti
 const hasOpenActions = (activeTransition: ActiveTransition, node: NodeName | undefined): boolean =>
   activeTransition.index.actions.some(
     action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(activeTransition, action),
+  );
+
+const hasOpenStop = (activeTransition: ActiveTransition, { resource, node }: GraphAction): boolean =>
+  activeTransition.index.actions.some(
+    action =>
+      action.operation === 'stop' &&
+      action.resource?.id === resource?.id &&
+      action.node?.name === node?.name &&
+      isOpen(activeTransition, action),
   );
 
 const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefined): boolean =>

@@ -13,6 +13,7 @@ import { addDuration, earliest, type Instant, instant, milliseconds, seconds } f
 import {
   type ActiveTransition,
   beginTransition,
+  getActionPhase,
   getRunningActions,
   putMonitorsLast,
   selectActions,
@@ -172,13 +173,15 @@ function finishTransition(
   if (activeTransition.completion === 'restart')
     requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
   else if (hasHeldActions) requestTransition(turn, 'the long actions have ended');
-  else if (verdict !== 'terminated' && hasRealActions(activeTransition)) requestFollowUp(turn);
+  else if (verdict !== 'terminated' && hasRunActions(activeTransition)) requestFollowUp(turn);
   scheduleRecheck(turn, activeTransition);
 }
 
-/** With a placement strategy, every graph has pseudo events such as `load_stopped_NODE`. */
-const hasRealActions = ({ index }: ActiveTransition): boolean =>
-  index.actions.some(({ kind }) => kind !== 'pseudo_event');
+/** A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one. */
+const hasRunActions = (transition: ActiveTransition): boolean =>
+  transition.index.actions.some(
+    ({ kind, id }) => kind !== 'pseudo_event' && getActionPhase(transition, id) === 'confirmed',
+  );
 
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   const { recheckInterval } = turn.state.options;
