@@ -234,7 +234,9 @@ function applyPending(result: EvaluatedResult): void {
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
     const target = draft.nodeByName.get(record.migrationTarget ?? '');
-    if (target !== undefined) addStop(draft, resource, target);
+    // A target that has been fenced since would be fenced again for that stop.
+    if (target !== undefined && (target.online || target.unclean || target.kind !== 'cluster'))
+      addStop(draft, resource, target);
   }
   if (resource.pendingAction !== undefined || isProbe(record)) return;
   resource.pendingAction = operation;

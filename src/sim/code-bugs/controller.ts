@@ -106,8 +106,8 @@ export const CONTROLLER_BUGS = [
       ],
       'endless-fencing': [
         'failed fencing is repeated without a limit',
-        "outcome.refusal === 'no-device' || failureCount >= turn.state.options.maxFencingAttempts",
-        "outcome.refusal === 'no-device'",
+        'failureCount >= turn.state.options.maxFencingAttempts',
+        'failureCount < 0',
       ],
     },
   ),
@@ -224,8 +224,8 @@ export const CONTROLLER_BUGS = [
       ],
       'unjoined-node-is-down': [
         'resources of a lost node that has never joined count as stopped',
-        'nodeState === undefined || hasNeverJoined(nodeState) ? undefined',
-        'nodeState === undefined ? undefined',
+        'if (nodeState === undefined || hasNeverJoined(nodeState)) return',
+        'if (nodeState === undefined) return',
       ],
       'fenced-member-online': [
         'a fenced node gets resources until the membership changes',

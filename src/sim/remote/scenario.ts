@@ -8,7 +8,6 @@ import { idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
 import type { Clients } from '../clients.ts';
 import { drawDelay, pickWeighted } from '../faults.ts';
-import type { FaultKind } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
@@ -28,7 +27,7 @@ export class RemoteScenario extends Checker {
   readonly #random: Random;
   #busyAt = 0;
   #hasInjected = false;
-  #hadPowerCut = false;
+  #wasStatusLost = false;
 
   constructor(world: World, settings: RemoteSettings, clients: Clients) {
     super();
@@ -106,13 +105,9 @@ export class RemoteScenario extends Checker {
           () => {},
         );
       }
-      if (world.isRepaired && this.#hadPowerCut) this.#stopForgottenServices();
+      if (world.isRepaired && this.#wasStatusLost) this.#stopForgottenServices();
       this.#visitPeriodically();
     });
-  }
-
-  override faultInjected(kind: FaultKind): void {
-    this.#hadPowerCut ||= kind === 'cut-power';
   }
 
   /** Services that neither the configuration nor a history names. */
@@ -153,6 +148,9 @@ export class RemoteScenario extends Checker {
   }
 
   override hostChanged(): void {
+    const { nodes, truth } = this.#world;
+    this.#wasStatusLost ||=
+      nodes.every(node => !node.isPowered || node.isStopped) && truth.services().length > 0;
     for (const host of this.#world.remoteHosts) host.followLauncher();
   }
 
