@@ -5,6 +5,7 @@ import { isLastFailure, isProbe, type OperationRecord } from '../history/operati
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { compareRoles, type Role } from '../model/role.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
+import { attribute } from '../xml/element.ts';
 import { addNodeScore, banAllNodes } from './allowed-nodes.ts';
 import { readParameters } from './attribute-sets.ts';
 import { compareDigests } from './digests.ts';
@@ -14,6 +15,7 @@ import {
   getEpochSeconds,
   getTopResource,
   isAnonymousClone,
+  type NodeDraft,
   type ResourceDraft,
   type ResourceOnNode,
 } from './draft.ts';
@@ -36,6 +38,7 @@ import {
   sourceMovedOn,
   wasTargetOverlooked,
 } from './migrations.ts';
+import { isExpectedRemote } from './node-state.ts';
 import {
   findOperation,
   getRoleAfterFailure,
@@ -234,18 +237,22 @@ function applyPending(result: EvaluatedResult): void {
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
     const target = draft.nodeByName.get(record.migrationTarget ?? '');
-    // A target that has been fenced since would be fenced again for that stop.
-    if (target !== undefined && (target.online || target.unclean || target.kind !== 'cluster'))
-      addStop(draft, resource, target);
+    if (target !== undefined && !wasFenced(draft, target)) addStop(draft, resource, target);
   }
   if (resource.pendingAction !== undefined || isProbe(record)) return;
   resource.pendingAction = operation;
   resource.pendingNode = node;
 }
 
+/** The node has joined once, and has lost its history since. A stop there would have it fenced again. */
+function wasFenced({ nodeHistories }: Draft, { name, online, unclean, nodeState }: NodeDraft): boolean {
+  const hasJoined = nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
+  return hasJoined && !online && !unclean && !nodeHistories.has(name);
+}
+
 function lacksHolder({ draft, node }: EvaluatedResult): boolean {
   const holder = draft.nodeByName.get(node.holder ?? '');
-  return node.kind !== 'cluster' && (!node.online || holder?.online !== true || holder.unclean);
+  return isExpectedRemote(node) && (!node.online || holder?.online !== true || holder.unclean);
 }
 
 /** Whether the same operation has failed since this pending record was written. */

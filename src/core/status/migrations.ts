@@ -8,6 +8,7 @@ import { addActiveNode } from './active-nodes.ts';
 import type { Draft } from './draft.ts';
 import type { EvaluatedResult } from './evaluated-result.ts';
 import { markFailed } from './fencing.ts';
+import { isExpectedRemote } from './node-state.ts';
 
 /**
  * A live migration has two records: `migrate_to` on the source and `migrate_from` on the target. Where the resource is
@@ -147,7 +148,7 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
 export function wasTargetOverlooked(result: EvaluatedResult): boolean {
   const { draft, resource, node } = result;
   const migration = migrationOf(result, 'target');
-  if (migration === undefined || node.kind === 'cluster' || resource.activeOn.includes(node)) return false;
+  if (migration === undefined || !isExpectedRemote(node) || resource.activeOn.includes(node)) return false;
   const to = findMigrateTo(draft, resource.historyId ?? resource.id, migration);
   const isSourceRead = draft.nodeByName.get(migration.source)?.isHistoryRead === true;
   return isSourceRead && to !== undefined && to.executionStatus !== EXECUTION.pending;

@@ -192,3 +192,7 @@ function hasLostConnection(
   const { isExpectedUp, holder } = readRemoteState(nodeState);
   return isExpectedUp && holder === undefined && connection?.flags.failed === false;
 }
+
+/** Only this project writes the field. For a status that Pacemaker has written, the decisions stay those of Pacemaker. */
+export const isExpectedRemote = ({ kind, nodeState }: NodeDraft): boolean =>
+  kind !== 'cluster' && nodeState !== undefined && readRemoteState(nodeState).isExpectedUp;
