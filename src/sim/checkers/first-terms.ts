@@ -23,12 +23,13 @@ export class FirstTerms extends Checker {
   /** Chooses the CIB with the latest term, as the nodes would if they had one identity. */
   chooseCibIfRefused(): void {
     if (this.#founders.size === 0) return;
-    const [latest] = this.#world.nodes
-      .flatMap(({ supervisor }) =>
-        supervisor?.process.state.cib.agreement.kind === 'refused' ? supervisor : [],
-      )
-      .sort((left, right) => right.process.state.cib.lineage.term - left.process.state.cib.lineage.term);
-    if (latest === undefined) return;
+    const supervisors = this.#world.nodes.flatMap(({ supervisor }) => supervisor ?? []);
+    const [latest] = supervisors.sort(
+      (left, right) => right.process.state.cib.lineage.term - left.process.state.cib.lineage.term,
+    );
+    // A restart ends the refusal for a moment, and the choice would be lost.
+    const isRefused = supervisors.every(({ process }) => process.state.cib.agreement.kind === 'refused');
+    if (latest === undefined || !isRefused) return;
     this.#founders.clear();
     this.#world.verdicts.excuse('two-first-terms');
     latest.request({ kind: 'cib', operation: 'bump' }, 'sim', () => {});

@@ -44,7 +44,7 @@ export const CONTROLLER_INVARIANT_BUGS = [
     {
       'failure-cleared-before-stop': [
         'a failure is cleared while its recovery waits',
-        'return !hasOpenStop(activeTransition, action);',
+        'return !followsStop(activeTransition, action);',
         'return true;',
       ],
     },

@@ -174,4 +174,7 @@ test('a failure is cleared after the stop of its resource on that node', () => {
   assert.equal(hasRoom(stopping), false);
   assert.equal(hasRoom(recordResult(stopping, 2, { failed: false })), true);
   assert.equal(hasRoom(transitionOf(clear, action(2, 'b', 'stop'))), true);
+  const [first, stop] = stopping.graph.synapses;
+  const synapses = [first, { ...stop, inputs: [clear] }];
+  assert.equal(hasRoom(beginTransition({ ...stopping.graph, synapses })), true, 'the stop waits for it');
 });

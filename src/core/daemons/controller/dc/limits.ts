@@ -11,7 +11,7 @@
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
  * 6. No resource changes during a stop that it depends on and that the transition lacks, and no node is unfenced during one of
  *    its operations (`unplanned-stops.ts`).
- * 7. A failure is cleared after the stop of its resource, if the transition has one. Until then only the failure shows that
+ * 7. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
  *    the service may have ended.
  */
 
@@ -50,7 +50,7 @@ export function limitsFor(
       if (action.operation === 'do_shutdown') {
         return !hasOpenActions(activeTransition, node) && !hasIncomingMigration(state, node);
       }
-      if (action.operation === 'clear_failcount') return !hasOpenStop(activeTransition, action);
+      if (action.operation === 'clear_failcount') return !followsStop(activeTransition, action);
       if (action.kind !== 'rsc_op') return true;
       if (node === undefined || !hasJoined(state, node)) return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
@@ -96,14 +96,19 @@ const hasOpenActions = (activeTransition: ActiveTransition, node: NodeName | und
     action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(activeTransition, action),
   );
 
-const hasOpenStop = (activeTransition: ActiveTransition, { resource, node }: GraphAction): boolean =>
-  activeTransition.index.actions.some(
-    action =>
-      action.operation === 'stop' &&
-      action.resource?.id === resource?.id &&
-      action.node?.name === node?.name &&
-      isOpen(activeTransition, action),
+/** The graph orders the stop of a deleted resource, and the start of a connection, after the end of the failure. */
+function followsStop(activeTransition: ActiveTransition, { id, resource, node }: GraphAction): boolean {
+  const { graph, index } = activeTransition;
+  const isOpenStop = (action: GraphAction) =>
+    action.operation === 'stop' &&
+    action.resource?.id === resource?.id &&
+    action.node?.name === node?.name &&
+    isOpen(activeTransition, action);
+  return (
+    index.actions.some(isOpenStop) &&
+    !graph.synapses.some(({ inputs }) => inputs.some(input => input.id === id))
   );
+}
 
 const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefined): boolean =>
   cib !== undefined &&
