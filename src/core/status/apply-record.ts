@@ -5,7 +5,6 @@ import { isLastFailure, isProbe, type OperationRecord } from '../history/operati
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { compareRoles, type Role } from '../model/role.ts';
 import { MINUS_INFINITY } from '../model/score.ts';
-import { attribute } from '../xml/element.ts';
 import { addNodeScore, banAllNodes } from './allowed-nodes.ts';
 import { readParameters } from './attribute-sets.ts';
 import { compareDigests } from './digests.ts';
@@ -38,7 +37,7 @@ import {
   sourceMovedOn,
   wasTargetOverlooked,
 } from './migrations.ts';
-import { isExpectedRemote } from './node-state.ts';
+import { hasOwnStatus, isExpectedRemote } from './node-state.ts';
 import {
   findOperation,
   getRoleAfterFailure,
@@ -245,10 +244,8 @@ function applyPending(result: EvaluatedResult): void {
 }
 
 /** The node has joined once, and has lost its history since. A stop there would have it fenced again. */
-function wasFenced({ nodeHistories }: Draft, { name, online, unclean, nodeState }: NodeDraft): boolean {
-  const hasJoined = nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
-  return hasJoined && !online && !unclean && !nodeHistories.has(name);
-}
+const wasFenced = ({ nodeHistories }: Draft, node: NodeDraft): boolean =>
+  hasOwnStatus(node) && !node.online && !node.unclean && !nodeHistories.has(node.name);
 
 function lacksHolder({ draft, node }: EvaluatedResult): boolean {
   const holder = draft.nodeByName.get(node.holder ?? '');

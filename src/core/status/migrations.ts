@@ -1,14 +1,14 @@
 import { equalsIgnoringCase } from '../base/text.ts';
 import { compareCalls } from '../history/call-order.ts';
 import { findResourceHistory } from '../history/node-history.ts';
-import type { OperationRecord } from '../history/operation-record.ts';
+import { isPending, isProbe, type OperationRecord } from '../history/operation-record.ts';
 import { isSameNodeName } from '../model/names.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { addActiveNode } from './active-nodes.ts';
 import type { Draft } from './draft.ts';
 import type { EvaluatedResult } from './evaluated-result.ts';
 import { markFailed } from './fencing.ts';
-import { isExpectedRemote } from './node-state.ts';
+import { hasOwnStatus, isExpectedRemote } from './node-state.ts';
 
 /**
  * A live migration has two records: `migrate_to` on the source and `migrate_from` on the target. Where the resource is
@@ -96,6 +96,16 @@ function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'
   return equalsIgnoringCase(end === 'source' ? source : target, node.name) ? { source, target } : undefined;
 }
 
+/** A restart of the executor on the target replaces its `migrate_from` by a probe. */
+function wasProbedSince({ draft, resource, node, record }: EvaluatedResult, target: string): boolean {
+  return (
+    hasOwnStatus(node) &&
+    recordsOn(draft, resource.id, target).some(
+      probe => isProbe(probe) && !isPending(probe) && compareCalls(probe, record) > 0,
+    )
+  );
+}
+
 /** After a successful `migrate_to`: the resource has left this node. The target's history shows the result. */
 export function migratedAway(result: EvaluatedResult): void {
   const { draft, resource, node, record } = result;
@@ -103,7 +113,7 @@ export function migratedAway(result: EvaluatedResult): void {
   if (migration === undefined) return;
   const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
   const from = findMigrateFrom(draft, resource.id, migration);
-  if (from !== undefined && hasSourceChanged) return;
+  if (hasSourceChanged && (from !== undefined || wasProbedSince(result, migration.target))) return;
   const exitStatus = from?.exitStatus ?? OCF.ok;
   const executionStatus = from?.executionStatus ?? EXECUTION.pending;
   const hasTargetChanged = isSupersededOn(draft, resource.id, migration.target, { to: record, from });

@@ -194,5 +194,8 @@ function hasLostConnection(
 }
 
 /** Only this project writes the field. For a status that Pacemaker has written, the decisions stay those of Pacemaker. */
+export const hasOwnStatus = ({ nodeState }: NodeDraft): boolean =>
+  nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
+
 export const isExpectedRemote = ({ kind, nodeState }: NodeDraft): boolean =>
   kind !== 'cluster' && nodeState !== undefined && readRemoteState(nodeState).isExpectedUp;
