@@ -5,7 +5,8 @@
 import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../history/operation-record.ts';
-import { findHistory, isProvidedElsewhere, listNodeStates } from './services.ts';
+import { hasJoined } from './nodes.ts';
+import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
 import { type OpenDecision, type Turn, toPrintableLine } from './state.ts';
 
 /** For one subject; a clone has some for each instance. */
@@ -117,8 +118,15 @@ function listRunningAbsentees({
   observed,
 }: Turn): readonly string[] {
   if (cib === undefined) return [];
+  // The history of a node that has not joined yet is from before its absence.
+  const excluded = [
+    ...goneNodes,
+    ...listNodeStates(cib)
+      .filter(state => !hasJoined(state))
+      .map(nameOf),
+  ];
   return listAbsences([...record.events, ...(outbox?.events ?? []), ...observed])
-    .filter(({ resource, to }) => to === undefined && isProvidedElsewhere(cib, resource, [...goneNodes]))
+    .filter(({ resource, to }) => to === undefined && isProvidedElsewhere(cib, resource, excluded))
     .map(({ resource }) => resource);
 }
 

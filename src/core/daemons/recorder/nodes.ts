@@ -130,7 +130,7 @@ export function observeFencing(turn: Turn, ended: FencingEnded): void {
   });
 }
 
-const hasJoined = (state: XmlElement | undefined): boolean =>
+export const hasJoined = (state: XmlElement | undefined): boolean =>
   state !== undefined && isOnline(state) && (isRemote(state) || attribute(state, 'join') === 'member');
 
 export function observeNodeState(
