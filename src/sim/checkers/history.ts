@@ -53,6 +53,7 @@ export class HistoryChecker extends Checker {
   readonly #stoppedNodes = new Set<string>();
   /** When each node first had an active service. */
   readonly #firstUses = new Map<string, number>();
+  readonly #departures: number[] = [];
   readonly #switchTimes = new Map<string, number>();
   readonly #unreportedCuts = new Set<number | undefined>();
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
@@ -87,6 +88,7 @@ export class HistoryChecker extends Checker {
   }
 
   override nodeLeft(node: NodeName): void {
+    this.#departures.push(this.#world.now);
     this.#stoppedNodes.add(node);
   }
 
@@ -262,7 +264,12 @@ export class HistoryChecker extends Checker {
         (!(cause.kind === 'result' && cause.operation === 'monitor') ||
           this.#wasStarting(cause.resource, begin)));
     const hasTwoClocks = new Set(this.#offsets.values()).size > 1;
-    const isDisturbed = faults.some(({ kind, time }) => kind !== 'end-service' && time !== begin);
+    // The loss of another node while the ring is formed starts that again.
+    const isRingDelayed =
+      cause.kind === 'lost' &&
+      this.#departures.some(time => time > begin && time <= begin + this.#world.settings.times.detectionTime);
+    const isDisturbed =
+      isRingDelayed || faults.some(({ kind, time }) => kind !== 'end-service' && time !== begin);
     if (!hasEndedUnnoticed && !hasTwoClocks && !isDisturbed) return false;
     this.#world.verdicts.revoke(
       hasEndedUnnoticed ? 'unnoticed-end' : hasTwoClocks ? 'two-clocks' : 'delayed-report',
