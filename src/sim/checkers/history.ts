@@ -181,17 +181,20 @@ export class HistoryChecker extends Checker {
     if (event.kind !== 'result' && event.kind !== 'fencing') return true;
     this.#world.verdicts.judge('history');
     if (event.kind === 'result') return this.#findResult(event) !== undefined;
-    const isUnused = !(
-      (this.#firstUses.get(event.node) ?? Number.NaN) <= this.#toVirtualTime(event.time, event)
-    );
+    if (event.failure !== undefined || event.action === 'on' || event.isManual === true) return true;
     return (
-      event.failure !== undefined ||
-      event.action === 'on' ||
-      event.isManual === true ||
-      // The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing.
-      (event.delegate === event.node && this.#world.settings.watchdogs && isUnused) ||
-      this.#stoppedNodes.has(event.node)
+      this.#stoppedNodes.has(event.node) || (event.delegate === event.node && this.#isTimeoutTrue(event))
     );
+  }
+
+  /** The timeout of a watchdog also passes for a host that was never on, or never had quorum. It has run nothing. */
+  #isTimeoutTrue(event: EventOfKind<'fencing'>): boolean {
+    const { settings, verdicts } = this.#world;
+    if (!settings.watchdogs) return false;
+    const firstUse = this.#firstUses.get(event.node) ?? Number.POSITIVE_INFINITY;
+    if (firstUse > this.#toVirtualTime(event.time, event)) return true;
+    if (settings.noQuorumPolicy === 'ignore') verdicts.revoke('watchdog-without-quorum');
+    return settings.noQuorumPolicy === 'ignore';
   }
 
   #checkAbsence({

@@ -61,6 +61,7 @@ export const EXCUSES = {
   'pending-fencing': 'joins',
   'two-first-terms': 'joins',
   'unnoticed-end': 'history',
+  'watchdog-without-quorum': 'history',
   'two-clocks': 'history',
   'delayed-report': 'history',
   'late-failure': 'settling',
