@@ -120,9 +120,9 @@ export class ExclusivityChecker extends Checker {
 
   #fail(text: string, nodes: readonly NodeName[]): void {
     const { settings, now, verdicts } = this.#world;
-    const hadNoQuorum = nodes.some(
-      node => (this.#timesWithoutQuorum.get(node) ?? -MERGE_MS) + MERGE_MS > now,
-    );
+    // Each partition can have begun a long start.
+    const since = now - MERGE_MS - (settings.longAction?.durationMs ?? 0);
+    const hadNoQuorum = nodes.some(node => (this.#timesWithoutQuorum.get(node) ?? since) > since);
     if (settings.noQuorumPolicy === 'ignore' && hadNoQuorum) verdicts.excuse('quorum-ignored');
     else this.#world.fail('exclusivity', text);
   }
