@@ -167,7 +167,7 @@ const INCIDENTS: Readonly<Record<string, Scenario & { readonly answers: Readonly
       running: A,
       change: dummy('a', 'meta target-role=Stopped'),
       edit: addThirdNode('in_ccm="true" crmd="online" join="pending" expected="member"'),
-      answers: { a: /cannot be stopped until n3 has joined/ },
+      answers: { a: /will be stopped .* n3 has not finished joining/ },
     },
     'a stop without quorum': {
       running: A,

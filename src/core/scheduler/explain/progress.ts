@@ -69,22 +69,19 @@ const listFencedNodes = (actions: readonly Action[]): readonly Node[] =>
 const isHopeless = (action: Action): boolean =>
   listFencedNodes([action]).some(node => fencingObstacles(node).length > 0);
 
-/**
- * The nodes for whose join the controller delays the changes of a resource: all changes while a `pacemakerd` is joining,
- * and those into an exclusive role while the resources of a member are unknown.
- */
+/** The nodes for whose join the controller delays a change into an exclusive role. Other changes wait some seconds at most. */
 function listJoiningNodes(resource: Resource): readonly Node[] {
   const { actions, cluster } = resource;
   const changes = actions.filter(
     action => isChange(action) && is(action, ACTION.inGraph) && !is(action, ACTION.optional),
   );
-  if (changes.length === 0) return [];
   const isClone = getTopResource(resource).kind === 'clone';
   const isExclusive = changes.some(({ task }) => task === 'promote' || (task === 'start' && !isClone));
+  if (!isExclusive) return [];
   return cluster.nodes.filter(({ pending, kind, status: { nodeState } }) => {
     if (!pending || kind !== 'cluster' || nodeState === undefined) return false;
     const isUnknown = attribute(nodeState, 'expected') === undefined && cluster.status.options.fencingEnabled;
-    return attribute(nodeState, 'crmd') === 'online' || (isUnknown && isExclusive);
+    return attribute(nodeState, 'crmd') === 'online' || isUnknown;
   });
 }
 
