@@ -96,12 +96,15 @@ function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'
   return equalsIgnoringCase(end === 'source' ? source : target, node.name) ? { source, target } : undefined;
 }
 
-/** A restart of the executor on the target replaces its `migrate_from` by a probe. */
-function wasProbedSince({ draft, resource, node, record }: EvaluatedResult, target: string): boolean {
+/** The target deletes its record of the migration only for a probe or a stop. With two clocks, that can have the same second. */
+function wasResolvedOn({ draft, resource, node, record }: EvaluatedResult, target: string): boolean {
   return (
     hasOwnStatus(node) &&
     recordsOn(draft, resource.id, target).some(
-      probe => isProbe(probe) && !isPending(probe) && compareCalls(probe, record) > 0,
+      later =>
+        (isProbe(later) || later.operation === 'stop') &&
+        !isPending(later) &&
+        compareCalls(later, record) >= 0,
     )
   );
 }
@@ -113,7 +116,7 @@ export function migratedAway(result: EvaluatedResult): void {
   if (migration === undefined) return;
   const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
   const from = findMigrateFrom(draft, resource.id, migration);
-  if (hasSourceChanged && (from !== undefined || wasProbedSince(result, migration.target))) return;
+  if (hasSourceChanged && (from !== undefined || wasResolvedOn(result, migration.target))) return;
   const exitStatus = from?.exitStatus ?? OCF.ok;
   const executionStatus = from?.executionStatus ?? EXECUTION.pending;
   const hasTargetChanged = isSupersededOn(draft, resource.id, migration.target, { to: record, from });
