@@ -118,7 +118,9 @@ function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const wasAway = memberTime < JOIN_TIME_MS && delay > memberTime;
   const detectionTime = membership?.detectionTime ?? 0;
   // After the fencing of a member, held messages can precede the membership without it.
-  const isFencingMember = [...lastSeen.keys()].some(name => !goneNodes.has(name));
+  const isFencingMember = [...lastSeen.keys()].some(
+    name => !goneNodes.has(name) || membership?.members.some(member => member.name === name),
+  );
   const wasHeld =
     (isFencingMember && delay > 0 && delay < detectionTime) ||
     (ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + detectionTime);
