@@ -97,7 +97,7 @@ function observeLoss(
   });
 }
 
-/** The node runs at least until its fencing is requested. */
+/** The node runs at least until its fencing is requested. If it has joined since, until the next agent runs. */
 export function noteFencingRequest(turn: Turn, target: string): void {
   const { membership, lastSeen, cib } = turn.state;
   const state = findNodeState(cib, target);

@@ -92,7 +92,7 @@ function handleInput(turn: Turn, event: Event): void {
     case 'message': {
       const { to, body } = input.message;
       if (to === 'recorder') handleMessage(turn, input.from, body);
-      else if (to === 'fencer' && body.kind === 'request' && body.action !== 'on')
+      else if (to === 'fencer' && (body.kind === 'request' || body.kind === 'run') && body.action !== 'on')
         noteFencingRequest(turn, body.target);
       return;
     }
