@@ -24,7 +24,10 @@ export const measureEvent = (event: ClusterEvent): number => measureOnce(event).
 const compareTexts = (left: string, right: string): number => (left < right ? -1 : Number(left > right));
 
 export const compareEvents = (left: ClusterEvent, right: ClusterEvent): number =>
-  left.order - right.order || compareTexts(left.author, right.author) || compareTexts(left.id, right.id);
+  left.order - right.order ||
+  compareTexts(left.author, right.author) ||
+  compareTexts(left.id, right.id) ||
+  left.time - right.time;
 
 interface Merge {
   readonly record: EventRecord;
@@ -86,7 +89,7 @@ export type Part = readonly [order: number, checksum: number];
 const PART_LENGTH = 64;
 
 function computeChecksum(events: readonly ClusterEvent[]): number {
-  return hashText(events.map(({ id, order, author }) => `${id} ${order} ${author}`).join());
+  return hashText(events.map(({ id, order, author, time }) => `${id} ${order} ${author} ${time}`).join());
 }
 
 function splitAt(events: readonly ClusterEvent[], orders: readonly number[]): readonly ClusterEvent[][] {
