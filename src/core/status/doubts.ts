@@ -1,4 +1,5 @@
 /** Where the role that the scheduler reads from a history is not the last one that an agent has reported. */
+import { findResourceHistory } from '../history/node-history.ts';
 import { isDiscovery, isFailure, isPending, type OperationRecord } from '../history/operation-record.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
@@ -8,7 +9,7 @@ export function listRecords(
   { id, historyId = id }: ResourceStatus,
   node: Pick<NodeStatus, 'name'>,
 ): readonly OperationRecord[] {
-  return nodeHistories.get(node.name)?.resources.find(other => other.id === historyId)?.records ?? [];
+  return findResourceHistory(nodeHistories.get(node.name), historyId)?.records ?? [];
 }
 
 /** The last operation on the node has failed. All runs of a monitor have one call, so only their times order them. */
