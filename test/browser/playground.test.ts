@@ -86,7 +86,7 @@ test('the playground works from a file, without a network', { skip, timeout: 900
     await press(page, 'Move…');
     await page.getByRole('combobox', { name: 'To', exact: true }).selectOption('punnet');
     await press(page, 'Show the plan');
-    await page.getByText('cli-prefer-ms-Drbd-R0').waitFor();
+    await page.getByText('Move the primary of ms-Drbd-R0 to punnet').waitFor();
     await commit(page);
     await goTo(page, 'Overview');
     for (const name of ['ms-Drbd-R0 on punnet: promoted', 'res-Apache on trug: runs'])
