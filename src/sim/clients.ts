@@ -14,6 +14,8 @@ export interface WriteAcknowledgement {
   readonly quorate: boolean;
   /** Peers of the node that acknowledged the change. */
   readonly peers: readonly NodeName[];
+  /** The hosts in its ring, also those without `pacemakerd`. Default: the peers. */
+  readonly hosts?: readonly NodeName[];
 }
 
 export interface AcknowledgementListener {
@@ -22,7 +24,7 @@ export interface AcknowledgementListener {
 
 const RETRY_MS = 2000;
 
-const NO_MEMBERSHIP = { quorate: false, peers: [] } as const;
+const NO_MEMBERSHIP = { quorate: false, peers: [], members: [] } as const;
 
 export class Clients {
   /** Last value that a client has sent for each counter. */
@@ -118,8 +120,9 @@ export class Clients {
         return;
       }
       // After a freeze, the newest membership can still be unread.
-      const { quorate, peers } = from?.supervisor?.process.state.recorder.membership ?? NO_MEMBERSHIP;
-      this.#listener.acknowledged(counter, value, { quorate, peers });
+      const { quorate, peers, members } =
+        from?.supervisor?.process.state.recorder.membership ?? NO_MEMBERSHIP;
+      this.#listener.acknowledged(counter, value, { quorate, peers, hosts: members.map(({ name }) => name) });
       this.#world.note(`counter ${counter} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
     });
   }

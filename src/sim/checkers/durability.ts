@@ -35,7 +35,11 @@ export class DurabilityChecker extends Checker {
     this.#world = world;
   }
 
-  acknowledged(counter: Counter, value: number, { quorate, peers }: WriteAcknowledgement): void {
+  acknowledged(
+    counter: Counter,
+    value: number,
+    { quorate, peers, hosts = peers }: WriteAcknowledgement,
+  ): void {
     const { verdicts, network, nodes } = this.#world;
     if (!quorate) {
       verdicts.excuse('no-quorum');
@@ -53,11 +57,8 @@ export class DurabilityChecker extends Checker {
     this.hostChanged();
     if (!hasMajority(peers, configuredNodes) && this.#wasClockSet && hasLaterTermElsewhere(nodes, peers))
       this.#drop('quorum-passed', other => other === change);
-    if (
-      !hasMajority(peers, configuredNodes) &&
-      findTerm(nodes, peers, true) === 0 &&
-      findTerm(nodes, peers, false) > 0
-    )
+    const restsOnCorosync = !hasMajority(peers, configuredNodes) && hosts.length > peers.length;
+    if (restsOnCorosync && findTerm(nodes, peers, true) === 0 && findTerm(nodes, peers, false) > 0)
       this.#drop('unknown-term', other => other === change);
     // A disk can be lost between its node's report and the reply to the client.
     if (value <= (this.#lostValues.get(counter) ?? 0))

@@ -5,6 +5,8 @@ import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { ActiveRole, CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
+import { Families } from './families.ts';
+import { QuorumLosses } from './quorum-losses.ts';
 
 /** Time after a partition in which nodes join, and hanging agents reach their timeouts. */
 const MERGE_MS = 90_000;
@@ -21,8 +23,7 @@ const SINGLE_COPY: CopyLimit = { copies: 1, promoted: 1 };
 export class ExclusivityChecker extends Checker {
   readonly #world: World;
   readonly #copyLimits: ReadonlyMap<string, CopyLimit>;
-  /** When each node was last without quorum. */
-  readonly #timesWithoutQuorum = new Map<NodeName, number>();
+  readonly #quorumLosses = new QuorumLosses();
   /** By service, node and boot, until a stop succeeds. */
   readonly #interruptedStarts = new Set<string>();
 
@@ -79,19 +80,18 @@ export class ExclusivityChecker extends Checker {
     `${service} ${node} ${this.#world.findHost(node)?.boots}`;
 
   override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
-    if (!quorate) this.#timesWithoutQuorum.set(node, Number.POSITIVE_INFINITY);
-    else if (this.#timesWithoutQuorum.get(node) === Number.POSITIVE_INFINITY)
-      this.#timesWithoutQuorum.set(node, this.#world.now);
+    this.#quorumLosses.report(node, quorate, this.#world.now);
   }
 
   override serviceChanged(service: string): void {
     const active = this.#world.truth.activeOn(service);
     const { copies, promoted } = this.#limitOf(service);
-    if (active.size > copies) this.#fail(`${service} is active on ${names(active)}`, [...active.keys()]);
+    if (active.size > copies) this.#fail(service, `is active on ${names(active)}`, [...active.keys()]);
     const promotedNodes = [...active].filter(([, role]) => role === 'promoted');
     if (promotedNodes.length > promoted && promoted > 0) {
       this.#fail(
-        `${service} is promoted on ${names(new Map(promotedNodes))}`,
+        service,
+        `is promoted on ${names(new Map(promotedNodes))}`,
         promotedNodes.map(([node]) => node),
       );
     }
@@ -108,7 +108,7 @@ export class ExclusivityChecker extends Checker {
       return;
     }
     const verb = newRole === 'started' ? 'started' : 'promoted';
-    this.#fail(`${service} is ${verb} on ${node}, but may still be active on ${names(new Map(otherNodes))}`, [
+    this.#fail(service, `is ${verb} on ${node}, but may still be active on ${names(new Map(otherNodes))}`, [
       node,
       ...nodes.keys(),
     ]);
@@ -118,13 +118,16 @@ export class ExclusivityChecker extends Checker {
     return this.#copyLimits.get(service) ?? SINGLE_COPY;
   }
 
-  #fail(text: string, nodes: readonly NodeName[]): void {
+  #fail(service: string, text: string, nodes: readonly NodeName[]): void {
     const { settings, now, verdicts } = this.#world;
-    // Each partition can have begun a long start.
-    const since = now - MERGE_MS - (settings.longAction?.durationMs ?? 0);
-    const hadNoQuorum = nodes.some(node => (this.#timesWithoutQuorum.get(node) ?? since) > since);
+    const { longAction } = settings;
+    const families = new Families(settings);
+    // Each partition can have begun the long action, and the family waits for it.
+    const isHeld = longAction !== undefined && families.of(longAction.id) === families.of(service);
+    const since = now - MERGE_MS - (isHeld ? longAction.durationMs : 0);
+    const hadNoQuorum = nodes.some(node => this.#quorumLosses.hasLossBetween(node, since, now));
     if (settings.noQuorumPolicy === 'ignore' && hadNoQuorum) verdicts.excuse('quorum-ignored');
-    else this.#world.fail('exclusivity', text);
+    else this.#world.fail('exclusivity', `${service} ${text}`);
   }
 }
 

@@ -7,7 +7,7 @@
  * 4. An outage that a recorded start or promotion ends lies within an absence.
  * 5. A service that is available in the end is not away.
  */
-import type { EffectOf } from '../../core/daemons/daemon-messages.ts';
+import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
 import { listAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
@@ -19,6 +19,7 @@ import type { FaultKind } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
+import { QuorumLosses } from './quorum-losses.ts';
 
 /** Between the end of an agent and the arrival of its result in the CIB, unless a fault delays it. */
 const TOLERANCE_MS = 2000;
@@ -54,6 +55,7 @@ export class HistoryChecker extends Checker {
   /** When each node first had an active service. */
   readonly #firstUses = new Map<string, number>();
   readonly #departures: number[] = [];
+  readonly #quorumLosses = new QuorumLosses();
   readonly #switchTimes = new Map<string, number>();
   readonly #unreportedCuts = new Set<number | undefined>();
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
@@ -85,6 +87,10 @@ export class HistoryChecker extends Checker {
 
   override hostChanged(): void {
     for (const service of this.#outages.keys()) this.serviceChanged(service);
+  }
+
+  override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
+    this.#quorumLosses.report(node, quorate, this.#world.now);
   }
 
   override nodeLeft(node: NodeName): void {
@@ -192,9 +198,13 @@ export class HistoryChecker extends Checker {
     const { settings, verdicts } = this.#world;
     if (!settings.watchdogs) return false;
     const firstUse = this.#firstUses.get(event.node) ?? Number.POSITIVE_INFINITY;
-    if (firstUse > this.#toVirtualTime(event.time, event)) return true;
-    if (settings.noQuorumPolicy === 'ignore') verdicts.revoke('watchdog-without-quorum');
-    return settings.noQuorumPolicy === 'ignore';
+    const time = this.#toVirtualTime(event.time, event);
+    if (firstUse > time) return true;
+    const isExcused =
+      settings.noQuorumPolicy === 'ignore' &&
+      this.#quorumLosses.hasLossBetween(event.origin, time - MAX_FAULT_MS, time);
+    if (isExcused) verdicts.revoke('watchdog-without-quorum');
+    return isExcused;
   }
 
   #checkAbsence({

@@ -48,10 +48,16 @@ export function findRecoveryProblems(world: World, brokenNode: SimNode): readonl
   return problems;
 }
 
-/** The graph lacks an action that others wait for, and nothing but notifications can run. */
+/** The graph lacks an action that only promotions and monitors wait for, and nothing but notifications can run. */
 function isBlocked(graph: TransitionGraph): boolean {
   const { actions } = selectActions(beginTransition(graph), { batch: 0, hasRoom: () => true });
   const ids = new Set(graph.synapses.flatMap(({ actions }) => actions.map(({ id }) => id)));
-  const lacksInput = graph.synapses.some(({ inputs }) => inputs.some(({ id }) => !ids.has(id)));
-  return lacksInput && actions.every(({ operation }) => operation === 'notify');
+  const waiting = graph.synapses.flatMap(({ inputs, actions }) =>
+    inputs.some(({ id }) => !ids.has(id)) ? actions : [],
+  );
+  return (
+    waiting.length > 0 &&
+    waiting.every(({ operation }) => operation === 'promote' || operation === 'monitor') &&
+    actions.every(({ operation }) => operation === 'notify')
+  );
 }
