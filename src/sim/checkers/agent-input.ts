@@ -3,6 +3,7 @@ import { OCF } from '../../core/model/operation-status.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
+import { InterruptedStarts } from './interrupted-starts.ts';
 
 const NOTIFICATION = /^(pre|post) (start|stop|promote|demote)$/;
 
@@ -17,11 +18,12 @@ export class AgentInputChecker extends Checker {
   /** By service and node: the connection to the remote node on which the cluster has last had the parameters. */
   readonly #connections = new Map<string, unknown>();
   /** Until the stop, which gets the parameters of that start and not those of a probe. */
-  readonly #interruptedStarts = new Set<string>();
+  readonly #interruptedStarts: InterruptedStarts;
 
   constructor(world: World) {
     super();
     this.#world = world;
+    this.#interruptedStarts = new InterruptedStarts(world);
   }
 
   override actionStarted({ node, service, action, parameters }: AgentRun): void {
@@ -53,7 +55,8 @@ export class AgentInputChecker extends Checker {
       );
   }
 
-  override actionEnded({ node, service, action, parameters }: AgentRun, status: number | undefined): void {
+  override actionEnded(run: AgentRun, status: number | undefined): void {
+    const { node, service, action, parameters } = run;
     const key = this.#keyOf(service, node);
     // After a refresh, the cluster knows only the parameters with which a probe has found the service.
     const isProbe = action === 'monitor' && (parameters.CRM_meta_interval ?? '0') === '0';
@@ -61,7 +64,7 @@ export class AgentInputChecker extends Checker {
     if (
       action === 'start' ||
       action === 'migrate_from' ||
-      (isProbe && isActive && !this.#interruptedStarts.has(key))
+      (isProbe && isActive && !this.#interruptedStarts.has(run))
     ) {
       this.#settings.set(key, isActive ? parameters.setting : undefined);
     }
@@ -69,11 +72,11 @@ export class AgentInputChecker extends Checker {
       this.#connections.set(key, this.#findConnection(node));
     const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
     if (isStopped) this.#settings.delete(key);
-    if (isStopped && action === 'stop') this.#interruptedStarts.delete(key);
+    this.#interruptedStarts.actionEnded(run, status);
   }
 
-  override actionInterrupted({ node, service, action }: AgentRun): void {
-    if (action === 'start') this.#interruptedStarts.add(this.#keyOf(service, node));
+  override actionInterrupted(run: AgentRun): void {
+    this.#interruptedStarts.actionInterrupted(run);
   }
 
   #findConnection(node: NodeName): unknown {

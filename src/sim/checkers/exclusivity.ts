@@ -6,6 +6,7 @@ import { Checker } from '../world/checker.ts';
 import type { ActiveRole, CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
 import { Families } from './families.ts';
+import { InterruptedStarts } from './interrupted-starts.ts';
 import { QuorumLosses } from './quorum-losses.ts';
 
 /** Time after a partition in which nodes join, and hanging agents reach their timeouts. */
@@ -24,12 +25,12 @@ export class ExclusivityChecker extends Checker {
   readonly #world: World;
   readonly #copyLimits: ReadonlyMap<string, CopyLimit>;
   readonly #quorumLosses = new QuorumLosses();
-  /** By service, node and boot, until a stop succeeds. */
-  readonly #interruptedStarts = new Set<string>();
+  readonly #interruptedStarts: InterruptedStarts;
 
   constructor(world: World, copyLimits: ReadonlyMap<string, CopyLimit>) {
     super();
     this.#world = world;
+    this.#interruptedStarts = new InterruptedStarts(world);
     this.#copyLimits = copyLimits;
   }
 
@@ -54,11 +55,11 @@ export class ExclusivityChecker extends Checker {
     }
   }
 
-  override actionEnded({ node, service, action }: AgentRun, status: number | undefined): void {
+  override actionEnded(run: AgentRun, status: number | undefined): void {
+    const { node, service, action } = run;
     const { truth } = this.#world;
-    const key = this.#keyOf(service, node);
-    if (action === 'stop' && status === OCF.ok) this.#interruptedStarts.delete(key);
-    if (status === OCF.notRunning && this.#interruptedStarts.has(key)) return;
+    this.#interruptedStarts.actionEnded(run, status);
+    if (status === OCF.notRunning && this.#interruptedStarts.has(run)) return;
     if (action === 'stop' && status === OCF.ok) truth.setPossiblyActive(service, node, undefined);
     else if (action === 'demote' && status === OCF.ok) truth.setPossiblyActive(service, node, 'started');
     // The agent has checked the service, so the result is as reliable as that of a probe.
@@ -71,13 +72,9 @@ export class ExclusivityChecker extends Checker {
     }
   }
 
-  override actionInterrupted({ node, service, action }: AgentRun): void {
-    if (action === 'start' && this.#world.findHost(node)?.isPowered)
-      this.#interruptedStarts.add(this.#keyOf(service, node));
+  override actionInterrupted(run: AgentRun): void {
+    this.#interruptedStarts.actionInterrupted(run);
   }
-
-  readonly #keyOf = (service: string, node: NodeName): string =>
-    `${service} ${node} ${this.#world.findHost(node)?.boots}`;
 
   override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
     this.#quorumLosses.report(node, quorate, this.#world.now);
