@@ -280,8 +280,13 @@ function hasExpired(result: EvaluatedResult): boolean {
       draft.findings.push({ kind: 'clear-failures-after-fencing', resource, node });
     }
   }
-  return expired && !(isProbe(record) && PROBE_RESULTS.has(result.exitStatus)) && !needsStop(result);
+  const isProbeResult = isProbe(record) && PROBE_RESULTS.has(result.exitStatus);
+  return expired && !isProbeResult && !needsStop(result) && !mayHideService(result);
 }
+
+/** A probe takes the place of an expired record. It cannot judge a running action, or reach a node without a holder. */
+const mayHideService = (result: EvaluatedResult): boolean =>
+  hasOwnStatus(result.node) && (result.executionStatus === EXECUTION.pending || lacksHolder(result));
 
 /** Another probe would fail again. If the node's clock is behind, that failure would expire at once, and so on. */
 const needsStop = ({ record }: EvaluatedResult): boolean =>

@@ -2,6 +2,7 @@ import { parseInteger } from '../base/integer.ts';
 import { readRemoteState } from '../cib/remote-states.ts';
 import { isTrue, parseBoolean } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
+import type { NodeStatus } from './cluster-status.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, type NodeDraft } from './draft.ts';
 import { fenceNode, isGuestNode } from './fencing.ts';
 import { excludeNode, readNodeAttributes } from './nodes.ts';
@@ -197,5 +198,5 @@ function hasLostConnection(
 export const hasOwnStatus = ({ nodeState }: NodeDraft): boolean =>
   nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
 
-export const isExpectedRemote = ({ kind, nodeState }: NodeDraft): boolean =>
+export const isExpectedRemote = ({ kind, nodeState }: Pick<NodeStatus, 'kind' | 'nodeState'>): boolean =>
   kind !== 'cluster' && nodeState !== undefined && readRemoteState(nodeState).isExpectedUp;

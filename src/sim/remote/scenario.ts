@@ -1,6 +1,7 @@
 /** Injects the faults of `--remotes`, repairs the remote hosts, and checks what concerns only them. */
 import { Random } from '../../core/base/random.ts';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
+import { findHistoryElement } from '../../core/history/node-history.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { resourceId } from '../../core/model/names.ts';
@@ -152,6 +153,18 @@ export class RemoteScenario extends Checker {
     this.#wasStatusLost ||=
       nodes.every(node => !node.isPowered || node.isStopped) && truth.services().length > 0;
     for (const host of this.#world.remoteHosts) host.followLauncher();
+  }
+
+  /** Only the holder saves the history of a remote node for the next `pacemakerd`. */
+  override membershipReported(_membership: unknown, name: NodeName): void {
+    const world = this.#world;
+    const cib = world.findNode(name)?.supervisor?.process.state.cib.cib;
+    this.#wasStatusLost ||= [...(cib === undefined ? [] : readRemoteStates(cib).values())].some(
+      ({ holder, xml }) =>
+        holder !== undefined &&
+        world.findNode(holder)?.isPowered === false &&
+        findHistoryElement(xml) === undefined,
+    );
   }
 
   /** Runs before `ExclusivityChecker`. The proven end of a container or machine proves that of all services in it. */

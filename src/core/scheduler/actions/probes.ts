@@ -1,5 +1,6 @@
 import { OCF } from '../../model/operation-status.ts';
 import { compareRoles } from '../../model/role.ts';
+import { isExpectedRemote } from '../../status/node-state.ts';
 import { findActions } from '../model/action-index.ts';
 import { is, requireAction, setExpectedStatus } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -89,7 +90,9 @@ function scheduleProbe(resource: Resource, node: Node): void {
   else if (resource.role === 'Promoted') setExpectedStatus(probe, OCF.runningPromoted);
   const top = getTopResource(resource);
   const started = top.kind === 'clone' ? top : resource;
-  const isBlocking = !is(probe, ACTION.runnable) && started.activeOn.length === 0;
+  // A probe on a remote node can become unrunnable later, with the start of the connection.
+  const mayBeLeftOut = !is(probe, ACTION.runnable) || isExpectedRemote(node.status);
+  const isBlocking = mayBeLeftOut && started.activeOn.length === 0;
   const flags = ORDER.ordered | (isBlocking ? ORDER.unrunnableFirstBlocks : 0);
   addOrdering(cluster, probe, { resource: started, task: 'start' }, flags, 'probe-before-change');
   for (const reload of findActions(started, 'reload-agent'))

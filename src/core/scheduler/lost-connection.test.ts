@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { instant } from '../base/time.ts';
+import { parseXml } from '../xml/parse.ts';
+import { schedule } from './schedule.ts';
+
+const record = (id, operation, exitStatus, executionStatus = 0) => {
+  const key = `1:1:${operation === 'monitor' ? 7 : 0}:u`;
+  return `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="${id === 'r1' ? 'remote' : 'Dummy'}">
+    <lrm_rsc_op id="${id}_last_0" operation="${operation}" operation_key="${id}_${operation}_0" interval="0" last-rc-change="1"
+      call-id="${executionStatus === -1 ? -1 : 1}" rc-code="${exitStatus}" op-status="${executionStatus}"
+      transition-key="${key}" transition-magic="${executionStatus}:${exitStatus};${key}"/></lrm_resource>`;
+};
+const nodeState = (name, attributes, records) =>
+  `<node_state id="${name}" uname="${name}" incarnation="0/1" ${attributes}>
+    <lrm id="${name}"><lrm_resources>${records}</lrm_resources></lrm></node_state>`;
+const MEMBER = 'in_ccm="true" crmd="online" expected="member"';
+
+/** Node b has held the connection to r1 and is joining again, so the connection cannot start yet. */
+function startsOnClusterNode(historyOfRemote) {
+  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
+    <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
+    <primitive id="fence" class="stonith" type="fence_dummy"/>
+    <primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
+    <primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
+      <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>
+    </resources><constraints><rsc_location id="l" rsc="web" node="a" score="100"/></constraints></configuration><status>
+    ${nodeState('a', `${MEMBER} join="member"`, record('r1', 'monitor', 7) + record('web', 'monitor', 7))}
+    ${nodeState('b', `${MEMBER} join="down"`, record('r1', 'start', 0) + record('web', 'monitor', 7))}
+    ${nodeState('r1', 'remote_node="true" in_ccm="false" expected_up="true" holder=""', historyOfRemote)}
+    </status></cib>`);
+  const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
+  return graph.synapses.some(({ actions }) =>
+    actions.some(({ operationKey }) => operationKey === 'web_start_0'),
+  );
+}
+
+test('a resource that was stopped on a disconnected remote node starts elsewhere', () => {
+  assert.equal(startsOnClusterNode(record('web', 'stop', 0)), true);
+});
+
+test('a resource that is unknown on a disconnected remote node waits for its probe', () => {
+  assert.equal(startsOnClusterNode(''), false);
+});
+
+test('failure-timeout ends neither a pending nor a failed action on a disconnected remote node', () => {
+  for (const history of [
+    record('web', 'start', 193, -1),
+    record('web', 'start', 1),
+    record('web', 'stop', 1),
+  ])
+    assert.equal(startsOnClusterNode(history), false, history);
+});
