@@ -1,4 +1,4 @@
-import { compareMarks, lastChangeOf, type Mark } from '../../core/cib/lineage.ts';
+import { compareMarks, lastChangeOf, rankOf } from '../../core/cib/lineage.ts';
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import { CONTROLLER_CLIENT } from '../../core/daemons/fencer/state.ts';
@@ -36,9 +36,14 @@ const OUTAGES = [
   'power-loss',
 ] as const;
 
-function findLastChange(node: SimNode | undefined): Mark | undefined {
-  const lineage = node?.supervisor?.process.state.cib.lineage;
-  return lineage && lastChangeOf(lineage);
+/** The peer has a later change, or as many writes of the same term: half of the nodes start no term before a fencing. */
+function mayOutrank(peer: SimNode | undefined, node: SimNode): boolean {
+  const [theirs, own] = [peer, node].map(of => of?.supervisor?.process.state.cib.lineage);
+  if (theirs === undefined || own === undefined) return false;
+  return (
+    compareMarks(lastChangeOf(theirs), lastChangeOf(own)) > 0 ||
+    compareMarks(rankOf(theirs), rankOf(own)) >= 0
+  );
 }
 
 function isRecordedAsDown(state: XmlElement | undefined): boolean {
@@ -175,11 +180,9 @@ export class UnjustifiedFencingChecker extends Checker {
     }
     const node = this.#world.findNode(name);
     if (node === undefined) return;
-    // The CIB of a joining node prevails if it has a later change, or after the loss of a disk.
+    // After the loss of a disk, the CIB of any joining node can prevail.
     const mayPrevail = (peer: NodeName) =>
-      !previous?.peers.includes(peer) &&
-      (this.#wasDiskLost ||
-        compareMarks(findLastChange(this.#world.findNode(peer)), findLastChange(node)) > 0);
+      !previous?.peers.includes(peer) && (this.#wasDiskLost || mayOutrank(this.#world.findNode(peer), node));
     if ((!membership.quorate && this.#wasQuorumEndangered()) || membership.peers.some(mayPrevail))
       this.#downNodes.delete(node);
   }
