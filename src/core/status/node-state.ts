@@ -195,7 +195,7 @@ function hasLostConnection(
 }
 
 /** Only this project writes the field. For a status that Pacemaker has written, the decisions stay those of Pacemaker. */
-export const hasOwnStatus = ({ nodeState }: NodeDraft): boolean =>
+export const hasOwnStatus = ({ nodeState }: Pick<NodeStatus, 'nodeState'>): boolean =>
   nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
 
 export const isExpectedRemote = ({ kind, nodeState }: Pick<NodeStatus, 'kind' | 'nodeState'>): boolean =>

@@ -1,3 +1,5 @@
+import { isTrue } from '../../model/boolean.ts';
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { findActions, findNewestAction } from '../model/action-index.ts';
 import { is, isRecurring, requireAction, setFlag } from '../model/action-state.ts';
@@ -151,7 +153,7 @@ function scheduleShutdown(cluster: Cluster, node: Node): Action {
  */
 function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   const launcher = node.connection?.launcher;
-  const stop = launcher === undefined ? undefined : findNewestAction(launcher, 'stop');
+  const stops = launcher === undefined ? [] : listFencingStops(launcher, node);
   const isRestart = launcher !== undefined && findNewestAction(launcher, 'start') !== undefined;
   const fencing = ensureFencing(cluster, node, {
     action: isRestart ? 'reboot' : 'off',
@@ -160,17 +162,29 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   });
   setFlag(fencing, ACTION.pseudo | ACTION.runnable);
   const flags = ORDER.unrunnableFirstBlocks | ORDER.firstImpliesThen;
-  if (stop !== undefined && is(stop, ACTION.pseudo) && stop.node !== undefined) {
-    relate(ensureFencing(cluster, stop.node, { optional: false }), fencing, flags, 'container-first');
-  } else if (stop !== undefined) {
-    relate(stop, fencing, flags, 'container-first');
-  } else if (node.connection !== undefined) {
+  for (const stop of stops) {
+    const lostHost = is(stop, ACTION.pseudo) ? stop.node : undefined;
+    const end = lostHost === undefined ? stop : ensureFencing(cluster, lostHost, { optional: false });
+    relate(end, fencing, flags, 'container-first');
+  }
+  if (stops.length === 0 && node.connection !== undefined)
     relate(findNewestAction(node.connection, 'stop'), fencing, ORDER.ordered, 'connection-last');
-    // Without a stop, only the probes prove that the host resource has ended.
+  // Only the probes prove that the host resource has ended without a stop, and that it has not migrated before its stop.
+  if (stops.length === 0 || (hasOwnStatus(node.status) && isTrue(launcher?.meta.get('allow-migrate')))) {
     for (const action of launcher?.actions ?? []) {
       if (action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster')
         relate(action, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
     }
   }
   orderActionsAroundFencing(cluster, fencing);
+}
+
+/** After an incomplete migration, the host resource can be active on either node. Pacemaker waits for one stop only. */
+function listFencingStops(launcher: Resource, guest: Node): readonly Action[] {
+  const newest = findNewestAction(launcher, 'stop');
+  if (newest === undefined) return [];
+  if (!hasOwnStatus(guest.status)) return [newest];
+  return launcher.actions.filter(
+    action => action === newest || (action.task === 'stop' && action.node !== undefined),
+  );
 }
