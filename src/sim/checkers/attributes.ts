@@ -4,6 +4,7 @@ import type { EventOf } from '../../core/daemons/daemon-messages.ts';
 import { parseTransitionKey } from '../../core/history/transition-key.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
+import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
@@ -55,6 +56,13 @@ export class AttributeChecker extends Checker {
   override membershipReported({ members }: EventOf<'membership'>): void {
     const present = members.map(({ name }) => name);
     for (const node of this.#requiredValues.keys()) if (!present.includes(node)) this.nodeLeft(node);
+  }
+
+  /** The result of a slow fence agent can arrive after the boot of its target. */
+  override messageSent(_from: NodeName, { to, body }: PeerMessage): void {
+    if (to !== 'fencer' || body.kind !== 'result') return;
+    const { target, action, ok } = body.entry;
+    if (action !== 'on' && ok) this.nodeLeft(target);
   }
 
   override nodeLeft(node: NodeName): void {
