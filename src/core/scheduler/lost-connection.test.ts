@@ -16,24 +16,26 @@ const nodeState = (name, attributes, records) =>
     <lrm id="${name}"><lrm_resources>${records}</lrm_resources></lrm></node_state>`;
 const MEMBER = 'in_ccm="true" crmd="online" expected="member"';
 
+const WEB = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
+      <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>`;
+
 /** Node b has held the connection to r1 and is joining again, so the connection cannot start yet. */
-function startsOnClusterNode(historyOfRemote) {
+function listActions(historyOfRemote, { resources = WEB, onA = record('web', 'monitor', 7) } = {}) {
   const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
-    <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
+    <nodes><node id="a" uname="a"><instance_attributes id="s"><nvpair id="u" name="master-web" value="5"/></instance_attributes></node><node id="b" uname="b"/></nodes><resources>
     <primitive id="fence" class="stonith" type="fence_dummy"/>
     <primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
-    <primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
-      <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>
-    </resources><constraints><rsc_location id="l" rsc="web" node="a" score="100"/></constraints></configuration><status>
-    ${nodeState('a', `${MEMBER} join="member"`, record('r1', 'monitor', 7) + record('web', 'monitor', 7))}
+    ${resources}
+    </resources><constraints><rsc_location id="l" rsc-pattern="web|c" node="a" score="100"/></constraints></configuration><status>
+    ${nodeState('a', `${MEMBER} join="member"`, record('r1', 'monitor', 7) + onA)}
     ${nodeState('b', `${MEMBER} join="down"`, record('r1', 'start', 0) + record('web', 'monitor', 7))}
     ${nodeState('r1', 'remote_node="true" in_ccm="false" expected_up="true" holder=""', historyOfRemote)}
     </status></cib>`);
   const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
-  return graph.synapses.some(({ actions }) =>
-    actions.some(({ operationKey }) => operationKey === 'web_start_0'),
-  );
+  return graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
 }
+
+const startsOnClusterNode = historyOfRemote => listActions(historyOfRemote).includes('web_start_0');
 
 test('a resource that was stopped on a disconnected remote node starts elsewhere', () => {
   assert.equal(startsOnClusterNode(record('web', 'stop', 0)), true);
@@ -50,4 +52,11 @@ test('failure-timeout ends neither a pending nor a failed action on a disconnect
     record('web', 'stop', 1),
   ])
     assert.equal(startsOnClusterNode(history), false, history);
+});
+
+test('a running instance is not promoted while its clone is unknown on a disconnected remote node', () => {
+  const resources = `<clone id="c"><meta_attributes id="p"><nvpair id="q" name="promotable" value="true"/></meta_attributes>${WEB}</clone>`;
+  const parts = { resources, onA: record('web', 'start', 0) };
+  assert.ok(listActions(record('web', 'stop', 0), parts).includes('web_promote_0'));
+  assert.ok(!listActions('', parts).includes('web_promote_0'));
 });

@@ -1,6 +1,7 @@
 import { OCF } from '../../model/operation-status.ts';
 import { compareRoles } from '../../model/role.ts';
 import { isExpectedRemote } from '../../status/node-state.ts';
+import type { Action } from '../model/action.ts';
 import { findActions } from '../model/action-index.ts';
 import { is, requireAction, setExpectedStatus } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -8,7 +9,7 @@ import { ACTION, ORDER } from '../model/flags.ts';
 import { isGuestNode, type Node } from '../model/node.ts';
 import { addOrdering, orderTasks } from '../model/ordering.ts';
 import type { Resource } from '../model/resource.ts';
-import { getTopResource } from '../model/tree.ts';
+import { getTopResource, getXmlId } from '../model/tree.ts';
 import { fenceNode } from './fencing.ts';
 import { isFailedRemote } from './remote.ts';
 import { ensureTask } from './resource-actions.ts';
@@ -90,11 +91,25 @@ function scheduleProbe(resource: Resource, node: Node): void {
   else if (resource.role === 'Promoted') setExpectedStatus(probe, OCF.runningPromoted);
   const top = getTopResource(resource);
   const started = top.kind === 'clone' ? top : resource;
-  // A probe on a remote node can become unrunnable later, with the start of the connection.
-  const mayBeLeftOut = !is(probe, ACTION.runnable) || isExpectedRemote(node.status);
-  const isBlocking = mayBeLeftOut && started.activeOn.length === 0;
+  const isBlocking = !is(probe, ACTION.runnable) && started.activeOn.length === 0;
   const flags = ORDER.ordered | (isBlocking ? ORDER.unrunnableFirstBlocks : 0);
   addOrdering(cluster, probe, { resource: started, task: 'start' }, flags, 'probe-before-change');
   for (const reload of findActions(started, 'reload-agent'))
     addOrdering(cluster, probe, reload, ORDER.ordered, 'probe-before-change');
+  if (isExpectedRemote(node.status) && !node.status.online) requireProbe(probe, resource, started);
+}
+
+/**
+ * The resource may be active on a remote node that has lost its connection. If the connection cannot start yet, the graph
+ * lacks the probe, and no further copy may start or be promoted. `part` is the resource itself or a part of its clone.
+ */
+function requireProbe(probe: Action, probed: Resource, part: Resource): void {
+  for (const child of part.children) requireProbe(probe, probed, child);
+  if (part.kind !== 'primitive' || getXmlId(part) !== getXmlId(probed)) return;
+  // With the flag `ordered`, this would count as a repetition of the usual ordering.
+  const flags = ORDER.unrunnableFirstBlocks;
+  const order = (task: 'start' | 'promote') =>
+    addOrdering(part.cluster, probe, { resource: part, task }, flags, 'probe-before-change');
+  if (part.activeOn.length === 0) order('start');
+  if (getTopResource(part).flags.promotable && part.role !== 'Promoted') order('promote');
 }
