@@ -59,7 +59,10 @@ export class ExclusivityChecker extends Checker {
     const { node, service, action } = run;
     const { truth } = this.#world;
     this.#interruptedStarts.actionEnded(run, status);
-    if (status === OCF.notRunning && this.#interruptedStarts.has(run)) return;
+    if (status === OCF.notRunning && this.#interruptedStarts.has(run)) {
+      if (!this.#interruptedStarts.isForgotten(run)) return;
+      this.#world.verdicts.excuse('forgotten-start');
+    }
     if (action === 'stop' && status === OCF.ok) truth.setPossiblyActive(service, node, undefined);
     else if (action === 'demote' && status === OCF.ok) truth.setPossiblyActive(service, node, 'started');
     // The agent has checked the service, so the result is as reliable as that of a probe.

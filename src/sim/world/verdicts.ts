@@ -38,6 +38,7 @@ export const EXCUSES = {
   rebalancing: 'unjustified-stop',
   'quorum-ignored': 'exclusivity',
   'leave-after-power-loss': 'exclusivity',
+  'forgotten-start': 'exclusivity',
   'no-quorum': 'durability',
   'quorum-passed': 'durability',
   'unknown-term': 'durability',
