@@ -229,7 +229,18 @@ export class HistoryChecker extends Checker {
     );
     const isReported = cause.kind === 'slow' || (cause.kind === 'result' && cause.outcome === 'failed');
     if (isReal || isReported || this.#excuse({ begin, end: last, cause })) return [];
-    return [`${text} until ${last}, but was available`];
+    if (!this.#hasIncompleteMigration(cause, begin)) return [`${text} until ${last}, but was available`];
+    this.#world.verdicts.revoke('incomplete-migration');
+    return [];
+  }
+
+  /** The event is the stop on the source of a migration for which no `migrate_from` has run. */
+  #hasIncompleteMigration(event: ClusterEvent, time: number): boolean {
+    if (event.kind !== 'result' || event.operation !== 'stop') return false;
+    const last = this.#results
+      .get(event.resource)
+      ?.findLast(other => other.time <= time && /^(?:start|migrate_)/.test(other.result.action.operation));
+    return last?.node === event.node && last.result.action.operation === 'migrate_to';
   }
 
   /** A start ends an outage of a service that the record has had as available. */

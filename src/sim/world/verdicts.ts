@@ -63,6 +63,7 @@ export const EXCUSES = {
   'two-first-terms': 'joins',
   'unnoticed-end': 'history',
   'watchdog-without-quorum': 'history',
+  'incomplete-migration': 'history',
   'two-clocks': 'history',
   'delayed-report': 'history',
   'late-failure': 'settling',
