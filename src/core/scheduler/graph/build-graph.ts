@@ -1,3 +1,4 @@
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Synapse, TransitionGraph } from '../../transition/graph.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import type { Action } from '../model/action.ts';
@@ -25,7 +26,16 @@ export function selectActions(cluster: Cluster): readonly Action[] {
     setFlag(ensurePseudoAction(cluster, 'maintenance_nodes'), ACTION.alwaysInGraph);
   }
   for (let i = cluster.actions.length - 1; i >= 0; i -= 1) graph.add(cluster.actions[i] as Action);
+  if (cluster.status.nodes.some(hasOwnStatus)) addLateInputs(graph.actions);
   return graph.actions;
+}
+
+/** A notification can become required only when its clone is added, after the actions of other resources that wait for it. */
+function addLateInputs(actions: readonly Action[]): void {
+  for (const action of actions) {
+    for (const input of action.inputs)
+      if (!input.inGraph && input.first.task === 'notified') input.inGraph = isInputInGraph(action, input);
+  }
 }
 
 class GraphActions implements GraphSink {
