@@ -301,13 +301,30 @@ export function repairPeriodically(world: World, random: Random): void {
   world.queue.schedule(random.within(30_000, 90_000), () => {
     for (const index of world.keptPoweredOff) world.node(index).powerOn();
     world.keptPoweredOff.clear();
+    const rebootsAll = wouldFenceOthers(world);
     for (const node of world.nodes) {
       // A node that was cut off during its boot continues when it is unfenced.
-      if (node.isFenced && !node.isCutOff && isWorking(node)) node.unmarkAsFenced();
+      if (rebootsAll && node.isPowered) node.reset();
+      else if (node.isFenced && !node.isCutOff && isWorking(node)) node.unmarkAsFenced();
       else if (node.isPowered && node.isFenced) node.reset();
       else node.powerOn();
       if (world.isRepaired) node.startSupervisor();
     }
     repairPeriodically(world, random);
   });
+}
+
+/**
+ * With `no-quorum-policy=fence`, the reboot of nodes that are cut off can cost the others their quorum, so that those are
+ * cut off next, without an end. An administrator reboots all of them.
+ */
+function wouldFenceOthers({ isRepaired, settings, nodes, network }: World): boolean {
+  if (
+    !isRepaired ||
+    settings.noQuorumPolicy !== 'fence' ||
+    !nodes.some(node => node.isPowered && node.isCutOff)
+  )
+    return false;
+  const others = nodes.filter(node => node.isPowered && !node.isCutOff).map(({ member }) => member.name);
+  return nodes.length > 2 && !hasMajority(others, network.configuredNodes);
 }

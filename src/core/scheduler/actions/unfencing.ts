@@ -1,3 +1,4 @@
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { ORDER } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
@@ -28,7 +29,9 @@ export function triggerUnfencing(
   if (device !== undefined && !device.flags.fenceDevice) return;
   const cluster = device?.cluster ?? node?.cluster;
   if (cluster?.status.options.unfencing !== true) return;
-  const isUp = (node: Node): boolean => node.online && !node.unclean && !node.shutdown;
+  // A node that has not joined can keep no record of its unfencing, and may be a fenced one that has not rebooted.
+  const mustJoin = (node: Node): boolean => node.status.pending && cluster.status.nodes.some(hasOwnStatus);
+  const isUp = (node: Node): boolean => node.online && !node.unclean && !node.shutdown && !mustJoin(node);
   if (node !== undefined && isUp(node)) {
     ensureFencing(cluster, node, { action: 'on', optional: false, reason });
   } else if (device !== undefined) {
