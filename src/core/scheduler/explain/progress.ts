@@ -59,8 +59,13 @@ export interface Progress {
 
 const isImpossible = (action: Action): boolean => !is(action, ACTION.runnable) || isStalled(action);
 
-const findRequired = ({ actions }: Resource, task: string): Action | undefined =>
-  actions.find(action => action.task === task && !is(action, ACTION.optional) && !is(action, ACTION.pseudo));
+const listRequired = ({ actions }: Resource, task: string): readonly Action[] =>
+  actions.filter(
+    action => action.task === task && !is(action, ACTION.optional) && !is(action, ACTION.pseudo),
+  );
+
+const findRequired = (resource: Resource, task: string): Action | undefined =>
+  listRequired(resource, task)[0];
 
 const listFencedNodes = (actions: readonly Action[]): readonly Node[] =>
   actions.filter(isFencing).flatMap(({ node }) => node ?? []);
@@ -104,7 +109,9 @@ export function getProgress(resource: Resource): Progress {
     ...getDoubts(resource),
     ...(source?.online && { pending: { operation: 'migrate_to', node: source.name } }),
     ...(isBusy(resource) && pendingNode?.online && { pending: { operation, node: pendingNode.name } }),
-    ...(stop !== undefined && !cannotStop && stop.node === planned && { restarts: true }),
+    ...(stop !== undefined &&
+      !cannotStop &&
+      listRequired(resource, 'stop').some(({ node }) => node === planned) && { restarts: true }),
     ...(cannotStop && { cannotStop }),
     ...(nodes.length > 0 && { fencing: { nodes, isPossible: !awaited.some(isHopeless) } }),
     ...(getTopResource(resource).flags.promotable && { promotion: getPromotion(resource, planned) }),
