@@ -86,15 +86,18 @@ class AbsenceReader {
   #begin(resource: string, since: Instant, cause: ClusterEvent): void {
     const loss = cause.kind === 'lost' ? cause : undefined;
     const known = this.#open.get(resource);
-    if (known !== undefined && (!isDoubtful(known) || loss?.hasQuorum === false)) {
-      if (loss === undefined) known.loss = undefined;
-      return;
-    }
     // The first monitor after a start can fail at once.
     const lastReturn = this.#lastReturns.get(resource);
     const isBounded =
       lastReturn?.author === cause.author && lastReturn.time > since && lastReturn.time <= cause.time;
-    this.#open.set(resource, { from: isBounded ? lastReturn.time : since, cause, loss });
+    const from = isBounded ? lastReturn.time : since;
+    if (known === undefined || (isDoubtful(known) && loss?.hasQuorum !== false))
+      this.#open.set(resource, { from, cause, loss });
+    else if (loss === undefined) {
+      // The author of a second loss can have missed the first one. The node has not joined between them.
+      const isEarlier = cause.kind === 'fencing' && known.loss?.node === cause.node && from < known.from;
+      this.#open.set(resource, { ...known, ...(isEarlier && { from }), loss: undefined });
+    }
   }
 
   #end(end: EventOfKind<'result'>): void {
