@@ -22,6 +22,7 @@ import type { RecorderMessage } from '../../messages/recorder.ts';
 import { element } from '../../xml/element.ts';
 import type { LogLevel } from '../contract.ts';
 import { followDecisions } from './decisions.ts';
+import { followReturns } from './nodes.ts';
 import type { Queue, State, Turn } from './state.ts';
 
 const BATCH_DELAY_MS = 500;
@@ -81,6 +82,7 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
   if (isLate) return;
   logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);
+  followReturns(turn, news);
 }
 
 export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSaved = false } = {}) {

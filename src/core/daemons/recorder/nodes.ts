@@ -2,7 +2,7 @@
 import { type Instant, instant } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
-import type { EventOfKind } from '../../events/event.ts';
+import type { ClusterEvent, EventOfKind } from '../../events/event.ts';
 import { isFailure, readOperationRecords } from '../../history/operation-record.ts';
 import { isTrue } from '../../model/boolean.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
@@ -156,6 +156,24 @@ export function observeNodeState(
       observeDeparture(turn, cib, state);
   }
   if (hasJoined(old) && hasJoined(state)) observeAttributes(turn, cib, old, state);
+}
+
+/** Nodes that have returned before any DC recorded their loss, so that their `node_state` has not changed. */
+const listReturnedNodes = ({ state: { goneNodes, membership, cib } }: Turn): readonly string[] =>
+  membership?.peers.filter(name => goneNodes.has(name) && hasJoined(findNodeState(cib, name))) ?? [];
+
+/** On the DC, before it schedules: then the CIB has the present joins. */
+export function reportReturns(turn: Turn): void {
+  const nodes = listReturnedNodes(turn);
+  for (const node of nodes) turn.report({ kind: 'joined', node, how: 'start' });
+  if (nodes.length > 0) markAsPresent(turn, nodes);
+}
+
+export function followReturns(turn: Turn, events: readonly ClusterEvent[]): void {
+  const nodes = listReturnedNodes(turn).filter(name =>
+    events.some(event => event.kind === 'joined' && event.node === name),
+  );
+  if (nodes.length > 0) markAsPresent(turn, nodes);
 }
 
 export function markAsPresent(turn: Turn, nodes: readonly string[]): void {

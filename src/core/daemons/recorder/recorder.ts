@@ -26,6 +26,7 @@ import {
   observeMembership,
   observeNodeState,
   observeTickets,
+  reportReturns,
 } from './nodes.ts';
 import { answerRequest, observeRequest } from './requests.ts';
 import { observeResults } from './results.ts';
@@ -141,6 +142,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       return;
     case 'compute-transition':
       turn.set({ computation: { version: formatVersion(effect.cib) } });
+      reportReturns(turn);
       return;
     case 'publish':
       if (effect.topic === 'transition' && attribute(effect.body, 'state') === 'active')
