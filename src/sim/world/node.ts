@@ -340,6 +340,7 @@ export class SimNode {
     this.reportInterruption();
     if (network.isCorosyncRunning(this.index))
       this.#corosyncEnd = network.endCorosync(this.index, end) ? 'announced' : 'unannounced';
+    this.world.notifyCheckers(checker => checker.hostChanged());
     this.schedule(duration, () => {
       this.#corosyncEnd = undefined;
       network.startCorosync(this.index);
