@@ -113,6 +113,18 @@ function reportEnd(turn: Turn): void {
   turn.report({ kind: 'settled', hasQuorum, ...(running.length > 0 && { running }) }, { isUrgent: false });
 }
 
+/** The events of another partition can arrive after the last transition, and begin an absence that has ended. */
+export function repeatEnd(turn: Turn): void {
+  const { record, outbox, membership } = turn.state;
+  const last = [...record.events, ...(outbox?.events ?? [])].findLast(
+    ({ kind, author }) =>
+      (kind === 'settled' || kind === 'decision') && membership?.peers.some(peer => peer === author),
+  );
+  if (last?.kind !== 'settled' || last.author !== turn.env.node.name || !membership?.quorate) return;
+  const running = listRunningAbsentees(turn);
+  if (running.length > 0) turn.report({ kind: 'settled', hasQuorum: true, running }, { isUrgent: false });
+}
+
 function listRunningAbsentees({
   state: { record, outbox, cib, goneNodes },
   observed,

@@ -21,7 +21,7 @@ import { describeEvent, isProblem } from '../../events/sentences.ts';
 import type { RecorderMessage } from '../../messages/recorder.ts';
 import { element } from '../../xml/element.ts';
 import type { LogLevel } from '../contract.ts';
-import { followDecisions } from './decisions.ts';
+import { followDecisions, repeatEnd } from './decisions.ts';
 import { followReturns } from './nodes.ts';
 import type { Queue, State, Turn } from './state.ts';
 
@@ -79,6 +79,7 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
   const news = added.filter(
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
+  if (isLate && added.length > 0) repeatEnd(turn);
   if (isLate) return;
   logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);
