@@ -33,3 +33,9 @@ export const isReturning = (nodeState: XmlElement): boolean =>
 
 export const hasIncarnation = (cib: XmlElement | undefined, node: string): boolean =>
   readIncarnation(cib, node) !== NO_INCARNATION;
+
+export const MANUAL_ORIGIN = 'manual_confirmation';
+
+/** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
+export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined && attribute(nodeState, 'crm-debug-origin') === MANUAL_ORIGIN;

@@ -26,11 +26,21 @@ const setOption = (name: string, value: string): CibRequest =>
   );
 
 /** Writes the `node_state` of `target` as the DC on `node` does. */
-function record(cluster: CibCluster, node: Node, target: Node, expected: 'member' | 'down'): void {
+function record(
+  cluster: CibCluster,
+  node: Node,
+  target: Node,
+  expected: 'member' | 'down',
+  { hasHistory = false } = {},
+): void {
   const crmd = expected === 'member' ? 'online' : 'offline';
   const body = modify(
     'status',
-    element('node_state', { id: target.name, uname: target.name, crmd, expected }),
+    element(
+      'node_state',
+      { id: target.name, uname: target.name, crmd, expected },
+      hasHistory ? [element('lrm', {}, [element('lrm_resources')])] : [],
+    ),
   );
   cluster.step(node, { kind: 'cib-write', from: 'controller', request: 1, body });
   cluster.settle();
@@ -172,15 +182,36 @@ test('the last running node of three keeps its changes, if the others have left 
   cluster.hostsHaveQuorum = true;
   for (const node of others) {
     cluster.stop(node);
-    record(cluster, last, node, 'down');
+    record(cluster, last, node, 'down', { hasHistory: true });
   }
   cluster.request(last, 1, addNode('kept'));
   cluster.settle();
+  assert.deepEqual(cluster.replies.get(1), { ok: true });
   cluster.stop(last);
   for (const node of cluster.nodes) {
     cluster.start(node);
     cluster.settle();
   }
+  assert.ok(has(last, 'kept'));
+});
+
+test('an outdated node of three that has fenced the others confirms no change, and theirs stays', () => {
+  const { cluster, first, last } = start(3, DEVICE);
+  const others = cluster.nodes.slice(0, 2);
+  cluster.stop(last);
+  cluster.request(first, 1, addNode('kept'));
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(1), { ok: true });
+  for (const node of others) cluster.stop(node);
+  cluster.hostsHaveQuorum = true;
+  cluster.start(last);
+  cluster.settle();
+  for (const node of others) record(cluster, last, node, 'down');
+  cluster.request(last, 2, addNode('late'));
+  cluster.settle();
+  assert.equal(cluster.replies.get(2), undefined);
+  for (const node of others) cluster.start(node);
+  cluster.settle();
   assert.ok(has(last, 'kept'));
 });
 

@@ -6,18 +6,20 @@
  * 1. Survivors store a term of their own before they confirm a client's change.
  * 2. They start no term while an absent node is still to be fenced. So the loser of a fencing race has none.
  * 3. When all absent nodes are known to be off, they start the term at once, which also protects the status.
- * 4. While the absent nodes have a majority of the votes, a change waits until enough of them are back or known to be off.
+ * 4. While the absent nodes have a majority of the votes, a change waits until enough of them are back, have left in order,
+ *    or are confirmed by an administrator. Their fencing is not enough: their disks can have changes that the survivors lack.
  */
 
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { hasMajority } from '../../cluster/votes.ts';
+import { findHistoryElement } from '../../history/node-history.ts';
 import { isTrue } from '../../model/boolean.ts';
 import type { NodeName } from '../../model/names.ts';
 import { attribute, walk, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
-import { findNodeState, isReturning } from '../incarnations.ts';
+import { findNodeState, isConfirmedManually, isReturning } from '../incarnations.ts';
 import { hasLeftInOrder, readOptions } from './maintenance.ts';
 import type { PendingWrite } from './state.ts';
 import type { Turn } from './turn.ts';
@@ -42,9 +44,12 @@ export function findTermNeed(turn: Turn): TermNeed {
   if (agreed !== undefined && (agreed.hasOwnTerm || agreed.hasEarlierRelease)) return NO_NEED;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(findNodeState(cib, name)));
-  if (uncertain.length === 0) return { kind: lineage.term > 0 ? 'at-once' : 'for-change' };
   // Quorum counts hosts. If it rests on hosts without `pacemakerd`, the absent nodes can have the CIB of a majority.
   const isOutvoted = view.members.length > view.peers.length && hasMajority(absent, view.configuredNodes);
+  const unheard = isOutvoted ? absent.filter(name => !hasHandedOver(findNodeState(cib, name))) : [];
+  if (lineage.term > 0 && hasMajority(unheard, view.configuredNodes))
+    return { kind: 'after-fencing', targets: unheard };
+  if (uncertain.length === 0) return { kind: lineage.term > 0 ? 'at-once' : 'for-change' };
   // A cluster without a term has no confirmed change, and is often configured on its first node.
   if (isOutvoted && lineage.term > 0) return { kind: 'after-fencing', targets: uncertain };
   const rivals = isOutvoted ? uncertain : uncertain.filter(name => !view.members.includes(name));
@@ -83,7 +88,7 @@ export function refuseOverdueChanges(turn: Turn): void {
     turn.set({ fencingAwaitedUntil: addDuration(turn.env.now, FENCING_PATIENCE) });
   } else if (until <= turn.env.now) {
     const [target] = need.targets;
-    const message = `The change was applied but is not confirmed: it is lost if ${target} continues without this node. It is safe when ${target} is back or fenced; if that host is off, run: stonith_admin --confirm ${target}`;
+    const message = `The change was applied but is not confirmed: it is lost if ${target} continues without this node. It is safe when ${target} is back${isOff(findNodeState(turn.cib, target ?? '')) ? '' : ' or fenced'}; if that host is off, run: stonith_admin --confirm ${target}`;
     const pending = new Map(turn.state.pending);
     for (const [call, { requester }] of changes) {
       pending.delete(call);
@@ -95,6 +100,10 @@ export function refuseOverdueChanges(turn: Turn): void {
 
 /** The DC records a fenced node like one that has left in order. */
 const isOff = (state: XmlElement | undefined): boolean => state !== undefined && hasLeftInOrder(state);
+
+/** Only a node that has left in order keeps its history. */
+const hasHandedOver = (state: XmlElement | undefined): boolean =>
+  isOff(state) && (findHistoryElement(state) !== undefined || isConfirmedManually(state));
 
 function isToBeFenced(state: XmlElement | undefined, fencesUnseen: boolean): boolean {
   const expected = state && attribute(state, 'expected');

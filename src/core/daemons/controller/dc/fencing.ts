@@ -21,11 +21,10 @@ import type { XmlElement } from '../../../xml/element.ts';
 import { attribute, child } from '../../../xml/element.ts';
 import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';
 import { hostNow } from '../../host-clock.ts';
-import { findNodeState, isSameBoot, readIncarnation } from '../../incarnations.ts';
+import { findNodeState, isConfirmedManually, isSameBoot, readIncarnation } from '../../incarnations.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import type { ControllerState } from '../state.ts';
 import { log, type Turn, updateDcState, updateState, writeNodeAttribute } from '../turn.ts';
-import { isConfirmedManually } from './node-states.ts';
 import { completeAction } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 

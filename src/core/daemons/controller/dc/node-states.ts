@@ -19,7 +19,7 @@ import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/nam
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
-import { isReturning } from '../../incarnations.ts';
+import { isConfirmedManually, isReturning, MANUAL_ORIGIN } from '../../incarnations.ts';
 import { nodeStateOf, xpathOfLrm } from '../node/history.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import type { ControllerState, DcState } from '../state.ts';
@@ -41,12 +41,6 @@ interface MembershipFields {
 }
 
 const OFFLINE = { in_ccm: 'false', crmd: 'offline', join: 'down' } as const;
-
-const MANUAL_ORIGIN = 'manual_confirmation';
-
-/** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
-export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>
-  nodeState !== undefined && attribute(nodeState, 'crm-debug-origin') === MANUAL_ORIGIN;
 
 /** Returns whether anything had to be written. */
 export function writeNodeStates(turn: Turn): boolean {
