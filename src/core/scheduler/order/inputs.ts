@@ -1,3 +1,4 @@
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
@@ -8,6 +9,7 @@ import type { Relation } from '../model/relation.ts';
 export function belongsInGraph(action: Action): boolean {
   if (!is(action, ACTION.runnable)) return false;
   if (is(action, ACTION.optional) && !is(action, ACTION.alwaysInGraph)) return false;
+  if (action.task === 'clear_failcount' && isLastSignOfFailure(action)) return false;
   const { resource, node } = action;
   if (resource !== undefined && !resource.flags.managed && action.task !== 'monitor') {
     if (action.interval === 0) return false;
@@ -16,6 +18,17 @@ export function belongsInGraph(action: Action): boolean {
   if (node === undefined) return false;
   if (is(action, ACTION.runsOnDc) || (isGuestNode(node) && !node.remoteReset)) return true;
   return node.online && !node.unclean;
+}
+
+/** A resource that must stop and cannot gets no new monitor, so nothing would show again that its service has ended. */
+function isLastSignOfFailure({ resource, node, outputs }: Action): boolean {
+  if (resource === undefined || node === undefined || outputs.length > 0) return false;
+  const isBlockedStop = (other: Action) =>
+    other.task === 'stop' &&
+    other.node === node &&
+    !is(other, ACTION.optional) &&
+    !is(other, ACTION.runnable);
+  return node.online && hasOwnStatus(node.status) && resource.actions.some(isBlockedStop);
 }
 
 const GRAPH_ONLY_FLAGS = ORDER.thenImpliesFirstGraphed | ORDER.firstImpliesThenGraphed | ORDER.ordered;
