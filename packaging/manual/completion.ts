@@ -1,5 +1,5 @@
 /** Completion of the command-line tools in bash. */
-import type { CommandDefinition, OptionDefinition } from '../../src/tools/command-line.ts';
+import type { CommandDefinition, OptionDefinition } from '../../src/tools/shared/command-line.ts';
 
 /** For the names of values in help texts: how bash completes them. */
 const COMPLETIONS: Readonly<Record<string, string>> = {

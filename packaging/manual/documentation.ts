@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { CommandDefinition } from '../../src/tools/command-line.ts';
+import type { CommandDefinition } from '../../src/tools/shared/command-line.ts';
 import type { PackageFile } from '../file-list.ts';
 import { formatCompletionScript } from './completion.ts';
 import { createOptionPage, createOptionPart } from './option-pages.ts';

@@ -1,4 +1,4 @@
-import type { CommandDefinition, OptionDefinition } from '../../src/tools/command-line.ts';
+import type { CommandDefinition, OptionDefinition } from '../../src/tools/shared/command-line.ts';
 import type { Block, Page, Part } from './page.ts';
 
 /** The manual page of a command-line tool or daemon. */

@@ -2,7 +2,7 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { type RestartTarget, selectRestartStops, widenRestart } from '../core/cib/restart-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
-import { getActiveNodes, getParts, isActive } from '../core/report/resource-properties.ts';
+import { getActiveNodes, getParts, isActive } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { attribute } from '../core/xml/element.ts';
 import { select } from '../core/xml/select.ts';

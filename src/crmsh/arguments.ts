@@ -1,5 +1,5 @@
 import { lookUp } from '../core/base/table.ts';
-import { DISPLAYS } from '../core/crm-language/style.ts';
+import { DISPLAYS } from '../core/crm-language/format/style.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './shell/session.ts';
 import { changeSetting, findSetting } from './shell/settings.ts';
 

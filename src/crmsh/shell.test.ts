@@ -3,11 +3,11 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { test } from 'node:test';
+import { createBench } from '../testing/shell-fixture.ts';
 import { tool as simulate } from '../tools/crm-simulate.ts';
-import { executeTool } from '../tools/tool.ts';
+import { executeTool } from '../tools/shared/tool.ts';
 import { completeLine } from './shell/completion.ts';
 import { runPipe } from './shell/interactive.ts';
-import { createBench } from './shell-bench.ts';
 
 const createInput = (text: string) => {
   const stream = new PassThrough();

@@ -4,7 +4,8 @@ import { type Instant, instant } from '../core/base/time.ts';
 import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
 import { addNodeEntries } from '../core/cib/node-entries.ts';
-import { getAttributeValue, setAttributeValue } from '../core/crm-language/attribute-values.ts';
+import { getAttributeValue, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
+import { removeObjects } from '../core/crm-language/edit/remove-objects.ts';
 import {
   type ChangeResult,
   type CrmObject,
@@ -16,7 +17,6 @@ import {
   replaceEntries,
   splitIntoObjects,
 } from '../core/crm-language/objects.ts';
-import { removeObjects } from '../core/crm-language/remove-objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
 import { formatDate } from '../core/model/iso8601.ts';
 import { findTickets } from '../core/status/tickets.ts';

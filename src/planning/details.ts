@@ -1,10 +1,10 @@
 /** Facts about single resources, nodes and objects of the configuration, as plain data. */
 
 import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../core/crm-language/objects.ts';
-import { isPending, isProbe, type OperationRecord } from '../core/history/operation-record.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
-import { formatOutcome, getChangeTime } from '../core/report/operation-text.ts';
+import { isPending, isProbe, type OperationRecord } from '../core/operation-history/operation-record.ts';
+import { formatOutcome, getChangeTime } from '../core/report/status/operation-text.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, attributePairs, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';

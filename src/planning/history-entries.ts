@@ -10,7 +10,7 @@ import {
   isProblem,
 } from '../core/events/sentences.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
-import { formatOutcome } from '../core/report/operation-text.ts';
+import { formatOutcome } from '../core/report/status/operation-text.ts';
 import { formatNames } from './names.ts';
 import type { Difference } from './statements.ts';
 

@@ -1,7 +1,7 @@
 /** The purpose of a changed object in words, if an everyday command explains the whole change. */
 import type { Instant } from '../core/base/time.ts';
 import { createMoveConstraint, type MoveConstraint } from '../core/cib/move-constraint.ts';
-import { canonicalizeElement } from '../core/crm-language/canonicalize.ts';
+import { canonicalizeElement } from '../core/crm-language/format/canonicalize.ts';
 import { type CrmObject, getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { isTrue } from '../core/model/boolean.ts';
 import { parseDate } from '../core/model/iso8601.ts';

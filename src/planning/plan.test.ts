@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { expectDefined } from '../core/base/assert.ts';
 import { Random } from '../core/base/random.ts';
-import { parseTransitionKey } from '../core/history/transition-key.ts';
+import { parseTransitionKey } from '../core/operation-history/transition-key.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import { Checker } from '../sim/world/checker.ts';

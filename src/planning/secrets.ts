@@ -1,10 +1,10 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
 import { memoize } from '../core/base/memoize.ts';
-import { HIDDEN_VALUE, hideValues, SECRECY } from '../core/crm-language/hidden-values.ts';
-import { OperationRecord } from '../core/history/operation-record.ts';
-import { readParameters } from '../core/status/attribute-sets.ts';
+import { HIDDEN_VALUE, hideValues, SECRECY } from '../core/crm-language/format/hidden-values.ts';
+import { OperationRecord } from '../core/operation-history/operation-record.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
-import { getOperationDefinition } from '../core/status/operation-definitions.ts';
+import { readParameters } from '../core/status/configuration/attribute-sets.ts';
+import { getOperationDefinition } from '../core/status/configuration/operation-definitions.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, withAttribute, withChildren, type XmlElement } from '../core/xml/element.ts';
 

@@ -2,7 +2,7 @@
 
 import { instant } from '../core/base/time.ts';
 import { emptyCib } from '../core/cib/empty.ts';
-import { setAttributeValue } from '../core/crm-language/attribute-values.ts';
+import { setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../core/crm-language/objects.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { isPromotable, listMembers } from '../planning/apply-step.ts';

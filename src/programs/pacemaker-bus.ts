@@ -4,8 +4,8 @@ import { exitNumber } from '../core/model/exit-code.ts';
 import { readConfigurationFile } from '../host/configuration-file.ts';
 import { Hub, QUORUM_CONFIGURATION } from '../host/local-bus/hub.ts';
 import { exitOnUncaughtError, openNodeLog } from '../host/log.ts';
-import { defineCommand } from '../tools/command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
+import { defineCommand } from '../tools/shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/shared/tool.ts';
 
 /** The hub disconnects a process that has not answered for this long. */
 const PEER_TIMEOUT_MS = 10_000;

@@ -1,5 +1,5 @@
-import { createDaemonCommand } from '../tools/daemon-command.ts';
-import { main } from '../tools/tool.ts';
+import { createDaemonCommand } from '../tools/shared/daemon-command.ts';
+import { main } from '../tools/shared/tool.ts';
 
 export const tool = createDaemonCommand('pacemaker-controld', { summary: 'the controller' });
 

@@ -3,8 +3,8 @@ import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { PacemakerExecd } from '../host/pacemaker-execd.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { createRunners } from '../host/service/runners.ts';
-import { defineCommand } from '../tools/command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
+import { defineCommand } from '../tools/shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/shared/tool.ts';
 
 const definition = defineCommand({
   name: 'pacemaker-execd',

@@ -1,5 +1,5 @@
-import { createDaemonCommand, NOT_SUPPORTED, STAND_ALONE_OPTIONS } from '../tools/daemon-command.ts';
-import { main } from '../tools/tool.ts';
+import { createDaemonCommand, NOT_SUPPORTED, STAND_ALONE_OPTIONS } from '../tools/shared/daemon-command.ts';
+import { main } from '../tools/shared/tool.ts';
 
 export const tool = createDaemonCommand('pacemaker-fenced', {
   summary: 'the fencer',

@@ -8,8 +8,8 @@ import { decodeVersionedShape } from '../core/messages/versioned.ts';
 import { readGroups } from '../host/ipc/peer-credentials.ts';
 import { libc } from '../host/service/libc.ts';
 import { type Credentials, findLoginProblem } from '../host/service/pam.ts';
-import { defineCommand } from '../tools/command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/tool.ts';
+import { defineCommand } from '../tools/shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/shared/tool.ts';
 
 const SERVICE = 'pacemaker-web';
 const CREDENTIALS = record({ user: TEXT, password: TEXT });

@@ -11,8 +11,8 @@ import { releaseMemory } from '../host/service/release-memory.ts';
 import { createRunners } from '../host/service/runners.ts';
 import { gnutls } from '../host/tls/gnutls.ts';
 import { readTlsSettings } from '../host/tls/tls-settings.ts';
-import { defineCommand } from '../tools/command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
+import { defineCommand } from '../tools/shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/shared/tool.ts';
 
 const definition = defineCommand({
   name: 'pacemaker-remoted',

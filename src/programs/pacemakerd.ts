@@ -8,9 +8,9 @@ import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
-import { defineCommand } from '../tools/command-line.ts';
-import { featuresElement } from '../tools/help.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/tool.ts';
+import { defineCommand } from '../tools/shared/command-line.ts';
+import { featuresElement } from '../tools/shared/help.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/shared/tool.ts';
 import { runTool } from './run-tool.ts';
 
 const definition = defineCommand({

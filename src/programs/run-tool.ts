@@ -4,14 +4,14 @@ import type { LocalClient } from '../host/ipc/client-listener.ts';
 import type { Command, CommandOutput, CommandResult } from '../host/ipc/command-listener.ts';
 import { tool as attrdUpdater } from '../tools/attrd-updater.ts';
 import { tool as cibadmin } from '../tools/cibadmin.ts';
-import { type OptionDefinitions, parseCommandLine, UsageError } from '../tools/command-line.ts';
 import { tool as crmAttribute } from '../tools/crm-attribute.ts';
 import { tool as crmFailcount } from '../tools/crm-failcount.ts';
 import { tool as crmMaster } from '../tools/crm-master.ts';
 import { tool as crmNode } from '../tools/crm-node.ts';
 import { tool as crmResource } from '../tools/crm-resource.ts';
 import { tool as crmStandby } from '../tools/crm-standby.ts';
-import { type COMMON_OPTIONS, executeTool, type Tool } from '../tools/tool.ts';
+import { type OptionDefinitions, parseCommandLine, UsageError } from '../tools/shared/command-line.ts';
+import { type COMMON_OPTIONS, executeTool, type Tool } from '../tools/shared/tool.ts';
 
 type Run = (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
 

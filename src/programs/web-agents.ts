@@ -10,9 +10,9 @@ import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { formatTime } from '../host/agents/time-format.ts';
 import type { ObjectSummary } from '../planning/details.ts';
 import { now, systemTime } from '../system/clock.ts';
-import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/installed-agents.ts';
 import { parseAgent } from '../tools/resource/agents.ts';
 import { runAgent } from '../tools/resource/run-agent.ts';
+import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/shared/installed-agents.ts';
 import type { Agents } from '../web/services.ts';
 
 const LIST_AGE_MS = 60_000;

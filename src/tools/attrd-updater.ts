@@ -4,8 +4,8 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { nodeName } from '../core/model/names.ts';
 import { attribute, element } from '../core/xml/element.ts';
-import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
-import { type Session, withCluster } from './session.ts';
+import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
+import { type Session, withCluster } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   main,
@@ -14,7 +14,7 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
+} from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'attrd_updater',

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { tool as cibadmin } from './cibadmin.ts';
 import { tool as crmVerify } from './crm-verify.ts';
-import { executeTool } from './tool.ts';
+import { executeTool } from './shared/tool.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'cibadmin-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

@@ -13,8 +13,8 @@ import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { formatElementPath, select } from '../core/xml/select.ts';
 import { systemTime } from '../system/clock.ts';
-import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
-import { ConnectionError, formatProblem, type Session, withCib } from './session.ts';
+import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
+import { ConnectionError, formatProblem, type Session, withCib } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -23,9 +23,9 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
-import { formatParseError, readInput } from './xml-input.ts';
-import { resolveAttributes } from './xpath-attributes.ts';
+} from './shared/tool.ts';
+import { formatParseError, readInput } from './shared/xml-input.ts';
+import { resolveAttributes } from './shared/xpath-attributes.ts';
 
 function commandOption(short: string, help: string) {
   return { short, takes: 'nothing', group: 'commands', help } as const;

@@ -5,11 +5,11 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, childrenNamed } from '../core/xml/element.ts';
 import { readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
 import { SECRET_MARK, type SecretStore } from '../system/secrets/secret-store.ts';
-import { defineCommand, type OptionValues } from './command-line.ts';
 import { tool as resourceTool } from './crm-resource.ts';
-import { formatHelp } from './help.ts';
-import { copyFiles, copyStore, findLocalStores, replaceStore } from './secret/copy-secrets.ts';
-import { withCluster } from './session.ts';
+import { defineCommand, type OptionValues } from './shared/command-line.ts';
+import { copyFiles, copyStore, findLocalStores, replaceStore } from './shared/copy-secrets.ts';
+import { formatHelp } from './shared/help.ts';
+import { withCluster } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   executeTool,
@@ -19,7 +19,7 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
+} from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'cibsecret',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-attribute.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const CIB = `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.9" epoch="5" num_updates="3" admin_epoch="0">
   <configuration>

@@ -16,10 +16,10 @@ import {
   hasLocation,
   type Nvpair,
   type Scope,
-} from './attribute-location.ts';
-import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
-import { listOptionsDefinition, printOptionList } from './print-option-list.ts';
-import { type Session, withCib } from './session.ts';
+} from './shared/attribute-location.ts';
+import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
+import { listOptionsDefinition, printOptionList } from './shared/print-option-list.ts';
+import { type Session, withCib } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -29,7 +29,7 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
+} from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_attribute',

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-diff.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const createCib = (epoch: number, resources: string): string =>
   `<cib admin_epoch="0" epoch="${epoch}" num_updates="3"><configuration>${resources}</configuration></cib>`;

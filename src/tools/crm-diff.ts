@@ -5,7 +5,7 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { type InputText, parseInputText, readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
-import { type CommandLine, defineCommand, findLastOption } from './command-line.ts';
+import { type CommandLine, defineCommand, findLastOption } from './shared/command-line.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -14,7 +14,7 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
+} from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_diff',

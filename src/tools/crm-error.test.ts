@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runTool } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-error.ts';
-import { runTool } from './run-tool-on-cib.ts';
 
 const DESCRIPTIONS: readonly (readonly [args: string, output: string])[] = [
   ['13', 'Permission denied'],

@@ -9,8 +9,8 @@ import {
 } from '../core/model/result-codes.ts';
 import { OUTPUT_SCHEMAS } from '../core/report/schema-versions.ts';
 import { element } from '../core/xml/element.ts';
-import { defineCommand, findLastOption, UsageError } from './command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from './tool.ts';
+import { defineCommand, findLastOption, UsageError } from './shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_error',

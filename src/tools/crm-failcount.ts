@@ -3,10 +3,10 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { nodeName, resourceId } from '../core/model/names.ts';
 import { addScores, formatScore, parseScore, type Score, ZERO } from '../core/model/score.ts';
-import { findNode, findNvpairs } from './attribute-location.ts';
-import { defineCommand, type OptionValues } from './command-line.ts';
-import { type Session, withCib } from './session.ts';
-import { COMMON_OPTIONS, main, type Report, type Tool, ToolError } from './tool.ts';
+import { findNode, findNvpairs } from './shared/attribute-location.ts';
+import { defineCommand, type OptionValues } from './shared/command-line.ts';
+import { type Session, withCib } from './shared/session.ts';
+import { COMMON_OPTIONS, main, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_failcount',

@@ -1,6 +1,6 @@
-import { type CommandLine, defineCommand } from './command-line.ts';
 import { tool as attributeTool } from './crm-attribute.ts';
-import { COMMON_OPTIONS, executeTool, main, OUTPUT_GROUP, type Tool, ToolError } from './tool.ts';
+import { type CommandLine, defineCommand } from './shared/command-line.ts';
+import { COMMON_OPTIONS, executeTool, main, OUTPUT_GROUP, type Tool, ToolError } from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_master',

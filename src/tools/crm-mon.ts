@@ -5,15 +5,14 @@ import { selectFailures } from '../core/health/problems.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
-import { reduceFencingHistory } from '../core/report/fencing-history.ts';
 import type { PageOptions } from '../core/report/outline-html.ts';
 import { restrictToSchema } from '../core/report/schema-versions.ts';
-import { simpleStatus } from '../core/report/simple-status.ts';
+import { reduceFencingHistory } from '../core/report/status/fencing-history.ts';
+import { simpleStatus } from '../core/report/status/simple-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { hostTime } from '../system/clock.ts';
-import type { OptionValues } from './command-line.ts';
 import { definition } from './monitor/definition.ts';
 import { runDisplay } from './monitor/display.ts';
 import { ExternalAgent } from './monitor/external-agent.ts';
@@ -23,7 +22,8 @@ import { addSections } from './monitor/sections.ts';
 import { getSettings, type Settings } from './monitor/settings.ts';
 import { openSnapshotSource, readSnapshot, type Snapshot } from './monitor/snapshot.ts';
 import { formatStatusPage, formatStatusText, type StatusOptions, statusElements } from './monitor/status.ts';
-import { type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
+import type { OptionValues } from './shared/command-line.ts';
+import { type Invocation, main, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 type Values = OptionValues<typeof definition.options>;
 

@@ -1,9 +1,9 @@
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { nodeName } from '../core/model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../core/xml/element.ts';
-import { defineCommand, findLastOption } from './command-line.ts';
-import { type Session, withCluster } from './session.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Report, type Tool, ToolError } from './tool.ts';
+import { defineCommand, findLastOption } from './shared/command-line.ts';
+import { type Session, withCluster } from './shared/session.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 const commandOption = (short: string, help: string) =>
   ({ short, takes: 'nothing', group: 'commands', help }) as const;

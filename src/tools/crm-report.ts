@@ -4,12 +4,12 @@ import { type Instant, instant } from '../core/base/time.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
 import { quoteForShell } from '../system/ssh/host-command.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
-import type { OptionValues } from './command-line.ts';
 import { collectNodes, findReportNodes } from './report/collect-nodes.ts';
 import { definition } from './report/definition.ts';
 import { parseReportTime } from './report/report-time.ts';
 import { createReportFolder, packReport, summarizeReport } from './report/write-report.ts';
-import { type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
+import type { OptionValues } from './shared/command-line.ts';
+import { type Invocation, main, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 type Values = OptionValues<typeof definition.options>;
 

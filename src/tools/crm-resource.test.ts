@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-resource.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';
 const RAN = 'crm_feature_set="3.16.1" exec-time="20" queue-time="0" op-status="0"';

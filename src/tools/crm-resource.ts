@@ -1,8 +1,6 @@
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { hostTime } from '../system/clock.ts';
-import { JSON_NOT_SUPPORTED } from './explanation.ts';
-import { printOptionList } from './print-option-list.ts';
 import {
   printAgents,
   printMetadata,
@@ -34,8 +32,10 @@ import {
 import { restartResource } from './resource/restart.ts';
 import { waitUntilSettled } from './resource/wait.ts';
 import { explainAction, explainResources } from './resource/why.ts';
-import { ConnectionError, withCib } from './session.ts';
-import { main, OperationError, operationError, type Tool, ToolError } from './tool.ts';
+import { JSON_NOT_SUPPORTED } from './shared/explanation.ts';
+import { printOptionList } from './shared/print-option-list.ts';
+import { ConnectionError, withCib } from './shared/session.ts';
+import { main, OperationError, operationError, type Tool, ToolError } from './shared/tool.ts';
 
 type Command = (context: CommandContext) => ExitCode | Promise<ExitCode>;
 /** A command whose operands replace parameters of the resource (`NAME=VALUE`). */

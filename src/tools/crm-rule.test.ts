@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-rule.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const run = (expressions: string, ...args: readonly string[]) =>
   runToolOnCib(

@@ -6,8 +6,8 @@ import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { parseZonedTime } from '../core/model/iso8601.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
 import { localNow } from '../system/clock.ts';
-import { defineCommand } from './command-line.ts';
-import { withCib } from './session.ts';
+import { defineCommand } from './shared/command-line.ts';
+import { withCib } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -16,8 +16,8 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
-import { formatParseError, readInput } from './xml-input.ts';
+} from './shared/tool.ts';
+import { formatParseError, readInput } from './shared/xml-input.ts';
 
 const definition = defineCommand({
   name: 'crm_rule',

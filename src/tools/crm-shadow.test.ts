@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { tool } from './crm-shadow.ts';
-import { executeTool } from './tool.ts';
+import { executeTool } from './shared/tool.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'crm-shadow-'));
 after(() => rmSync(folder, { recursive: true, force: true }));

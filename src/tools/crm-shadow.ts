@@ -12,10 +12,10 @@ import { formatPatchsetText } from '../core/report/patchset-text.ts';
 import { attribute, child, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { readXmlFile } from '../system/input-file.ts';
-import { findLastOption, type OptionValues } from './command-line.ts';
-import { type Session, withCib } from './session.ts';
-import { definition } from './shadow/definition.ts';
-import { type Invocation, main, type Report, type Tool, ToolError } from './tool.ts';
+import { definition } from './crm-shadow-definition.ts';
+import { findLastOption, type OptionValues } from './shared/command-line.ts';
+import { type Session, withCib } from './shared/session.ts';
+import { type Invocation, main, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 type Options = typeof definition.options;
 

@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-simulate.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';
 const createCib = (inside: {

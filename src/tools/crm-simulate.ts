@@ -4,21 +4,21 @@ import { type InjectedResult, parseInjectedResult } from '../core/injection/inje
 import { parseBoolean } from '../core/model/boolean.ts';
 import { parseDate } from '../core/model/iso8601.ts';
 import { runSimulation, type SimulationRun } from '../core/rehearsal/simulate.ts';
-import { formatDot } from '../core/report/dot-text.ts';
+import { formatDot } from '../core/report/simulation/dot-text.ts';
 import type { Question } from '../core/scheduler/explain/explain.ts';
 import { drawGraph } from '../core/scheduler/graph/drawing.ts';
 import { formatGraph } from '../core/transition/graph-xml.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { localNow, localTimeZone, systemTime } from '../system/clock.ts';
-import type { OptionValues } from './command-line.ts';
-import { JSON_NOT_SUPPORTED, printAnswers } from './explanation.ts';
+import type { OptionValues } from './shared/command-line.ts';
+import { JSON_NOT_SUPPORTED, printAnswers } from './shared/explanation.ts';
+import { main, type Tool, ToolError } from './shared/tool.ts';
 import { getCibSource, transferStatus, updateVersion, writeOutputFile } from './simulate/cib-source.ts';
 import { definition } from './simulate/definition.ts';
 import { profileFolder } from './simulate/profile.ts';
 import { formatSimulation, type SimulationView } from './simulate/text.ts';
 import { simulationElements } from './simulate/xml.ts';
-import { main, type Tool, ToolError } from './tool.ts';
 
 type Values = OptionValues<typeof definition.options>;
 

@@ -1,7 +1,7 @@
 import type { ExitCode } from '../core/model/exit-code.ts';
-import { defineCommand, type OptionValues } from './command-line.ts';
 import { tool as crmAttribute } from './crm-attribute.ts';
-import { COMMON_OPTIONS, executeTool, type Invocation, main, type Tool, ToolError } from './tool.ts';
+import { defineCommand, type OptionValues } from './shared/command-line.ts';
+import { COMMON_OPTIONS, executeTool, type Invocation, main, type Tool, ToolError } from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crm_standby',

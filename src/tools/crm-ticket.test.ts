@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-ticket.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const TICKETS =
   '<ticket_state id="A" granted="true" last-granted="1600000000" owner="x"/><ticket_state id="B" standby="true"/>';

@@ -2,7 +2,7 @@ import { formatInputProblem } from '../core/base/encoding.ts';
 import { seconds } from '../core/base/time.ts';
 import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
-import { formatTicket, ticketElement } from '../core/report/tickets.ts';
+import { formatTicket, ticketElement } from '../core/report/status/tickets.ts';
 import type { TicketStatus } from '../core/status/cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import {
@@ -16,12 +16,12 @@ import {
 } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { localTimeZone } from '../system/clock.ts';
-import { type CommandLine, findLastOption, type OptionValues } from './command-line.ts';
-import { type Session, withCib } from './session.ts';
+import { type CommandLine, findLastOption, type OptionValues } from './shared/command-line.ts';
+import { type Session, withCib } from './shared/session.ts';
+import { main, type Report, type Tool, ToolError } from './shared/tool.ts';
+import { readInput } from './shared/xml-input.ts';
 import { checkChanges, readChanges } from './ticket/changes.ts';
 import { definition } from './ticket/definition.ts';
-import { main, type Report, type Tool, ToolError } from './tool.ts';
-import { readInput } from './xml-input.ts';
 
 type Options = typeof definition.options;
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool } from './crm-verify.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const createCib = ({ schema = 'pacemaker-3.9', option = 'stonith-enabled', constraints = '' }): string =>
   `<cib validate-with="${schema}" have-quorum="1" admin_epoch="0" epoch="1" num_updates="0"><configuration>

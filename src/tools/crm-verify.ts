@@ -12,8 +12,8 @@ import { formatXml } from '../core/xml/format.ts';
 import { hostTime } from '../system/clock.ts';
 import { describeSchemaProblems } from '../system/schema/libxml2-validator.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
-import { defineCommand, type OptionValues } from './command-line.ts';
-import { withCib } from './session.ts';
+import { defineCommand, type OptionValues } from './shared/command-line.ts';
+import { withCib } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -22,8 +22,8 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
-import { formatParseError, readInput } from './xml-input.ts';
+} from './shared/tool.ts';
+import { formatParseError, readInput } from './shared/xml-input.ts';
 
 const definition = defineCommand({
   name: 'crm_verify',

@@ -5,8 +5,8 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { nodeName } from '../core/model/names.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
-import { defineCommand, findLastOption, type OptionValues } from './command-line.ts';
-import { type Session, withCib, withCluster } from './session.ts';
+import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
+import { type Session, withCib, withCluster } from './shared/session.ts';
 import {
   COMMON_OPTIONS,
   type Invocation,
@@ -15,7 +15,7 @@ import {
   type Report,
   type Tool,
   ToolError,
-} from './tool.ts';
+} from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'crmadmin',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runTool } from '../testing/run-tool-on-cib.ts';
 import { tool } from './iso8601.ts';
-import { runTool } from './run-tool-on-cib.ts';
 
 const DATES: readonly (readonly [args: string, output: string])[] = [
   ['-d|2024-06-01 12:00 +02:00', 'Date: 2024-06-01 10:00:00Z'],

@@ -9,8 +9,8 @@ import {
 } from '../core/model/iso8601.ts';
 import { element } from '../core/xml/element.ts';
 import { localNow } from '../system/clock.ts';
-import { defineCommand, type OptionValues } from './command-line.ts';
-import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Report, type Tool, ToolError } from './tool.ts';
+import { defineCommand, type OptionValues } from './shared/command-line.ts';
+import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Report, type Tool, ToolError } from './shared/tool.ts';
 
 const definition = defineCommand({
   name: 'iso8601',

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runToolOnCib } from '../testing/run-tool-on-cib.ts';
 import { tool as crmAttribute } from './crm-attribute.ts';
 import { tool as crmMon } from './crm-mon.ts';
 import { tool as crmSimulate } from './crm-simulate.ts';
-import { runToolOnCib } from './run-tool-on-cib.ts';
 
 const ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"';
 const createCib = (

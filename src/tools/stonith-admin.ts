@@ -7,18 +7,22 @@ import type { ExitCode } from '../core/model/exit-code.ts';
 import { selectAgentParameters } from '../core/model/fence-parameters.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { type NodeName, nodeName } from '../core/model/names.ts';
-import { fencingElement, formatFencingEvent, readFencingHistory } from '../core/report/fencing-history.ts';
-import { formatDateTime } from '../core/report/operation-text.ts';
+import {
+  fencingElement,
+  formatFencingEvent,
+  readFencingHistory,
+} from '../core/report/status/fencing-history.ts';
+import { formatDateTime } from '../core/report/status/operation-text.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { localTimeZone } from '../system/clock.ts';
-import type { OptionValues } from './command-line.ts';
-import { readFenceAgentMetadata } from './fence-agents.ts';
-import { definition } from './fencing/definition.ts';
-import { listInstalledFenceAgents } from './installed-agents.ts';
 import { runAgent } from './resource/run-agent.ts';
-import { type Session, withCluster } from './session.ts';
-import { type Invocation, main, operationError, type Report, type Tool, ToolError } from './tool.ts';
+import type { OptionValues } from './shared/command-line.ts';
+import { readFenceAgentMetadata } from './shared/fence-agents.ts';
+import { listInstalledFenceAgents } from './shared/installed-agents.ts';
+import { type Session, withCluster } from './shared/session.ts';
+import { type Invocation, main, operationError, type Report, type Tool, ToolError } from './shared/tool.ts';
+import { definition } from './stonith-admin-definition.ts';
 
 type Values = OptionValues<typeof definition.options>;
 

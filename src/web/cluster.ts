@@ -7,7 +7,7 @@ import { selectReadablePart } from '../core/cib/access/read-access.ts';
 import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { createOverview, type Overview } from '../core/health/overview.ts';
 import type { ClientReply, ClientRequest, Notification, User } from '../core/messages/client.ts';
-import { type FencingEvent, readFencingHistory } from '../core/report/fencing-history.ts';
+import { type FencingEvent, readFencingHistory } from '../core/report/status/fencing-history.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';

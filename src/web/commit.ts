@@ -3,7 +3,7 @@
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
-import { HIDDEN_VALUE } from '../core/crm-language/hidden-values.ts';
+import { HIDDEN_VALUE } from '../core/crm-language/format/hidden-values.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';

@@ -1,14 +1,14 @@
 /** The metrics that follow from the present state. */
 
-import { isSecret } from '../core/crm-language/hidden-values.ts';
+import { isSecret } from '../core/crm-language/format/hidden-values.ts';
 import { NODE_STATES } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
-import { findLocationScores } from '../core/report/location-scores.ts';
-import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/resource-properties.ts';
+import { findLocationScores } from '../core/report/simulation/location-scores.ts';
+import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/cluster-status.ts';
-import { getFailCount, hasFailures } from '../core/status/fail-counts.ts';
+import { getFailCount, hasFailures } from '../core/status/history/fail-counts.ts';
 import { attribute } from '../core/xml/element.ts';
 import type { ClusterState } from './cluster.ts';
 

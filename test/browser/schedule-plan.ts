@@ -1,6 +1,6 @@
 import { instant } from '../../src/core/base/time.ts';
-import { changeLines } from '../../src/core/report/change-text.ts';
-import { formatScoreLine } from '../../src/core/report/scores-text.ts';
+import { changeLines } from '../../src/core/report/simulation/change-text.ts';
+import { formatScoreLine } from '../../src/core/report/simulation/scores-text.ts';
 import { schedule } from '../../src/core/scheduler/schedule.ts';
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { formatXml } from '../../src/core/xml/format.ts';

@@ -5,7 +5,7 @@ import { instant } from '../../src/core/base/time.ts';
 import { NO_INJECTIONS } from '../../src/core/injection/inject.ts';
 import { parseDate } from '../../src/core/model/iso8601.ts';
 import { runSimulation } from '../../src/core/rehearsal/simulate.ts';
-import { formatScoreLine, isUtilizationLine } from '../../src/core/report/scores-text.ts';
+import { formatScoreLine, isUtilizationLine } from '../../src/core/report/simulation/scores-text.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../src/core/scheduler/schedule.ts';
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { formatXml } from '../../src/core/xml/format.ts';

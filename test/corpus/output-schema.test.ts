@@ -6,7 +6,7 @@ import { RelaxNGValidator, XmlDocument } from 'libxml2-wasm';
 import { xmlRegisterFsInputProviders } from 'libxml2-wasm/lib/nodejs.mjs';
 import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { tool } from '../../src/tools/crm-simulate.ts';
-import { executeTool } from '../../src/tools/tool.ts';
+import { executeTool } from '../../src/tools/shared/tool.ts';
 import { inputPath, readCases } from './cases.ts';
 
 /** Pacemaker's schema of the XML output of its commands. */

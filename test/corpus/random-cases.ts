@@ -6,7 +6,7 @@ import { translateToNewestSchema } from '../../src/core/cib/upgrade/upgrade.ts';
 import { NO_INJECTIONS } from '../../src/core/injection/inject.ts';
 import { parseDate } from '../../src/core/model/iso8601.ts';
 import { runSimulation } from '../../src/core/rehearsal/simulate.ts';
-import { formatDot } from '../../src/core/report/dot-text.ts';
+import { formatDot } from '../../src/core/report/simulation/dot-text.ts';
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { attribute, attributePairs, child, type XmlElement } from '../../src/core/xml/element.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';

@@ -14,7 +14,7 @@ import { tool as crmAttribute } from '../../src/tools/crm-attribute.ts';
 import { tool as crmNode } from '../../src/tools/crm-node.ts';
 import { tool as crmResource } from '../../src/tools/crm-resource.ts';
 import { tool as crmadmin } from '../../src/tools/crmadmin.ts';
-import { executeTool } from '../../src/tools/tool.ts';
+import { executeTool } from '../../src/tools/shared/tool.ts';
 
 function parse(text: string) {
   const parsed = parseXml(text);

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { loadDefinition } from '../../packaging/manual/documentation.ts';
 import { USAGE } from '../../src/crmsh/arguments.ts';
 import { LEVELS, loadLevel, ROOT as ROOT_LEVEL } from '../../src/crmsh/shell/levels.ts';
-import { parseCommandLine } from '../../src/tools/command-line.ts';
+import { parseCommandLine } from '../../src/tools/shared/command-line.ts';
 import { PAGES, ROOT, readFile } from './pages.ts';
 
 /** These pages name what Pacemaker has and this product lacks. */

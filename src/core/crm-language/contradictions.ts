@@ -1,8 +1,8 @@
 /** Finds constraints that can never hold: orderings that form a loop, and bans between members of one group. */
 import { parseBoolean } from '../model/boolean.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../xml/element.ts';
-import { getAttributeValue } from './attribute-values.ts';
 import type { Finding } from './check-references.ts';
+import { getAttributeValue } from './edit/attribute-values.ts';
 import { type CrmObject, getMemberIds, isContainer } from './objects.ts';
 import { listReferences } from './references.ts';
 

@@ -7,11 +7,11 @@ import { sectionOf } from '../cib/sections.ts';
 import { element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
-import { applyStatements, type LoadMethod } from './apply-statements.ts';
-import { canonicalizeElement } from './canonicalize.ts';
-import { createFormatContext, formatConfiguration } from './format-configuration.ts';
+import { applyStatements, type LoadMethod } from './edit/apply-statements.ts';
+import { canonicalizeElement } from './format/canonicalize.ts';
+import { createFormatContext, formatConfiguration } from './format/format-configuration.ts';
 import { listObjects } from './objects.ts';
-import { parseConfiguration } from './parse-configuration.ts';
+import { parseConfiguration } from './parse/parse-configuration.ts';
 
 const EMPTY =
   '<cib><configuration><crm_config/><nodes/><resources/><constraints/></configuration><status/></cib>';

@@ -6,11 +6,11 @@ import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../testing/refere
 import { attribute, COMMENT, idOf, walk, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
-import { assignIds } from './assign-ids.ts';
-import { formatObject, formatXmlStatement } from './format-object.ts';
+import { assignIds } from './edit/assign-ids.ts';
+import { formatObject, formatXmlStatement } from './format/format-object.ts';
+import { PLAIN_STYLE, type TextStyle } from './format/style.ts';
 import { MEMBER_REFERENCE } from './objects.ts';
-import { parseConfiguration } from './parse-configuration.ts';
-import { PLAIN_STYLE, type TextStyle } from './style.ts';
+import { parseConfiguration } from './parse/parse-configuration.ts';
 import { quoteIfNeeded } from './words.ts';
 
 const FILE = `${CONFORMANCE_FOLDER}/crm-syntax/pairs.jsonl`;

@@ -1,7 +1,7 @@
 /** Parsers and formatters for words that several statements have in common. */
 import { attribute, idOf, type XmlElement } from '../xml/element.ts';
-import type { Cursor } from './cursor.ts';
-import type { TextStyle } from './style.ts';
+import type { TextStyle } from './format/style.ts';
+import type { Cursor } from './parse/cursor.ts';
 
 export const NAME_VALUE = /^([^=\s"']+)=(.*)$/s;
 

@@ -2,12 +2,12 @@
 
 import type { Duration } from '../base/time.ts';
 import { type Alert, readAlerts } from '../cib/alerts.ts';
-import { parseExpectedExitStatus } from '../history/transition-key.ts';
 import type { AlertCall, ExecutorResult } from '../messages/executor.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import { PACEMAKER_VERSION } from '../model/version.ts';
+import { parseExpectedExitStatus } from '../operation-history/transition-key.ts';
 import type { XmlElement } from '../xml/element.ts';
 import type { DaemonEnv, FencingEnded } from './daemon-messages.ts';
 import { ruleTime } from './host-clock.ts';

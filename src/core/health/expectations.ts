@@ -9,7 +9,7 @@ import {
   hasPart,
   isActive,
   isDisabled,
-} from '../report/resource-properties.ts';
+} from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { attribute, childrenNamed, walk } from '../xml/element.ts';
 

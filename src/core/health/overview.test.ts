@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readStatedCluster } from '../../testing/stated-cluster.ts';
-import type { FencingEvent } from '../report/fencing-history.ts';
+import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { applyChange, findChange } from './change.ts';
 import { createOverview, type Overview } from './overview.ts';
 

@@ -2,8 +2,8 @@
  * The cluster on one page: plain data for the web page and the HTTP API. The rows of resources have a cell for each node.
  */
 import { formatVersion } from '../cib/version.ts';
-import type { FencingEvent } from '../report/fencing-history.ts';
-import { formatNodeState } from '../report/node-text.ts';
+import type { FencingEvent } from '../report/status/fencing-history.ts';
+import { formatNodeState } from '../report/status/node-text.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { findProblems, type Problem } from './problems.ts';
 import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';

@@ -6,16 +6,16 @@ import { formatDuration } from '../model/interval.ts';
 import { formatDate } from '../model/iso8601.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
-import { isFailedProbe } from '../report/failed-probes.ts';
-import type { FencingEvent } from '../report/fencing-history.ts';
-import { formatOutcome, getChangeTime } from '../report/operation-text.ts';
-import { getDisplayId } from '../report/resource-properties.ts';
+import { isFailedProbe } from '../report/status/failed-probes.ts';
+import type { FencingEvent } from '../report/status/fencing-history.ts';
+import { formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
-import { listUnfenceableNodes } from './fence-coverage.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
+import { listUnfenceableNodes } from './unfenceable-nodes.ts';
 
 export const PROBLEM_KINDS = [
   'no-quorum',

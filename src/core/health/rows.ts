@@ -6,9 +6,9 @@ import {
   getParts,
   hasPart,
   isImplicitConnection,
-} from '../report/resource-properties.ts';
+} from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceKind, ResourceStatus } from '../status/cluster-status.ts';
-import { endsWithFailure, listUnprobedNodes } from '../status/doubts.ts';
+import { endsWithFailure, listUnprobedNodes } from '../status/history/doubts.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import {
   isInSpareReplica,

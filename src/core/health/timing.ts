@@ -1,15 +1,15 @@
 /** Compares the timeouts of Corosync, `sbd`, fencing and operations with each other and with measured durations. */
 import type { CorosyncTimes } from '../corosync/times.ts';
 import { type Device, getDelayRange } from '../daemons/fencer/device.ts';
-import type { OperationRecord } from '../history/operation-record.ts';
 import { readActionTimeout } from '../model/fence-parameters.ts';
 import { type NodeName, stripInstanceNumber } from '../model/names.ts';
 import { EXECUTION } from '../model/operation-status.ts';
-import { getDisplayId } from '../report/resource-properties.ts';
+import type { OperationRecord } from '../operation-history/operation-record.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { PlacedDevice } from '../scheduler/device-placement.ts';
 import { findFenceCoverage, listFenceDevices, readWatchdogOption } from '../scheduler/fence-coverage.ts';
-import { readParameters } from '../status/attribute-sets.ts';
 import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { findOperation, readOperationMeta } from '../status/operations.ts';
 
 /** The times that are not in the CIB, in milliseconds. */

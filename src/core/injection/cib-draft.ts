@@ -4,7 +4,7 @@
  */
 
 import { sectionOf } from '../cib/sections.ts';
-import { findHistoryElement } from '../history/node-history.ts';
+import { findHistoryElement } from '../operation-history/node-history.ts';
 import {
   type AttributeValues,
   attribute,

@@ -1,8 +1,8 @@
 import type { Duration, Instant } from '../base/time.ts';
-import { createRecords, formatRecord, type OperationResult } from '../history/format-record.ts';
-import { type OperationRecord, readOperationRecords } from '../history/operation-record.ts';
-import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../history/transition-key.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
+import { createRecords, formatRecord, type OperationResult } from '../operation-history/format-record.ts';
+import { type OperationRecord, readOperationRecords } from '../operation-history/operation-record.ts';
+import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../operation-history/transition-key.ts';
 import { attribute, attributePairs, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 
 /** The result of a simulated operation. */

@@ -1,10 +1,11 @@
 /** Predicts how long each service is away after the loss of its node. */
-import { listUnfenceableNodes } from '../health/fence-coverage.ts';
+
 import { getFencingLimit, type HostTimes } from '../health/timing.ts';
+import { listUnfenceableNodes } from '../health/unfenceable-nodes.ts';
 import { parseInterval } from '../model/interval.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { type ClusterOptionName, readClusterOption } from '../model/options/registry.ts';
-import { getDisplayId, getTopResource } from '../report/resource-properties.ts';
+import { getDisplayId, getTopResource } from '../report/status/resource-properties.ts';
 import { type Schedule, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { applyAssumptions } from './node-loss.ts';

@@ -2,7 +2,7 @@
 
 import { CibDraft } from '../injection/cib-draft.ts';
 import { executeGraph } from '../injection/execute.ts';
-import { getAllIds } from '../report/resource-properties.ts';
+import { getAllIds } from '../report/status/resource-properties.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';

@@ -8,7 +8,7 @@ import {
   injectAll,
 } from '../injection/inject.ts';
 import { type TimeZone, UTC } from '../model/calendar.ts';
-import { getAllIds } from '../report/resource-properties.ts';
+import { getAllIds } from '../report/status/resource-properties.ts';
 import { type Schedule, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';

@@ -12,8 +12,8 @@ import {
 import { parseDuration } from '../model/interval.ts';
 import { nodeName } from '../model/names.ts';
 import { readClusterOption } from '../model/options/registry.ts';
-import { readParameters } from '../status/attribute-sets.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { child, type XmlElement } from '../xml/element.ts';
 import { type PlacedDevice, placeDevicesByNode } from './device-placement.ts';
 

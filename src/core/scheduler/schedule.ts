@@ -1,5 +1,5 @@
 import type { ClusterStatus, ClusterStatusInput } from '../status/cluster-status.ts';
-import { getFailCount } from '../status/fail-counts.ts';
+import { getFailCount } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import type { TransitionGraph } from '../transition/graph.ts';
 import { clearFailures, handleConfigurationChanges, handleDeferredChecks } from './actions/config-changes.ts';

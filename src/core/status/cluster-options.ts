@@ -5,8 +5,8 @@ import { isTrue, parseBoolean } from '../model/boolean.ts';
 import { parseIntervalOrZero } from '../model/interval.ts';
 import { parseScore, type Score, ZERO } from '../model/score.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
-import { type RuleReader, readAttributeSets } from './attribute-sets.ts';
 import type { ClusterOptions, HealthOptions, PlacementStrategy, QuorumPolicy } from './cluster-status.ts';
+import { type RuleReader, readAttributeSets } from './configuration/attribute-sets.ts';
 
 /** Older names of options, which are still valid. */
 const ALIASES: Readonly<Record<string, string>> = {

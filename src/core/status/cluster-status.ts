@@ -1,11 +1,11 @@
 import type { Duration, Instant } from '../base/time.ts';
-import type { NodeHistory } from '../history/node-history.ts';
-import type { OperationRecord } from '../history/operation-record.ts';
 import type { TimeZone } from '../model/calendar.ts';
 import type { Role } from '../model/role.ts';
 import type { Score } from '../model/score.ts';
+import type { NodeHistory } from '../operation-history/node-history.ts';
+import type { OperationRecord } from '../operation-history/operation-record.ts';
 import type { XmlElement } from '../xml/element.ts';
-import type { RuleReader } from './attribute-sets.ts';
+import type { RuleReader } from './configuration/attribute-sets.ts';
 import type { NodeSet } from './node-set.ts';
 
 export interface ClusterStatusInput {

@@ -6,15 +6,14 @@
 import { type Duration, type Instant, instant } from '../base/time.ts';
 import { idIndexOf } from '../cib/id-index.ts';
 import { sectionOf } from '../cib/sections.ts';
-import type { NodeHistory } from '../history/node-history.ts';
-import type { OperationRecord } from '../history/operation-record.ts';
 import { isTrue } from '../model/boolean.ts';
 import { type TimeZone, UTC } from '../model/calendar.ts';
 import { NodeNameMap } from '../model/names.ts';
 import type { Role } from '../model/role.ts';
 import type { Score } from '../model/score.ts';
+import type { NodeHistory } from '../operation-history/node-history.ts';
+import type { OperationRecord } from '../operation-history/operation-record.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
-import type { RuleReader } from './attribute-sets.ts';
 import { readClusterOptions } from './cluster-options.ts';
 import type {
   AgentName,
@@ -35,7 +34,8 @@ import type {
   ResourceStatus,
   TicketStatus,
 } from './cluster-status.ts';
-import { InstanceMetaAttributes } from './meta-attributes.ts';
+import type { RuleReader } from './configuration/attribute-sets.ts';
+import { InstanceMetaAttributes } from './configuration/meta-attributes.ts';
 import { NodeSet } from './node-set.ts';
 import { Flags } from './resource-flags.ts';
 

@@ -1,8 +1,8 @@
 import { compareNames } from '../base/text.ts';
 import { MINUS_INFINITY, parseScore, type Score, ZERO } from '../model/score.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
-import { readAttributeSets } from './attribute-sets.ts';
 import type { NodePreference } from './cluster-status.ts';
+import { readAttributeSets } from './configuration/attribute-sets.ts';
 import { type Draft, NodeDraft } from './draft.ts';
 
 interface NodeSpec {

@@ -3,13 +3,13 @@ import { parseDuration, parseIntervalOrZero } from '../model/interval.ts';
 import { parseDate } from '../model/iso8601.ts';
 import type { Role } from '../model/role.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
+import type { AgentName, ClusterOptions, ConfiguredOperation, ResourceFlags } from './cluster-status.ts';
 import {
   type InheritingElement,
   type RuleReader,
   type RuleSubject,
   readAttributeSets,
-} from './attribute-sets.ts';
-import type { AgentName, ClusterOptions, ConfiguredOperation, ResourceFlags } from './cluster-status.ts';
+} from './configuration/attribute-sets.ts';
 
 /** Reactions to a failed operation, mildest first. `ban` is the value `migrate` of the option `on-fail`. */
 const ON_FAIL = [

@@ -8,16 +8,16 @@ import {
   type KnownHistories,
   type NodeHistory,
   readNodeHistory,
-} from '../history/node-history.ts';
+} from '../operation-history/node-history.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
-import { applyNodeHistory } from './apply-history.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
-import { createGuestConnection } from './connection-element.ts';
+import { createGuestConnection } from './configuration/connection-element.ts';
+import { readResources } from './configuration/resources.ts';
 import { Draft, type NodeDraft } from './draft.ts';
 import { addStop, isGuestNode } from './fencing.ts';
+import { applyNodeHistory } from './history/apply-history.ts';
 import { readNodeState, readRemoteNodeState, updateRemoteNode } from './node-state.ts';
 import { createNode, readNodes } from './nodes.ts';
-import { readResources } from './resources.ts';
 import { readTickets } from './tickets.ts';
 
 /** Derives the status of a cluster from its CIB. Does not throw: `problems` lists the errors in the configuration. */

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { runCommand } from '../../system/ssh/run-command.ts';
-import { createBench } from '../shell-bench.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
 
 const METADATA = `<resource-agent><parameters>
   <parameter name="port" required="1" obsoletes="socket"/><parameter name="socket" required="1" deprecated="1"/>

@@ -2,12 +2,12 @@
 
 import { findSimilarName } from '../../core/base/similar-name.ts';
 import type { Finding } from '../../core/crm-language/check-references.ts';
-import { Draft } from '../../core/crm-language/draft.ts';
+import { Draft } from '../../core/crm-language/edit/draft.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { attribute, child, element, type XmlElement } from '../../core/xml/element.ts';
-import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/installed-agents.ts';
+import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/shared/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
 import { formatAgent, getName, listAgentNames, listMetadata, readMetadata } from './installed.ts';
 import { getTimeout, listPrimitives, type Primitive } from './primitives.ts';

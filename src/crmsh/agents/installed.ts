@@ -7,7 +7,7 @@ import {
   isAgentInstalled,
   listAgentTypes,
   listProviderNames,
-} from '../../tools/installed-agents.ts';
+} from '../../tools/shared/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
 
 /** Lists the providers of an OCF agent. */

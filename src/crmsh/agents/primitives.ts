@@ -1,8 +1,8 @@
 /** The primitives of a configuration with everything that they inherit, whatever the node and the time. */
 import { sectionOf } from '../../core/cib/sections.ts';
-import { getAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
-import { expandTemplate } from '../../core/status/templates.ts';
+import { expandTemplate } from '../../core/status/configuration/templates.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { getName } from './installed.ts';
 

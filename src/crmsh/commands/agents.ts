@@ -1,6 +1,6 @@
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
-import { listAgentTypes, listProviderNames } from '../../tools/installed-agents.ts';
+import { listAgentTypes, listProviderNames } from '../../tools/shared/installed-agents.ts';
 import { findProviders, formatAgent, listAgentNames, parseAgent, readMetadata } from '../agents/installed.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';

@@ -1,6 +1,6 @@
 /** The level `configure assist`: changes of the configuration that need several statements. They are part of the draft. */
 
-import { createUniqueId, listIds } from '../../core/crm-language/assign-ids.ts';
+import { createUniqueId, listIds } from '../../core/crm-language/edit/assign-ids.ts';
 import { type CrmObject, listObjects, replaceObject } from '../../core/crm-language/objects.ts';
 import { attribute, withAttributes, type XmlElement } from '../../core/xml/element.ts';
 import type { Level } from '../shell/command.ts';

@@ -1,6 +1,6 @@
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
-import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { Command } from '../shell/command.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
-import { createTestSession } from '../hosts/test-session.ts';
+import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
+import { createTestSession } from '../../testing/test-session.ts';
 import { Shell } from '../shell/shell.ts';
 
 const PATH = '/etc/corosync/corosync.conf';

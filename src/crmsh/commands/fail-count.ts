@@ -59,7 +59,7 @@ async function printFailCount(session: Session, resourceId: string, node: string
   if (cib === undefined) return false;
   const [{ readClusterStatus }, { getFailCount }, { hostTime }] = await Promise.all([
     import('../../core/status/read-cluster-status.ts'),
-    import('../../core/status/fail-counts.ts'),
+    import('../../core/status/history/fail-counts.ts'),
     import('../../system/clock.ts'),
   ]);
   const time = hostTime();

@@ -1,4 +1,4 @@
-import { getAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { isResource, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import type { Command, Level } from '../shell/command.ts';

@@ -1,6 +1,6 @@
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
-import { setAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import type { FencerRequest } from '../../core/messages/client.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';

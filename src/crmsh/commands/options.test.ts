@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { createBench } from '../../testing/shell-fixture.ts';
 import { readSavedOptions } from '../shell/settings.ts';
-import { createBench } from '../shell-bench.ts';
 
 test('a single command saves its option but not those of the command line, until a reset', async context => {
   const { crm, createShell } = createBench(context);

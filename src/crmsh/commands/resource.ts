@@ -1,5 +1,5 @@
 import { sectionOf } from '../../core/cib/sections.ts';
-import { getAttributeValue, setAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
   type ChangeResult,
   type CrmObject,

@@ -1,5 +1,5 @@
 import { type ExitCode, exitNumber } from '../../core/model/exit-code.ts';
-import { executeTool, type Invocation } from '../../tools/tool.ts';
+import { executeTool, type Invocation } from '../../tools/shared/tool.ts';
 import type { Session } from '../shell/session.ts';
 
 type ToolRunner = (invocation: Invocation) => Promise<ExitCode>;

@@ -1,6 +1,6 @@
 /** The commands `trace` and `untrace`: agents write the shell's trace of an operation to a file. */
 
-import { getAttributeValue } from '../../core/crm-language/attribute-values.ts';
+import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { type ChangeResult, getMemberIds, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseInterval } from '../../core/model/interval.ts';
@@ -14,7 +14,7 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { findTraceObstacle } from '../../tools/installed-agents.ts';
+import { findTraceObstacle } from '../../tools/shared/installed-agents.ts';
 import { formatAgent } from '../agents/installed.ts';
 import { listPrimitives } from '../agents/primitives.ts';
 import type { Command } from '../shell/command.ts';

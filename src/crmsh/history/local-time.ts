@@ -1,5 +1,5 @@
 import type { Instant } from '../../core/base/time.ts';
-import { formatTime } from '../../core/report/operation-text.ts';
+import { formatTime } from '../../core/report/status/operation-text.ts';
 import { localTimeZone } from '../../system/clock.ts';
 
 /** `Thu Dec 17 13:05:00 2026`, in local time like the logs. */

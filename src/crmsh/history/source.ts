@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Instant, instant, seconds } from '../../core/base/time.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { collectNodes, findReportNodes } from '../../tools/report/collect-nodes.ts';
-import { ToolError } from '../../tools/tool.ts';
+import { ToolError } from '../../tools/shared/tool.ts';
 import type { Session } from '../shell/session.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
+import { createTestSession } from '../../testing/test-session.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
-import { createTestSession } from '../hosts/test-session.ts';
 import { Shell } from '../shell/shell.ts';
 
 const createList = (hasNames: boolean) =>

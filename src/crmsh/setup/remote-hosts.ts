@@ -1,8 +1,8 @@
 /** `crm node add-remote` and `remove-remote`: a host runs services without being a member of the cluster. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
-import { listUnfenceableNodes } from '../../core/health/fence-coverage.ts';
-import { formatOutcome } from '../../core/report/operation-text.ts';
+import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
+import { formatOutcome } from '../../core/report/status/operation-text.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';

@@ -7,9 +7,9 @@ import { formatText } from '../../planning/change.ts';
 import { compareTexts } from '../../planning/statements.ts';
 import { createCib } from '../../playground/example.ts';
 import { REMOTE_EXAMPLE } from '../../testing/paper-cluster.ts';
-import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
-import { createTestSession } from '../hosts/test-session.ts';
-import { createBench } from '../shell-bench.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
+import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
+import { createTestSession } from '../../testing/test-session.ts';
 import { addRemoteNode, deleteRemoteNode, disconnect, findRemoteNode } from './remote-configuration.ts';
 import { shareKey } from './remote-key.ts';
 

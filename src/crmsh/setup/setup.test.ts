@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument } from '../../core/corosync/document.ts';
 import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
+import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
+import { createTestSession } from '../../testing/test-session.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { SimulatedHosts } from '../hosts/simulated-hosts.ts';
-import { createTestSession } from '../hosts/test-session.ts';
 import { Shell } from '../shell/shell.ts';
 
 const refuse = (errors: string): HostResult => ({ status: 255, output: '', errors });

@@ -7,8 +7,8 @@ import { formatXml } from '../../core/xml/format.ts';
 import { formatText } from '../../planning/change.ts';
 import { readXml } from '../../planning/planner.ts';
 import { REMOTE_EXAMPLE, startOnPaper } from '../../testing/paper-cluster.ts';
+import { runToolOnCib } from '../../testing/run-tool-on-cib.ts';
 import { tool as cibadmin } from '../../tools/cibadmin.ts';
-import { runToolOnCib } from '../../tools/run-tool-on-cib.ts';
 import { formatHold, hasHolds, RELEASE_HOLDS, type Stage } from './takeover-remotes.ts';
 
 const now = instant(Date.UTC(2030, 0, 1));

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { pathsOf } from '../../core/model/node-paths.ts';
-import { createBench } from '../shell-bench.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 import { findExtraWord } from './operands.ts';
 import { hasPlan } from './plannable.ts';

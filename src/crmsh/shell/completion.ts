@@ -1,4 +1,4 @@
-import { splitWords } from '../../core/crm-language/statement.ts';
+import { splitWords } from '../../core/crm-language/parse/statement.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 import type { Shell } from './shell.ts';

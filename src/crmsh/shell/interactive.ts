@@ -8,7 +8,7 @@ import {
   INPUT_TOO_LARGE,
   MAX_INPUT_BYTES,
 } from '../../core/base/encoding.ts';
-import { type JoinedLine, LineJoiner, splitLines } from '../../core/crm-language/continued-lines.ts';
+import { type JoinedLine, LineJoiner, splitLines } from '../../core/crm-language/parse/continued-lines.ts';
 import { type InputText, readInputFile, readInputStream } from '../../system/input-file.ts';
 import { completeLine } from './completion.ts';
 import { getUserPath, readUserFile, writeUserFile } from './settings.ts';

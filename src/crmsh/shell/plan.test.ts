@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { createBench } from '../../testing/shell-fixture.ts';
 import { tool as simulate } from '../../tools/crm-simulate.ts';
-import { executeTool } from '../../tools/tool.ts';
-import { createBench } from '../shell-bench.ts';
+import { executeTool } from '../../tools/shared/tool.ts';
 import { printNodeLosses } from './plan.ts';
 
 async function createCluster(context: Parameters<typeof createBench>[0]) {

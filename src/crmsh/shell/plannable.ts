@@ -1,5 +1,5 @@
 import { lookUp } from '../../core/base/table.ts';
-import { STATEMENT_KEYWORDS } from '../../core/crm-language/parse-configuration.ts';
+import { STATEMENT_KEYWORDS } from '../../core/crm-language/parse/parse-configuration.ts';
 
 /**
  * The commands that may run with `--plan`, by level: their only effect is a change of the CIB, or they have none. A command

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import { lookUp } from '../../core/base/table.ts';
-import { COLORS, DISPLAYS } from '../../core/crm-language/style.ts';
+import { COLORS, DISPLAYS } from '../../core/crm-language/format/style.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './session.ts';
 

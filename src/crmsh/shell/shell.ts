@@ -1,4 +1,4 @@
-import { splitWords } from '../../core/crm-language/statement.ts';
+import { splitWords } from '../../core/crm-language/parse/statement.ts';
 import { quote } from '../../core/crm-language/words.ts';
 import type { Command, InputLine, Level } from './command.ts';
 import { findCommand, listCommandNames } from './find-command.ts';

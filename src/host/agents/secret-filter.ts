@@ -1,6 +1,11 @@
 /** Keeps passwords out of logs and exit reasons, which more people can read than the parameters of a resource. */
 import { basename } from 'node:path';
-import { HIDDEN_VALUE, hideEmbedded, isSecret, listSecrets } from '../../core/crm-language/hidden-values.ts';
+import {
+  HIDDEN_VALUE,
+  hideEmbedded,
+  isSecret,
+  listSecrets,
+} from '../../core/crm-language/format/hidden-values.ts';
 import { SECRET_MARK } from '../../system/secrets/secret-store.ts';
 
 type Parameters = Readonly<Record<string, string>>;

@@ -5,7 +5,7 @@ import { describe, type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorListing } from '../../core/messages/executor.ts';
 import { readProcess, sendSignal } from '../../system/process-table.ts';
-import { createAction } from '../../testing/executor-bench.ts';
+import { createAction } from '../../testing/executor-fixture.ts';
 import { ExecutorReplacement } from './replacement.ts';
 
 const IDLE: ExecutorListing = {

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
 import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
-import { describeDecisions } from '../../core/report/decisions.ts';
+import { describeDecisions } from '../../core/report/simulation/decisions.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { Synapse } from '../../core/transition/graph.ts';

@@ -1,7 +1,7 @@
 /** The form for the fence device of a node. */
 import { type ReactNode, useState } from 'react';
 import type { Agent } from '../../core/api/inventory.ts';
-import { HIDDEN_VALUE } from '../../core/crm-language/hidden-values.ts';
+import { HIDDEN_VALUE } from '../../core/crm-language/format/hidden-values.ts';
 import { useLive } from '../data/live.ts';
 import { Button, Choice, Field, Pending } from '../parts/controls.tsx';
 import { Dialog } from '../parts/dialog.tsx';

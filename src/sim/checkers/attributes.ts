@@ -1,12 +1,12 @@
 /** Checkers of transient attributes. A node loses them when it leaves the cluster, and only then. */
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { EventOf } from '../../core/daemons/daemon-messages.ts';
-import { parseTransitionKey } from '../../core/history/transition-key.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
+import { parseTransitionKey } from '../../core/operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import { ATTRIBUTE_COUNTER } from '../counters.ts';
 import { primitivesOf } from '../settings.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { milliseconds } from '../../core/base/time.ts';
-import { NO_DC } from '../../core/history/transition-key.ts';
 import type { ExecutorRequest } from '../../core/messages/executor.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
+import { NO_DC } from '../../core/operation-history/transition-key.ts';
 import { element } from '../../core/xml/element.ts';
 import { COUNTERS } from '../counters.ts';
 import { drawSettings, type PrimitiveSpec } from '../settings.ts';

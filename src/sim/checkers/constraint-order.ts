@@ -1,8 +1,8 @@
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
-import { findHistoryElement } from '../../core/history/node-history.ts';
-import { mayBeActive, readOperationRecords } from '../../core/history/operation-record.ts';
 import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
+import { findHistoryElement } from '../../core/operation-history/node-history.ts';
+import { mayBeActive, readOperationRecords } from '../../core/operation-history/operation-record.ts';
 import { idOf } from '../../core/xml/element.ts';
 import { primitivesOf, type Settings } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';

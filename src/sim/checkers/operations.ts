@@ -1,8 +1,9 @@
 /** Checkers of the operations that the cluster runs: duplicate actions, wrong fail counts, missing monitors. */
-import { NO_DC, parseTransitionKey } from '../../core/history/transition-key.ts';
+
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
+import { NO_DC, parseTransitionKey } from '../../core/operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';

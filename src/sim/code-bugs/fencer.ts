@@ -96,7 +96,7 @@ export const FENCER_BUGS = [
     },
   ),
   ...createBugs(
-    { file: 'daemons/fencer/plan.ts', test: 'daemons/fencer/plan.test.ts' },
+    { file: 'daemons/fencer/attempts.ts', test: 'daemons/fencer/attempts.test.ts' },
     {
       'lowest-priority-first': [
         'the device with the lowest priority is used first',

@@ -1,5 +1,5 @@
 /** The part of the initial CIB that defines remote nodes, a guest node and a bundle with a resource. */
-import { createAttributeSet } from '../../core/status/connection-element.ts';
+import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { GUEST, GUEST_BUNDLE, type RemoteSettings, residentOf } from './settings.ts';
 

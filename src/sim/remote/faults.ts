@@ -4,7 +4,7 @@ import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import { hasMajority } from '../../core/cluster/votes.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { resourceId } from '../../core/model/names.ts';
-import { createAttributeSet } from '../../core/status/connection-element.ts';
+import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
 import { createObject, sendToNode } from '../clients.ts';

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
-import { findHistoryElement } from '../../core/history/node-history.ts';
-import { readOperationRecords } from '../../core/history/operation-record.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
+import { findHistoryElement } from '../../core/operation-history/node-history.ts';
+import { readOperationRecords } from '../../core/operation-history/operation-record.ts';
 import { attribute, child, walk } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import type { Bug } from '../bugs.ts';

@@ -1,10 +1,10 @@
 /** Injects the faults of `--remotes`, repairs the remote hosts, and checks what concerns only them. */
 import { Random } from '../../core/base/random.ts';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
-import { findHistoryElement } from '../../core/history/node-history.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { resourceId } from '../../core/model/names.ts';
+import { findHistoryElement } from '../../core/operation-history/node-history.ts';
 import { idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
 import type { Clients } from '../clients.ts';

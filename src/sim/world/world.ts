@@ -8,7 +8,7 @@ import type { ComputedTransition, DevicePlacement, Member } from '../../core/dae
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { decodePeerMessage, encodePeerMessage } from '../../core/messages/peer-codec.ts';
 import { type NodeName, nodeId, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
-import { describeDecisions } from '../../core/report/decisions.ts';
+import { describeDecisions } from '../../core/report/simulation/decisions.ts';
 import { placeDevices, placeDevicesByNode } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { XmlElement } from '../../core/xml/element.ts';

@@ -1,6 +1,6 @@
 /** Checks properties that the scheduler's plan must have for every configuration. */
 import { sectionOf } from '../../core/cib/sections.ts';
-import { formatScoreLine } from '../../core/report/scores-text.ts';
+import { formatScoreLine } from '../../core/report/simulation/scores-text.ts';
 import type { Schedule } from '../../core/scheduler/schedule.ts';
 import type { GraphAction, TransitionGraph } from '../../core/transition/graph.ts';
 import { graphElement } from '../../core/transition/graph-xml.ts';

@@ -6,7 +6,7 @@
 import { instant } from '../../core/base/time.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { executeGraph } from '../../core/injection/execute.ts';
-import { getAllIds } from '../../core/report/resource-properties.ts';
+import { getAllIds } from '../../core/report/status/resource-properties.ts';
 import { type Schedule, schedule } from '../../core/scheduler/schedule.ts';
 import { element, withAttribute, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { generateConstraints } from './constraints.ts';

@@ -5,10 +5,10 @@
  */
 
 import { sectionOf } from '../../core/cib/sections.ts';
-import { type OperationRecord, readOperationRecords } from '../../core/history/operation-record.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../core/model/operation-status-text.ts';
-import type { FencingEvent } from '../../core/report/fencing-history.ts';
+import { type OperationRecord, readOperationRecords } from '../../core/operation-history/operation-record.ts';
+import type { FencingEvent } from '../../core/report/status/fencing-history.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 
 export interface ExternalAgentOptions {

@@ -1,6 +1,6 @@
 /** The keys that change the displayed status. */
 import { lookUp } from '../../core/base/table.ts';
-import type { View } from '../../core/report/view.ts';
+import type { View } from '../../core/report/status/view.ts';
 import { addSections, removeSections, type Section, SUMMARY_SECTIONS } from './sections.ts';
 import { type Settings, selectFencingSections } from './settings.ts';
 

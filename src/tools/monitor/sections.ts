@@ -1,6 +1,6 @@
 /** The sections of the displayed status, and their selection by `--include` and `--exclude`. */
 import { lookUp } from '../../core/base/table.ts';
-import { UsageError } from '../command-line.ts';
+import { UsageError } from '../shared/command-line.ts';
 
 export const SECTIONS = [
   'attributes',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseCommandLine } from '../command-line.ts';
+import { parseCommandLine } from '../shared/command-line.ts';
 import { definition } from './definition.ts';
 import { applyKey, formatKeyHelp } from './keys.ts';
 import { getSettings } from './settings.ts';

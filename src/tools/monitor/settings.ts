@@ -1,6 +1,6 @@
 /** The selected parts and details of the displayed status. Command-line options set them, keys change them. */
-import { PLAIN_VIEW, type View } from '../../core/report/view.ts';
-import { type CommandLine, UsageError } from '../command-line.ts';
+import { PLAIN_VIEW, type View } from '../../core/report/status/view.ts';
+import { type CommandLine, UsageError } from '../shared/command-line.ts';
 import type { definition } from './definition.ts';
 import {
   addSections,

@@ -3,10 +3,10 @@
 import { openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
-import { type FencingEvent, readFencingHistory } from '../../core/report/fencing-history.ts';
+import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { readXmlFile } from '../../system/input-file.ts';
-import { type Invocation, type Report, ToolError } from '../tool.ts';
+import { type Invocation, type Report, ToolError } from '../shared/tool.ts';
 
 export interface Snapshot {
   readonly cib: XmlElement;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { expectDefined } from '../../core/base/assert.ts';
 import { parseDate } from '../../core/model/iso8601.ts';
-import { PLAIN_VIEW, type View } from '../../core/report/view.ts';
+import { PLAIN_VIEW, type View } from '../../core/report/status/view.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';

@@ -1,23 +1,27 @@
 /** Formats the selected sections of the cluster status as text, HTML or XML. */
 import type { Instant } from '../../core/base/time.ts';
 import { createOverview } from '../../core/health/overview.ts';
-import { banOutline, bansElement } from '../../core/report/bans.ts';
-import { failureOutline, failuresElement } from '../../core/report/failures.ts';
+import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
+import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
+import { banOutline, bansElement } from '../../core/report/status/bans.ts';
+import { failureOutline, failuresElement } from '../../core/report/status/failures.ts';
 import {
   type FencingEvent,
   type FencingState,
   fencingElement,
   fencingOutline,
-} from '../../core/report/fencing-history.ts';
-import { attributeOutline, attributesElement } from '../../core/report/node-attributes.ts';
-import { nodeSection } from '../../core/report/node-list.ts';
-import { nodeElement } from '../../core/report/node-xml.ts';
-import { failCountOutline, historyElements, operationOutline } from '../../core/report/operation-history.ts';
-import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
-import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
-import { resourceSection } from '../../core/report/resource-list.ts';
-import { shownResources } from '../../core/report/resource-tree.ts';
-import { resourceElement } from '../../core/report/resource-xml.ts';
+} from '../../core/report/status/fencing-history.ts';
+import { attributeOutline, attributesElement } from '../../core/report/status/node-attributes.ts';
+import { nodeSection } from '../../core/report/status/node-list.ts';
+import { nodeElement } from '../../core/report/status/node-xml.ts';
+import {
+  failCountOutline,
+  historyElements,
+  operationOutline,
+} from '../../core/report/status/operation-history.ts';
+import { resourceSection } from '../../core/report/status/resource-list.ts';
+import { shownResources } from '../../core/report/status/resource-tree.ts';
+import { resourceElement } from '../../core/report/status/resource-xml.ts';
 import {
   maintenanceText,
   optionPageLines,
@@ -25,9 +29,9 @@ import {
   type SummaryPart,
   summaryElements,
   summaryLines,
-} from '../../core/report/summary.ts';
-import { ticketOutline, ticketsElement } from '../../core/report/tickets.ts';
-import { getShownNodes, isPartShown, isShown, type View } from '../../core/report/view.ts';
+} from '../../core/report/status/summary.ts';
+import { ticketOutline, ticketsElement } from '../../core/report/status/tickets.ts';
+import { getShownNodes, isPartShown, isShown, type View } from '../../core/report/status/view.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import type { Section } from './sections.ts';

@@ -9,9 +9,9 @@ import { findCommandFolder } from '../../system/project-folder.ts';
 import { type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
-import { findNodeFolders } from '../node-folders.ts';
-import { withCluster } from '../session.ts';
-import { type Invocation, ToolError } from '../tool.ts';
+import { findNodeFolders } from '../shared/node-folders.ts';
+import { withCluster } from '../shared/session.ts';
+import { type Invocation, ToolError } from '../shared/tool.ts';
 import { type CollectOptions, createCollectScript } from './collect-script.ts';
 import { unpackNode } from './write-report.ts';
 

@@ -1,5 +1,5 @@
-import { defineCommand } from '../command-line.ts';
-import { COMMON_OPTIONS, OUTPUT_GROUP } from '../tool.ts';
+import { defineCommand } from '../shared/command-line.ts';
+import { COMMON_OPTIONS, OUTPUT_GROUP } from '../shared/tool.ts';
 
 function ignoredOption(takes: 'nothing' | 'value', short?: string) {
   return { ...(short === undefined ? {} : { short }), takes, help: 'Ignored', hidden: true } as const;

@@ -2,8 +2,13 @@
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { element } from '../../core/xml/element.ts';
-import { isFolder, listAgentTypes, listProviderNames, readAgentMetadata } from '../installed-agents.ts';
-import { ToolError } from '../tool.ts';
+import {
+  isFolder,
+  listAgentTypes,
+  listProviderNames,
+  readAgentMetadata,
+} from '../shared/installed-agents.ts';
+import { ToolError } from '../shared/tool.ts';
 import type { HostContext } from './context.ts';
 
 export function printStandards(context: HostContext): ExitCode {

@@ -4,7 +4,7 @@ import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import {
   type CommandContext,
   getConfiguredId,

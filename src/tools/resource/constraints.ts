@@ -2,12 +2,12 @@
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { formatScore } from '../../core/model/score.ts';
+import { OUTPUT_SCHEMAS } from '../../core/report/schema-versions.ts';
 import {
   findLocationScores,
   type LocationScore,
   lastConstraintFirst,
-} from '../../core/report/location-scores.ts';
-import { OUTPUT_SCHEMAS } from '../../core/report/schema-versions.ts';
+} from '../../core/report/simulation/location-scores.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type CommandContext, getConfiguredId, getRootResource, getSelectedResource } from './context.ts';
 

@@ -1,8 +1,8 @@
 /** Selection of resources and nodes for the commands of `crm_resource`. */
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
-import type { Session } from '../session.ts';
-import { type Invocation, type Report, ToolError } from '../tool.ts';
+import type { Session } from '../shared/session.ts';
+import { type Invocation, type Report, ToolError } from '../shared/tool.ts';
 import type { Values } from './definition.ts';
 
 /** For commands that only concern this host. */

@@ -1,6 +1,6 @@
-import { defineCommand, type OptionValues } from '../command-line.ts';
-import { listOptionsDefinition } from '../print-option-list.ts';
-import { COMMON_OPTIONS, OUTPUT_GROUP } from '../tool.ts';
+import { defineCommand, type OptionValues } from '../shared/command-line.ts';
+import { listOptionsDefinition } from '../shared/print-option-list.ts';
+import { COMMON_OPTIONS, OUTPUT_GROUP } from '../shared/tool.ts';
 
 const flag = <const Group extends string>(group: Group, help: string) =>
   ({ takes: 'nothing', group, help }) as const;

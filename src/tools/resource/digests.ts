@@ -1,19 +1,19 @@
 /** `--digests`: the parameter digests by which the scheduler detects a changed configuration of a running resource. */
 import { milliseconds } from '../../core/base/time.ts';
 import { digestOfParameters, parametersForDigest } from '../../core/cib/operation-digests.ts';
-import { findResourceHistory } from '../../core/history/node-history.ts';
+import type { ExitCode } from '../../core/model/exit-code.ts';
+import { findResourceHistory } from '../../core/operation-history/node-history.ts';
 import {
   isLastFailure,
   isRecurring,
   type OperationRecord,
   readOperationRecords,
-} from '../../core/history/operation-record.ts';
-import type { ExitCode } from '../../core/model/exit-code.ts';
-import { readParameters } from '../../core/status/attribute-sets.ts';
+} from '../../core/operation-history/operation-record.ts';
 import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { findOperation, readOperationMeta } from '../../core/status/operations.ts';
 import { element } from '../../core/xml/element.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import { type CommandContext, getConfiguredId, getSelectedNode, getSelectedResource } from './context.ts';
 
 type Parameters = Readonly<Record<string, string>>;

@@ -11,11 +11,11 @@ import { parseInterval } from '../../core/model/interval.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../../core/model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../core/model/operation-status-text.ts';
 import { FEATURE_SET } from '../../core/model/version.ts';
-import { readParameters } from '../../core/status/attribute-sets.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
+import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
-import { isAgentInstalled } from '../installed-agents.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { isAgentInstalled } from '../shared/installed-agents.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import {
   type CommandContext,
   getConfiguredId,

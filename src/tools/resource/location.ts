@@ -10,7 +10,7 @@ import {
   parseDate,
 } from '../../core/model/iso8601.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { getActiveNodes } from '../../core/report/resource-properties.ts';
+import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import {
   attribute,
@@ -21,7 +21,7 @@ import {
   walk,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import {
   type CommandContext,
   getConfiguredId,

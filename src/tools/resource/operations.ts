@@ -1,13 +1,13 @@
 /** `--list-operations` and `--list-all-operations`: print the operations in the history of resources. */
 
 import { instant } from '../../core/base/time.ts';
-import { recordsSinceStart, uniqueHistories } from '../../core/history/node-history.ts';
-import type { OperationRecord } from '../../core/history/operation-record.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { formatExecutionStatus } from '../../core/model/operation-status-text.ts';
-import { formatTime } from '../../core/report/operation-text.ts';
-import { resourceLine } from '../../core/report/resource-line.ts';
+import { recordsSinceStart, uniqueHistories } from '../../core/operation-history/node-history.ts';
+import type { OperationRecord } from '../../core/operation-history/operation-record.ts';
+import { formatTime } from '../../core/report/status/operation-text.ts';
+import { resourceLine } from '../../core/report/status/resource-line.ts';
 import type { AgentName, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone } from '../../system/clock.ts';

@@ -12,8 +12,8 @@ import {
   withAttribute,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { formatNvpairId, type Nvpair, readSet } from '../attribute-location.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { formatNvpairId, type Nvpair, readSet } from '../shared/attribute-location.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import { type CommandContext, getConfiguredId, getRootResource, getSelectedResource } from './context.ts';
 import type { Values } from './definition.ts';
 

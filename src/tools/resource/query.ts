@@ -2,16 +2,16 @@
 
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { formatOutline, formatSections, type Outline, section } from '../../core/report/outline.ts';
-import { resourceLine } from '../../core/report/resource-line.ts';
-import { getActiveNodes, isActive } from '../../core/report/resource-properties.ts';
-import { resourceOutline } from '../../core/report/resource-tree.ts';
-import { resourceElement } from '../../core/report/resource-xml.ts';
-import { PLAIN_VIEW } from '../../core/report/view.ts';
-import { readParameters } from '../../core/status/attribute-sets.ts';
+import { resourceLine } from '../../core/report/status/resource-line.ts';
+import { getActiveNodes, isActive } from '../../core/report/status/resource-properties.ts';
+import { resourceOutline } from '../../core/report/status/resource-tree.ts';
+import { resourceElement } from '../../core/report/status/resource-xml.ts';
+import { PLAIN_VIEW } from '../../core/report/status/view.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
+import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { attribute, element, idOf, walk, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { operationError } from '../tool.ts';
+import { operationError } from '../shared/tool.ts';
 import { type CommandContext, getConfiguredId, getPrimitives, getSelectedResource } from './context.ts';
 
 /** A `list` element of Pacemaker's output schema. */

@@ -3,14 +3,14 @@ import { test } from 'node:test';
 import type { Connection } from '../../client/connection.ts';
 import { createRestartCall, type RestartTarget } from '../../core/cib/restart-request.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
-import { getActiveNodes } from '../../core/report/resource-properties.ts';
+import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, element, walk } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { createCib } from '../../playground/example.ts';
 import { readCib, SteeredCluster } from '../../sim/steered-cluster.ts';
 import { tool } from '../crm-resource.ts';
-import { executeTool } from '../tool.ts';
+import { executeTool } from '../shared/tool.ts';
 
 const TEXT = `node 1: n1
 node 2: n2

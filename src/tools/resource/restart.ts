@@ -7,12 +7,12 @@ import {
   type RestartTarget,
   widenRestart,
 } from '../../core/cib/restart-request.ts';
-import { findResourceHistory } from '../../core/history/node-history.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
+import { findResourceHistory } from '../../core/operation-history/node-history.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
-import { operationError, ToolError } from '../tool.ts';
+import { operationError, ToolError } from '../shared/tool.ts';
 import {
   type CommandContext,
   getConfiguredId,

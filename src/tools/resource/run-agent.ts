@@ -7,7 +7,7 @@ import type { Spawner } from '../../host/agents/agent-process.ts';
 import type { AgentEvent } from '../../host/agents/agent-runner.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
 import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
-import { findNodeFolders } from '../node-folders.ts';
+import { findNodeFolders } from '../shared/node-folders.ts';
 
 export interface AgentCall {
   readonly agent: AgentReference;
@@ -32,7 +32,7 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
     toolEnvironment.CIB_file === '-' ? { ...toolEnvironment, CIB_file: undefined } : toolEnvironment;
   // These modules load `node:child_process`, which takes a fifth of the time of a command that runs no agent.
   const { AgentRunner } = await import('../../host/agents/agent-runner.ts');
-  const { findLocalStores } = await import('../secret/copy-secrets.ts');
+  const { findLocalStores } = await import('../shared/copy-secrets.ts');
   const spawner = ['meta-data', 'metadata'].includes(call.action) ? undefined : await loadSpawner();
   const root = findProjectFolder();
   const effect = 1;

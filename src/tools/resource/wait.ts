@@ -7,8 +7,8 @@ import { schedule } from '../../core/scheduler/schedule.ts';
 import type { GraphAction } from '../../core/transition/graph.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
-import type { Session } from '../session.ts';
-import { operationError } from '../tool.ts';
+import type { Session } from '../shared/session.ts';
+import { operationError } from '../shared/tool.ts';
 import type { CommandContext } from './context.ts';
 import { createProgressLine } from './progress-line.ts';
 

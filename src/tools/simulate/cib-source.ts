@@ -16,9 +16,9 @@ import {
   STANDARD_INPUT,
   writeCibFile,
 } from '../../system/input-file.ts';
-import { type CommandLine, findLastOption } from '../command-line.ts';
-import { withCib } from '../session.ts';
-import { type Invocation, ToolError } from '../tool.ts';
+import { type CommandLine, findLastOption } from '../shared/command-line.ts';
+import { withCib } from '../shared/session.ts';
+import { type Invocation, ToolError } from '../shared/tool.ts';
 import type { definition } from './definition.ts';
 
 interface CibSource {

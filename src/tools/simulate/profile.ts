@@ -7,7 +7,7 @@ import { getEffectiveTime } from '../../core/rehearsal/simulate.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone, systemTime } from '../../system/clock.ts';
-import { type Report, ToolError } from '../tool.ts';
+import { type Report, ToolError } from '../shared/tool.ts';
 import { fileError, readCibFile } from './cib-source.ts';
 
 export interface ProfileOptions {

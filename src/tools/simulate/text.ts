@@ -1,16 +1,16 @@
 import { formatDate } from '../../core/model/iso8601.ts';
 import type { SimulationRun } from '../../core/rehearsal/simulate.ts';
-import { changeLines } from '../../core/report/change-text.ts';
-import { failureOutline } from '../../core/report/failures.ts';
-import { attributeOutline } from '../../core/report/node-attributes.ts';
-import { nodeSection } from '../../core/report/node-list.ts';
-import { failCountOutline } from '../../core/report/operation-history.ts';
 import { formatSections } from '../../core/report/outline.ts';
-import { countInstances, resourceSection } from '../../core/report/resource-list.ts';
-import { formatScoreLine, isUtilizationLine } from '../../core/report/scores-text.ts';
-import { executedLine, formatSteps, injectionLine } from '../../core/report/simulation-text.ts';
-import { maintenanceText } from '../../core/report/summary.ts';
-import { PLAIN_VIEW, type View } from '../../core/report/view.ts';
+import { changeLines } from '../../core/report/simulation/change-text.ts';
+import { formatScoreLine, isUtilizationLine } from '../../core/report/simulation/scores-text.ts';
+import { executedLine, formatSteps, injectionLine } from '../../core/report/simulation/simulation-text.ts';
+import { failureOutline } from '../../core/report/status/failures.ts';
+import { attributeOutline } from '../../core/report/status/node-attributes.ts';
+import { nodeSection } from '../../core/report/status/node-list.ts';
+import { failCountOutline } from '../../core/report/status/operation-history.ts';
+import { countInstances, resourceSection } from '../../core/report/status/resource-list.ts';
+import { maintenanceText } from '../../core/report/status/summary.ts';
+import { PLAIN_VIEW, type View } from '../../core/report/status/view.ts';
 import type { Schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 

@@ -1,17 +1,17 @@
 import type { SimulationRun } from '../../core/rehearsal/simulate.ts';
-import { failuresElement } from '../../core/report/failures.ts';
-import { attributesElement } from '../../core/report/node-attributes.ts';
-import { nodeElement } from '../../core/report/node-xml.ts';
-import { historyElements } from '../../core/report/operation-history.ts';
-import { resourceElements } from '../../core/report/resource-xml.ts';
-import { isUtilizationLine } from '../../core/report/scores-text.ts';
+import { isUtilizationLine } from '../../core/report/simulation/scores-text.ts';
 import {
   changeElements,
   executedElement,
   modificationsElement,
   scoreElement,
-} from '../../core/report/simulation-xml.ts';
-import { PLAIN_VIEW } from '../../core/report/view.ts';
+} from '../../core/report/simulation/simulation-xml.ts';
+import { failuresElement } from '../../core/report/status/failures.ts';
+import { attributesElement } from '../../core/report/status/node-attributes.ts';
+import { nodeElement } from '../../core/report/status/node-xml.ts';
+import { historyElements } from '../../core/report/status/operation-history.ts';
+import { resourceElements } from '../../core/report/status/resource-xml.ts';
+import { PLAIN_VIEW } from '../../core/report/status/view.ts';
 import type { Schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { element, type XmlElement } from '../../core/xml/element.ts';

@@ -1,6 +1,6 @@
 /** The changes of a ticket that the command line of `crm_ticket` requests. */
-import type { CommandLine } from '../command-line.ts';
-import { ToolError } from '../tool.ts';
+import type { CommandLine } from '../shared/command-line.ts';
+import { ToolError } from '../shared/tool.ts';
 import type { definition } from './definition.ts';
 
 type TicketCommandLine = CommandLine<typeof definition.options>;

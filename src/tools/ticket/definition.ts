@@ -1,5 +1,5 @@
-import { defineCommand } from '../command-line.ts';
-import { COMMON_OPTIONS, OUTPUT_GROUP } from '../tool.ts';
+import { defineCommand } from '../shared/command-line.ts';
+import { COMMON_OPTIONS, OUTPUT_GROUP } from '../shared/tool.ts';
 
 function option(group: string, short: string, help: string) {
   return { short, takes: 'nothing', group, help } as const;

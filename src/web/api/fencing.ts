@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { Fencing } from '../../core/api/inventory.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { nodeName } from '../../core/model/names.ts';
-import type { FencingEvent } from '../../core/report/fencing-history.ts';
+import type { FencingEvent } from '../../core/report/status/fencing-history.ts';
 import { attribute, child, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
 import { type Caller, readWholeState, requireWriteAccess } from '../access.ts';
 import { defineRoute } from './route.ts';

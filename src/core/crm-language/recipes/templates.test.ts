@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { createBench } from '../../../crmsh/shell-bench.ts';
+import { createBench } from '../../../testing/shell-fixture.ts';
 import { fillTemplate, TEMPLATES } from './templates.ts';
 
 test('every script creates a valid configuration, with and without its optional parameters', async context => {

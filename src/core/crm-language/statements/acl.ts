@@ -1,6 +1,6 @@
 /** The statements `role`, `user`, `acl_target` and `acl_group`. */
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   type FormatContext,
   formatAttribute,

@@ -1,6 +1,6 @@
 import { lookUp } from '../../base/table.ts';
 import { attribute, COMMENT, childrenNamed, element, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   type FormatContext,
   formatDescription,

@@ -1,7 +1,7 @@
 /** Attribute sets, and the statements that consist of them: `node`, `property`, `rsc_defaults` and `op_defaults`. */
 import { lookUp } from '../../base/table.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   abbreviateScore,
   expandScore,

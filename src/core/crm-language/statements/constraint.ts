@@ -3,7 +3,7 @@
 import { lookUp } from '../../base/table.ts';
 import { parseBoolean } from '../../model/boolean.ts';
 import { attribute, element, withAttribute, withAttributes, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   abbreviateScore,
   expandScore,

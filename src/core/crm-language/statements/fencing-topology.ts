@@ -1,5 +1,5 @@
 import { attribute, childrenNamed, element, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import { type FormatContext, takeLabel } from '../words.ts';
 
 /** The nodes that fencing levels apply to: one node, or all with a matching name or attribute. */

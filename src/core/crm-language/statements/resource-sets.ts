@@ -5,7 +5,7 @@
  */
 import { parseBoolean } from '../../model/boolean.ts';
 import { attribute, childrenNamed, element, idOf, type XmlElement } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import { type FormatContext, formatHead, isAction, NAME_VALUE, normalizeRole } from '../words.ts';
 
 interface SetMember {

@@ -8,8 +8,8 @@ import {
   idOf,
   type XmlElement,
 } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
 import { MEMBER_REFERENCE } from '../objects.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   type FormatContext,
   formatAttribute,

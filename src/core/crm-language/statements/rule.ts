@@ -7,7 +7,7 @@ import {
   idOf,
   type XmlElement,
 } from '../../xml/element.ts';
-import type { Cursor } from '../cursor.ts';
+import type { Cursor } from '../parse/cursor.ts';
 import {
   abbreviateScore,
   expandScore,

@@ -6,9 +6,9 @@ import type { Instant } from '../../base/time.ts';
 import type { CibFailure } from '../../cib/call.ts';
 import { unpackNvpairs } from '../../cib/nvpairs.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
-import { mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
 import { isTrue } from '../../model/boolean.ts';
+import { findHistoryElement } from '../../operation-history/node-history.ts';
+import { mayBeActive, readOperationRecords } from '../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, walk, type XmlElement } from '../../xml/element.ts';
 
 interface CibChange {

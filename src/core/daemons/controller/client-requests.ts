@@ -5,11 +5,16 @@ import type { CibCall } from '../../cib/call.ts';
 import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
-import { isDiscovery, isFailure, mayBeActive, readOperationRecords } from '../../history/operation-record.ts';
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
 import { type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
+import { findHistoryElement } from '../../operation-history/node-history.ts';
+import {
+  isDiscovery,
+  isFailure,
+  mayBeActive,
+  readOperationRecords,
+} from '../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';

@@ -6,10 +6,11 @@
  * 2. After an interrupted action, every probe of the resource fails until a stop has succeeded. The agent may have handed its
  *    work to another process, so that the service appears after a probe has found nothing.
  */
-import { describeInterruption } from '../../history/interruption.ts';
-import { isProbe } from '../../history/operation-record.ts';
+
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { describeInterruption } from '../../operation-history/interruption.ts';
+import { isProbe } from '../../operation-history/operation-record.ts';
 import type { Outcome } from './outcome.ts';
 import { isConnectionAction, type Turn } from './state.ts';
 

@@ -1,9 +1,9 @@
 /** Log entries for the end of an agent's run: its outcome and duration, then what it printed. */
 import { durationBetween } from '../../base/time.ts';
-import { parseExpectedExitStatus } from '../../history/transition-key.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
+import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
 import type { FlightRecord, LogLevel } from '../contract.ts';
 import { listLastLines, type Outcome } from './outcome.ts';
 import type { ActionRun, Run, Turn } from './state.ts';

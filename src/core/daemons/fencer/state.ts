@@ -6,8 +6,8 @@ import type { DeviceAction } from '../../model/fence-parameters.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ClientId, EffectId } from '../contract.ts';
+import type { Plan } from './attempts.ts';
 import type { AgentMetadata, Device, DeviceDefinition, TargetList } from './device.ts';
-import type { Plan } from './plan.ts';
 
 export interface FencerState {
   readonly peers: readonly NodeName[];

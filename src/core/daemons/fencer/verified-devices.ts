@@ -1,9 +1,9 @@
 /** The state of a fence device in the history of a node. */
 import { sectionOf } from '../../cib/sections.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
-import { readOperationRecords } from '../../history/operation-record.ts';
 import type { NodeName } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
+import { findHistoryElement } from '../../operation-history/node-history.ts';
+import { readOperationRecords } from '../../operation-history/operation-record.ts';
 import { attribute, child, type XmlElement } from '../../xml/element.ts';
 
 /** Whether the last recorded operation of the device on the node shows that it is active and works. */

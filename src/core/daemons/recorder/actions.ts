@@ -1,8 +1,8 @@
 /** Events for the agents of this node: one that takes unusually long, and the output of one that has failed. */
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
-import { isFailure } from '../../history/operation-record.ts';
-import { parseExpectedExitStatus } from '../../history/transition-key.ts';
 import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
+import { isFailure } from '../../operation-history/operation-record.ts';
+import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
 import { isPromotable, isProvidedElsewhere } from './services.ts';
 import { type RunningAction, type State, type Turn, toPrintableLine } from './state.ts';
 

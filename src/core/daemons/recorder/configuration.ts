@@ -1,7 +1,7 @@
 /** The event for a write that has changed the configuration. Its cost depends on the changed objects alone. */
 import { sectionOf } from '../../cib/sections.ts';
-import { formatConfiguration } from '../../crm-language/format-configuration.ts';
-import { hideValues, SECRECY } from '../../crm-language/hidden-values.ts';
+import { formatConfiguration } from '../../crm-language/format/format-configuration.ts';
+import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts';
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
 import type { EventOfKind, Fact } from '../../events/event.ts';
 import { describeScore } from '../../events/sentences.ts';

@@ -4,7 +4,7 @@
  */
 import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
-import { isPending, readOperationRecords } from '../../history/operation-record.ts';
+import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
 import { hasJoined } from './nodes.ts';
 import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
 import { type OpenDecision, type Turn, toPrintableLine } from './state.ts';

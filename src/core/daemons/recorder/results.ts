@@ -1,6 +1,7 @@
 /** Events for the results in the CIB. Probes and monitors with the expected result have none. */
 import { type Instant, instant } from '../../base/time.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
   isFailure,
   isPending,
@@ -8,8 +9,7 @@ import {
   isRecurring,
   OperationRecord,
   readOperationRecords,
-} from '../../history/operation-record.ts';
-import { EXECUTION, OCF } from '../../model/operation-status.ts';
+} from '../../operation-history/operation-record.ts';
 import { idOf, type XmlElement } from '../../xml/element.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { RELEASE_TIME_MS } from './nodes.ts';

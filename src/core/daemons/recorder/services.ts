@@ -3,7 +3,10 @@ import { memoize } from '../../base/memoize.ts';
 import { type Instant, instant } from '../../base/time.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { LostService } from '../../events/event.ts';
-import { findHistoryElement } from '../../history/node-history.ts';
+import { isTrue } from '../../model/boolean.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
   isFailure,
   isPending,
@@ -11,10 +14,7 @@ import {
   isRecurring,
   type OperationRecord,
   readOperationRecords,
-} from '../../history/operation-record.ts';
-import { isTrue } from '../../model/boolean.ts';
-import { stripInstanceNumber } from '../../model/names.ts';
-import { EXECUTION, OCF } from '../../model/operation-status.ts';
+} from '../../operation-history/operation-record.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
 
 export const listNodeStates = (cib: XmlElement): readonly XmlElement[] =>

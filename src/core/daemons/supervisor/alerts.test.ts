@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createDummyAgent, createStart } from '../../../testing/controller-bench.ts';
+import { Bench, createDummyAgent, createStart } from '../../../testing/controller-fixture.ts';
 import { element } from '../../xml/element.ts';
 
 /** Configures one alert for all events. */

@@ -8,7 +8,7 @@ import type {
   Reason,
   ReasonKind,
 } from '../../scheduler/explain/reason.ts';
-import { formatOutcome } from '../operation-text.ts';
+import { formatOutcome } from '../status/operation-text.ts';
 import { formatAction, formatOrder, formatSeconds } from './action-text.ts';
 
 /** A reason as a sentence without its full stop: `node2 is in standby`. */

@@ -1,7 +1,11 @@
-import { type ResourceHistory, recordsSinceStart, uniqueHistories } from '../../history/node-history.ts';
-import type { OperationRecord } from '../../history/operation-record.ts';
-import { compareDigests, differsOnlyInPrivateParameters } from '../../status/digests.ts';
-import { getFailCount } from '../../status/fail-counts.ts';
+import {
+  type ResourceHistory,
+  recordsSinceStart,
+  uniqueHistories,
+} from '../../operation-history/node-history.ts';
+import type { OperationRecord } from '../../operation-history/operation-record.ts';
+import { compareDigests, differsOnlyInPrivateParameters } from '../../status/history/digests.ts';
+import { getFailCount } from '../../status/history/fail-counts.ts';
 import { findOperation } from '../../status/operations.ts';
 import { formatActionKey } from '../model/action-index.ts';
 import { setReason } from '../model/action-state.ts';

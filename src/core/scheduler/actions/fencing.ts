@@ -1,5 +1,5 @@
-import { calculateUnfencingDigests } from '../../status/digests.ts';
 import { canFence as canFenceByStatus, markForFencing } from '../../status/fencing.ts';
+import { calculateUnfencingDigests } from '../../status/history/digests.ts';
 import type { Action } from '../model/action.ts';
 import { requireAction } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';

@@ -1,6 +1,6 @@
 import { isTrue } from '../../model/boolean.ts';
 import { MINUS_INFINITY, parseScore } from '../../model/score.ts';
-import { getFailCount, hasFailures } from '../../status/fail-counts.ts';
+import { getFailCount, hasFailures } from '../../status/history/fail-counts.ts';
 import { addNodeScore, banCandidate, sumScores } from '../assign/node-scores.ts';
 import { findActionsOnNode } from '../model/action-index.ts';
 import type { Cluster } from '../model/cluster.ts';

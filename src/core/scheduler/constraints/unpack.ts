@@ -1,6 +1,6 @@
 import { evaluateRules } from '../../cib/rules/rule.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import { createRuleContext } from '../../status/attribute-sets.ts';
+import { createRuleContext } from '../../status/configuration/attribute-sets.ts';
 import { child, type XmlElement } from '../../xml/element.ts';
 import { type Cluster, scheduleRecheck } from '../model/cluster.ts';
 import { unpackColocation } from './colocation.ts';

@@ -1,6 +1,11 @@
-import { isLastFailure, isPending, isProbe, OperationRecord } from '../../history/operation-record.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
+import {
+  isLastFailure,
+  isPending,
+  isProbe,
+  OperationRecord,
+} from '../../operation-history/operation-record.ts';
 import {
   attribute,
   child,

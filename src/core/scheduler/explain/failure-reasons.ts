@@ -1,6 +1,6 @@
-import { isMigration, isProbe } from '../../history/operation-record.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
-import { getFailCount } from '../../status/fail-counts.ts';
+import { isMigration, isProbe } from '../../operation-history/operation-record.ts';
+import { getFailCount } from '../../status/history/fail-counts.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';

@@ -1,6 +1,6 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
-import { isMigration, isPending } from '../../history/operation-record.ts';
-import { endsWithFailure, listRecords, listUnprobedNodes } from '../../status/doubts.ts';
+import { isMigration, isPending } from '../../operation-history/operation-record.ts';
+import { endsWithFailure, listRecords, listUnprobedNodes } from '../../status/history/doubts.ts';
 import { listNodesOutsideMinority } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
@@ -9,10 +9,10 @@ import { ACTION } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
+import { findHolder, listProbingNodes } from './blocking-actions.ts';
 import { explainDemand } from './demand.ts';
 import { failedOperationReasons } from './failure-reasons.ts';
 import { fencingObstacles } from './fencing-obstacles.ts';
-import { findHolder, listProbingNodes } from './holders.ts';
 import { startInquiry } from './inquiry.ts';
 import { nodeStateReasons } from './node-reasons.ts';
 import { explainImpossible } from './obstacles.ts';

@@ -1,4 +1,4 @@
-import { readOperationParameters } from '../../status/operation-definitions.ts';
+import { readOperationParameters } from '../../status/configuration/operation-definitions.ts';
 import { findOperation, readOperationMeta } from '../../status/operations.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ActionCounts } from './action-counts.ts';

@@ -1,7 +1,7 @@
 import type { Instant } from '../../base/time.ts';
-import type { OperationRecord } from '../../history/operation-record.ts';
-import type { RuleReader } from '../../status/attribute-sets.ts';
+import type { OperationRecord } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus, ResourceStatus } from '../../status/cluster-status.ts';
+import type { RuleReader } from '../../status/configuration/attribute-sets.ts';
 import type { Action } from './action.ts';
 import type { Colocation, Location } from './constraints.ts';
 import type { Node } from './node.ts';

@@ -1,4 +1,4 @@
-import { hasConstantParameters, readParameters } from '../../status/attribute-sets.ts';
+import { hasConstantParameters, readParameters } from '../../status/configuration/attribute-sets.ts';
 import type { Node } from './node.ts';
 import type { Resource } from './resource.ts';
 import { findCurrentNode, getRootResource } from './tree.ts';

@@ -10,7 +10,7 @@ import { isTrue } from '../../../core/model/boolean.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../../core/model/node-paths.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
 import { readXmlFile } from '../../../system/input-file.ts';
-import { findNodeFolders } from '../../../tools/node-folders.ts';
+import { findNodeFolders } from '../../../tools/shared/node-folders.ts';
 import type { Session } from '../../shell/session.ts';
 import { getName, listMetadata } from '../installed.ts';
 import { listPrimitives, type Primitive } from '../primitives.ts';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, type TestContext, test } from 'node:test';
 import { findProjectFolder } from '../../../system/project-folder.ts';
-import { createBench } from '../../shell-bench.ts';
+import { createBench } from '../../../testing/shell-fixture.ts';
 
 const AGENTS = join(findProjectFolder(), 'agents');
 const DUMMY = readFileSync(join(AGENTS, 'ocf/pacemaker/Dummy'), 'utf8').replace(/\$\{0%.*(?=\/lib)/, AGENTS);

@@ -1,7 +1,7 @@
 /** `ra test`: runs all actions of an agent on this host, and names its mistakes. */
 import { basename, resolve } from 'node:path';
 import type { XmlElement } from '../../../core/xml/element.ts';
-import { interpretMetadata } from '../../../tools/installed-agents.ts';
+import { interpretMetadata } from '../../../tools/shared/installed-agents.ts';
 import type { Session } from '../../shell/session.ts';
 import { findParameterProblems } from '../check.ts';
 import { formatAgent, parseAgent } from '../installed.ts';

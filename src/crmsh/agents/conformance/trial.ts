@@ -12,8 +12,8 @@ import { formatExitStatus } from '../../../core/model/operation-status-text.ts';
 import { FEATURE_SET } from '../../../core/model/version.ts';
 import { attribute, type XmlElement } from '../../../core/xml/element.ts';
 import { listProcesses, readProcessFile } from '../../../system/process-table.ts';
-import { findNodeFolders } from '../../../tools/node-folders.ts';
 import { type AgentOutcome, runAgent } from '../../../tools/resource/run-agent.ts';
+import { findNodeFolders } from '../../../tools/shared/node-folders.ts';
 import { getName, listMetadata } from '../installed.ts';
 import type { Verdict } from './verdicts.ts';
 

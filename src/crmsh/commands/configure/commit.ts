@@ -1,6 +1,6 @@
-import { Draft } from '../../../core/crm-language/draft.ts';
+import { Draft } from '../../../core/crm-language/edit/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
-import type { SyntaxProblem } from '../../../core/crm-language/statement.ts';
+import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import type { Session } from '../../shell/session.ts';
 import { waitIfRequested } from '../tool.ts';

@@ -1,8 +1,8 @@
-import type { Draft } from '../../../core/crm-language/draft.ts';
-import { addGroupMember, removeGroupMember } from '../../../core/crm-language/group-members.ts';
+import type { Draft } from '../../../core/crm-language/edit/draft.ts';
+import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
+import { eraseObjects, removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
+import { renameObject } from '../../../core/crm-language/edit/rename-object.ts';
 import { type ChangeResult, listObjects, replaceObject } from '../../../core/crm-language/objects.ts';
-import { eraseObjects, removeObjects } from '../../../core/crm-language/remove-objects.ts';
-import { renameObject } from '../../../core/crm-language/rename-object.ts';
 import { parseInterval } from '../../../core/model/interval.ts';
 import { updateElementAt } from '../../../core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../../../core/xml/element.ts';

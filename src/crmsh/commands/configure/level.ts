@@ -1,5 +1,5 @@
 import { lookUp } from '../../../core/base/table.ts';
-import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse-configuration.ts';
+import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse/parse-configuration.ts';
 import { checkLoadedAgents } from '../../agents/check.ts';
 import { findDefaultProvider } from '../../agents/installed.ts';
 import type { Command, InputLine, Level } from '../../shell/command.ts';

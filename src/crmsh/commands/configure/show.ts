@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { getAttributeValue } from '../../../core/crm-language/attribute-values.ts';
-import { formatConfiguration } from '../../../core/crm-language/format-configuration.ts';
-import { formatGraph } from '../../../core/crm-language/format-graph.ts';
-import { hideValues } from '../../../core/crm-language/hidden-values.ts';
+import { getAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
+import { formatConfiguration } from '../../../core/crm-language/format/format-configuration.ts';
+import { formatGraph } from '../../../core/crm-language/format/format-graph.ts';
+import { hideValues } from '../../../core/crm-language/format/hidden-values.ts';
+import { PLAIN_STYLE, type TextStyle } from '../../../core/crm-language/format/style.ts';
 import {
   type CrmObject,
   getMemberIds,
@@ -13,7 +14,6 @@ import {
   listObjects,
   replaceEntries,
 } from '../../../core/crm-language/objects.ts';
-import { PLAIN_STYLE, type TextStyle } from '../../../core/crm-language/style.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { child, element, withChildren, type XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';

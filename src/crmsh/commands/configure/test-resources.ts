@@ -4,8 +4,8 @@ import { getMemberIds, isResource, listObjects } from '../../../core/crm-languag
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { NODE_FOLDER_VARIABLE } from '../../../core/model/node-paths.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
-import { readParameters } from '../../../core/status/attribute-sets.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
+import { readParameters } from '../../../core/status/configuration/attribute-sets.ts';
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';

@@ -10,15 +10,15 @@
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import { nodeName, stripInstanceNumber } from '../../../model/names.ts';
+import { OCF } from '../../../model/operation-status.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isPending,
   type OperationRecord,
   readOperationRecords,
-} from '../../../history/operation-record.ts';
-import { nodeName, stripInstanceNumber } from '../../../model/names.ts';
-import { OCF } from '../../../model/operation-status.ts';
+} from '../../../operation-history/operation-record.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';

@@ -10,7 +10,7 @@
  */
 import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import type { TransitionKey } from '../../../history/transition-key.ts';
+import type { TransitionKey } from '../../../operation-history/transition-key.ts';
 import {
   type ActiveTransition,
   abortActions,

@@ -1,8 +1,8 @@
 /** Finds the changes of the CIB that matter to the DC. Compares by reference, so unchanged parts cost nothing. */
 
 import { sectionOf } from '../../../cib/sections.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
-import { isLastFailure, OperationRecord } from '../../../history/operation-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import { isLastFailure, OperationRecord } from '../../../operation-history/operation-record.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 
 /** `node` is a node's name. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, createEvent } from '../../../../testing/controller-bench.ts';
+import { createAction, createEvent } from '../../../../testing/controller-fixture.ts';
 import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
 import { nodeId } from '../../../model/names.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';

@@ -1,7 +1,6 @@
 /** Starts the actions of a transition: sends each to its node or to the fencer, or executes it on the DC. */
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
-import { formatTransitionKey, parseTransitionKey } from '../../../history/transition-key.ts';
 import {
   type ControllerMessage,
   MAX_QUEUE_TIME,
@@ -10,6 +9,7 @@ import {
   type ResourceOrder,
 } from '../../../messages/controller.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
+import { formatTransitionKey, parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import {
   type ActiveTransition,
   getActionAttribute,

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createRunningBench } from '../../../../testing/controller-bench.ts';
+import { createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { TEST_HOST } from '../../../../testing/host-properties.ts';
 import { Random } from '../../../base/random.ts';
 import { instant } from '../../../base/time.ts';
-import { OperationRecord } from '../../../history/operation-record.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';
+import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
 import { INITIAL_STATE } from '../state.ts';
 import type { Turn } from '../turn.ts';

@@ -9,16 +9,16 @@
 
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { parseOperationKey } from '../../../model/operation-key.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isFailure,
   isLastFailure,
   type OperationRecord,
   readOperationRecords,
-} from '../../../history/operation-record.ts';
-import { OUTSIDE_TRANSITION, parseTransitionKey } from '../../../history/transition-key.ts';
-import type { NodeName } from '../../../model/names.ts';
-import { parseOperationKey } from '../../../model/operation-key.ts';
+} from '../../../operation-history/operation-record.ts';
+import { OUTSIDE_TRANSITION, parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { hostNow } from '../../host-clock.ts';

@@ -17,8 +17,8 @@ import {
   readRemoteStates,
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction } from '../../../../testing/controller-bench.ts';
+import { createAction } from '../../../../testing/controller-fixture.ts';
 import { a, b, createDcTurn, NOW, RUN } from '../../../../testing/dc-turn.ts';
-import { OperationRecord } from '../../../history/operation-record.ts';
+import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import { element } from '../../../xml/element.ts';
 import { type Turn, updateDcState } from '../turn.ts';

@@ -9,16 +9,16 @@
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { earliest, type Instant } from '../../../base/time.ts';
-import { isFailure, type OperationRecord } from '../../../history/operation-record.ts';
+import type { OrderOutcome } from '../../../messages/controller.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import { EXECUTION } from '../../../model/operation-status.ts';
+import { isFailure, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import {
   OUTSIDE_TRANSITION,
   parseTransitionKey,
   parseTransitionMagic,
   type TransitionKey,
-} from '../../../history/transition-key.ts';
-import type { OrderOutcome } from '../../../messages/controller.ts';
-import { type NodeName, nodeName } from '../../../model/names.ts';
-import { EXECUTION } from '../../../model/operation-status.ts';
+} from '../../../operation-history/transition-key.ts';
 import {
   type ActionPhase,
   abortActions,

@@ -5,7 +5,7 @@ import {
   createAction,
   createEvent,
   createRunningBench,
-} from '../../../../testing/controller-bench.ts';
+} from '../../../../testing/controller-fixture.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { element } from '../../../xml/element.ts';
 import type { ControllerState } from '../state.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { beginTransition } from '../../../transition/active-transition.ts';

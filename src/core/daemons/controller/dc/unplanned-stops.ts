@@ -6,8 +6,8 @@
  */
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
-import { isPending, readOperationRecords } from '../../../history/operation-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import { isPending, readOperationRecords } from '../../../operation-history/operation-record.ts';
 import {
   type ActiveTransition,
   getActionPhase,

@@ -21,15 +21,15 @@
 import { memoize } from '../../../base/memoize.ts';
 import { type Instant, instant, milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import { formatOperationKey } from '../../../model/operation-key.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isMigration,
   isPending,
   OperationRecord,
   readOperationRecords,
-} from '../../../history/operation-record.ts';
-import { type NodeName, nodeName } from '../../../model/names.ts';
-import { formatOperationKey } from '../../../model/operation-key.ts';
+} from '../../../operation-history/operation-record.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import { nodeStateOf, readAgent } from '../node/history.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';

@@ -2,9 +2,9 @@
 
 import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { createRecords } from '../../../history/format-record.ts';
-import { isPending, type OperationRecord } from '../../../history/operation-record.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { createRecords } from '../../../operation-history/format-record.ts';
+import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { withoutRecords, withRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';

@@ -5,10 +5,10 @@
 
 import { unreachable } from '../../../base/assert.ts';
 import { milliseconds } from '../../../base/time.ts';
-import { createRecords } from '../../../history/format-record.ts';
-import { isLastFailure, isRecurring } from '../../../history/operation-record.ts';
-import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../history/transition-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { createRecords } from '../../../operation-history/format-record.ts';
+import { isLastFailure, isRecurring } from '../../../operation-history/operation-record.ts';
+import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../operation-history/transition-key.ts';
 import { hostNow } from '../../host-clock.ts';
 import type { HistoryRequest } from '../state.ts';
 import { executingNode, type Turn, updateLocal } from '../turn.ts';

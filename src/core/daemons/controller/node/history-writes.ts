@@ -4,8 +4,8 @@
  */
 
 import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
 import type { ClientReply } from '../../../messages/client.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import { child, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History, WritePurpose } from '../state.ts';

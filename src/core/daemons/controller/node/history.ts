@@ -7,7 +7,7 @@ import {
   isPending,
   type OperationRecord,
   readOperationRecords,
-} from '../../../history/operation-record.ts';
+} from '../../../operation-history/operation-record.ts';
 import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import type { History, ResourceHistory } from '../state.ts';

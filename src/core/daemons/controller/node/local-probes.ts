@@ -4,12 +4,12 @@
  */
 import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { resourceId, stripInstanceNumber } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { OCF } from '../../../model/operation-status.ts';
+import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { acceptOrder } from './waiting-orders.ts';

@@ -4,12 +4,12 @@
  */
 
 import { instant, milliseconds } from '../../../base/time.ts';
-import { createRecords, lastRecordId, type ReloadRules } from '../../../history/format-record.ts';
-import type { OperationRecord } from '../../../history/operation-record.ts';
 import type { ExecutorAction, ExecutorReply } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { parseBoolean } from '../../../model/boolean.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { createRecords, lastRecordId, type ReloadRules } from '../../../operation-history/format-record.ts';
+import type { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../../xml/element.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';

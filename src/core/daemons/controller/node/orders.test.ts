@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';

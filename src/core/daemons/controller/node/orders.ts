@@ -1,13 +1,18 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 
 import { type Duration, milliseconds } from '../../../base/time.ts';
-import { createRecords } from '../../../history/format-record.ts';
-import { isLastFailure, isPending, isRecurring, mayBeActive } from '../../../history/operation-record.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { createRecords } from '../../../operation-history/format-record.ts';
+import {
+  isLastFailure,
+  isPending,
+  isRecurring,
+  mayBeActive,
+} from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { ResourceHistory } from '../state.ts';

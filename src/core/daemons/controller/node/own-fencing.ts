@@ -2,12 +2,12 @@
 
 import { milliseconds, seconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { mayBeActive } from '../../../history/operation-record.ts';
-import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
 import { isTrue } from '../../../model/boolean.ts';
 import { formatDuration } from '../../../model/interval.ts';
 import { isSameNodeName, type NodeName } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
+import { mayBeActive } from '../../../operation-history/operation-record.ts';
+import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
 import { log, sendToExecutor, type Turn, updateState } from '../turn.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Bench, createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { type Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { attribute, walk, withAttribute } from '../../../xml/element.ts';

@@ -17,18 +17,18 @@
  *    role. This happens if the history could not be saved, or an older CIB has prevailed.
  */
 
-import { lastRecordId, replacesLastRecord } from '../../../history/format-record.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.ts';
+import { formatOperationKey, parseOperationKey } from '../../../model/operation-key.ts';
+import { lastRecordId, replacesLastRecord } from '../../../operation-history/format-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isPending,
   isRecurring,
   mayBeActive,
   type OperationRecord,
-} from '../../../history/operation-record.ts';
-import { formatTransitionMagic } from '../../../history/transition-key.ts';
-import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.ts';
-import { formatOperationKey, parseOperationKey } from '../../../model/operation-key.ts';
+} from '../../../operation-history/operation-record.ts';
+import { formatTransitionMagic } from '../../../operation-history/transition-key.ts';
 import { resetIncomingMigrations } from '../migration/target.ts';
 import type { History, Listing } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';

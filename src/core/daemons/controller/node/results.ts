@@ -1,16 +1,16 @@
 /** Records the results of operations in the history. */
 
 import { durationBetween, type Instant, instant } from '../../../base/time.ts';
+import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
+import { formatOperationKey } from '../../../model/operation-key.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import {
   createRecords,
   isSuperseded,
   type OperationResult,
   replacesLastRecord,
-} from '../../../history/format-record.ts';
-import { isFailure, isProbe } from '../../../history/operation-record.ts';
-import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
-import { formatOperationKey } from '../../../model/operation-key.ts';
-import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+} from '../../../operation-history/format-record.ts';
+import { isFailure, isProbe } from '../../../operation-history/operation-record.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { History } from '../state.ts';
 import { executingNode, sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
-import { OperationRecord } from '../../../history/operation-record.ts';
+import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
 import type { History } from '../state.ts';
 import { updateLocal, updateState } from '../turn.ts';

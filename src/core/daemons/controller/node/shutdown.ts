@@ -5,8 +5,8 @@
  */
 
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
-import { mayBeActive } from '../../../history/operation-record.ts';
 import type { NodeId, NodeName } from '../../../model/names.ts';
+import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { attribute, child, walk, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import type { Member } from '../../contract.ts';

@@ -1,7 +1,7 @@
 import { lookUp } from '../../../base/table.ts';
-import { lastRecordId } from '../../../history/format-record.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { OCF } from '../../../model/operation-status.ts';
+import { lastRecordId } from '../../../operation-history/format-record.ts';
 import type { ControllerState } from '../state.ts';
 
 /** The parameters with which a resource is active, or is being started. Its stop needs them, also after its deletion. */

@@ -1,7 +1,7 @@
 /** `PCMK_node_start_state`: the node joins the cluster in standby, or leaves it when it joins. */
 
 import { sectionOf } from '../../../cib/sections.ts';
-import { mayBeActive } from '../../../history/operation-record.ts';
+import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import type { Member } from '../../contract.ts';
 import { log, type Turn, updateState, writeCib } from '../turn.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Bench, createAction, createRunningBench } from '../../../../testing/controller-bench.ts';
+import { Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { attribute } from '../../../xml/element.ts';

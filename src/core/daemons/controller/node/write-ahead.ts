@@ -8,9 +8,9 @@
  * 4. The record of an operation that will not run is withdrawn, and the record that it has replaced returns.
  */
 import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
-import { lastRecordId } from '../../../history/format-record.ts';
-import { isPending, type OperationRecord } from '../../../history/operation-record.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
+import { lastRecordId } from '../../../operation-history/format-record.ts';
+import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { isOperationRunning, migrateToKey } from '../migration/protocol.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';

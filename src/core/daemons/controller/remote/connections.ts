@@ -1,6 +1,5 @@
 /** Follows the executor's connections to remote nodes, and passes its replies about a remote node to that node's state. */
 
-import { isRecurring } from '../../../history/operation-record.ts';
 import type {
   ConnectionListing,
   ExecutorAction,
@@ -11,6 +10,7 @@ import type {
 import { type ConnectionChange, isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { isRecurring } from '../../../operation-history/operation-record.ts';
 import { withoutRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
 import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';

@@ -18,16 +18,16 @@ import {
   readRemoteStates,
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { lastRecordId } from '../../../history/format-record.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import { type NodeName, nodeName } from '../../../model/names.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { lastRecordId } from '../../../operation-history/format-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isRecurring,
   type OperationRecord,
   readOperationRecords,
-} from '../../../history/operation-record.ts';
-import { type NodeName, nodeName } from '../../../model/names.ts';
-import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+} from '../../../operation-history/operation-record.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
 import { findNodeState } from '../../incarnations.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';

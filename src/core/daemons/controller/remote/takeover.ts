@@ -9,18 +9,18 @@
  *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
  */
 import { milliseconds } from '../../../base/time.ts';
-import { createRecords, lastRecordId } from '../../../history/format-record.ts';
-import { findHistoryElement } from '../../../history/node-history.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+import { createRecords, lastRecordId } from '../../../operation-history/format-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isMigration,
   isPending,
   mayBeActive,
   OperationRecord,
-} from '../../../history/operation-record.ts';
-import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../history/transition-key.ts';
-import type { NodeName } from '../../../model/names.ts';
-import { EXECUTION, OCF } from '../../../model/operation-status.ts';
+} from '../../../operation-history/operation-record.ts';
+import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
 import { nodeStateOf, readResources } from '../node/history.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ConnectionBench, openConnection } from '../../../../testing/connection-bench.ts';
-import { createAction } from '../../../../testing/executor-bench.ts';
+import { type ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
+import { createAction } from '../../../../testing/executor-fixture.ts';
 import { milliseconds } from '../../../base/time.ts';
 
 const EVERY_SECOND = { interval: milliseconds(1000) };

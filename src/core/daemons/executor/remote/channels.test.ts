@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type ConnectionBench, openConnection } from '../../../../testing/connection-bench.ts';
+import { type ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
 import { element } from '../../../xml/element.ts';
 
 const body = element('ack');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConnectionBench, openConnection } from '../../../../testing/connection-bench.ts';
+import { ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { canBeTakenOver } from '../takeover.ts';
 

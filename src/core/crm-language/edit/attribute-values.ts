@@ -1,0 +1,109 @@
+/** Reads and changes single `nvpair` values in the attribute sets of an object. */
+import { appendChildren } from '../../xml/edit.ts';
+import { attribute, element, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
+import {
+  getObjectKey,
+  listEntries,
+  listObjects,
+  MEMBER_REFERENCE,
+  type ObjectKind,
+  replaceObject,
+} from '../objects.ts';
+import { createUniqueId, listIds, toId } from './assign-ids.ts';
+
+export interface AttributeLocation {
+  readonly kind: ObjectKind;
+  /** Id of the object. */
+  readonly object: string;
+  /** `meta_attributes`, `instance_attributes` or `utilization`. */
+  readonly set: string;
+  readonly name: string;
+}
+
+/** The object's own sets of this kind, without references to sets of other objects. */
+const listSets = (object: XmlElement, setName: string): readonly XmlElement[] =>
+  object.children
+    .filter(({ name }) => name === setName)
+    .filter(set => attribute(set, 'id-ref') === undefined);
+
+const findNvpair = (set: XmlElement, name: string): XmlElement | undefined =>
+  set.children.find(child => child.name === 'nvpair' && attribute(child, 'name') === name);
+
+/** Returns the value from the first set that contains the name. */
+export function getAttributeValue(object: XmlElement, setName: string, name: string): string | undefined {
+  for (const set of listSets(object, setName)) {
+    const nvpair = findNvpair(set, name);
+    if (nvpair !== undefined) return attribute(nvpair, 'value');
+  }
+  return undefined;
+}
+
+/** Sets the value in the first set that contains the name. `undefined` deletes it from all sets. */
+export function setAttributeValue(
+  cib: XmlElement,
+  location: AttributeLocation,
+  value: string | undefined,
+): XmlElement {
+  const key = getObjectKey({ kind: location.kind, id: location.object });
+  const object = listObjects(cib).find(candidate => getObjectKey(candidate) === key);
+  if (object === undefined) return cib;
+  const changedElement =
+    value === undefined
+      ? deleteNvpairs(object.element, location)
+      : setNvpair(cib, object.element, location, value);
+  return changedElement === object.element ? cib : replaceObject(cib, { ...object, element: changedElement });
+}
+
+/** Also deletes the sets that are empty then. */
+function deleteNvpairs(object: XmlElement, { set: setName, name }: AttributeLocation): XmlElement {
+  const children = object.children.flatMap(child => {
+    const nvpair = child.name === setName ? findNvpair(child, name) : undefined;
+    if (nvpair === undefined) return [child];
+    const others = child.children.filter(
+      other => other.name !== 'nvpair' || attribute(other, 'name') !== name,
+    );
+    return others.length === 0 ? [] : [{ ...child, children: others }];
+  });
+  const isChanged = children.some((child, index) => child !== object.children[index]);
+  return isChanged || children.length < object.children.length ? { ...object, children } : object;
+}
+
+function setNvpair(
+  cib: XmlElement,
+  object: XmlElement,
+  { set: setName, name }: AttributeLocation,
+  value: string,
+): XmlElement {
+  const sets = listSets(object, setName);
+  const set = sets.find(candidate => findNvpair(candidate, name) !== undefined) ?? sets.find(hasNoRule);
+  const usedIds = new Set(listEntries(cib).flatMap(entry => listIds(entry.element)));
+  const createNvpair = (setId: string | undefined) =>
+    element('nvpair', { id: createUniqueId(toId(`${setId}-${name}`), usedIds), name, value });
+  if (set === undefined) {
+    const id = createUniqueId(toId(`${attribute(object, 'uname') ?? idOf(object)}-${setName}`), usedIds);
+    return insertSet(object, element(setName, { id }, [createNvpair(id)]));
+  }
+  const nvpair = findNvpair(set, name);
+  const changedSet =
+    nvpair === undefined
+      ? appendChildren(set, createNvpair(idOf(set)))
+      : replaceChild(set, nvpair, withAttribute(nvpair, 'value', value));
+  return replaceChild(object, set, changedSet);
+}
+
+const replaceChild = (parent: XmlElement, child: XmlElement, replacement: XmlElement): XmlElement => ({
+  ...parent,
+  children: parent.children.map(element => (element === child ? replacement : element)),
+});
+
+/** Whether the set always applies. */
+const hasNoRule = (set: XmlElement): boolean => !set.children.some(child => child.name === 'rule');
+
+/** The schema requires attribute sets before operations and members. */
+function insertSet(object: XmlElement, set: XmlElement): XmlElement {
+  const index = object.children.findIndex(({ name }) => name === MEMBER_REFERENCE || name === 'operations');
+  return {
+    ...object,
+    children: index < 0 ? [...object.children, set] : object.children.toSpliced(index, 0, set),
+  };
+}

@@ -1,0 +1,121 @@
+import { createPatchset } from '../../cib/patchset/create.ts';
+import { isEqualTree } from '../../xml/edit.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import { checkOptions } from '../check-options.ts';
+import { checkReferences, type Finding } from '../check-references.ts';
+import { findContradictions } from '../contradictions.ts';
+import { collectObjects, ObjectTable } from '../object-table.ts';
+import { type CrmObject, getMemberIds, getObjectKey, isContainer, listObjects } from '../objects.ts';
+import { hasModernSchema } from '../parse/modernize.ts';
+import { parseConfiguration } from '../parse/parse-configuration.ts';
+import type { SyntaxProblem } from '../parse/statement.ts';
+import { listReferences } from '../references.ts';
+import type { ProviderLookup } from '../statements/resource.ts';
+import { applyToTable, type LoadMethod } from './apply-statements.ts';
+import { type Adjustment, adjustConstraints, listContainers } from './enter-container.ts';
+
+/**
+ * A copy of the CIB with uncommitted changes. A commit sends only the difference to the original, without a CIB
+ * version, so that concurrent changes of other clients are kept.
+ */
+export class Draft {
+  readonly original: XmlElement;
+  #cib: XmlElement;
+  /** Kept between the statements of a script. Building the CIB from it takes time, so `cib` does that only on demand. */
+  #table: ObjectTable | undefined;
+  #isTableNewer = false;
+
+  constructor(original: XmlElement) {
+    this.original = original;
+    this.#cib = original;
+  }
+
+  get cib(): XmlElement {
+    if (this.#isTableNewer && this.#table !== undefined) this.#cib = this.#table.toCib();
+    this.#isTableNewer = false;
+    return this.#cib;
+  }
+
+  set cib(cib: XmlElement) {
+    this.#cib = cib;
+    this.#table = undefined;
+  }
+
+  get isChanged(): boolean {
+    return this.cib !== this.original && this.createPatchset() !== undefined;
+  }
+
+  createPatchset(): XmlElement | undefined {
+    return createPatchset(this.original, this.cib, { withoutVersions: true });
+  }
+
+  /** Applies a text in crm syntax. If it has any problem, the draft remains unchanged. */
+  load(text: string, method: LoadMethod, findProvider?: ProviderLookup): readonly SyntaxProblem[] {
+    this.#table ??= new ObjectTable(this.#cib);
+    const table = this.#table;
+    table.begin();
+    const context = {
+      get nodes() {
+        return table.listOfKind('node').map(({ id }) => id);
+      },
+      ...(findProvider === undefined ? {} : { findProvider }),
+    };
+    const parsed = parseConfiguration(text, context);
+    if (parsed.problems.length > 0) return parsed.problems;
+    const problems = applyToTable(table, parsed.statements, { method, isModern: hasModernSchema(this.#cib) });
+    if (problems.length > 0) table.undo();
+    else this.#isTableNewer = true;
+    return problems;
+  }
+
+  /** Adjusts the constraints of the members of the containers that the last `load` has created. */
+  adjustConstraints(): Adjustment {
+    const table = this.#table ?? new ObjectTable(this.#cib);
+    const notes: string[] = [];
+    for (const container of table.listChanged().filter(({ kind }) => isContainer(kind))) {
+      const adjustment = adjustConstraints(table, container);
+      if ('problem' in adjustment) return adjustment;
+      notes.push(...adjustment.notes);
+    }
+    this.#isTableNewer = true;
+    return { notes };
+  }
+
+  /** Reverts the last `load`, with its adjustments. */
+  undoLoad(): void {
+    this.#table?.undo();
+    this.#isTableNewer = true;
+  }
+
+  /** The primitives that the last `load` has changed, in a small CIB with everything that they inherit. */
+  getLoadedPrimitives(): { readonly ids: ReadonlySet<string>; readonly cib: XmlElement } {
+    const table = this.#table ?? new ObjectTable(this.#cib);
+    const primitives = table.listChanged().filter(({ kind }) => kind === 'primitive');
+    const objects = collectObjects([...primitives, ...table.listOfKind('op_defaults')], object => {
+      const members = new Set(getMemberIds(object));
+      const references = listReferences(object.element).filter(id => !members.has(id));
+      return [...listContainers(table, object.id), ...references.map(id => table.findOwner(id))];
+    });
+    return { ids: new Set(primitives.map(({ id }) => id)), cib: table.createExcerpt(objects) };
+  }
+
+  /** Checks references and options. For a commit, returns warnings only for changed objects. */
+  check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
+    const objects = listObjects(this.cib);
+    const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
+    if (!isCommit) return findings;
+    const changedIds = new Set(this.listChangedObjects().map(object => object.id));
+    return findings.filter(finding => finding.severity === 'error' || changedIds.has(finding.object));
+  }
+
+  /** New and changed objects. */
+  listChangedObjects(): readonly CrmObject[] {
+    const originals = new Map(
+      listObjects(this.original).map(object => [getObjectKey(object), object.element]),
+    );
+    return listObjects(this.cib).filter(object => {
+      const original = originals.get(getObjectKey(object));
+      return original === undefined || !isEqualTree(original, object.element);
+    });
+  }
+}

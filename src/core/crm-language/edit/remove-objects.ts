@@ -1,0 +1,164 @@
+import { lookUp } from '../../base/table.ts';
+import {
+  attribute,
+  attributePairs,
+  idOf,
+  withAttribute,
+  withAttributes,
+  type XmlElement,
+} from '../../xml/element.ts';
+import { isSequential } from '../contradictions.ts';
+import { ObjectTable } from '../object-table.ts';
+import {
+  type CrmObject,
+  type Entry,
+  getMemberIds,
+  getObjectKey,
+  isContainer,
+  listEntries,
+  listObjects,
+  replaceEntries,
+} from '../objects.ts';
+import { REFERENCE_ATTRIBUTES } from '../references.ts';
+import { PAIR_ATTRIBUTES } from '../statements/constraint.ts';
+import { isReference } from './assign-ids.ts';
+import { passConstraintsToMembers } from './leave-container.ts';
+
+export interface RemovalResult {
+  readonly cib: XmlElement;
+  /** Other objects that were deleted because they are invalid without the given ones. */
+  readonly dependents: readonly CrmObject[];
+  readonly missingIds: readonly string[];
+}
+
+/**
+ * Deletes objects and all references to them. Constraints that need the reference are deleted, too, and so are containers
+ * and tags that become empty. The members of a deleted container are kept, and its constraints then apply to each of them.
+ */
+export function removeObjects(cib: XmlElement, ids: readonly string[]): RemovalResult {
+  const objects = listObjects(cib);
+  const named = objects.filter(({ id }) => ids.includes(id));
+  // A user with the name of another object is deleted only when that object no longer exists.
+  const isShadowed = (object: CrmObject) =>
+    object.kind === 'acl_target' && named.some(other => other !== object && other.id === object.id);
+  const deletedKeys = new Set(named.filter(object => !isShadowed(object)).map(getObjectKey));
+  const dependents: CrmObject[] = [];
+  let entries = listEntries(passOnConstraints(cib, objects, ids)).filter(
+    entry => entry.kind === 'other' || !deletedKeys.has(getObjectKey(entry)),
+  );
+  let previousCount: number;
+  do {
+    previousCount = deletedKeys.size;
+    entries = entries.flatMap((entry): readonly Entry[] => {
+      if (entry.kind === 'other') return [entry];
+      const remaining = removeReferences(entry, deletedKeys);
+      if (remaining !== undefined) return [remaining];
+      deletedKeys.add(getObjectKey(entry));
+      dependents.push(entry);
+      return [];
+    });
+  } while (deletedKeys.size > previousCount);
+  const missingIds = ids.filter(id => !objects.some(object => object.id === id));
+  return { cib: replaceEntries(cib, entries), dependents, missingIds };
+}
+
+/** Containers precede their members, so the constraints of a clone reach the members of its deleted group. */
+function passOnConstraints(
+  cib: XmlElement,
+  objects: readonly CrmObject[],
+  deletedIds: readonly string[],
+): XmlElement {
+  const table = new ObjectTable(cib);
+  const hasKeptPart = (id: string): boolean => {
+    const object = table.get(id);
+    const members = object === undefined ? [] : getMemberIds(object);
+    return members.length === 0 ? !deletedIds.includes(id) : members.some(hasKeptPart);
+  };
+  for (const container of objects.filter(({ kind, id }) => isContainer(kind) && deletedIds.includes(id))) {
+    const members = getMemberIds(container).filter(hasKeptPart);
+    if (members.length > 0) passConstraintsToMembers(table, container, members);
+  }
+  return table.toCib();
+}
+
+/** Returns the object without references to deleted objects, or nothing if it is invalid without them. */
+function removeReferences(object: CrmObject, deletedKeys: ReadonlySet<string>): CrmObject | undefined {
+  for (const [name, value] of attributePairs(object.element)) {
+    if (REFERENCE_ATTRIBUTES.includes(name) && deletedKeys.has(value)) return undefined;
+    if (name === 'node' && deletedKeys.has(`node ${value}`)) return undefined;
+  }
+  const element = removeReferenceElements(object.element, deletedKeys);
+  if (element === object.element) return object;
+  const hadMembers = isContainer(object.kind) && getMemberIds(object).length > 0;
+  if (hadMembers && getMemberIds({ ...object, element }).length === 0) return undefined;
+  const isEmptied = element.children.length === 0;
+  if (isEmptied && (object.kind === 'tag' || object.kind === 'fencing_topology')) return undefined;
+  const hadSets = object.element.children.some(({ name }) => name === 'resource_set');
+  const setMembers = element.children.flatMap(({ name, children }) =>
+    name === 'resource_set' ? children : [],
+  );
+  const requiredMembers = object.kind === 'colocation' || object.kind === 'order' ? 2 : 1;
+  if (hadSets && setMembers.length < requiredMembers) return undefined;
+  return { ...object, element: replaceSetsByPair(element) };
+}
+
+function removeReferenceElements(element: XmlElement, deletedKeys: ReadonlySet<string>): XmlElement {
+  const children = element.children
+    .filter(child => !(isReference(child) && deletedKeys.has(idOf(child) ?? '')))
+    .flatMap(child => (child.name === 'fencing-level' ? removeDevices(child, deletedKeys) : [child]))
+    .map(child => removeReferenceElements(child, deletedKeys))
+    .filter(child => child.name !== 'resource_set' || child.children.length > 0);
+  const isUnchanged =
+    children.length === element.children.length &&
+    children.every((child, index) => child === element.children[index]);
+  return isUnchanged ? element : { ...element, children };
+}
+
+/** A level without devices is deleted. */
+function removeDevices(level: XmlElement, deletedKeys: ReadonlySet<string>): readonly XmlElement[] {
+  const devices = attribute(level, 'devices')?.split(',') ?? [];
+  const remainingDevices = devices.filter(device => !deletedKeys.has(device));
+  if (remainingDevices.length === devices.length) return [level];
+  return remainingDevices.length === 0 ? [] : [withAttribute(level, 'devices', remainingDevices.join(','))];
+}
+
+/** Simplifies a constraint whose resource sets have only two members. */
+function replaceSetsByPair(constraint: XmlElement): XmlElement {
+  const names = lookUp(PAIR_ATTRIBUTES, constraint.name);
+  const members = constraint.children
+    .filter(({ name }) => name === 'resource_set')
+    .flatMap(set => set.children.map(member => ({ set, id: idOf(member) ?? '' })));
+  const [first, second] = members;
+  if (names === undefined || first === undefined || second === undefined || members.length > 2) {
+    return constraint;
+  }
+  const isOneSet = first.set === second.set;
+  if (isOneSet && !isSequential(first.set)) return constraint;
+  // A pair cannot express these options of a set.
+  if (
+    members.some(({ set }) => ['score', 'kind', 'ordering'].some(name => attribute(set, name) !== undefined))
+  )
+    return constraint;
+  // In `rsc_colocation`, `rsc` depends on `with-rsc`, but within a set the second member depends on the first.
+  const isReversed = isOneSet && constraint.name === 'rsc_colocation';
+  const [pairFirst, pairSecond] = isReversed ? [second, first] : [first, second];
+  const children = constraint.children.filter(({ name }) => name !== 'resource_set');
+  return withAttributes(
+    { ...constraint, children },
+    {
+      [names.first]: pairFirst.id,
+      [names.firstQualifier]: attribute(pairFirst.set, names.qualifier),
+      [names.second]: pairSecond.id,
+      // The default of `then-action` is `first-action`, but that of a set is `start`.
+      [names.secondQualifier]:
+        attribute(pairSecond.set, names.qualifier) ?? (attribute(pairFirst.set, 'action') && 'start'),
+    },
+  );
+}
+
+/** Deletes the whole configuration, except the nodes unless `nodes` is set. */
+export const eraseObjects = (cib: XmlElement, { nodes }: { readonly nodes: boolean }): XmlElement =>
+  replaceEntries(
+    cib,
+    listEntries(cib).filter(entry => entry.kind === 'node' && !nodes),
+  );

@@ -1,0 +1,143 @@
+/** Hides secret values in the printed configuration and restores them when the text is loaded. */
+import { attribute, attributePairs, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
+
+export const HIDDEN_VALUE = '******';
+
+/** `hexadecimal_kg` is the key of IPMI. */
+export const isSecret = (name: string): boolean =>
+  /passw|passphrase|secret|token|community|(?:api|access|private|auth|shared)[_-]?key|(?:^|[_-])(?:pass|pwd|psk|kg)$/i.test(
+    name,
+  );
+
+/** A password inside a value: after a key or an option, as in mount options and connection strings, or in a URL. */
+const EMBEDDED_SECRET =
+  /((?:pass(?:word|wd|phrase)?|pwd|secret|token)=|--pass(?:word|wd|phrase)? +)("[^"]*"|'[^']*'|[^\s,;&]+)|(:\/\/[^\s:/@]*:)([^\s/]+)(?=@)/gi;
+
+const replaceEmbedded = (value: string, replace: (secret: string) => string): string =>
+  value.replace(
+    EMBEDDED_SECRET,
+    (_, key?: string, secret?: string, user?: string, password?: string) =>
+      `${key ?? user}${replace(secret ?? password ?? '')}`,
+  );
+
+export const hideEmbedded = (value: string): string => replaceEmbedded(value, () => HIDDEN_VALUE);
+
+const hasValue = ({ name }: XmlElement): boolean => name === 'nvpair' || name === 'recipient';
+
+export interface Secrecy {
+  /** Whether the whole value with this name is secret. */
+  readonly isSecret: (name: string) => boolean;
+  /** Also hides passwords inside other values. */
+  readonly hidesEmbedded?: boolean;
+}
+
+/** For all that leaves a server. */
+export const SECRECY: Secrecy = { isSecret, hidesEmbedded: true };
+
+/** Returns the same element if it has no secret. */
+export function hideValues(element: XmlElement, secrecy: Secrecy): XmlElement {
+  const value = hasValue(element) ? attribute(element, 'value') : undefined;
+  const name = attribute(element, 'name');
+  let hidden = value;
+  if (value !== undefined && name !== undefined && secrecy.isSecret(name)) hidden = HIDDEN_VALUE;
+  else if (value !== undefined && secrecy.hidesEmbedded) hidden = hideEmbedded(value);
+  return mapChildren(hidden === value ? element : withAttribute(element, 'value', hidden), child =>
+    hideValues(child, secrecy),
+  );
+}
+
+function mapChildren(element: XmlElement, map: (child: XmlElement) => XmlElement): XmlElement {
+  const children = element.children.map(map);
+  return children.every((child, index) => child === element.children[index])
+    ? element
+    : { ...element, children };
+}
+
+/** An element with a value. Texts have no ids for most elements, so `place` describes the elements around it. */
+interface PlacedValue {
+  readonly element: XmlElement;
+  readonly place: string;
+}
+
+function listValues(element: XmlElement, parentPlace = ''): readonly PlacedValue[] {
+  const place = `${parentPlace}/${describeElement(element)}`;
+  const own = hasValue(element) ? [{ element, place }] : [];
+  return [...own, ...element.children.flatMap(child => listValues(child, place))];
+}
+
+/** The attributes and rules that distinguish an element from its siblings. */
+function describeElement(element: XmlElement): string {
+  const value = element.name === 'recipient' ? attribute(element, 'value') : undefined;
+  const keys = ['name', 'interval', 'role', 'score'].map(name => attribute(element, name));
+  const rules = element.children.filter(({ name }) => name === 'rule').map(describeRule);
+  return JSON.stringify([element.name, keys, value && replaceEmbedded(value, () => ''), rules]);
+}
+
+const describeRule = (rule: XmlElement): unknown => [
+  [...attributePairs(rule)].filter(([name]) => rule.name !== 'rule' && name !== 'id').sort(),
+  rule.children.map(describeRule),
+];
+
+export interface UnrestoredValue {
+  readonly name: string;
+  /** `ambiguous`: the old element has several values with that name, and none at the same place. */
+  readonly problem: 'missing' | 'ambiguous';
+}
+
+/** Replaces hidden values by those of the same elements in `old`. */
+export function restoreHiddenValues(
+  element: XmlElement,
+  old: XmlElement | undefined,
+): { readonly element: XmlElement; readonly unrestored: readonly UnrestoredValue[] } {
+  const unrestored: UnrestoredValue[] = [];
+  const restore = (part: XmlElement): XmlElement => {
+    const value = hasValue(part) ? attribute(part, 'value') : undefined;
+    if (!value?.includes(HIDDEN_VALUE) || !isHidden(value)) return mapChildren(part, restore);
+    const oldValues = findOldValues(part, listValues(element), old === undefined ? [] : listValues(old));
+    const restored = oldValues.length === 1 ? insertSecrets(value, oldValues[0] ?? '') : undefined;
+    const name = attribute(part, 'name') ?? part.name;
+    if (restored === undefined)
+      unrestored.push({ name, problem: oldValues.length > 1 ? 'ambiguous' : 'missing' });
+    return mapChildren(withAttribute(part, 'value', restored ?? value), restore);
+  };
+  return { element: restore(element), unrestored };
+}
+
+/** The passwords inside a value. */
+export const listSecrets = (value: string): readonly string[] =>
+  [...value.matchAll(EMBEDDED_SECRET)].map(match => match[2] ?? match[4] ?? '');
+
+const isHidden = (value: string): boolean =>
+  value === HIDDEN_VALUE || listSecrets(value).includes(HIDDEN_VALUE);
+
+/** The distinct values that the element may have had: that with its id, else that at its place, else all with its name. */
+function findOldValues(
+  element: XmlElement,
+  values: readonly PlacedValue[],
+  oldValues: readonly PlacedValue[],
+): readonly string[] {
+  const namesakes = oldValues.filter(
+    old => old.element.name === element.name && attribute(old.element, 'name') === attribute(element, 'name'),
+  );
+  const place = values.find(value => value.element === element)?.place;
+  const twins = values.filter(value => value.place === place).map(value => value.element);
+  const oldTwins = namesakes.filter(old => old.place === place);
+  const id = idOf(element);
+  const candidates = [
+    namesakes.filter(old => id !== undefined && idOf(old.element) === id),
+    oldTwins.length === twins.length ? oldTwins.filter((_, index) => twins[index] === element) : oldTwins,
+    namesakes,
+  ].find(matches => matches.length > 0);
+  return [...new Set(candidates?.flatMap(old => attribute(old.element, 'value') ?? []))];
+}
+
+/** Returns `undefined` if the old value has another number of passwords. */
+function insertSecrets(value: string, oldValue: string): string | undefined {
+  if (value === HIDDEN_VALUE) return oldValue;
+  const secrets = [...listSecrets(oldValue)];
+  if (secrets.length !== listSecrets(value).length) return undefined;
+  return replaceEmbedded(value, secret => {
+    const oldSecret = secrets.shift() ?? '';
+    return secret === HIDDEN_VALUE ? oldSecret : secret;
+  });
+}

@@ -1,0 +1,232 @@
+/** The changes of a transition with their first causes, for the record of events. */
+import type { Decision } from '../../events/event.ts';
+import { INFINITY } from '../../model/score.ts';
+import { explainDemand } from '../../scheduler/explain/demand.ts';
+import { explainFencing } from '../../scheduler/explain/fencing.ts';
+import { fencingObstacles } from '../../scheduler/explain/fencing-obstacles.ts';
+import { startInquiry } from '../../scheduler/explain/inquiry.ts';
+import { explainImpossible, explainStopped } from '../../scheduler/explain/obstacles.ts';
+import { explainAbsence, explainPlacement } from '../../scheduler/explain/placement.ts';
+import { getPrimitives } from '../../scheduler/explain/plan-queries.ts';
+import { unmanagedReason } from '../../scheduler/explain/policy-reasons.ts';
+import type { Reason } from '../../scheduler/explain/reason.ts';
+import { is } from '../../scheduler/model/action-state.ts';
+import type { Cluster } from '../../scheduler/model/cluster.ts';
+import { ACTION } from '../../scheduler/model/flags.ts';
+import type { Resource } from '../../scheduler/model/resource.ts';
+import { getTopResource } from '../../scheduler/model/tree.ts';
+import type { Change, ChangeKind } from '../../scheduler/plan.ts';
+import type { Schedule } from '../../scheduler/schedule.ts';
+import { getFailCount } from '../../status/history/fail-counts.ts';
+import { formatReason, formatScoreValue } from '../explanation/reason-text.ts';
+
+/** The transition waits for its explanation. `crm_simulate --why` explains the other changes from the saved input. */
+const MAX_EXPLAINED = 100;
+const MAX_REASONS = 3;
+
+const ACTIONS: { readonly [Kind in ChangeKind]?: Decision['action'] } = {
+  Start: 'start',
+  Stop: 'stop',
+  Restart: 'restart',
+  Recover: 'recover',
+  Move: 'move',
+  Migrate: 'migrate',
+  Reload: 'reload',
+  Promote: 'promote',
+  'Re-promote': 'promote',
+  Demote: 'demote',
+};
+
+export function describeDecisions({ cluster, changes }: Schedule): readonly Decision[] {
+  const blocked = cluster.resources
+    .flatMap(getPrimitives)
+    .filter(({ flags, activeOn }) => flags.blocked && activeOn.length > 0);
+  return mergeDecisions([
+    ...changes.flatMap((change, i) =>
+      change.kind === 'Fence'
+        ? describeFencing(cluster, change)
+        : describeChange(cluster, change, i < MAX_EXPLAINED),
+    ),
+    ...blocked.map(
+      (resource): Decision => ({
+        action: 'block',
+        subjects: [getName(resource)],
+        reasons: listCauses(cluster, [unmanagedReason(resource)]),
+      }),
+    ),
+  ]);
+}
+
+/** The name in the history: the instances of an anonymous clone have no number. */
+const getName = ({ id, flags }: Resource): string => (flags.unique ? id : id.replace(/:\d+$/, ''));
+
+const removeInstanceNumbers = ({ status }: Cluster, text: string): string =>
+  text.replace(/([^\s(]+):\d+/g, (id, name: string) =>
+    status.resourceById.get(id)?.flags.unique === false ? name : id,
+  );
+
+function mergeDecisions(decisions: readonly Decision[]): readonly Decision[] {
+  const groups = Map.groupBy(decisions, ({ action, subjects, from, to, isBlocked, reasons }) =>
+    [action, from, to, isBlocked, action === 'fence' && subjects, ...reasons].join('\n'),
+  );
+  return [...groups.values()].flatMap(group =>
+    group[0] === undefined ? [] : { ...group[0], subjects: group.flatMap(({ subjects }) => subjects) },
+  );
+}
+
+function describeFencing(cluster: Cluster, { subject, fencing, reason }: Change): readonly Decision[] {
+  const node = cluster.nodeByName.get(subject);
+  if (node === undefined) return [];
+  if (fencing === 'on')
+    return [{ action: 'unfence', subjects: [subject], reasons: reason === undefined ? [] : [reason] }];
+  const { because = [] } = explainFencing(startInquiry(cluster), node, reason);
+  const causes = because.length > 0 ? listCauses(cluster, because) : [describeUncleanNode(reason)];
+  const obstacles = listCauses(cluster, fencingObstacles(node));
+  return [{ action: 'fence', subjects: [subject], reasons: [...causes, ...obstacles] }];
+}
+
+const UNCLEAN_NODES: ReadonlyMap<string | undefined, string> = new Map([
+  [undefined, 'its state is unknown'],
+  ['node is unclean', 'it has not been seen since the cluster started, and may run resources'],
+  ['peer is no longer part of the cluster', 'it was lost without a shutdown, and may still run resources'],
+  ['peer process is no longer available', 'its pacemakerd does not answer, and it may still run resources'],
+]);
+
+const describeUncleanNode = (reason: string | undefined): string => UNCLEAN_NODES.get(reason) ?? reason ?? '';
+
+function describeChange(cluster: Cluster, change: Change, isExplained: boolean): readonly Decision[] {
+  const resource = change.resource && cluster.resourceByStatus.get(change.resource);
+  const action = ACTIONS[change.kind];
+  if (resource === undefined || action === undefined) return [];
+  const { from, to, blocked, toRole } = change;
+  // The fencing ends an instance of a clone, and nothing follows from that.
+  if (action === 'stop' && !resource.flags.unique && !blocked && cluster.nodeByName.get(from ?? '')?.unclean)
+    return [];
+  const places = { ...(from !== undefined && { from }), ...(to !== undefined && { to }) };
+  const common = { subjects: [getName(resource)], ...(blocked && { isBlocked: true }) };
+  const explain = (list: () => readonly string[]) => (isExplained ? list() : []);
+  const reasons = explain(() =>
+    action === 'promote' && !blocked
+      ? explainPromotion(resource)
+      : listCauses(cluster, explainChange(resource, change)),
+  );
+  const isPlainStart = action === 'start' && !blocked && isExplained && reasons.length === 0;
+  const decision = {
+    action,
+    ...common,
+    ...places,
+    reasons: isPlainStart ? ['configured to run, and not running'] : reasons,
+  };
+  if (toRole !== 'Promoted' || to === undefined || blocked || /^(?:promote|reload|migrate)$/.test(action))
+    return [decision];
+  return [decision, { action: 'promote', ...common, to, reasons: explain(() => explainPromotion(resource)) }];
+}
+
+function explainChange(resource: Resource, change: Change): readonly Reason[] {
+  const { kind, from, to, blocked } = change;
+  const { cluster, assignedNode } = resource;
+  if (blocked || (kind === 'Stop' && assignedNode !== undefined)) return explainObstacle(resource);
+  if (kind === 'Start') {
+    const placement =
+      assignedNode === undefined ? [] : explainPlacement(startInquiry(cluster), resource, assignedNode);
+    return placement.filter(({ kind }) => kind === 'location');
+  }
+  const source = from === undefined || from === to ? undefined : cluster.nodeByName.get(from);
+  const absence =
+    source && (to !== undefined || !resource.flags.unique)
+      ? explainAbsence(startInquiry(cluster), resource, source)
+      : [];
+  if (absence.length > 0 && (kind !== 'Recover' || absence.some(({ kind }) => kind === 'failures')))
+    return absence;
+  if (kind === 'Stop') return explainStopped(startInquiry(cluster), resource);
+  const [action] = (kind === 'Demote' ? ['demote'] : ['stop', 'reload-agent', 'reload', 'start']).flatMap(
+    task => resource.actions.filter(action => action.task === task && !is(action, ACTION.optional)),
+  );
+  return action === undefined ? absence : explainDemand(startInquiry(cluster), action);
+}
+
+function explainObstacle(resource: Resource): readonly Reason[] {
+  const { cluster, actions } = resource;
+  const impossible = actions.find(
+    action =>
+      /^(?:start|stop|promote|demote)$/.test(action.task) &&
+      !is(action, ACTION.runnable) &&
+      !is(action, ACTION.optional),
+  );
+  const reasons = impossible === undefined ? [] : explainImpossible(startInquiry(cluster), impossible);
+  return reasons.length > 0 ? reasons : explainStopped(startInquiry(cluster), resource);
+}
+
+function explainPromotion({ assignedNode, cluster, id }: Resource): readonly string[] {
+  return assignedNode === undefined
+    ? []
+    : [describePreference(cluster, { id, node: assignedNode.name, loser: undefined })];
+}
+
+/** Why the instance of a clone on a node is promoted, maybe in place of that on `loser`. */
+function describePreference(
+  cluster: Cluster,
+  { id, node, loser }: { readonly id: string; readonly node: string; readonly loser: string | undefined },
+): string {
+  const status = cluster.status.resourceById.get(id);
+  const resource = status && cluster.resourceByStatus.get(status);
+  const clone = resource && getTopResource(resource);
+  const location = clone?.locations.find(
+    ({ role, nodes }) =>
+      role === 'Promoted' &&
+      nodes.some(entry =>
+        entry.node.name === node ? entry.score > 0 : entry.node.name === loser && entry.score < 0,
+      ),
+  );
+  const name = clone?.id ?? id;
+  return location === undefined
+    ? `${node} has the best promotion score for ${name}`
+    : `location constraint ${location.constraint} prefers ${node} for the promoted role of ${name}`;
+}
+
+/** The ends of the chains of reasons. Resources that follow each other then have the same ones, and share a line. */
+function listCauses(cluster: Cluster, reasons: readonly Reason[]): readonly string[] {
+  const collect = (reason: Reason): readonly string[] => {
+    if (reason.kind === 'recovery') return [describeFailure(cluster, reason)];
+    if (reason.kind === 'node-unclean' || reason.kind === 'fencing') return [`${reason.node} must be fenced`];
+    if (reason.kind === 'failed-operation' && reason.operation !== undefined)
+      return [
+        removeInstanceNumbers(
+          cluster,
+          `the ${reason.operation} of ${reason.resource} on ${reason.node} has failed`,
+        ),
+      ];
+    if (
+      reason.kind === 'not-promoted' &&
+      reason.obstacle.kind === 'limit' &&
+      reason.obstacle.nodes.length > 0
+    )
+      return reason.obstacle.nodes.map(node =>
+        describePreference(cluster, { id: reason.resource, node, loser: reason.node }),
+      );
+    const causes = reason.because?.flatMap(collect) ?? [];
+    return causes.length > 0 ? causes : [removeInstanceNumbers(cluster, formatReason(reason))];
+  };
+  const causes = [...new Set(reasons.flatMap(collect))];
+  return causes.length > MAX_REASONS + 1
+    ? [...causes.slice(0, MAX_REASONS), `and ${causes.length - MAX_REASONS} more reasons`]
+    : causes;
+}
+
+function describeFailure(
+  cluster: Cluster,
+  {
+    resource: id = '',
+    node: nodeName = '',
+  }: { readonly resource?: string; readonly node?: string | undefined },
+): string {
+  const { status, now } = cluster;
+  const [resource, node] = [status.resourceById.get(id), status.nodeByName.get(nodeName)];
+  const failure = `${removeInstanceNumbers(cluster, id)} has failed${node === undefined ? '' : ` on ${nodeName}`}`;
+  const count = resource && node ? getFailCount(resource, node, { now, effective: true }).count : 0;
+  if (resource === undefined || count === 0) return failure;
+  const threshold = resource.migrationThreshold;
+  const limit =
+    threshold === 0 || threshold >= INFINITY ? 'no migration-threshold' : `migration-threshold ${threshold}`;
+  return `${failure} (fail count ${formatScoreValue(count)}, ${limit})`;
+}

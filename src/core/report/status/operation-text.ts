@@ -1,0 +1,32 @@
+import { type Instant, instant } from '../../base/time.ts';
+import type { TimeZone } from '../../model/calendar.ts';
+import { formatTimestamp, formatZonedTime } from '../../model/iso8601.ts';
+import { EXECUTION } from '../../model/operation-status.ts';
+import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
+import type { OperationRecord } from '../../operation-history/operation-record.ts';
+
+/** The result of an operation: `returned 'error' (no such file)`, `could not be executed (Timed Out)`. */
+export function formatOutcome({
+  executionStatus,
+  exitStatus,
+  exitReason = '',
+}: Pick<OperationRecord, 'executionStatus' | 'exitStatus' | 'exitReason'>): string {
+  if (executionStatus === EXECUTION.pending) return 'is pending';
+  if (executionStatus === EXECUTION.done) {
+    return `returned '${formatExitStatus(exitStatus)}'${exitReason === '' ? '' : ` (${exitReason})`}`;
+  }
+  const details = exitReason === '' ? '' : `: ${exitReason}`;
+  return `could not be executed (${formatExecutionStatus(executionStatus)}${details})`;
+}
+
+/** When the result of the operation changed last. */
+export const getChangeTime = ({ lastChange }: OperationRecord): Instant | undefined =>
+  lastChange === undefined ? undefined : instant(lastChange * 1000);
+
+/** A local time in Pacemaker's format, `Sun Jan  1 00:30:00 2006`. */
+export const formatTime = (time: Instant, timeZone: TimeZone): string =>
+  formatTimestamp(time, timeZone(time));
+
+/** A local time with its zone, `2006-01-01 00:30:00 +01:00`. */
+export const formatDateTime = (time: Instant, timeZone: TimeZone): string =>
+  formatZonedTime({ time, zoneOffset: timeZone(time) });

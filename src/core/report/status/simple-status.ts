@@ -1,0 +1,27 @@
+/** The cluster status in one line for monitoring systems: `CLUSTER OK: …` or `CLUSTER WARN: …`. */
+import type { ClusterStatus } from '../../status/cluster-status.ts';
+import { countInstances } from './resource-list.ts';
+
+/** `problems` replace an OK. */
+export function simpleStatus(status: ClusterStatus, problems: readonly string[] = []): string {
+  const { nodes, dc } = status;
+  const offline = nodes.filter(({ online }) => !online).map(({ name }) => `offline node: ${name}`);
+  const warnings = [
+    ...(dc === undefined ? ['No DC'] : []),
+    ...(offline.length > 0 ? [offline.join(' ')] : []),
+  ];
+  if (warnings.length > 0) return `CLUSTER WARN: ${warnings.join(', ')}`;
+  if (problems.length > 0) return `CLUSTER WARN: ${problems.join(', ')}`;
+  const standby = nodes.filter(node => node.standby).length;
+  const maintenance = nodes.filter(node => !node.standby && node.maintenance).length;
+  const online = nodes.length - standby - maintenance;
+  const parts = [
+    `${formatCount(online, 'node')} online`,
+    ...(standby > 0 ? [formatCount(standby, 'standby node')] : []),
+    ...(maintenance > 0 ? [formatCount(maintenance, 'maintenance node')] : []),
+    `${formatCount(countInstances(status.resources).total, 'resource instance')} configured`,
+  ];
+  return `CLUSTER OK: ${parts.join(', ')}`;
+}
+
+const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

@@ -1,0 +1,236 @@
+import { equalsIgnoringCase } from '../../base/text.ts';
+import { isSameNodeName } from '../../model/names.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { compareCalls } from '../../operation-history/call-order.ts';
+import { findResourceHistory } from '../../operation-history/node-history.ts';
+import { isPending, isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
+import type { Draft } from '../draft.ts';
+import { markFailed } from '../fencing.ts';
+import { hasOwnStatus, isExpectedRemote } from '../node-state.ts';
+import { addActiveNode } from './active-nodes.ts';
+import type { EvaluatedResult } from './evaluated-result.ts';
+
+/**
+ * A live migration has two records: `migrate_to` on the source and `migrate_from` on the target. Where the resource is
+ * afterwards follows from both, and from later operations on either node.
+ */
+interface Migration {
+  readonly source: string;
+  readonly target: string;
+}
+
+/** Records of a resource on a node, in the order of the document. */
+function recordsOn(draft: Draft, resource: string, node: string): readonly OperationRecord[] {
+  const history = findResourceHistory(draft.nodeHistories.get(node), resource);
+  if (history === undefined) return [];
+  return history.xml.children.flatMap(child => history.records.find(({ xml }) => xml === child) ?? []);
+}
+
+/**
+ * Returns the only record that matches; `undefined` if several do. A failed operation has two records: the last result
+ * and the last failure. So a failed `migrate_from` counts as if the target had not reported a result yet, and the
+ * resource is recovered on the source. This follows Pacemaker: in a cluster with both, or after a change from one to
+ * the other, the resource must not move because another node has become the DC.
+ */
+function findOnlyRecord(
+  records: readonly OperationRecord[],
+  matches: (record: OperationRecord) => boolean,
+): OperationRecord | undefined {
+  const found = records.filter(matches);
+  return found.length === 1 ? found[0] : undefined;
+}
+
+const findMigrateTo = (draft: Draft, resource: string, { source, target }: Migration) =>
+  findOnlyRecord(
+    recordsOn(draft, resource, source),
+    ({ operation, migrationTarget }) => operation === 'migrate_to' && isSameNodeName(migrationTarget, target),
+  );
+
+const findMigrateFrom = (draft: Draft, resource: string, { source, target }: Migration) =>
+  findOnlyRecord(
+    recordsOn(draft, resource, target),
+    ({ operation, migrationSource }) => operation === 'migrate_from' && migrationSource === source,
+  );
+
+const hasResult = ({ executionStatus, exitStatus }: OperationRecord, expected: number): boolean =>
+  executionStatus === EXECUTION.done && exitStatus === expected;
+
+/** Whether no operation of the resource has ended on the node. */
+const isUnknownOn = (draft: Draft, resource: string, node: string): boolean =>
+  recordsOn(draft, resource, node).every(({ exitStatus }) => exitStatus === -1 || exitStatus === OCF.unknown);
+
+const CHANGES_STATE: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
+
+const hasChangedSince = (draft: Draft, resource: string, node: string, since: OperationRecord): boolean =>
+  recordsOn(draft, resource, node).some(
+    record =>
+      record.xml !== since.xml &&
+      CHANGES_STATE.has(record.operation ?? '') &&
+      compareCalls(record, since) > 0,
+  );
+
+function wasFoundStoppedSince(draft: Draft, resource: string, node: string, since: OperationRecord): boolean {
+  const records = recordsOn(draft, resource, node);
+  const monitor = findOnlyRecord(records, ({ operation }) => operation === 'monitor');
+  return monitor !== undefined && hasResult(monitor, OCF.notRunning) && compareCalls(monitor, since) > 0;
+}
+
+/** Whether the history of a node shows the state of the resource after the migration. */
+function isSupersededOn(
+  draft: Draft,
+  resource: string,
+  node: string,
+  records: { readonly to: OperationRecord | undefined; readonly from: OperationRecord | undefined },
+): boolean {
+  const { to, from } = records;
+  let last = from ?? to;
+  if (last === undefined) return false;
+  if (last !== to && to !== undefined && equalsIgnoringCase(last.migrationSource, node)) last = to;
+  return hasChangedSince(draft, resource, node, last) || wasFoundStoppedSince(draft, resource, node, last);
+}
+
+/** The nodes of a migration; `undefined` if the record is not on the node that it names as its own. */
+function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'): Migration | undefined {
+  const { migrationSource: source, migrationTarget: target } = record;
+  if (source === undefined || target === undefined) return undefined;
+  return equalsIgnoringCase(end === 'source' ? source : target, node.name) ? { source, target } : undefined;
+}
+
+/** The target deletes its record of the migration only for a probe or a stop. With two clocks, that can have the same second. */
+function wasResolvedOn({ draft, resource, node, record }: EvaluatedResult, target: string): boolean {
+  return (
+    hasOwnStatus(node) &&
+    recordsOn(draft, resource.id, target).some(
+      later =>
+        (isProbe(later) || later.operation === 'stop') &&
+        !isPending(later) &&
+        compareCalls(later, record) >= 0,
+    )
+  );
+}
+
+/** After a successful `migrate_to`: the resource has left this node. The target's history shows the result. */
+export function migratedAway(result: EvaluatedResult): void {
+  const { draft, resource, node, record } = result;
+  const migration = migrationOf(result, 'source');
+  if (migration === undefined) return;
+  const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
+  const from = findMigrateFrom(draft, resource.id, migration);
+  if (hasSourceChanged && (from !== undefined || wasResolvedOn(result, migration.target))) return;
+  const exitStatus = from?.exitStatus ?? OCF.ok;
+  const executionStatus = from?.executionStatus ?? EXECUTION.pending;
+  const hasTargetChanged = isSupersededOn(draft, resource.id, migration.target, { to: record, from });
+  if (hasSourceChanged && hasTargetChanged) return;
+  if (exitStatus === OCF.ok && executionStatus === EXECUTION.done) {
+    // The source has not been stopped yet.
+    resource.role = 'Stopped';
+    resource.danglingMigrations.unshift(node);
+    return;
+  }
+  resource.role = 'Started';
+  const target = draft.nodeByName.get(migration.target);
+  const isOnTarget = !hasTargetChanged && target?.online === true;
+  if (executionStatus !== EXECUTION.pending) {
+    if (isOnTarget && target !== undefined) addActiveNode(draft, resource, target, { failed: true });
+    else requireRestart(result);
+    return;
+  }
+  if (target?.online === true && isUnknownOn(draft, resource.id, migration.target)) return;
+  if (isOnTarget && target !== undefined) {
+    const source = draft.nodeByName.get(migration.source);
+    addActiveNode(draft, resource, target, { failed: false });
+    if (source?.online === true) resource.partialMigration = { source, target };
+  } else if (!hasSourceChanged) {
+    requireRestart(result);
+  }
+}
+
+/**
+ * For a pending `migrate_from`: whether the source's history does not show the migration any more, because it was
+ * deleted or the source has stopped the resource since. Then only the target shows that the resource may be there.
+ */
+export function sourceMovedOn(result: EvaluatedResult): boolean {
+  const migration = migrationOf(result, 'target');
+  if (migration === undefined) return true;
+  const { draft, resource } = result;
+  const to = findMigrateTo(draft, resource.id, migration);
+  return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
+}
+
+/** For a pending `migrate_from`: whether the source was read before it was known that this remote node is online. */
+export function wasTargetOverlooked(result: EvaluatedResult): boolean {
+  const { draft, resource, node } = result;
+  const migration = migrationOf(result, 'target');
+  if (migration === undefined || !isExpectedRemote(node) || resource.activeOn.includes(node)) return false;
+  const to = findMigrateTo(draft, resource.historyId ?? resource.id, migration);
+  const isSourceRead = draft.nodeByName.get(migration.source)?.isHistoryRead === true;
+  return isSourceRead && to !== undefined && to.executionStatus !== EXECUTION.pending;
+}
+
+/**
+ * Whether this record is the only sign that the resource may be active on the target of a migration, so that it must not
+ * expire: a `migrate_to` whose target still has the pending record, or that pending record when the source has moved on.
+ */
+export function isTargetUnresolved(result: EvaluatedResult): boolean {
+  const { draft, resource, record } = result;
+  if (record.operation === 'migrate_from')
+    return record.executionStatus === EXECUTION.pending ? sourceMovedOn(result) : isLoneFailure(result);
+  const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
+  const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
+  return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
+}
+
+/** A failed `migrate_from` that no stop has followed, and whose source has lost its history. */
+function isLoneFailure(result: EvaluatedResult): boolean {
+  const { draft, resource, record } = result;
+  const migration = hasResult(record, OCF.ok) ? undefined : migrationOf(result, 'target');
+  return (
+    migration !== undefined &&
+    findMigrateTo(draft, resource.id, migration) === undefined &&
+    !hasChangedSince(draft, resource.id, migration.target, record)
+  );
+}
+
+function requireRestart({ resource }: EvaluatedResult): void {
+  markFailed(resource);
+  resource.flags.migratable = false;
+}
+
+/** After a failed `migrate_to`: the resource may be active on both nodes. */
+export function failedToLeave(result: EvaluatedResult): void {
+  const { draft, resource, node, record } = result;
+  const migration = migrationOf(result, 'source');
+  if (migration === undefined) return;
+  resource.role = 'Started';
+  const from = findMigrateFrom(draft, resource.id, migration);
+  // The target records a pending `migrate_from` before the source starts `migrate_to`. It is older than this failure.
+  const counts =
+    from !== undefined && (hasResult(from, OCF.ok) || from.executionStatus === EXECUTION.pending);
+  const records = { to: record, from: counts ? from : undefined };
+  if (
+    !isUnknownOn(draft, resource.id, migration.target) &&
+    !isSupersededOn(draft, resource.id, migration.target, records)
+  ) {
+    const target = draft.nodeByName.get(migration.target);
+    if (target?.online === true) addActiveNode(draft, resource, target, { failed: false });
+  } else if (!hasChangedSince(draft, resource.historyId ?? resource.id, migration.source, record)) {
+    resource.danglingMigrations.unshift(node);
+  }
+}
+
+/** After a failed `migrate_from`: the resource may still be active on the source. */
+export function failedToArrive(result: EvaluatedResult): void {
+  const { draft, resource, record } = result;
+  const migration = migrationOf(result, 'target');
+  if (migration === undefined) return;
+  resource.role = 'Started';
+  const to = findMigrateTo(draft, resource.id, migration);
+  const records = { to: to !== undefined && hasResult(to, OCF.ok) ? to : undefined, from: record };
+  if (
+    !isUnknownOn(draft, resource.id, migration.source) &&
+    !isSupersededOn(draft, resource.id, migration.source, records)
+  ) {
+    const source = draft.nodeByName.get(migration.source);
+    if (source?.online === true) addActiveNode(draft, resource, source, { failed: true });
+  }
+}

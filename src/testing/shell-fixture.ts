@@ -1,0 +1,82 @@
+/** For tests: a shell that works on a CIB file. */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { openConnection } from '../client/open.ts';
+import { emptyCib } from '../core/cib/empty.ts';
+import { formatXml } from '../core/xml/format.ts';
+import { DEFAULT_OPTIONS, Session, type ShellIo } from '../crmsh/shell/session.ts';
+import { Shell } from '../crmsh/shell/shell.ts';
+
+interface ShellBench {
+  /** Path of the CIB file. */
+  readonly file: string;
+  /** Returns the output since the last call. */
+  readonly takeOutput: () => string;
+  readonly takeErrors: () => string;
+  /** Executes one command, like `crm WORD …`. */
+  readonly crm: (...words: readonly string[]) => Promise<boolean>;
+  readonly createShell: (standardInput?: string) => Shell;
+}
+
+/** Creates shells that work on a new CIB file with an empty configuration. */
+export function createBench(
+  context: TestContext,
+  { environment = {}, ...io }: Partial<ShellIo> = {},
+): ShellBench {
+  const folder = mkdtempSync(join(tmpdir(), 'crm-'));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'cib.xml');
+  writeFileSync(file, formatXml(emptyCib({ schema: 'pacemaker-3.9' }), { pretty: true }));
+  let output = '';
+  let errors = '';
+  const createShell = (standardInput = '') =>
+    new Shell(
+      new Session(
+        {
+          environment: { CIB_file: file, CIB_shadow_dir: folder, HOME: folder, ...environment },
+          writeOutput: text => {
+            output += text;
+          },
+          writeError: text => {
+            errors += text;
+          },
+          connect: async environment => {
+            const opened = await openConnection({
+              environment,
+              name: 'crm',
+              loadWriteContext: async () => ({ validate: () => [] }),
+            });
+            assert.ok(opened.ok);
+            return opened.connection;
+          },
+          runCommand: async () => ({ status: 255, output: '', errors: 'no other host' }),
+          readStandardInput: async () => ({ ok: true, text: standardInput }),
+          isTerminal: false,
+          ...io,
+        },
+        { ...DEFAULT_OPTIONS },
+      ),
+    );
+  return {
+    file,
+    createShell,
+    takeOutput: () => {
+      const text = output;
+      output = '';
+      return text;
+    },
+    takeErrors: () => {
+      const text = errors;
+      errors = '';
+      return text;
+    },
+    crm: async (...words) => {
+      const shell = createShell();
+      shell.session.isSingleCommand = true;
+      return (await shell.executeWords(words)) && shell.leaveAllLevels();
+    },
+  };
+}

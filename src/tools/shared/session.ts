@@ -1,0 +1,155 @@
+/** The connection of a tool to the CIB or to the daemons. Errors end the tool with Pacemaker's message and exit code. */
+import { hostname } from 'node:os';
+import type { Connection } from '../../client/connection.ts';
+import { connectToCluster, type OpenResult, openConnection } from '../../client/open.ts';
+import { refusalExitCode, refusalMessage } from '../../client/refusal.ts';
+import { assert } from '../../core/base/assert.ts';
+import { lookUp } from '../../core/base/table.ts';
+import { seconds } from '../../core/base/time.ts';
+import type { Problem } from '../../core/cib/call.ts';
+import type { CibRequest, ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import type { ExitCode } from '../../core/model/exit-code.ts';
+import { attribute, type XmlElement } from '../../core/xml/element.ts';
+import { loadWriteContext } from '../../system/schema/schema-validator.ts';
+import { type Invocation, operationError, ToolError } from './tool.ts';
+
+/** The name of the daemon in Pacemaker's message about a failed connection. */
+export type Service = 'CIB' | 'controller' | 'cluster' | 'fencer' | 'attrd';
+
+/** Long enough for every request except a fencing. */
+const REQUEST_TIMEOUT = seconds(600);
+
+export class Session {
+  readonly #connection: Connection;
+  readonly target: 'file' | 'cluster';
+
+  constructor(connection: Connection, target: 'file' | 'cluster') {
+    this.#connection = connection;
+    this.target = target;
+  }
+
+  /** Returns the reply, even if it is a refusal. */
+  request(request: ClientRequest): Promise<ClientReply> {
+    return this.#connection.request(request);
+  }
+
+  /** Returns the output of a request. A refusal ends the tool. */
+  async requestOutput(request: ClientRequest): Promise<XmlElement | undefined> {
+    const reply = await this.request(request);
+    if (reply.ok) return reply.output;
+    const problems = (reply.problems ?? []).map(formatProblem);
+    throw operationError(
+      refusalExitCode(reply.refusal),
+      refusalMessage(reply.refusal, reply.message),
+      problems,
+    );
+  }
+
+  /** Returns the complete CIB. */
+  async queryCib(): Promise<XmlElement> {
+    const cib = await this.requestOutput({ kind: 'cib', operation: 'query' });
+    assert(cib !== undefined, 'the reply to a CIB query contains the CIB');
+    return cib;
+  }
+
+  changeCib(request: Omit<CibRequest, 'kind'>): Promise<XmlElement | undefined> {
+    return this.requestOutput({ kind: 'cib', ...request });
+  }
+
+  /** The node whose attributes `--node` selects. Like no name, `localhost` and `auto` stand for the local node. */
+  async findAttributeNode(name: string | undefined, invocation: Invocation): Promise<string> {
+    if (name !== undefined && !/^(?:localhost|auto)$/i.test(name)) return name;
+    const {
+      OCF_RESKEY_CRM_meta_container_attribute_target: target,
+      OCF_RESKEY_CRM_meta_physical_host: host,
+    } = invocation.environment;
+    return target?.toLowerCase() === 'host' && host !== undefined ? host : this.findLocalNode(invocation);
+  }
+
+  /** The node for which an agent has called the tool, otherwise the local node. */
+  async findLocalNode({ environment }: Invocation): Promise<string> {
+    const agentNode = environment.OCF_RESKEY_CRM_meta_on_node;
+    if (agentNode !== undefined) return agentNode;
+    if (this.target === 'file') return hostname();
+    const reply = await this.requestOutput({ kind: 'controller', operation: 'who-am-i' });
+    return (reply === undefined ? undefined : attribute(reply, 'node')) ?? hostname();
+  }
+
+  close(): void {
+    this.#connection.close();
+  }
+}
+
+/** A line about an error in an invalid configuration. */
+export function formatProblem({ element, tag, message }: Problem): string {
+  const location = element === undefined ? (tag ?? 'cib') : `${tag ?? 'element'} ${element}`;
+  return `  ${location}: ${message}`;
+}
+
+/** Calls a function with a connection to the CIB: to the file that the environment selects, or to the cluster. */
+export async function withCib<T>(
+  name: string,
+  { environment, connection }: Invocation,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  if (connection !== undefined) return use(new Session(connection, 'cluster'));
+  const opened = await openConnection({
+    environment,
+    name,
+    timeout: REQUEST_TIMEOUT,
+    loadWriteContext: loadWriteContext,
+  });
+  return withSession(opened, 'CIB', use);
+}
+
+/** Calls a function with a connection to the cluster, even if the environment selects a CIB file. */
+export async function withCluster<T>(
+  name: string,
+  { environment, connection }: Invocation,
+  service: Service,
+  use: (session: Session) => Promise<T>,
+  { hasTimeout = true }: { readonly hasTimeout?: boolean } = {},
+): Promise<T> {
+  if (connection !== undefined) return use(new Session(connection, 'cluster'));
+  const limit = hasTimeout ? { timeout: REQUEST_TIMEOUT } : {};
+  return withSession(await connectToCluster({ environment, name, ...limit }), service, use);
+}
+
+async function withSession<T>(
+  opened: OpenResult,
+  service: Service,
+  use: (session: Session) => Promise<T>,
+): Promise<T> {
+  if (!opened.ok) throw connectionError(opened, service);
+  const session = new Session(opened.connection, opened.target);
+  try {
+    return await use(session);
+  } finally {
+    session.close();
+  }
+}
+
+/** The tool cannot reach the cluster or read the CIB file. */
+export class ConnectionError extends ToolError {}
+
+/** Pacemaker's message for a failed connection, followed by the place and the remedy. */
+function connectionError(
+  { target, error, message }: Extract<OpenResult, { readonly ok: false }>,
+  service: Service,
+): ToolError {
+  const [exit, reason] =
+    target === 'cluster'
+      ? (['disconnected', lookUp(CLUSTER_ERRORS, error) ?? refusalMessage('not-connected')] as const)
+      : FILE_ERRORS[error === 'ENOENT' ? 'ENOENT' : 'invalid'];
+  return new ConnectionError(exit, `Could not connect to the ${service}: ${reason} (${message})`);
+}
+
+const CLUSTER_ERRORS: Readonly<Record<string, string>> = {
+  ECONNREFUSED: 'Connection refused',
+  EACCES: 'Permission denied',
+};
+
+const FILE_ERRORS: Readonly<Record<'ENOENT' | 'invalid', readonly [exit: ExitCode, reason: string]>> = {
+  ENOENT: ['no-such-object', refusalMessage('no-such-object')],
+  invalid: ['config', refusalMessage('schema')],
+};
