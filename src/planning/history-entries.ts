@@ -1,14 +1,9 @@
 /** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
+import { formatElapsed } from '../core/base/duration-text.ts';
 import { listAbsences, type RecordedAbsence } from '../core/events/absences.ts';
 import { type ClusterEvent, type Decision, type EventOfKind, listSubjects } from '../core/events/event.ts';
 import { isCause } from '../core/events/incidents.ts';
-import {
-  describeDecision,
-  describeEvent,
-  describeLossCause,
-  formatDuration,
-  isProblem,
-} from '../core/events/sentences.ts';
+import { describeDecision, describeEvent, describeLossCause, isProblem } from '../core/events/sentences.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatOutcome } from '../core/report/status/operation-text.ts';
 import { formatNames } from './names.ts';
@@ -194,7 +189,7 @@ function describeTransition(
   });
   const lines = [...new Set(decisions.map(describeDecision))];
   const away = formatNames(
-    absences.map(({ resource, durationMs }) => `${resource} ${formatDuration(durationMs)}`),
+    absences.map(({ resource, durationMs }) => `${resource} ${formatElapsed(durationMs)}`),
   );
   const origin = first.kind === 'decision' ? [`began with transition ${first.transition}`] : [];
   return {

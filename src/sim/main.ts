@@ -2,9 +2,6 @@
 import { availableParallelism } from 'node:os';
 import process from 'node:process';
 import { BUGS } from './bugs.ts';
-import type { CodeBug } from './code-bugs/code-bug.ts';
-import { CODE_BUGS } from './code-bugs/code-bugs.ts';
-import { isCodeBugApplied, runSeedsWith, runTestWith, runWithCodeBug } from './code-bugs/run.ts';
 import { runInParallel } from './parallel.ts';
 import { type Outcome, run } from './run.ts';
 import { formatVerdicts } from './world/verdicts.ts';
@@ -23,10 +20,10 @@ Usage: npm run sim -- OPTION...
   --remotes       add remote nodes, guest nodes and a bundle with a resource, and their faults
   --jobs J        number of parallel simulations (default: number of CPU cores)
   --bug NAME      add a deliberate bug to the daemons
-  --bugs          for each deliberate bug, print the unit test or the first seed that detects it
+  --bugs          for each deliberate bug, print the first seed that detects it
 
 Deliberate bugs:
-${[...BUGS, ...CODE_BUGS].map(({ name, description }) => `  ${name.padEnd(30)}${description}`).join('\n')}
+${BUGS.map(({ name, description }) => `  ${name.padEnd(30)}${description}`).join('\n')}
 `;
 
 function parseOptions(words: readonly string[]): Map<string, string> {
@@ -60,13 +57,8 @@ function printOutcome({ seed, digest, lines, duration, verdicts, violation }: Ou
   else print(`FAILED ${violation.checker}: ${violation.text}`);
 }
 
-/** Prints the unit test or the seed that detects each bug. Returns false if a bug is not detected. */
+/** Prints the seed that detects each bug. Returns false if a bug is not detected. */
 function testBugs(): boolean {
-  const results = [testEventBugs(), ...CODE_BUGS.map(testCodeBug)];
-  return !results.includes(false);
-}
-
-function testEventBugs(): boolean {
   let areAllDetected = true;
   for (const bug of BUGS) {
     let outcome: Outcome | undefined;
@@ -84,14 +76,6 @@ function testEventBugs(): boolean {
 }
 const MAX_BUG_SEEDS = 500;
 
-function testCodeBug({ name, test }: CodeBug): boolean {
-  const { status, stdout } = test === undefined ? runSeedsWith(name) : runTestWith(name, test);
-  const isDetected = status !== 0;
-  const evidence = /^FAILED (seed \d+: .{0,110})/m.exec(stdout)?.[1] ?? `core/${test}`;
-  print(isDetected ? `${name}: detected by ${evidence}` : `${name}: NOT DETECTED`);
-  return isDetected;
-}
-
 async function main(): Promise<boolean> {
   const options = parseOptions(process.argv.slice(2));
   if (options.has('--help')) {
@@ -101,11 +85,7 @@ async function main(): Promise<boolean> {
   if (options.has('--bugs')) return testBugs();
   const bugName = options.get('--bug');
   const bug = BUGS.find(({ name }) => name === bugName);
-  if (bugName !== undefined && bug === undefined) {
-    if (!CODE_BUGS.some(({ name }) => name === bugName))
-      throw new Error(`unknown bug ${bugName}. See --help`);
-    if (!isCodeBugApplied()) return runWithCodeBug(bugName, process.argv.slice(1)).status === 0;
-  }
+  if (bugName !== undefined && bug === undefined) throw new Error(`unknown bug ${bugName}. See --help`);
   const nodes = options.get('--nodes');
   const overrides = {
     ...(nodes === undefined ? {} : { nodes: Number(nodes) }),

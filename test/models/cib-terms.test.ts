@@ -2,15 +2,13 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { CODE_BUG_VARIABLE } from '../../src/sim/code-bugs/code-bugs.ts';
 
 /** `bounds`: the scenario, and the numbers of memberships and of changes. */
 function explore(bounds: string, bug?: string) {
-  const hook =
-    bug === undefined ? [] : ['--import', join(import.meta.dirname, '../../src/sim/code-bugs/apply.ts')];
+  const hook = bug === undefined ? [] : ['--import', join(import.meta.dirname, 'remove-rule.ts')];
   const words = [...hook, join(import.meta.dirname, 'cib-terms.ts'), ...bounds.split(' ')];
   const { stdout, stderr } = spawnSync(process.execPath, words, {
-    env: { ...process.env, [CODE_BUG_VARIABLE]: bug },
+    env: { ...process.env, REMOVED_RULE: bug },
     encoding: 'utf8',
   });
   return stdout + stderr;

@@ -4,6 +4,10 @@ export const equalsIgnoringCase = (left: string | undefined, right: string): boo
   left === right ||
   (left !== undefined && left.length === right.length && left.toLowerCase() === right.toLowerCase());
 
+/** Compares by code units, so that the order is the same on all hosts. */
+export const compareText = (left: string, right: string): number =>
+  left < right ? -1 : left > right ? 1 : 0;
+
 /** Compares names for sorting: ignores case, and compares numbers within the names by value (`node2` before `node10`). */
 export function compareNames(left: string, right: string): number {
   const prefixLength = commonPrefixLength(left, right);
@@ -35,7 +39,7 @@ function commonPrefixLength(left: string, right: string): number {
 function compareParts(left: string, right: string): number {
   const areNumbers = /^\d/.test(left) && /^\d/.test(right);
   if (areNumbers) return Number(left) - Number(right) || left.length - right.length;
-  return left < right ? -1 : left > right ? 1 : 0;
+  return compareText(left, right);
 }
 
 /** The bytes of a text in UTF-8. */

@@ -1,7 +1,9 @@
 /** Finds processes that hang, which Corosync does not notice: see rule 4 of `process-group.ts`. */
+
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
+import { updateState } from '../base/turn.ts';
 import type { Greeting, ProcessKey } from './process-frames.ts';
-import { type Process, type State, type Turn, transmit, update } from './process-group-state.ts';
+import { type Process, type State, type Turn, transmit } from './process-group-state.ts';
 
 /** Longest time between two signs of life of a process. */
 const ALIVE_INTERVAL = milliseconds(5000);
@@ -33,12 +35,12 @@ export function joinSignOfLife<Payload>(turn: Turn<Payload>): void {
 }
 
 function sendSignOfLife<Payload>(turn: Turn<Payload>): void {
-  update(turn, { lastAliveAt: turn.env.now });
+  updateState(turn, { lastAliveAt: turn.env.now });
   transmit(turn, { kind: 'alive' });
 }
 
 function countSilence<Payload>(turn: Turn<Payload>): void {
-  update(turn, { lastTickAt: turn.env.now });
+  updateState(turn, { lastTickAt: turn.env.now });
   // Only an interval counts in which a frame of this process has returned. Otherwise Corosync is slow or forms a ring,
   // or this process was suspended itself.
   if (turn.state.processes.get(turn.state.self ?? '')?.silentTicks !== 0) return;
@@ -49,7 +51,7 @@ function countSilence<Payload>(turn: Turn<Payload>): void {
     if (silentTicks >= MAX_SILENT_TICKS && !process.isExcluded)
       transmitExclusion(turn, key, process.greeting);
   }
-  update(turn, { processes });
+  updateState(turn, { processes });
 }
 
 export function transmitExclusion<Payload>(

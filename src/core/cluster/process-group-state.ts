@@ -1,6 +1,8 @@
 /** State, events and effects of the machine in `process-group.ts`. */
+
 import type { Random } from '../base/random.ts';
 import type { Duration, Instant } from '../base/time.ts';
+import type { Turn as MachineTurn } from '../base/turn.ts';
 import type { NodeId, NodeName } from '../model/names.ts';
 import { type AbsentNodes, NO_ABSENT_NODES } from './absent-nodes.ts';
 import type { NamesById } from './node-identity.ts';
@@ -176,16 +178,7 @@ export const NO_CONNECTION = {
   isViewOutdated: false,
 } as const;
 
-/** Context of one `step`: the state so far, and the effects that it returns. */
-export interface Turn<Payload> {
-  state: State<Payload>;
-  readonly effects: Effect<Payload>[];
-  readonly env: Env;
-}
-
-export function update<Payload>(turn: Turn<Payload>, change: Partial<State<Payload>>): void {
-  turn.state = { ...turn.state, ...change };
-}
+export type Turn<Payload> = MachineTurn<State<Payload>, Effect<Payload>, Env>;
 
 export function transmit<Payload>(turn: Turn<Payload>, frame: ProcessFrame<Payload>): void {
   turn.effects.push({ kind: 'transmit', frame });

@@ -25,6 +25,7 @@
 
 import { unreachable } from '../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
+import { updateState } from '../base/turn.ts';
 import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
 import {
   addAbsences,
@@ -51,7 +52,6 @@ import {
   type State,
   type Turn,
   transmit,
-  update,
 } from './process-group-state.ts';
 import { reportMembership, reportRingChange } from './process-reports.ts';
 import { selectCompatible } from './protocol-selection.ts';
@@ -83,11 +83,11 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
       disconnect(turn);
       break;
     case 'reconfigured':
-      update(turn, { announced: NO_REPORT });
+      updateState(turn, { announced: NO_REPORT });
       greetIfDue(turn);
       break;
     case 'quorum':
-      update(turn, { quorum: { ring: event.ring, quorate: event.quorate } });
+      updateState(turn, { quorum: { ring: event.ring, quorate: event.quorate } });
       greetIfDue(turn);
       break;
     case 'send':
@@ -112,27 +112,27 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
 
 function connect<Payload>(turn: Turn<Payload>, self: ProcessKey): void {
   const { now, reconnectTime } = turn.env;
-  update(turn, { ...NO_CONNECTION, self, lastTickAt: now, lastAliveAt: now });
-  if (turn.state.membership !== undefined) update(turn, { searchEnd: addDuration(now, reconnectTime) });
+  updateState(turn, { ...NO_CONNECTION, self, lastTickAt: now, lastAliveAt: now });
+  if (turn.state.membership !== undefined) updateState(turn, { searchEnd: addDuration(now, reconnectTime) });
   startIncarnation(turn);
 }
 
 function startIncarnation<Payload>(turn: Turn<Payload>): void {
   const incarnation = turn.env.random.next().toString(16);
-  update(turn, { incarnation, greetingCount: 0, announced: NO_REPORT, previous: '' });
+  updateState(turn, { incarnation, greetingCount: 0, announced: NO_REPORT, previous: '' });
 }
 
 function disconnect<Payload>(turn: Turn<Payload>): void {
-  update(turn, { ...NO_CONNECTION, self: undefined, searchEnd: undefined });
+  updateState(turn, { ...NO_CONNECTION, self: undefined, searchEnd: undefined });
   if (turn.state.phase !== 'joined') return;
-  update(turn, { phase: 'reconnecting', isolatedAt: addDuration(turn.env.now, turn.env.reconnectTime) });
+  updateState(turn, { phase: 'reconnecting', isolatedAt: addDuration(turn.env.now, turn.env.reconnectTime) });
 }
 
 /** Reports this node as alone, and delivers its pending messages to itself. */
 function isolate<Payload>(turn: Turn<Payload>, members: readonly Node[]): void {
   const { pending } = turn.state;
   const { name } = turn.env.node;
-  update(turn, { phase: 'isolated', isolatedAt: undefined, pending: [], view: NO_VIEW });
+  updateState(turn, { phase: 'isolated', isolatedAt: undefined, pending: [], view: NO_VIEW });
   const { configuredNodes } = turn.env;
   reportMembership(turn, { members, peers: [name], quorate: false, configuredNodes });
   reportRingChange(turn, false);
@@ -148,7 +148,7 @@ function sendPayload<Payload>(turn: Turn<Payload>, payload: Payload, to: NodeNam
   if (phase === 'joined') transmit(turn, { kind: 'payload', payload, ...(to === undefined ? {} : { to }) });
   if (!isForSelf) return;
   if (phase === 'isolated') turn.effects.push({ kind: 'message', from: name, payload });
-  else update(turn, { pending: [...pending, payload] });
+  else updateState(turn, { pending: [...pending, payload] });
 }
 
 /** Sends a greeting if the last one does not have the present ring and quorum. */
@@ -159,7 +159,7 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
   const { node, boot, protocol } = turn.env;
   const configuredNodes = fillNames(turn.env.configuredNodes, turn.state.names);
   const number = turn.state.greetingCount + 1;
-  update(turn, { greetingCount: number, announced: quorum });
+  updateState(turn, { greetingCount: number, announced: quorum });
   transmit(turn, {
     ...{ kind: 'greeting', node, incarnation, number, boot, protocol, configuredNodes, previous },
     ...{ ring, quorate: quorum.quorate, isEstablished: view.quorate },
@@ -181,7 +181,7 @@ function handleRing<Payload>(turn: Turn<Payload>, change: RingChange): void {
     { previous: turn.state.ringMembers, next: members },
     turn.env,
   );
-  update(turn, { ring, ringMembers: members, absentNodes, previous, isViewOutdated: true });
+  updateState(turn, { ring, ringMembers: members, absentNodes, previous, isViewOutdated: true });
   if (turn.state.phase === 'joined') reportRingChange(turn, true);
   awaitGreetings(turn);
   greetIfDue(turn);
@@ -196,18 +196,18 @@ function handleProcesses<Payload>(
     const departed = [...processes]
       .filter(([key, { hasSentFarewell }]) => !present.includes(key) && !hasSentFarewell)
       .map(([key]) => key);
-    update(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
+    updateState(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
   }
   const created: Process = { isExcluded: false, hasSentFarewell: false, silentTicks: 0 };
   const known = new Map([...processes].filter(([key]) => !joined.includes(key)));
-  update(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
+  updateState(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
   // Until the new ring is reported, no greeting counts.
-  if (ringChanged) update(turn, { ring: 0 });
+  if (ringChanged) updateState(turn, { ring: 0 });
   else if (joined.length === 0) installIfComplete(turn);
   else {
     awaitGreetings(turn);
     const slowJoinAt = turn.state.slowJoinAt ?? addDuration(turn.env.now, SLOW_JOIN);
-    update(turn, { announced: NO_REPORT, ...(turn.state.phase === 'joined' && { slowJoinAt }) });
+    updateState(turn, { announced: NO_REPORT, ...(turn.state.phase === 'joined' && { slowJoinAt }) });
     greetIfDue(turn);
   }
 }
@@ -222,7 +222,7 @@ function awaitGreetings<Payload>(turn: Turn<Payload>): void {
     // Processes that have just joined do not know about the exclusion.
     if (isExcluded) transmitExclusion(turn, key, greeting);
   }
-  update(turn, { processes });
+  updateState(turn, { processes });
 }
 
 function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: ProcessFrame<Payload>): void {
@@ -259,13 +259,13 @@ function adoptAbsentNodes<Payload>(turn: Turn<Payload>, greeting: Greeting): voi
   const absences = (greeting.absentNodes ?? []).filter(
     ({ node }) => membership?.members.some(({ id }) => id === node.id) ?? true,
   );
-  if (absences.length > 0) update(turn, { absentNodes: addAbsences(absentNodes, absences, turn.env) });
+  if (absences.length > 0) updateState(turn, { absentNodes: addAbsences(absentNodes, absences, turn.env) });
 }
 
 function updateProcess<Payload>(turn: Turn<Payload>, key: ProcessKey, change: Partial<Process>): void {
   const process = turn.state.processes.get(key);
   if (process === undefined) return;
-  update(turn, { processes: new Map(turn.state.processes).set(key, { ...process, ...change }) });
+  updateState(turn, { processes: new Map(turn.state.processes).set(key, { ...process, ...change }) });
 }
 
 type PayloadFrame<Payload> = Extract<ProcessFrame<Payload>, { readonly kind: 'payload' }>;
@@ -280,8 +280,8 @@ function handlePayload<Payload>(
   if (sender === undefined) return;
   const history = (Math.imul(view.history, 31) + Number(sender.node.id)) | 0;
   const isReceiver = to === undefined || to === turn.env.node.name;
-  update(turn, { view: { ...view, history } });
-  if (isReceiver && from === self) update(turn, { pending: pending.slice(1) });
+  updateState(turn, { view: { ...view, history } });
+  if (isReceiver && from === self) updateState(turn, { pending: pending.slice(1) });
   if (isReceiver) turn.effects.push({ kind: 'message', from: sender.node.name, payload });
 }
 
@@ -343,7 +343,7 @@ function logRefused<Payload>(
         : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. Install the same release on all nodes`;
     log(turn, 'err', `${node.name} cannot join the cluster: ${reason}`);
   }
-  update(turn, { refused });
+  updateState(turn, { refused });
 }
 
 function install<Payload>(
@@ -359,12 +359,12 @@ function install<Payload>(
   const greetings = [...processes.values()];
   const { members, configuredNodes } = identifyNodes(turn.state.ringMembers, greetings, turn.state.names);
   const names = new Map([...turn.state.names, ...greetings.map(({ node }) => [node.id, node.name] as const)]);
-  update(turn, { ringMembers: members, names });
+  updateState(turn, { ringMembers: members, names });
   const peers = [...new Set(greetings.map(({ node }) => node.name))].sort();
   // A member that the daemons do not see may have a newer CIB.
   const hasQuorum = quorate && (members.every(isNamed) || hasMajority(peers, configuredNodes));
   reportDepartures(turn, processes, hasQuorum);
-  update(turn, {
+  updateState(turn, {
     phase: 'joined',
     isViewOutdated: false,
     view: { id, processes, quorate, history: 0 },
@@ -422,7 +422,7 @@ function updateBoots<Payload>(
     if (previous !== undefined && previous !== boot) restarted.add(node.id);
     boots.set(node.id, boot);
   }
-  update(turn, { boots });
+  updateState(turn, { boots });
   return restarted;
 }
 
@@ -443,7 +443,7 @@ function handleTick<Payload>(turn: Turn<Payload>): void {
 function endSearchIfDue<Payload>(turn: Turn<Payload>): void {
   const { searchEnd } = turn.state;
   if (searchEnd === undefined || searchEnd > turn.env.now) return;
-  update(turn, { searchEnd: undefined });
+  updateState(turn, { searchEnd: undefined });
   installIfComplete(turn);
 }
 
@@ -451,7 +451,7 @@ function removeOverdueAbsentNodes<Payload>(turn: Turn<Payload>): void {
   const { absentNodes, membership } = turn.state;
   const remaining = removeOverdueNodes(absentNodes, turn.env.now);
   if (remaining.nodes.size === absentNodes.nodes.size) return;
-  update(turn, { absentNodes: remaining });
+  updateState(turn, { absentNodes: remaining });
   if (membership === undefined) return;
   const members = membership.members.filter(
     ({ id }) => !absentNodes.nodes.has(id) || remaining.nodes.has(id),

@@ -1,14 +1,15 @@
 /** The effects with which the process group reports memberships and pending changes to the daemons. None is repeated. */
+import { updateState } from '../base/turn.ts';
 import { isSameNodeName } from '../model/names.ts';
 import { computeRestartTime } from './absent-nodes.ts';
 import { isNamed } from './node-identity.ts';
 import type { Node } from './process-frames.ts';
-import { type Membership, type Turn, update } from './process-group-state.ts';
+import type { Membership, Turn } from './process-group-state.ts';
 
 export function reportRingChange<Payload>(turn: Turn<Payload>, isPending: boolean): void {
-  update(turn, { slowJoinAt: undefined });
+  updateState(turn, { slowJoinAt: undefined });
   if (turn.state.isRingChangePending === isPending) return;
-  update(turn, { isRingChangePending: isPending });
+  updateState(turn, { isRingChangePending: isPending });
   turn.effects.push({ kind: 'ring-change', isPending });
 }
 
@@ -26,7 +27,7 @@ export function reportMembership<Payload>(
   );
   const membership = { ...report, members: sortByName(members), restartTime };
   if (areEqual(turn.state.membership, membership)) return;
-  update(turn, { membership });
+  updateState(turn, { membership });
   turn.effects.push({ kind: 'membership', membership });
 }
 

@@ -3,20 +3,18 @@
  * because `sbd` no longer feeds its watchdog. After `fencing-watchdog-timeout` the other nodes may assume that it has.
  */
 
-import { type Duration, milliseconds, seconds } from '../base/time.ts';
+import { type Duration, milliseconds } from '../base/time.ts';
+import { readClusterOptions } from '../cib/cluster-options.ts';
 import { unpackNvpairs } from '../cib/nvpairs.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { readConfiguredTargets, WATCHDOG_AGENT } from '../model/fence-parameters.ts';
 import { parseDuration, parseInterval } from '../model/interval.ts';
-import { readClusterOption } from '../model/options/registry.ts';
 import { attribute, walk, type XmlElement } from '../xml/element.ts';
 import type { HostProperties } from './contract.ts';
 import type { DaemonEnv } from './daemon-messages.ts';
 import { ruleTime } from './host-clock.ts';
 
 const DISABLED = milliseconds(0);
-const DEFAULT_FENCING_TIMEOUT = seconds(60);
-
 /** Returns 0 if the option disables fencing by watchdog. A negative value means twice the watchdog timeout of `sbd`. */
 function parseWatchdogFencingTimeout(
   option: string | undefined,
@@ -28,24 +26,16 @@ function parseWatchdogFencingTimeout(
 
 type Env = Pick<DaemonEnv, 'now' | 'host'>;
 
-function readOption(
-  cib: XmlElement | undefined,
-  name: 'fencing-timeout' | 'fencing-watchdog-timeout',
-  env: Env,
-): string | undefined {
-  const { values } = unpackNvpairs(cib && sectionOf(cib, 'crm_config'), {
-    setName: 'cluster_property_set',
-    context: ruleTime(env),
-    firstSetId: 'cib-bootstrap-options',
-  });
-  return readClusterOption(name, values);
-}
-
 export const readWatchdogFencingTimeout = (cib: XmlElement, env: Env): Duration =>
-  parseWatchdogFencingTimeout(readOption(cib, 'fencing-watchdog-timeout', env), env.host);
+  parseWatchdogFencingTimeout(
+    readClusterOptions(cib, ruleTime(env)).text('fencing-watchdog-timeout'),
+    env.host,
+  );
 
+/** A timeout of 0 counts as the default. */
 export const readFencingTimeout = (cib: XmlElement | undefined, env: Env): Duration =>
-  parseInterval(readOption(cib, 'fencing-timeout', env) ?? '') || DEFAULT_FENCING_TIMEOUT;
+  readClusterOptions(cib, ruleTime(env)).duration('fencing-timeout') ||
+  readClusterOptions(undefined, ruleTime(env)).duration('fencing-timeout');
 
 /**
  * The nodes that have a watchdog; empty if all have one. A device that is stopped or banned counts, too: the nodes that it

@@ -2,7 +2,9 @@
  * The record: the newest events, sorted by `order`. Merging is a union, so nodes that have received the same events have the
  * same record, whatever their sequence was. Of two events with one id, the earlier one stays.
  */
+
 import { memoize } from '../base/memoize.ts';
+import { compareText } from '../base/text.ts';
 import type { ClusterEvent } from './event.ts';
 
 export const MAX_EVENTS = 10_000;
@@ -21,12 +23,10 @@ export const EMPTY_RECORD: EventRecord = { events: [], size: 0, droppedUpTo: -1 
 const measureOnce = memoize((event: ClusterEvent) => ({ size: JSON.stringify(event).length + 1 }));
 export const measureEvent = (event: ClusterEvent): number => measureOnce(event).size;
 
-const compareTexts = (left: string, right: string): number => (left < right ? -1 : Number(left > right));
-
 export const compareEvents = (left: ClusterEvent, right: ClusterEvent): number =>
   left.order - right.order ||
-  compareTexts(left.author, right.author) ||
-  compareTexts(left.id, right.id) ||
+  compareText(left.author, right.author) ||
+  compareText(left.id, right.id) ||
   left.time - right.time;
 
 interface Merge {

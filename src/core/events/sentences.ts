@@ -1,19 +1,11 @@
 /** An event in words, for the log, the shell and the page. A line names its resource or node, and no internal identifier. */
+
 import { unreachable } from '../base/assert.ts';
+import { formatElapsed } from '../base/duration-text.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
-
-export function formatDuration(milliseconds: number): string {
-  const seconds = Math.round(milliseconds / 1000);
-  if (milliseconds < 95) return `${Math.round(milliseconds)} ms`;
-  if (seconds < 120) return `${(milliseconds / 1000).toFixed(1).replace(/(?<=\d\d)\.0$/, '')} s`;
-  const minutes = Math.floor(seconds / 60);
-  return minutes < 120
-    ? `${minutes} min ${seconds % 60} s`
-    : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
-}
 
 const MAX_NAMES = 8;
 
@@ -66,7 +58,7 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       return ['the cluster has nothing more to do'];
     case 'clock':
       return [
-        `the clock of ${event.author} was set ${event.stepMs < 0 ? 'back' : 'forward'} by ${formatDuration(Math.abs(event.stepMs))}`,
+        `the clock of ${event.author} was set ${event.stepMs < 0 ? 'back' : 'forward'} by ${formatElapsed(Math.abs(event.stepMs))}`,
       ];
     case 'input':
       return [];
@@ -192,7 +184,7 @@ function describeResult(event: EventOfKind<'result'>): string {
       ? `${resource} was found running on ${node}`
       : `${resource} works again on ${node}`;
   const verb = SUCCESSES.get(operation) ?? `completed its ${operation} on`;
-  return `${resource} ${verb} ${node} (${formatDuration(durationMs)})`;
+  return `${resource} ${verb} ${node} (${formatElapsed(durationMs)})`;
 }
 
 function describeReturn(absence: Absence | undefined): string {
@@ -200,13 +192,13 @@ function describeReturn(absence: Absence | undefined): string {
   if (absence.hasUnknownBegin) return '; it was away since an unknown time';
   return absence.isMigration
     ? '; it was not away'
-    : `; it was away for ${formatDuration(absence.to - absence.from)}`;
+    : `; it was away for ${formatElapsed(absence.to - absence.from)}`;
 }
 
 function describeDelay(event: EventOfKind<'slow'>): string {
   const { durationMs, timeoutMs, usualMs } = event;
-  const usual = usualMs === undefined ? '' : `the last one took ${formatDuration(usualMs)}, `;
-  return `${formatOperation(event)} is still running after ${formatDuration(durationMs)} (${usual}the timeout is ${formatDuration(timeoutMs)})`;
+  const usual = usualMs === undefined ? '' : `the last one took ${formatElapsed(usualMs)}, `;
+  return `${formatOperation(event)} is still running after ${formatElapsed(durationMs)} (${usual}the timeout is ${formatElapsed(timeoutMs)})`;
 }
 
 function describeFencing({ node, action, delegate, isManual, failure }: EventOfKind<'fencing'>): string {

@@ -1,8 +1,9 @@
 /** The one judgement of what is not well, for the tools, the page, the addresses of load balancers and the metrics. */
 
+import { formatDuration } from '../base/duration-text.ts';
 import { type Instant, milliseconds } from '../base/time.ts';
+import { wasNeverSeen } from '../cib/node-state.ts';
 import { sectionOf } from '../cib/sections.ts';
-import { formatDuration } from '../model/interval.ts';
 import { formatDate } from '../model/iso8601.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
@@ -169,7 +170,7 @@ function findNodeProblems(input: ProblemInput): readonly Finding[] {
 
 function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding | undefined {
   const { name } = node;
-  if (!node.online && !node.pending && hasNeverJoined(node)) {
+  if (!node.online && !node.pending && node.kind === 'cluster' && wasNeverSeen(node.nodeState)) {
     const advice = node.unclean
       ? `No service starts until it has joined or is fenced. ${describeFencing(fencing, name)}`
       : 'Start the cluster on it, or remove it from the configuration.';
@@ -193,9 +194,6 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
   if (node.online || node.pending || node.kind === 'guest') return undefined;
   return { kind: 'node-offline', severity: 'attention', text: `${name} is offline` };
 }
-
-const hasNeverJoined = ({ kind, nodeState }: NodeStatus): boolean =>
-  kind === 'cluster' && (nodeState === undefined || attribute(nodeState, 'in_ccm') === undefined);
 
 /** The newest event about a node: pending, failed with the reason, or none. */
 function describeFencing(events: readonly FencingEvent[], target: string): string {

@@ -6,8 +6,10 @@
  * 3. Messages for the CIB take effect in their order: each waits for the result of the one before.
  * 4. `connect` precedes the first request.
  */
+
 import { unreachable } from '../base/assert.ts';
 import { TEXT } from '../base/shape.ts';
+import type { Turn as MachineTurn } from '../base/turn.ts';
 import type { ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import { translateAttributeMessage } from './attributes.ts';
@@ -90,11 +92,7 @@ export const open = (service: Service): State => ({
   isClosed: false,
 });
 
-interface Turn {
-  state: State;
-  readonly effects: Effect[];
-  readonly env: Env;
-}
+type Turn = MachineTurn<State, Effect, Env>;
 
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   if (state.isClosed) return [state, []];

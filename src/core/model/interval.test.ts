@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { formatDuration } from '../base/duration-text.ts';
 import { milliseconds } from '../base/time.ts';
 import { parseBoolean } from './boolean.ts';
-import { formatDuration, parseDuration, parseInterval, parseIntervalOrZero } from './interval.ts';
+import { parseDuration, parseInterval, parseIntervalOrZero } from './interval.ts';
 
 const INTERVALS: readonly (readonly [string, number | undefined])[] = [
   ['10', 10_000],

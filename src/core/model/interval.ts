@@ -47,25 +47,3 @@ export function parseIntervalOrZero(text: string | undefined): Duration {
   const interval = text === undefined ? undefined : parseInterval(text);
   return milliseconds(interval === undefined ? 0 : Math.min(interval, MAX_INTERVAL));
 }
-
-const LARGE_UNITS: readonly (readonly [unit: string, milliseconds: number])[] = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-];
-
-/** Formats a duration as `1h30m`, `60s`, `20.003s` or `500ms`. Exactly one minute, hour or day uses the next unit. */
-export function formatDuration(duration: Duration): string {
-  let remaining: number = duration;
-  let text = '';
-  for (const [unit, size] of LARGE_UNITS) {
-    if (remaining <= size) continue;
-    text += `${Math.floor(remaining / size)}${unit}`;
-    remaining %= size;
-  }
-  if (remaining === 0) return text === '' ? '0s' : text;
-  if (remaining < 1000) return `${text}${remaining}ms`;
-  const fraction = remaining % 1000;
-  const digits = fraction === 0 ? '' : `.${String(fraction).padStart(3, '0')}`;
-  return `${text}${Math.floor(remaining / 1000)}${digits}s`;
-}

@@ -118,12 +118,3 @@ export function listInterruptions(actions: readonly TimedAction[]): readonly Int
     return { resource, startMs: first.startMs, durationMs };
   });
 }
-
-/** `0.4 s`, `13 s`, `5 min`. */
-export function formatSpan(milliseconds: number): string {
-  if (milliseconds < 95) return `${Math.round(milliseconds)} ms`;
-  if (milliseconds < 9950) return `${(milliseconds / 1000).toFixed(1)} s`;
-  return milliseconds < 180_000
-    ? `${Math.round(milliseconds / 1000)} s`
-    : `${Math.round(milliseconds / 60_000)} min`;
-}

@@ -1,69 +1,52 @@
 import { memoize } from '../base/memoize.ts';
-import { lookUp } from '../base/table.ts';
-import { type Duration, milliseconds } from '../base/time.ts';
-import { isTrue, parseBoolean } from '../model/boolean.ts';
-import { parseIntervalOrZero } from '../model/interval.ts';
+import { BOOTSTRAP_SET, type ClusterOptionReader, createOptionReader } from '../cib/cluster-options.ts';
+import { isTrue } from '../model/boolean.ts';
+import type { ClusterOptionName } from '../model/options/registry.ts';
 import { parseScore, type Score, ZERO } from '../model/score.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import type { ClusterOptions, HealthOptions, PlacementStrategy, QuorumPolicy } from './cluster-status.ts';
 import { type RuleReader, readAttributeSets } from './configuration/attribute-sets.ts';
 
-/** Older names of options, which are still valid. */
-const ALIASES: Readonly<Record<string, string>> = {
-  'fencing-enabled': 'stonith-enabled',
-  'fencing-action': 'stonith-action',
-  'fencing-timeout': 'stonith-timeout',
-  'fencing-watchdog-timeout': 'stonith-watchdog-timeout',
-  'fencing-max-attempts': 'stonith-max-attempts',
-  'stop-removed-resources': 'stop-orphan-resources',
-  'cancel-removed-actions': 'stop-orphan-actions',
-};
-
 /** Reads the cluster options. `no-quorum-policy=fence` is valid only if the cluster has had quorum. */
-export function readClusterOptions(
+export function readSchedulerOptions(
   rules: RuleReader,
   cib: XmlElement,
   config: XmlElement | undefined,
   quorate: boolean,
 ): ClusterOptions {
   const values = new Map<string, string>();
-  readAttributeSets(rules, config, 'cluster_property_set', values, {}, 'cib-bootstrap-options');
-  const readText = (name: string): string | undefined =>
-    values.get(name) ?? values.get(lookUp(ALIASES, name) ?? name);
-  const readFlag = (name: string, defaultValue: boolean): boolean =>
-    parseBoolean(readText(name)) ?? defaultValue;
-  const readTime = (name: string, defaultValue: number): Duration =>
-    milliseconds(readText(name) === undefined ? defaultValue : parseIntervalOrZero(readText(name)));
-  const fencingEnabled = readFlag('fencing-enabled', true);
+  readAttributeSets(rules, config, 'cluster_property_set', values, {}, BOOTSTRAP_SET);
+  const { text, flag, duration } = createOptionReader(values);
+  const fencingEnabled = flag('fencing-enabled');
   return {
     values,
-    noQuorumPolicy: parseQuorumPolicy(readText('no-quorum-policy'), {
+    noQuorumPolicy: parseQuorumPolicy(text('no-quorum-policy'), {
       fencingEnabled,
       mayPanic: quorate || isTrue(attribute(cib, 'no-quorum-panic')),
     }),
     fencingEnabled,
-    fencingAction: parseFencingAction(readText('fencing-action')),
-    fencingTimeout: readTime('fencing-timeout', 60_000),
-    priorityFencingDelay: readTime('priority-fencing-delay', 0),
-    concurrentFencing: readFlag('concurrent-fencing', true),
-    startupFencing: fencingEnabled && readFlag('startup-fencing', true),
-    haveWatchdog: readFlag('have-watchdog', false),
-    haveFencing: readFlag('have-watchdog', false),
-    symmetric: readFlag('symmetric-cluster', true),
-    maintenanceMode: readFlag('maintenance-mode', false),
-    stopAll: readFlag('stop-all-resources', false),
-    stopRemovedResources: readFlag('stop-removed-resources', true),
-    cancelRemovedActions: readFlag('cancel-removed-actions', true),
-    startFailureIsFatal: readFlag('start-failure-is-fatal', true),
-    probes: readFlag('enable-startup-probes', true),
-    placementStrategy: parsePlacementStrategy(readText('placement-strategy')),
-    shutdownLock: readFlag('shutdown-lock', false),
-    shutdownLockLimit: readTime('shutdown-lock-limit', 0),
-    nodePendingTimeout: readTime('node-pending-timeout', 0),
-    fenceRemoteWithoutQuorum: readFlag('fence-remote-without-quorum', false),
+    fencingAction: parseFencingAction(text('fencing-action')),
+    fencingTimeout: duration('fencing-timeout'),
+    priorityFencingDelay: duration('priority-fencing-delay'),
+    concurrentFencing: flag('concurrent-fencing'),
+    startupFencing: fencingEnabled && flag('startup-fencing'),
+    haveWatchdog: flag('have-watchdog'),
+    haveFencing: flag('have-watchdog'),
+    symmetric: flag('symmetric-cluster'),
+    maintenanceMode: flag('maintenance-mode'),
+    stopAll: flag('stop-all-resources'),
+    stopRemovedResources: flag('stop-removed-resources'),
+    cancelRemovedActions: flag('cancel-removed-actions'),
+    startFailureIsFatal: flag('start-failure-is-fatal'),
+    probes: flag('enable-startup-probes'),
+    placementStrategy: parsePlacementStrategy(text('placement-strategy')),
+    shutdownLock: flag('shutdown-lock'),
+    shutdownLockLimit: duration('shutdown-lock-limit'),
+    nodePendingTimeout: duration('node-pending-timeout'),
+    fenceRemoteWithoutQuorum: flag('fence-remote-without-quorum'),
     unfencing: isUnfencingConfigured(cib),
-    clusterDelay: readText('cluster-delay') ?? '60s',
-    health: readHealthOptions(readText),
+    clusterDelay: text('cluster-delay') ?? '60s',
+    health: readHealthOptions(text),
   };
 }
 
@@ -95,12 +78,11 @@ function parsePlacementStrategy(text: string | undefined): PlacementStrategy {
   return lower === 'utilization' || lower === 'minimal' || lower === 'balanced' ? lower : 'default';
 }
 
-function readHealthOptions(readText: (name: string) => string | undefined): HealthOptions {
-  const score = (name: string, defaultValue: string): Score =>
-    parseHealthScore(readText(name) ?? defaultValue);
+function readHealthOptions(text: ClusterOptionReader['text']): HealthOptions {
+  const score = (name: ClusterOptionName): Score => parseHealthScore(text(name) ?? '');
   const minusInfinity = parseHealthScore('-INFINITY');
-  const base = score('node-health-base', '0');
-  switch (readText('node-health-strategy')?.toLowerCase()) {
+  const base = score('node-health-base');
+  switch (text('node-health-strategy')?.toLowerCase()) {
     case 'migrate-on-red':
       return { strategy: 'migrate-on-red', base: ZERO, green: ZERO, yellow: ZERO, red: minusInfinity };
     case 'only-green':
@@ -108,11 +90,11 @@ function readHealthOptions(readText: (name: string) => string | undefined): Heal
     case 'progressive':
     case 'custom':
       return {
-        strategy: readText('node-health-strategy')?.toLowerCase() === 'custom' ? 'custom' : 'progressive',
+        strategy: text('node-health-strategy')?.toLowerCase() === 'custom' ? 'custom' : 'progressive',
         base,
-        green: score('node-health-green', '0'),
-        yellow: score('node-health-yellow', '0'),
-        red: score('node-health-red', '-INFINITY'),
+        green: score('node-health-green'),
+        yellow: score('node-health-yellow'),
+        red: score('node-health-red'),
       };
     default:
       return { strategy: 'none', base: ZERO, green: ZERO, yellow: ZERO, red: ZERO };

@@ -14,7 +14,7 @@ import type { Score } from '../model/score.ts';
 import type { NodeHistory } from '../operation-history/node-history.ts';
 import type { OperationRecord } from '../operation-history/operation-record.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
-import { readClusterOptions } from './cluster-options.ts';
+import { readSchedulerOptions } from './cluster-options.ts';
 import type {
   AgentName,
   BundleStatus,
@@ -241,7 +241,7 @@ export class Draft implements ClusterStatus {
     this.quorate = isTrue(attribute(cib, 'have-quorum'));
     const onNextChange = (at: Instant): void => addRecheckTime(this, Math.floor(at / 1000));
     this.rules = { now, zoneOffset: timeZone(now), ids: idIndexOf(cib), onNextChange };
-    this.options = readClusterOptions(this.rules, cib, sectionOf(cib, 'crm_config'), this.quorate);
+    this.options = readSchedulerOptions(this.rules, cib, sectionOf(cib, 'crm_config'), this.quorate);
     this.resourceDefaults = sectionOf(cib, 'rsc_defaults');
     this.operationDefaults = sectionOf(cib, 'op_defaults');
     this.resourceSection = sectionOf(cib, 'resources');

@@ -1,10 +1,11 @@
 /** The part of `crm cluster health` about timeouts and failover times. */
+
 import { availableParallelism } from 'node:os';
+import { formatSpan } from '../../core/base/duration-text.ts';
 import type { Section } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
 import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
 import { predictFailovers } from '../../core/rehearsal/failover-times.ts';
-import { formatSpan } from '../../core/rehearsal/timeline.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { inspectSbdHosts, readDiskHeader } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';

@@ -2,14 +2,16 @@
  * `COMMAND --plan` runs a command on a copy of the CIB, and prints the plan of its changes. `COMMAND --token TOKEN` commits
  * these changes if the plan is still the same.
  */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
+import { formatSpan } from '../../core/base/duration-text.ts';
 import { Draft } from '../../core/crm-language/edit/draft.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
-import { formatSpan, isChanging } from '../../core/rehearsal/timeline.ts';
+import { isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';

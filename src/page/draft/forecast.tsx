@@ -1,12 +1,9 @@
 /** The plan of the draft: its cost, its actions with their reasons, and its checks. */
+
 import { type ReactNode, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
-import {
-  formatSpan,
-  isChanging,
-  type PlannedAction,
-  type TimedAction,
-} from '../../core/rehearsal/timeline.ts';
+import { formatSpan } from '../../core/base/duration-text.ts';
+import { isChanging, type PlannedAction, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import type { Change, ChangeProblem } from '../../planning/change.ts';
 import { formatNames } from '../../planning/names.ts';
 import type { Plan } from '../../planning/plan.ts';

@@ -1,6 +1,7 @@
 /** Events of the history, on a time line and as a list. */
+
 import type { ReactNode } from 'react';
-import { formatSpan } from '../../core/rehearsal/timeline.ts';
+import { formatSpan } from '../../core/base/duration-text.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
 import { useLive } from '../data/live.ts';
 import { useHistory } from '../data/queries.ts';

@@ -1,8 +1,8 @@
 /** Why a resource runs on a node or does not, the remedy, and its last operations. */
 
 import type { ReactNode } from 'react';
+import { formatSpan } from '../../core/base/duration-text.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
-import { formatSpan } from '../../core/rehearsal/timeline.ts';
 import type { Answer } from '../../core/report/explanation/answer.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import type { Place } from '../../planning/remedy.ts';

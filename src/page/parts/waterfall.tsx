@@ -1,7 +1,8 @@
 /** The actions of a transition on a time axis, a row for each resource. */
+
 import type { ReactNode } from 'react';
+import { formatSpan } from '../../core/base/duration-text.ts';
 import {
-  formatSpan,
   getEnd,
   type Interruption,
   isChanging,

@@ -1,4 +1,4 @@
-import { findNodeState } from '../../core/daemons/incarnations.ts';
+import { findNodeState } from '../../core/cib/node-state.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import { beginTransition, selectActions } from '../../core/transition/active-transition.ts';
 import type { TransitionGraph } from '../../core/transition/graph.ts';

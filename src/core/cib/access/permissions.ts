@@ -1,10 +1,10 @@
 /** The permissions that the section `acls` gives to a user. */
+
 import { lookUp } from '../../base/table.ts';
 import type { Instant } from '../../base/time.ts';
-import { isTrue } from '../../model/boolean.ts';
 import { attribute, child, idOf, type XmlElement } from '../../xml/element.ts';
 import { type Match, select } from '../../xml/select.ts';
-import { unpackNvpairs } from '../nvpairs.ts';
+import { readClusterOptions } from '../cluster-options.ts';
 import { sectionOf } from '../sections.ts';
 
 export interface CibUser {
@@ -53,14 +53,8 @@ function readRole(cib: XmlElement, id: string): readonly Permission[] {
   return acls === undefined || role === undefined ? [] : readEntry(role, acls, new Set([id]));
 }
 
-export function areAclsEnabled(cib: XmlElement, now: Instant): boolean {
-  const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
-    setName: 'cluster_property_set',
-    context: { now },
-    firstSetId: 'cib-bootstrap-options',
-  });
-  return isTrue(values.get('enable-acl'));
-}
+export const areAclsEnabled = (cib: XmlElement, now: Instant): boolean =>
+  readClusterOptions(cib, { now }).flag('enable-acl');
 
 /** Schemas before 2.0 have `acl_user` instead of `acl_target`. */
 function appliesToUser(entry: XmlElement, user: CibUser): boolean {

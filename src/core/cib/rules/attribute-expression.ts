@@ -1,3 +1,4 @@
+import { compareText } from '../../base/text.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import { type RuleContext, type RuleResult, ruleResult, satisfiedIf } from './context.ts';
 
@@ -91,7 +92,7 @@ function compareValues(left: string | undefined, right: string | undefined, comp
   }
   switch (comparison) {
     case 'string':
-      return compareText(left, right);
+      return compareText(left.toLowerCase(), right.toLowerCase());
     case 'integer':
       return compareNumbers(left, right, /^\s*([+-]?\d+)/);
     case 'number':
@@ -101,15 +102,11 @@ function compareValues(left: string | undefined, right: string | undefined, comp
   }
 }
 
-function compareText(left: string, right: string): number {
-  const [leftLower, rightLower] = [left.toLowerCase(), right.toLowerCase()];
-  return leftLower < rightLower ? -1 : leftLower > rightLower ? 1 : 0;
-}
-
 function compareNumbers(left: string, right: string, pattern: RegExp): number {
   const leftNumber = pattern.exec(left)?.[1];
   const rightNumber = pattern.exec(right)?.[1];
-  if (leftNumber === undefined || rightNumber === undefined) return compareText(left, right);
+  if (leftNumber === undefined || rightNumber === undefined)
+    return compareText(left.toLowerCase(), right.toLowerCase());
   return Math.sign(Number(leftNumber) - Number(rightNumber));
 }
 

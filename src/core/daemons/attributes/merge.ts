@@ -4,6 +4,7 @@
  * responses by the same rule, then apply the messages received since the request again. A later sync request cancels
  * a merge that is not complete.
  */
+import { compareText } from '../../base/text.ts';
 import { type Instant, milliseconds } from '../../base/time.ts';
 import type {
   AttributeFailure,
@@ -106,5 +107,3 @@ function mergeAttribute(name: string, ranked: readonly AttributeSyncResponse[], 
   const defaults = { private: false, utilization: false, dampening: milliseconds(0) };
   return { ...defaults, ...base, values, failures };
 }
-
-const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);

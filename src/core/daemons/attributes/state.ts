@@ -1,5 +1,7 @@
 /** State of the attribute manager; see `attributes.ts` for its invariants. */
+
 import type { Instant } from '../../base/time.ts';
+import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { AttributeMessage } from '../../messages/attributes.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
@@ -63,12 +65,7 @@ export const INITIAL_STATE: AttributesState = {
 
 export type AttributesEffect = CommonEffect | EffectOf<'send-to-executor' | 'save-attributes'>;
 
-/** The state and the effects of the current step. */
-export interface Turn {
-  state: AttributesState;
-  readonly effects: AttributesEffect[];
-  readonly env: DaemonEnv;
-}
+export type Turn = MachineTurn<AttributesState, AttributesEffect, DaemonEnv>;
 
 export function multicast({ effects }: Turn, body: AttributeMessage): void {
   effects.push({ kind: 'multicast', message: { to: 'attributes', body } });

@@ -6,6 +6,7 @@
  */
 
 import { expectDefined } from '../../base/assert.ts';
+import { updateState } from '../../base/turn.ts';
 import { isConfigured } from '../../cib/configured.ts';
 import { fingerprintOf } from '../../cib/digest.ts';
 import { type Lineage, rankOf } from '../../cib/lineage.ts';
@@ -24,12 +25,13 @@ import type { Agreed, AwaitingCib, PendingWrite, Request, RoundResult, View } fr
 import { findTermRequest } from './survivors.ts';
 import { concludeLineage } from './term.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, getCib, log, multicast, send, sendReply, updateAgreed } from './turn.ts';
 import { type Positions, rankPeers } from './winner.ts';
 import { applyWrites } from './write.ts';
 
 export function handleView(turn: Turn, view: View): void {
   const { view: previousView, agreement } = turn.state;
-  turn.set({ view });
+  updateState(turn, { view });
   const isSame =
     view.quorate === previousView.quorate &&
     view.hasMajority === previousView.hasMajority &&
@@ -39,15 +41,15 @@ export function handleView(turn: Turn, view: View): void {
   if (agreement.kind !== 'collecting' || view.peers.some(peer => !previousView.peers.includes(peer)))
     dropDeferredWrites(turn);
   endAgreement(turn);
-  if (!view.peers.includes(turn.self)) turn.set({ agreement: { kind: 'none' } });
-  else if (view.peers[0] === turn.self) startRound(turn);
+  if (!view.peers.includes(turn.env.node.name)) updateState(turn, { agreement: { kind: 'none' } });
+  else if (view.peers[0] === turn.env.node.name) startRound(turn);
 }
 
 function endAgreement(turn: Turn): void {
-  if (turn.agreed !== undefined) {
+  if (getAgreed(turn) !== undefined) {
     turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: false } });
   }
-  turn.set({
+  updateState(turn, {
     agreement: { kind: 'collecting', positions: new Map(), firstNewCall: 0 },
     confirmation: undefined,
   });
@@ -55,7 +57,7 @@ function endAgreement(turn: Turn): void {
 
 function startRound(turn: Turn): void {
   const { now, random } = turn.env;
-  turn.multicast({ kind: 'round', round: `${turn.self}.${now}.${random.next()}` });
+  multicast(turn, { kind: 'round', round: `${turn.env.node.name}.${now}.${random.next()}` });
 }
 
 export function handleRound(turn: Turn, from: NodeName, round: string): void {
@@ -63,7 +65,7 @@ export function handleRound(turn: Turn, from: NodeName, round: string): void {
   // While this node waited for the CIB, the other peers applied the deferred writes.
   if (turn.state.agreement.kind === 'awaiting-cib') dropDeferredWrites(turn);
   endAgreement(turn);
-  turn.set({
+  updateState(turn, {
     agreement: { kind: 'collecting', round, positions: new Map(), firstNewCall: turn.state.nextCall },
   });
   sendPosition(turn);
@@ -74,7 +76,7 @@ export function sendPosition(turn: Turn): void {
   const { cib, agreement, lineage, isChosen, needsFullCib } = turn.state;
   if (cib === undefined || agreement.kind !== 'collecting' || agreement.round === undefined) return;
   const termRequest = findTermRequest(turn);
-  turn.multicast({
+  multicast(turn, {
     kind: 'position',
     round: agreement.round,
     version: versionOf(cib),
@@ -95,17 +97,17 @@ export function handlePosition(turn: Turn, from: NodeName, round: string, positi
   const { agreement, view } = turn.state;
   if (agreement.kind !== 'collecting' || agreement.round !== round) return;
   const positions = new Map(agreement.positions).set(from, position);
-  turn.set({ agreement: { ...agreement, positions } });
-  if (from === turn.self) refuseLostWrites(turn, agreement.firstNewCall);
+  updateState(turn, { agreement: { ...agreement, positions } });
+  if (from === turn.env.node.name) refuseLostWrites(turn, agreement.firstNewCall);
   if (view.peers.every(peer => positions.has(peer))) concludeRound(turn, round, positions);
 }
 
 function dropDeferredWrites(turn: Turn): void {
   const { deferredWrites } = turn.state;
   if (deferredWrites.length === 0) return;
-  turn.set({ deferredWrites: [] });
+  updateState(turn, { deferredWrites: [] });
   const calls = new Set(
-    deferredWrites.filter(({ from }) => from === turn.self).map(({ write }) => write.call),
+    deferredWrites.filter(({ from }) => from === turn.env.node.name).map(({ write }) => write.call),
   );
   refusePendingWrites(
     turn,
@@ -117,7 +119,9 @@ function dropDeferredWrites(turn: Turn): void {
 /** Messages are totally ordered: a write sent before this node's position arrives before it, or never. */
 function refuseLostWrites(turn: Turn, firstNewCall: number): void {
   const arrived = new Set(
-    turn.state.deferredWrites.filter(({ from }) => from === turn.self).map(({ write }) => write.call),
+    turn.state.deferredWrites
+      .filter(({ from }) => from === turn.env.node.name)
+      .map(({ write }) => write.call),
   );
   refusePendingWrites(
     turn,
@@ -135,9 +139,9 @@ function refusePendingWrites(
   for (const [call, write] of turn.state.pending) {
     if (!matches(call, write)) continue;
     pending.delete(call);
-    turn.reply(write.requester, { ok: false, refusal: 'timeout', message });
+    sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message });
   }
-  turn.set({ pending });
+  updateState(turn, { pending });
 }
 
 function concludeRound(turn: Turn, round: string, positions: Positions): void {
@@ -152,26 +156,26 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   const { fingerprint } = position;
   const result = concludeLineage(position, { round, view, positions, candidates });
   const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
-  turn.set({ peersReadBatches: [...positions.values()].every(({ readsBatches }) => readsBatches) });
-  if (positions.get(turn.self)?.fingerprint === fingerprint) {
-    if (holders[0] === turn.self) sendCibToOthers(turn, round, positions, fingerprint);
+  updateState(turn, { peersReadBatches: [...positions.values()].every(({ readsBatches }) => readsBatches) });
+  if (positions.get(turn.env.node.name)?.fingerprint === fingerprint) {
+    if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, positions, fingerprint);
     startAgreement(turn, result);
     return;
   }
-  turn.log('info', `replacing the local CIB with that of ${winner}`, { round });
+  log(turn, 'info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
-  const isForeign = !candidates.has(turn.self);
-  turn.set({ agreement: { kind: 'awaiting-cib', result, fingerprint, isForeign } });
+  const isForeign = !candidates.has(turn.env.node.name);
+  updateState(turn, { agreement: { kind: 'awaiting-cib', result, fingerprint, isForeign } });
 }
 
 const refuseAppliedWrites = (turn: Turn, message: string): void =>
   refusePendingWrites(turn, (_, { target }) => target !== undefined, message);
 
 function refuseAgreement(turn: Turn, reason: string): void {
-  turn.log('crit', reason);
+  log(turn, 'crit', reason);
   dropDeferredWrites(turn);
   refuseAppliedWrites(turn, reason);
-  turn.set({ agreement: { kind: 'refused', reason } });
+  updateState(turn, { agreement: { kind: 'refused', reason } });
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: false, isRefused: true } });
 }
 
@@ -185,7 +189,7 @@ export function startRoundIfNeeded(turn: Turn): void {
       : agreement.kind === 'agreed' && !agreement.hasRequestedRound && findTermRequest(turn) !== undefined;
   if (!isNeeded) return;
   // The other peers apply writes until the round arrives, and so must this node.
-  if (agreement.kind === 'agreed') turn.setAgreed(agreement, { hasRequestedRound: true });
+  if (agreement.kind === 'agreed') updateAgreed(turn, agreement, { hasRequestedRound: true });
   else endAgreement(turn);
   startRound(turn);
 }
@@ -195,11 +199,14 @@ function answerDuringRefusal(turn: Turn, message: string): void {
   const { unsent, lineage } = turn.state;
   const isChoice = ({ body, identity }: Request): boolean =>
     body.operation === 'bump' &&
-    hasConfiguration(turn.cib, lineage) &&
-    isPermitted(turn.cib, identity, hostNow(turn.env), () => [body]);
+    hasConfiguration(getCib(turn), lineage) &&
+    isPermitted(getCib(turn), identity, hostNow(turn.env), () => [body]);
   const refused = unsent.filter(request => request.requester.kind === 'client' && !isChoice(request));
-  for (const { requester } of refused) turn.reply(requester, { ok: false, refusal: 'failed', message });
-  turn.set({ unsent: unsent.filter(request => !refused.includes(request)), isChosen: unsent.some(isChoice) });
+  for (const { requester } of refused) sendReply(turn, requester, { ok: false, refusal: 'failed', message });
+  updateState(turn, {
+    unsent: unsent.filter(request => !refused.includes(request)),
+    isChosen: unsent.some(isChoice),
+  });
 }
 
 /** Corosync carries each message to all nodes, so peers that need the same data share one. */
@@ -207,14 +214,14 @@ function sendCibToOthers(turn: Turn, round: string, positions: Positions, finger
   const outdated = [...positions].filter(([, position]) => position.fingerprint !== fingerprint);
   const groups = Map.groupBy(outdated, ([, position]) => findPatchsetBase(turn, position));
   for (const [base, peers] of groups) {
-    const patchset = base && createPatchset(base, turn.cib);
-    if (patchset !== undefined) patchsetResults.set(patchset, turn.cib);
+    const patchset = base && createPatchset(base, getCib(turn));
+    if (patchset !== undefined) patchsetResults.set(patchset, getCib(turn));
     const message: CibMessage =
       patchset === undefined
-        ? { kind: 'document', round, cib: turn.cib }
+        ? { kind: 'document', round, cib: getCib(turn) }
         : { kind: 'patchset', round, patchset };
-    if (peers.length > 1 && (patchset === undefined || groups.size === 1)) turn.multicast(message);
-    else for (const [name] of peers) turn.send(name, message);
+    if (peers.length > 1 && (patchset === undefined || groups.size === 1)) multicast(turn, message);
+    else for (const [name] of peers) send(turn, name, message);
   }
 }
 
@@ -238,17 +245,17 @@ function findPatchsetBase(turn: Turn, { version, fingerprint }: Position): XmlEl
 export function handleDocument(turn: Turn, round: string, cib: XmlElement): void {
   const { agreement } = turn.state;
   if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
-  turn.set({ needsFullCib: false });
+  updateState(turn, { needsFullCib: false });
   adoptPeerCib(turn, cib, agreement);
 }
 
 export function handlePatchset(turn: Turn, round: string, patchset: XmlElement): void {
   const { agreement } = turn.state;
   if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
-  const result = applyPatchset(turn.cib, patchset);
+  const result = applyPatchset(getCib(turn), patchset);
   if ('refusal' in result || fingerprintOf(result) !== agreement.fingerprint) {
-    turn.log('err', 'a patchset did not produce the CIB of the other peers: requesting the full CIB');
-    turn.set({ needsFullCib: true });
+    log(turn, 'err', 'a patchset did not produce the CIB of the other peers: requesting the full CIB');
+    updateState(turn, { needsFullCib: true });
     startRound(turn);
     return;
   }
@@ -265,14 +272,14 @@ function adoptPeerCib(
   { result, fingerprint, isForeign }: AwaitingCib,
 ): void {
   if (losesConfiguration(turn, peerCib, isForeign)) keepBackup(turn);
-  const shared = reuseEqualBranches(turn.cib, peerCib);
+  const shared = reuseEqualBranches(getCib(turn), peerCib);
   replaceCib(turn, fingerprintOf(shared) === fingerprint ? shared : peerCib);
   startAgreement(turn, result);
 }
 
 /** A CIB that is merely outdated has a term, and a lower version than the one that replaces it. */
 function losesConfiguration(turn: Turn, peerCib: XmlElement, isForeign: boolean): boolean {
-  const { cib } = turn;
+  const cib = getCib(turn);
   const { lineage } = turn.state;
   if (!hasConfiguration(cib, lineage) || !mustPersist(cib, peerCib)) return false;
   return isForeign || lineage.term === 0 || versionOf(cib).epoch >= versionOf(peerCib).epoch;
@@ -285,7 +292,7 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     stored.lineage.cluster === lineage.cluster &&
     stored.lineage.term === lineage.term &&
     rankOf(stored.lineage).term === rankOf(lineage).term &&
-    !mustPersist(stored.cib, turn.cib);
+    !mustPersist(stored.cib, getCib(turn));
   const agreement: Agreed = {
     kind: 'agreed',
     ...result,
@@ -302,7 +309,7 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     hasReported: false,
     reportedProblem: undefined,
   };
-  turn.set({ agreement, lineage, isChosen: false, deferredWrites: [] });
+  updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
   saveSnapshot(turn, agreement);
   resetWriteTargets(turn);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true } });
@@ -317,18 +324,18 @@ function resetWriteTargets(turn: Turn): void {
     const durable = Math.min(write.target.durable, 0);
     pending.set(call, { ...write, target: { applied: 0, durable } });
   }
-  turn.set({ pending });
+  updateState(turn, { pending });
 }
 
 /** Some time after a write, the first peer lets the others compare their CIB with its own. */
 export function sendCheckIfDue(turn: Turn): void {
   const { checkAt, view } = turn.state;
   if (checkAt === undefined || turn.env.now < checkAt) return;
-  turn.set({ checkAt: undefined });
-  const { agreed } = turn;
-  if (agreed === undefined || view.peers[0] !== turn.self) return;
+  updateState(turn, { checkAt: undefined });
+  const agreed = getAgreed(turn);
+  if (agreed === undefined || view.peers[0] !== turn.env.node.name) return;
   const { round, applied } = agreed;
-  turn.multicast({ kind: 'check', round, applied, fingerprint: fingerprintOf(turn.cib) });
+  multicast(turn, { kind: 'check', round, applied, fingerprint: fingerprintOf(getCib(turn)) });
 }
 
 export function handleCheck(
@@ -340,13 +347,13 @@ export function handleCheck(
     fingerprint,
   }: { readonly round: string; readonly applied: number; readonly fingerprint: string },
 ): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (agreed?.round !== round) return;
   const snapshot = turn.state.snapshots.findLast(
     snapshot => snapshot.round === round && snapshot.applied === applied,
   );
   if (snapshot === undefined || fingerprintOf(snapshot.cib) === fingerprint) return;
   const text = `the local CIB differs from that of ${from} after the same writes: starting a new agreement`;
-  turn.log('err', text, { round, writes: applied });
+  log(turn, 'err', text, { round, writes: applied });
   startRound(turn);
 }

@@ -8,11 +8,14 @@
  * 3. If several clients were writing, a write waits shortly for the next writes of the others. A single client never waits.
  * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
  */
+
 import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { estimateLength } from '../../xml/length.ts';
 import { readHistoryWrite } from './history-series.ts';
 import type { Request } from './state.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed } from './turn.ts';
 
 /** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
 const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };
@@ -26,15 +29,15 @@ export function takeBatch(turn: Turn): readonly Request[] {
   const dueAt = findDueTime(turn);
   const isDue = dueAt !== undefined && dueAt <= turn.env.now;
   const sendAt = isDue ? undefined : dueAt;
-  if (sendAt !== turn.state.sendAt) turn.set({ sendAt });
+  if (sendAt !== turn.state.sendAt) updateState(turn, { sendAt });
   if (!isDue) return [];
   const batch = selectBatch(turn.state.unsent);
-  turn.set({ unsent: turn.state.unsent.slice(batch.length) });
+  updateState(turn, { unsent: turn.state.unsent.slice(batch.length) });
   return batch;
 }
 
 export function endWaiting(turn: Turn): void {
-  turn.set({
+  updateState(turn, {
     unsent: turn.state.unsent.map(request => ({ ...request, sendBy: request.sendBy && turn.env.now })),
   });
 }
@@ -42,13 +45,13 @@ export function endWaiting(turn: Turn): void {
 /** Called when `answered` writes of clients have got their reply. */
 export function expectWriters(turn: Turn, answered: number): void {
   const count = Math.min(answered + turn.state.unsent.filter(isOfClient).length, MAX_BATCH.writes);
-  turn.set({ expectedWriters: { count, until: addDuration(turn.env.now, WRITER_INTERVAL) } });
+  updateState(turn, { expectedWriters: { count, until: addDuration(turn.env.now, WRITER_INTERVAL) } });
 }
 
 /** Returns `undefined` if no write can be sent before another event. */
 function findDueTime(turn: Turn): Instant | undefined {
   const { unsent, pending, expectedWriters } = turn.state;
-  if (turn.agreed === undefined || unsent.length === 0 || isMessageInFlight(turn)) return undefined;
+  if (getAgreed(turn) === undefined || unsent.length === 0 || isMessageInFlight(turn)) return undefined;
   const { now } = turn.env;
   if (unsent.length >= MAX_BATCH.histories && !unsent.some(isOfClient)) return now;
   const isComplete = expectedWriters === undefined || unsent.length >= expectedWriters.count;

@@ -16,6 +16,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
 import { hasMajority } from '../../cluster/votes.ts';
@@ -44,7 +45,7 @@ import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts
 import { checkStorage, clearStorageProblem, failStore, storageDeadline } from './storage.ts';
 import { refuseOverdueChanges } from './survivors.ts';
 import { finalizeTerm } from './term.ts';
-import { type Effect as ManagerEffect, Turn } from './turn.ts';
+import { getCib, log, type Effect as ManagerEffect, type Turn } from './turn.ts';
 import { handleRequest, receiveWrites, sendUnsentWrites } from './write.ts';
 
 export type State = ManagerState;
@@ -64,7 +65,7 @@ export type Env = SupervisorEnv;
 export const initial: State = INITIAL_STATE;
 
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
-  const turn = new Turn(state, env);
+  const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
   saveStatus(turn);
   reportAndReply(turn);
@@ -96,7 +97,7 @@ function handleEvent(turn: Turn, event: Event): void {
       break;
     }
     case 'ring-change':
-      turn.set({ isRingChanging: event.isPending });
+      updateState(turn, { isRingChanging: event.isPending });
       break;
     case 'message':
       handleMessage(turn, event.from, event.body);
@@ -139,12 +140,12 @@ function handleEvent(turn: Turn, event: Event): void {
 }
 
 function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: EventOf<'started'>): void {
-  for (const problem of problems) turn.log('err', problem);
+  for (const problem of problems) log(turn, 'err', problem);
   // Until the election, tools would show the DC and the quorum of the time at which the file was written.
   const loaded = withAttribute(addMissingStatus(cib ?? emptyCib()), 'dc-uuid', undefined);
   const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
-  turn.set(cib === undefined ? stored : { ...restoreStatus(stored, status), stored });
-  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: turn.cib } });
+  updateState(turn, cib === undefined ? stored : { ...restoreStatus(stored, status), stored });
+  turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: getCib(turn) } });
   agreement.sendPosition(turn);
 }
 

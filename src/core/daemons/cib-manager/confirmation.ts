@@ -6,34 +6,37 @@
  * 1. Only a change that enough peers have stored in a final term of their own is recorded as confirmed.
  * 2. Shortly after the confirmation, all peers have this record on disk.
  */
+
 import { addDuration, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { compareMarks } from '../../cib/lineage.ts';
 import type { Progress } from '../../messages/cib.ts';
 import { storeCibIfNeeded } from './local-cib.ts';
 import { isSafe, readOwnProgress } from './progress.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, multicast } from './turn.ts';
 
 /** The record costs a message and a store, which a series of changes shares. */
 const CONFIRMATION_DELAY = milliseconds(250);
 
 /** Ends each step. Usually only the node that sent the change has the necessary reports. */
 export function scheduleConfirmation(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const { lineage, confirmation, view, isRingChanging } = turn.state;
   if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
   if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
   if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite }, agreed, view)) return;
   const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);
-  turn.set({ confirmation: { change: lineage.changed, sendAt } });
+  updateState(turn, { confirmation: { change: lineage.changed, sendAt } });
 }
 
 export function sendConfirmationIfDue(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const { confirmation } = turn.state;
   if (agreed === undefined || confirmation === undefined || turn.env.now < confirmation.sendAt) return;
-  turn.set({ confirmation: undefined });
+  updateState(turn, { confirmation: undefined });
   const report = { round: agreed.round, ...readOwnProgress(turn, agreed), confirmed: confirmation.change };
-  if (recordConfirmation(turn, report)) turn.multicast({ kind: 'progress', ...report });
+  if (recordConfirmation(turn, report)) multicast(turn, { kind: 'progress', ...report });
 }
 
 /** Returns whether the record is new. */
@@ -42,9 +45,9 @@ export function recordConfirmation(
   { round, confirmed }: Progress & { readonly round: string },
 ): boolean {
   const { lineage } = turn.state;
-  if (confirmed === undefined || turn.agreed?.round !== round) return false;
+  if (confirmed === undefined || getAgreed(turn)?.round !== round) return false;
   if (compareMarks(confirmed, lineage.confirmed) <= 0) return false;
-  turn.set({ lineage: { ...lineage, confirmed } });
+  updateState(turn, { lineage: { ...lineage, confirmed } });
   storeCibIfNeeded(turn);
   return true;
 }

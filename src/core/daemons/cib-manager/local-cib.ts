@@ -1,5 +1,7 @@
 /** This node's copy of the CIB, in memory and on disk. */
+
 import { memoize } from '../../base/memoize.ts';
+import { updateState } from '../../base/turn.ts';
 import { compareMarks } from '../../cib/lineage.ts';
 import { compareVersions, versionOf } from '../../cib/version.ts';
 import type { Progress } from '../../messages/cib.ts';
@@ -16,13 +18,14 @@ import type { EffectId } from '../contract.ts';
 import { hostNow } from '../host-clock.ts';
 import type { Agreed } from './state.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, getCib, log, updateAgreed } from './turn.ts';
 
 /** A peer that missed no more messages with writes than this gets a patchset instead of the full CIB. */
 const MAX_SNAPSHOTS = 128;
 
 export function replaceCib(turn: Turn, after: XmlElement): void {
-  const before = turn.cib;
-  turn.set({ cib: after });
+  const before = getCib(turn);
+  updateState(turn, { cib: after });
   announceChange(turn, before);
 }
 
@@ -31,8 +34,9 @@ export function keepBackup(turn: Turn): void {
   // An earlier backup is still to be stored, so the present CIB has never been on this disk.
   if (turn.state.backup !== undefined) return;
   const file = `cib.replaced.${Math.floor(hostNow(turn.env) / 1000)}.xml`;
-  turn.set({ backup: { file, cib: clearStatus(turn.cib), lineage: turn.state.lineage } });
-  turn.log(
+  updateState(turn, { backup: { file, cib: clearStatus(getCib(turn)), lineage: turn.state.lineage } });
+  log(
+    turn,
     'warning',
     `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`,
   );
@@ -40,7 +44,7 @@ export function keepBackup(turn: Turn): void {
 
 /** Reports the changes since `before` to daemons and subscribed clients. */
 export function announceChange(turn: Turn, before: XmlElement): void {
-  const after = turn.cib;
+  const after = getCib(turn);
   if (isEqual(before, after)) return;
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', before, after } });
 }
@@ -49,7 +53,7 @@ export function saveSnapshot(turn: Turn, { round, applied }: Agreed): void {
   const { snapshots } = turn.state;
   const recent =
     snapshots.length >= MAX_SNAPSHOTS ? snapshots.slice(snapshots.length - MAX_SNAPSHOTS + 1) : snapshots;
-  turn.set({ snapshots: [...recent, { round, applied, cib: turn.cib }] });
+  updateState(turn, { snapshots: [...recent, { round, applied, cib: getCib(turn) }] });
 }
 
 const EMPTY_STATUS = element('status');
@@ -86,7 +90,7 @@ const isEqual = (element: XmlElement | undefined, other: XmlElement | undefined)
 
 /** Stores the newest CIB, unless a store is running or will be retried. */
 export function storeCibIfNeeded(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const { storing, storageProblem, stored, lineage } = turn.state;
   if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
   const isOutdated =
@@ -99,14 +103,14 @@ export function startStore(turn: Turn, agreed: Agreed): void {
   const { nextEffect: effect, lineage, backup } = turn.state;
   const { round, applied: count } = agreed;
   const startedAt = turn.env.now;
-  turn.set({
-    storing: { effect, startedAt, round, count, cib: turn.cib, lineage, backup },
+  updateState(turn, {
+    storing: { effect, startedAt, round, count, cib: getCib(turn), lineage, backup },
     nextEffect: effect + 1,
   });
   turn.effects.push({
     kind: 'store-cib',
     effect,
-    cib: clearStatus(turn.cib),
+    cib: clearStatus(getCib(turn)),
     lineage,
     ...(backup && { backup }),
   });
@@ -116,12 +120,12 @@ export function finishStore(turn: Turn, effect: EffectId): void {
   const { storing } = turn.state;
   if (storing?.effect !== effect) return;
   const { cib, lineage, round, count } = storing;
-  turn.set({ storing: undefined, stored: { cib, lineage } });
-  if (storing.backup === turn.state.backup) turn.set({ backup: undefined });
-  const { agreed } = turn;
+  updateState(turn, { storing: undefined, stored: { cib, lineage } });
+  if (storing.backup === turn.state.backup) updateState(turn, { backup: undefined });
+  const agreed = getAgreed(turn);
   // The term can have become final during the store.
   const isCurrent = lineage.previous === turn.state.lineage.previous;
-  if (agreed?.round === round && isCurrent) turn.setAgreed(agreed, { storedUpTo: count });
+  if (agreed?.round === round && isCurrent) updateAgreed(turn, agreed, { storedUpTo: count });
   storeCibIfNeeded(turn);
 }
 

@@ -2,11 +2,12 @@
  * In maintenance mode, the services of a node continue when its cluster software is stopped. After the end of the
  * maintenance the cluster would start them on other nodes, too, because a node that has left in order counts as stopped.
  */
+
 import type { Instant } from '../../base/time.ts';
 import type { CibFailure } from '../../cib/call.ts';
-import { unpackNvpairs } from '../../cib/nvpairs.ts';
+import { readClusterOptions } from '../../cib/cluster-options.ts';
+import { hasLeftCleanly } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import { isTrue } from '../../model/boolean.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import { mayBeActive, readOperationRecords } from '../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, walk, type XmlElement } from '../../xml/element.ts';
@@ -29,7 +30,7 @@ export function explainUnsafeMaintenanceEnd({ before, after, now }: CibChange): 
   if (sectionOf(before, 'crm_config') === sectionOf(after, 'crm_config')) return undefined;
   if (!isInMaintenance(before, now) || isInMaintenance(after, now)) return undefined;
   for (const state of childrenNamed(sectionOf(after, 'status') ?? after, 'node_state')) {
-    const service = hasLeftInOrder(state) || isLeaving(state) ? findActiveService(state) : undefined;
+    const service = hasLeftCleanly(state) || isLeaving(state) ? findActiveService(state) : undefined;
     if (service === undefined) continue;
     const node = attribute(state, 'uname') ?? '';
     return `${service} may still run on ${node}, which ${isLeaving(state) ? 'is being' : 'was'} stopped in maintenance mode: start Pacemaker there first, or, if the host is off, run: stonith_admin --confirm ${node}`;
@@ -38,19 +39,7 @@ export function explainUnsafeMaintenanceEnd({ before, after, now }: CibChange): 
 }
 
 const isInMaintenance = (cib: XmlElement, now: Instant): boolean =>
-  isTrue(readOptions(cib, now).get('maintenance-mode'));
-
-export function readOptions(cib: XmlElement, now: Instant): ReadonlyMap<string, string> {
-  const { values } = unpackNvpairs(sectionOf(cib, 'crm_config'), {
-    setName: 'cluster_property_set',
-    context: { now },
-    firstSetId: 'cib-bootstrap-options',
-  });
-  return values;
-}
-
-export const hasLeftInOrder = (state: XmlElement): boolean =>
-  attribute(state, 'crmd') !== 'online' && attribute(state, 'expected') === 'down';
+  readClusterOptions(cib, { now }).flag('maintenance-mode');
 
 /** The DC may have ordered the exit of such a node already, without a stop of its services. */
 function isLeaving(state: XmlElement): boolean {

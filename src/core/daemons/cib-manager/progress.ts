@@ -5,8 +5,10 @@
  * In a busy cluster all nodes ask at once. So a peer answers all of them with one report, repeats none, and sends the next
  * one only when that has returned: the slower Corosync is, the fewer reports it gets.
  */
+
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import { expectWriters } from './batch.ts';
@@ -16,6 +18,7 @@ import type { Agreed, View } from './state.ts';
 import { findFailingPeers, settleUnsavedWrite } from './storage.ts';
 import { findTermNeed, isAppliedChange } from './survivors.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, multicast, send, sendReply, updateAgreed } from './turn.ts';
 
 /** Longest wait for a reply to a write before all peers are asked for their progress. */
 const REPORT_PATIENCE = milliseconds(100);
@@ -47,48 +50,49 @@ export function isReporter(
 }
 
 export function recordProgress(turn: Turn, from: NodeName, round: string, progress: Progress): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (agreed === undefined || agreed.round !== round) return;
-  turn.setAgreed(agreed, {
+  updateAgreed(turn, agreed, {
     progress: new Map(agreed.progress).set(from, progress),
-    isReportInFlight: agreed.isReportInFlight && from !== turn.self,
+    isReportInFlight: agreed.isReportInFlight && from !== turn.env.node.name,
   });
 }
 
 /** Reports the present progress to all peers, and again when all writes applied so far are durable. */
 export function handleProgressRequest(turn: Turn, origin: NodeName, round: string): void {
-  const { agreed } = turn;
-  if (agreed === undefined || agreed.round !== round || origin === turn.self) return;
+  const agreed = getAgreed(turn);
+  if (agreed === undefined || agreed.round !== round || origin === turn.env.node.name) return;
   const { applied, lastPersistentWrite, sharedProgress } = agreed;
   const targets = [readProgress(agreed), { applied, durable: lastPersistentWrite }].filter(
     target => sharedProgress === undefined || !hasReached(sharedProgress, target),
   );
-  turn.setAgreed(agreed, {
+  updateAgreed(turn, agreed, {
     awaitedReports: [...agreed.awaitedReports, ...targets.map(target => ({ target }))],
   });
 }
 
 export function requestProgressIfDue(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const { progressRequestAt } = turn.state;
   const progressRequests = turn.state.progressRequests + 1;
   if (agreed === undefined || progressRequestAt === undefined || turn.env.now < progressRequestAt) return;
-  turn.multicast({ kind: 'progress-request', round: agreed.round });
-  turn.set({ progressRequestAt: findRequestTime(turn, progressRequests), progressRequests });
+  multicast(turn, { kind: 'progress-request', round: agreed.round });
+  updateState(turn, { progressRequestAt: findRequestTime(turn, progressRequests), progressRequests });
 }
 
 /** Ends each step: sends the progress that other nodes wait for, and answers the writes that are safe now. */
 export function reportAndReply(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (agreed !== undefined) {
     const progress = readOwnProgress(turn, agreed);
-    const recorded = agreed.progress.get(turn.self);
+    const recorded = agreed.progress.get(turn.env.node.name);
     const isSame =
       recorded?.applied === progress.applied &&
       recorded.durable === progress.durable &&
       recorded.hasTerm === progress.hasTerm &&
       recorded.problem === progress.problem;
-    if (!isSame) turn.setAgreed(agreed, { progress: new Map(agreed.progress).set(turn.self, progress) });
+    if (!isSame)
+      updateAgreed(turn, agreed, { progress: new Map(agreed.progress).set(turn.env.node.name, progress) });
     reportProgress(turn, progress);
   }
   const hasReplied = replyToSafeWrites(turn);
@@ -101,7 +105,7 @@ export function readOwnProgress(turn: Turn, agreed: Agreed): Progress {
 }
 
 function reportProgress(turn: Turn, progress: Progress): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (agreed === undefined) return;
   const origins = new Set<NodeName | undefined>();
   for (const { origin, target } of agreed.awaitedReports)
@@ -113,9 +117,9 @@ function reportProgress(turn: Turn, progress: Progress): void {
   if (!isForAll && (origins.size === 0 || agreed.isReportInFlight)) return;
   const report = { kind: 'progress', round: agreed.round, ...progress } as const;
   // The first report of a round goes to all peers: any of them can wait for writes of the previous round.
-  if (isForAll || origins.has(undefined)) turn.multicast(report);
-  else for (const origin of origins) if (origin !== undefined) turn.send(origin, report);
-  turn.setAgreed(agreed, {
+  if (isForAll || origins.has(undefined)) multicast(turn, report);
+  else for (const origin of origins) if (origin !== undefined) send(turn, origin, report);
+  updateAgreed(turn, agreed, {
     ...(origins.has(undefined) && { sharedProgress: progress, isReportInFlight: true }),
     reportedProblem: problem,
     hasReportedTerm: agreed.hasReportedTerm || isNewTerm,
@@ -128,7 +132,7 @@ const hasReached = (progress: Progress, target: Progress): boolean =>
   progress.applied >= target.applied && progress.durable >= target.durable;
 
 function replyToSafeWrites(turn: Turn): boolean {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const { pending: writes, view, isRingChanging } = turn.state;
   if (agreed === undefined || writes.size === 0 || isRingChanging) return false;
   const answered: number[] = [];
@@ -143,12 +147,12 @@ function replyToSafeWrites(turn: Turn): boolean {
     answered.push(call);
     if (requester.kind === 'client') answeredClients += 1;
     if (outcome === 'confirmed')
-      turn.reply(requester, output === undefined ? { ok: true } : { ok: true, output });
+      sendReply(turn, requester, output === undefined ? { ok: true } : { ok: true, output });
   }
   if (answered.length === 0) return false;
   const pending = new Map(writes);
   for (const call of answered) pending.delete(call);
-  turn.set({ pending });
+  updateState(turn, { pending });
   if (answeredClients > 0) expectWriters(turn, answeredClients);
   return true;
 }
@@ -165,13 +169,13 @@ const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Progress):
 
 function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
   const { progressRequestAt, pending, view } = turn.state;
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const isWaiting =
     agreed !== undefined &&
     [...pending.values()].some(({ target }) => target !== undefined && !isSafe(target, agreed, view));
   if (!isWaiting) {
-    if (progressRequestAt !== undefined) turn.set({ progressRequestAt: undefined });
+    if (progressRequestAt !== undefined) updateState(turn, { progressRequestAt: undefined });
   } else if (progressRequestAt === undefined || hasReplied) {
-    turn.set({ progressRequestAt: findRequestTime(turn, 0), progressRequests: 0 });
+    updateState(turn, { progressRequestAt: findRequestTime(turn, 0), progressRequests: 0 });
   }
 }

@@ -9,6 +9,7 @@
  * 3. The saved status ranks with the writes that it contains, but never with a configuration that the disk lacks.
  */
 
+import { updateState } from '../../base/turn.ts';
 import type { Lineage } from '../../cib/lineage.ts';
 import { isRemoteState, readRemoteState } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -23,7 +24,7 @@ export function saveStatus(turn: Turn): void {
   const { cib, view, lineage, savedStatus: saved } = turn.state;
   if (cib === undefined || (saved?.cib === cib && saved.view === view && saved.lineage === lineage)) return;
   const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
-  turn.set({ savedStatus: { cib, view, lineage, content } });
+  updateState(turn, { savedStatus: { cib, view, lineage, content } });
   // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
   if (saved === undefined || isEqualTree(saved.content, content)) return;
   turn.effects.push({

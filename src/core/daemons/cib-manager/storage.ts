@@ -7,7 +7,9 @@
  * 3. If the remaining disks are not enough, writes of the cluster itself are applied in memory, so that services are
  *    recovered. Changes of the configuration by clients are refused.
  */
+
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { performCall } from '../../cib/perform-call.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { EffectId } from '../contract.ts';
@@ -15,6 +17,7 @@ import { areEnough } from './holders.ts';
 import { mustPersist, startStore } from './local-cib.ts';
 import type { Agreed, PendingWrite, Request, State, View } from './state.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, getCib, log, sendReply } from './turn.ts';
 
 /** Time between attempts to store the CIB. */
 const RETRY_INTERVAL = seconds(5);
@@ -24,7 +27,7 @@ const STORE_TIMEOUT = seconds(30);
 
 export function failStore(turn: Turn, effect: EffectId, reason: string): void {
   if (turn.state.storing?.effect !== effect) return;
-  turn.set({ storing: undefined });
+  updateState(turn, { storing: undefined });
   setProblem(turn, reason, addDuration(turn.env.now, RETRY_INTERVAL));
 }
 
@@ -41,16 +44,17 @@ export function checkStorage(turn: Turn): void {
     const isLate = storageProblem === undefined && addDuration(storing.startedAt, STORE_TIMEOUT) <= now;
     if (isLate) setProblem(turn, `the disk has not answered for ${STORE_TIMEOUT / 1000} s`, now);
   } else if (storageProblem !== undefined && storageProblem.retryAt <= now) {
-    turn.set({ storageProblem: { ...storageProblem, retryAt: addDuration(now, RETRY_INTERVAL) } });
-    if (turn.agreed !== undefined) startStore(turn, turn.agreed);
+    updateState(turn, { storageProblem: { ...storageProblem, retryAt: addDuration(now, RETRY_INTERVAL) } });
+    const agreed = getAgreed(turn);
+    if (agreed !== undefined) startStore(turn, agreed);
   }
 }
 
 function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
   const isNew = turn.state.storageProblem?.reason !== reason;
-  turn.set({ storageProblem: { reason, retryAt } });
+  updateState(turn, { storageProblem: { reason, retryAt } });
   if (!isNew) return;
-  turn.log('crit', `cannot save the CIB, this node continues with the CIB in memory: ${reason}`);
+  log(turn, 'crit', `cannot save the CIB, this node continues with the CIB in memory: ${reason}`);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage', problem: reason } });
 }
 
@@ -58,8 +62,8 @@ function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
 export function clearStorageProblem(turn: Turn, effect: EffectId): void {
   const { storageProblem, storing } = turn.state;
   if (storageProblem === undefined || storing?.effect !== effect) return;
-  turn.set({ storageProblem: undefined });
-  turn.log('notice', 'the CIB is saved again');
+  updateState(turn, { storageProblem: undefined });
+  log(turn, 'notice', 'the CIB is saved again');
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
 }
 
@@ -83,11 +87,11 @@ export function findFailingPeers(progress: Agreed['progress']): ReadonlySet<Node
 
 /** Refuses a client's change of the configuration before it is sent, if it could not be saved. */
 export function refuseUnsavableChange(turn: Turn, { requester, body }: Request): boolean {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (requester.kind !== 'client' || agreed === undefined || canSave(agreed, turn.state.view)) return false;
-  const outcome = performCall(turn.cib, body, { validate: () => [] });
-  if (!outcome.ok || !mustPersist(turn.cib, outcome.cib)) return false;
-  turn.reply(requester, {
+  const outcome = performCall(getCib(turn), body, { validate: () => [] });
+  if (!outcome.ok || !mustPersist(getCib(turn), outcome.cib)) return false;
+  sendReply(turn, requester, {
     ok: false,
     refusal: 'failed',
     message: `The configuration cannot be changed because it cannot be saved (${describeProblems(agreed)})`,
@@ -107,7 +111,7 @@ export function settleUnsavedWrite(
   const { view } = turn.state;
   if (target === undefined || target.durable < 0 || canSave(agreed, view)) return 'wait';
   if (requester.kind === 'client') {
-    turn.reply(requester, {
+    sendReply(turn, requester, {
       ok: false,
       refusal: 'failed',
       message: `The change was applied but cannot be saved: it is lost if all nodes stop (${describeProblems(agreed)})`,

@@ -12,17 +12,18 @@
 
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
+import { readClusterOptions } from '../../cib/cluster-options.ts';
+import { findNodeState, hasLeftCleanly, isConfirmedManually, isReturning } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { hasMajority } from '../../cluster/votes.ts';
-import { isTrue } from '../../model/boolean.ts';
 import type { NodeName } from '../../model/names.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import { attribute, walk, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
-import { findNodeState, isConfirmedManually, isReturning } from '../incarnations.ts';
-import { hasLeftInOrder, readOptions } from './maintenance.ts';
 import type { PendingWrite } from './state.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, getCib, sendReply } from './turn.ts';
 
 /** Longest wait of a client's change for the fencing. Agents also make changes, within a timeout of 20 s. */
 const FENCING_PATIENCE = seconds(15);
@@ -40,7 +41,8 @@ const NO_NEED: TermNeed = { kind: 'none' };
 export function findTermNeed(turn: Turn): TermNeed {
   const { view, lineage } = turn.state;
   if (!view.quorate || view.hasMajority) return NO_NEED;
-  const { agreed, cib } = turn;
+  const agreed = getAgreed(turn);
+  const cib = getCib(turn);
   if (agreed !== undefined && (agreed.hasOwnTerm || agreed.hasEarlierRelease)) return NO_NEED;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(findNodeState(cib, name)));
@@ -55,7 +57,7 @@ export function findTermNeed(turn: Turn): TermNeed {
   const rivals = isOutvoted ? uncertain : uncertain.filter(name => !view.members.includes(name));
   // After a reboot no node is known. The absent one can be fencing this one, and would start the later term.
   const fencesUnseen =
-    lineage.term > 0 && isTrue(readOptions(cib, hostNow(turn.env)).get('startup-fencing') ?? 'true');
+    lineage.term > 0 && readClusterOptions(cib, { now: hostNow(turn.env) }).flag('startup-fencing');
   const targets = rivals.filter(name => isToBeFenced(findNodeState(cib, name), fencesUnseen));
   if (targets.length > 0 && canFence(cib, hostNow(turn.env))) return { kind: 'after-fencing', targets };
   return isOutvoted ? NO_NEED : { kind: 'for-change' };
@@ -75,7 +77,7 @@ export function findTermRequest(turn: Turn): 'change' | 'fencing' | undefined {
 
 /** Answers the changes that have waited too long. They stay applied: one of them may repair the fence device. */
 export function refuseOverdueChanges(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   const need = agreed === undefined ? NO_NEED : findTermNeed(turn);
   const changes =
     need.kind === 'after-fencing'
@@ -83,23 +85,23 @@ export function refuseOverdueChanges(turn: Turn): void {
       : [];
   const { fencingAwaitedUntil: until } = turn.state;
   if (need.kind !== 'after-fencing' || changes.length === 0) {
-    if (until !== undefined) turn.set({ fencingAwaitedUntil: undefined });
+    if (until !== undefined) updateState(turn, { fencingAwaitedUntil: undefined });
   } else if (until === undefined) {
-    turn.set({ fencingAwaitedUntil: addDuration(turn.env.now, FENCING_PATIENCE) });
+    updateState(turn, { fencingAwaitedUntil: addDuration(turn.env.now, FENCING_PATIENCE) });
   } else if (until <= turn.env.now) {
     const [target] = need.targets;
-    const message = `The change was applied but is not confirmed: it is lost if ${target} continues without this node. It is safe when ${target} is back${isOff(findNodeState(turn.cib, target ?? '')) ? '' : ' or fenced'}; if that host is off, run: stonith_admin --confirm ${target}`;
+    const message = `The change was applied but is not confirmed: it is lost if ${target} continues without this node. It is safe when ${target} is back${isOff(findNodeState(getCib(turn), target ?? '')) ? '' : ' or fenced'}; if that host is off, run: stonith_admin --confirm ${target}`;
     const pending = new Map(turn.state.pending);
     for (const [call, { requester }] of changes) {
       pending.delete(call);
-      turn.reply(requester, { ok: false, refusal: 'timeout', message });
+      sendReply(turn, requester, { ok: false, refusal: 'timeout', message });
     }
-    turn.set({ pending, fencingAwaitedUntil: undefined });
+    updateState(turn, { pending, fencingAwaitedUntil: undefined });
   }
 }
 
 /** The DC records a fenced node like one that has left in order. */
-const isOff = (state: XmlElement | undefined): boolean => state !== undefined && hasLeftInOrder(state);
+const isOff = (state: XmlElement | undefined): boolean => state !== undefined && hasLeftCleanly(state);
 
 /** Only a node that has left in order keeps its history. */
 const hasHandedOver = (state: XmlElement | undefined): boolean =>
@@ -112,12 +114,11 @@ function isToBeFenced(state: XmlElement | undefined, fencesUnseen: boolean): boo
 }
 
 function canFence(cib: XmlElement, now: Instant): boolean {
-  const options = readOptions(cib, now);
-  const read = (name: string) => options.get(`fencing-${name}`) ?? options.get(`stonith-${name}`);
+  const options = readClusterOptions(cib, { now });
   const resources = sectionOf(cib, 'resources');
-  const hasWatchdog = Number.parseInt(read('watchdog-timeout') ?? '0', 10) !== 0;
+  const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
   return (
-    isTrue(read('enabled') ?? 'true') && (hasWatchdog || (resources !== undefined && hasDevice(resources)))
+    options.flag('fencing-enabled') && (hasWatchdog || (resources !== undefined && hasDevice(resources)))
   );
 }
 

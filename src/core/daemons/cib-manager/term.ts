@@ -8,7 +8,9 @@
  * Without the first step, a term that a single disk has could outrank the writes of a later majority. So the term stays
  * tentative as long as too many disks fail. Peers with quorum but without a majority: see `survivors.ts`.
  */
+
 import type { Instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
 import type { Position } from '../../messages/cib.ts';
 import { areEnough } from './holders.ts';
@@ -17,6 +19,7 @@ import { storeCibIfNeeded } from './local-cib.ts';
 import type { RoundResult, View } from './state.ts';
 import { findFailingPeers } from './storage.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, updateAgreed } from './turn.ts';
 import { hasEarlierRelease, type Positions } from './winner.ts';
 
 interface Round {
@@ -93,10 +96,10 @@ export function countWrite(
   const { lineage, view } = turn.state;
   if (lineage.term > 0) {
     const mark = { term: lineage.term, writes: lineage.writes + 1 };
-    turn.set({ lineage: { ...lineage, ...mark, changed: isChange ? mark : lastChangeOf(lineage) } });
+    updateState(turn, { lineage: { ...lineage, ...mark, changed: isChange ? mark : lastChangeOf(lineage) } });
   } else if (isChange) {
     const mark = { term: sentAt, writes: 1 };
-    turn.set({
+    updateState(turn, {
       lineage: { ...mark, changed: mark, cluster: createIdentity(round), voters: listVoters(view) },
     });
   }
@@ -104,7 +107,7 @@ export function countWrite(
 
 /** Takes the second step as soon as the reports of the peers allow it. */
 export function finalizeTerm(turn: Turn): void {
-  const { agreed } = turn;
+  const agreed = getAgreed(turn);
   if (agreed?.isTermTentative !== true) return;
   const { view, lineage } = turn.state;
   const holders = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
@@ -114,7 +117,7 @@ export function finalizeTerm(turn: Turn): void {
     [...agreed.progress.values()].some(({ durable }) => durable >= 0);
   if (!isFinal) return;
   const { previous: _, ...final } = lineage;
-  turn.set({ lineage: final });
-  turn.setAgreed(agreed, { isTermTentative: false, storedUpTo: -1 });
+  updateState(turn, { lineage: final });
+  updateAgreed(turn, agreed, { isTermTentative: false, storedUpTo: -1 });
   storeCibIfNeeded(turn);
 }

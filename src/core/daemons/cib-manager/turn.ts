@@ -1,4 +1,5 @@
 import { expectDefined } from '../../base/assert.ts';
+import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { CibMessage } from '../../messages/cib.ts';
 import type { ClientReply } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -9,55 +10,39 @@ import type { Agreed, Requester, State } from './state.ts';
 
 export type Effect = CommonEffect | EffectOf<'store-cib' | 'save-status'>;
 
-/** The state and the effects of the current step. Must not be kept after it. */
-export class Turn {
-  state: State;
-  readonly env: SupervisorEnv;
-  readonly effects: Effect[] = [];
+export type Turn = MachineTurn<State, Effect, SupervisorEnv>;
 
-  constructor(state: State, env: SupervisorEnv) {
-    this.state = state;
-    this.env = env;
-  }
+export const getCib = ({ state }: Turn): XmlElement => expectDefined(state.cib, 'the CIB');
 
-  get self(): NodeName {
-    return this.env.node.name;
-  }
+export const getAgreed = ({ state: { agreement } }: Turn): Agreed | undefined =>
+  agreement.kind === 'agreed' ? agreement : undefined;
 
-  get cib(): XmlElement {
-    return expectDefined(this.state.cib, 'the CIB');
-  }
+export function updateAgreed(turn: Turn, agreed: Agreed, changes: Partial<Agreed>): void {
+  updateState(turn, { agreement: { ...agreed, ...changes } });
+}
 
-  get agreed(): Agreed | undefined {
-    return this.state.agreement.kind === 'agreed' ? this.state.agreement : undefined;
-  }
+export function multicast({ effects }: Turn, body: CibMessage): void {
+  effects.push({ kind: 'multicast', message: { to: 'cib', body } });
+}
 
-  set(changes: Partial<State>): void {
-    this.state = { ...this.state, ...changes };
-  }
+export function send({ effects }: Turn, to: NodeName, body: CibMessage): void {
+  effects.push({ kind: 'send', to, message: { to: 'cib', body } });
+}
 
-  setAgreed(agreed: Agreed, changes: Partial<Agreed>): void {
-    this.set({ agreement: { ...agreed, ...changes } });
+export function sendReply({ effects }: Turn, requester: Requester, reply: ClientReply): void {
+  if (requester.kind === 'client') {
+    effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
+  } else {
+    const body = { kind: 'cib-write-result', request: requester.request, outcome: reply } as const;
+    effects.push({ kind: 'send-write-result', to: requester.name, body });
   }
+}
 
-  multicast(body: CibMessage): void {
-    this.effects.push({ kind: 'multicast', message: { to: 'cib', body } });
-  }
-
-  send(to: NodeName, body: CibMessage): void {
-    this.effects.push({ kind: 'send', to, message: { to: 'cib', body } });
-  }
-
-  reply(requester: Requester, reply: ClientReply): void {
-    if (requester.kind === 'client') {
-      this.effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
-    } else {
-      const body = { kind: 'cib-write-result', request: requester.request, outcome: reply } as const;
-      this.effects.push({ kind: 'send-write-result', to: requester.name, body });
-    }
-  }
-
-  log(level: LogLevel, text: string, fields?: Readonly<Record<string, string | number | undefined>>): void {
-    this.effects.push({ kind: 'log', level, text, ...(fields === undefined ? {} : { fields }) });
-  }
+export function log(
+  { effects }: Turn,
+  level: LogLevel,
+  text: string,
+  fields?: Readonly<Record<string, string | number | undefined>>,
+): void {
+  effects.push({ kind: 'log', level, text, ...(fields === undefined ? {} : { fields }) });
 }

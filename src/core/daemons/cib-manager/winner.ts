@@ -1,3 +1,4 @@
+import { compareText } from '../../base/text.ts';
 import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
 import type { Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -42,15 +43,13 @@ export function rankPeers(positions: Positions): readonly NodeName[] {
       left.version.epoch - right.version.epoch ||
       left.version.numUpdates - right.version.numUpdates ||
       countHolders(left) - countHolders(right) ||
-      compareTexts(left.fingerprint, right.fingerprint)
+      compareText(left.fingerprint, right.fingerprint)
     );
   };
   return [...positions]
-    .sort(([leftName, left], [rightName, right]) => compare(right, left) || compareTexts(leftName, rightName))
+    .sort(([leftName, left], [rightName, right]) => compare(right, left) || compareText(leftName, rightName))
     .map(([name]) => name);
 }
-
-const compareTexts = (left: string, right: string): number => Number(left > right) - Number(left < right);
 
 /** False if the last change of this CIB is older than a change that another node has recorded as confirmed. */
 function hasConfirmedChanges(lineage: Lineage, witnesses: readonly Position[]): boolean {

@@ -3,6 +3,7 @@
 import { expectDefined } from '../../base/assert.ts';
 import { withEntry, withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { type CibOutcome, refuse } from '../../cib/call.ts';
 import type { WriteContext } from '../../cib/finalize-change.ts';
 import { performCall } from '../../cib/perform-call.ts';
@@ -23,6 +24,7 @@ import type { Agreed, PendingWrite, Request, State } from './state.ts';
 import { refuseUnsavableChange } from './storage.ts';
 import { countWrite } from './term.ts';
 import type { Turn } from './turn.ts';
+import { getAgreed, getCib, log, multicast, sendReply, updateAgreed } from './turn.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;
@@ -34,21 +36,25 @@ export function handleRequest(turn: Turn, request: Request): void {
   if (request.body.operation === 'query') {
     answerQuery(turn, request);
   } else if (turn.state.unsent.length < MAX_UNSENT) {
-    turn.set({ unsent: [...turn.state.unsent, request] });
+    updateState(turn, { unsent: [...turn.state.unsent, request] });
   } else {
     const message = 'Too many requests are waiting to be sent to the other nodes';
-    turn.reply(request.requester, { ok: false, refusal: 'failed', message });
+    sendReply(turn, request.requester, { ok: false, refusal: 'failed', message });
   }
 }
 
 function answerQuery(turn: Turn, { requester, body, identity }: Request): void {
   if (turn.state.cib === undefined) {
-    turn.reply(requester, { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' });
+    sendReply(turn, requester, {
+      ok: false,
+      refusal: 'not-connected',
+      message: 'The CIB has not been read yet',
+    });
     return;
   }
   const caller = { user: userOf(identity), now: hostNow(turn.env) };
   const outcome = performCall(turn.state.cib, body, { validate: () => [] }, caller);
-  turn.reply(requester, outcome.ok ? { ok: true, ...outputOf(outcome) } : createRefusal(outcome));
+  sendReply(turn, requester, outcome.ok ? { ok: true, ...outputOf(outcome) } : createRefusal(outcome));
 }
 
 /** Ends each step: sends the writes that are due in one message. */
@@ -56,7 +62,7 @@ export function sendUnsentWrites(turn: Turn): void {
   const batch = takeBatch(turn);
   if (batch.length === 0) return;
   const writes: CibWriteMessage[] = [];
-  let expectedCib = turn.cib;
+  let expectedCib = getCib(turn);
   let expectedWrites = 0;
   for (const request of batch) {
     // Nothing refuses such a write before it is sent, so only a later write needs its result.
@@ -76,8 +82,8 @@ export function sendUnsentWrites(turn: Turn): void {
   }
   // All were refused: the next ones need not wait.
   if (writes.length === 0) sendUnsentWrites(turn);
-  else if (turn.state.peersReadBatches) turn.multicast({ kind: 'writes', writes });
-  else for (const write of writes) turn.multicast(write);
+  else if (turn.state.peersReadBatches) multicast(turn, { kind: 'writes', writes });
+  else for (const write of writes) multicast(turn, write);
 }
 
 function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMessage[]): XmlElement {
@@ -85,7 +91,7 @@ function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMes
   for (let i = 0; i < writes.length; ) {
     const write = writes[i] as CibWriteMessage;
     const series = applyHistorySeries(cib, writes, i);
-    const outcome = series ?? computeOutcome(turn, cib, { from: turn.self, write });
+    const outcome = series ?? computeOutcome(turn, cib, { from: turn.env.node.name, write });
     if ('cib' in outcome) cib = outcome.cib;
     i += series?.length ?? 1;
   }
@@ -99,12 +105,12 @@ function createWrite(turn: Turn, { body, identity }: Request): CibWriteMessage {
 
 function addPendingWrite(turn: Turn, write: PendingWrite): void {
   const { pending, nextCall } = turn.state;
-  turn.set({ pending: withEntry(pending, nextCall, write), nextCall: nextCall + 1 });
+  updateState(turn, { pending: withEntry(pending, nextCall, write), nextCall: nextCall + 1 });
 }
 
 /** The place in the total order that follows the applied writes and `offset` others. There, all peers have the same CIB. */
 function formatPlace(turn: Turn, offset = 0): string {
-  const { round, applied } = expectDefined(turn.agreed, 'the agreement');
+  const { round, applied } = expectDefined(getAgreed(turn), 'the agreement');
   return `${round}/${applied + offset}`;
 }
 
@@ -121,9 +127,9 @@ function prepareWrite(
   const { requester } = request;
   const unchecked = createWrite(turn, request);
   const write = { ...unchecked, validAt: place };
-  const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.self, write }));
+  const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.env.node.name, write }));
   if (!check.ok && requester.kind === 'client') {
-    turn.reply(requester, check);
+    sendReply(turn, requester, check);
     return undefined;
   }
   const expected = check.ok ? { expected: { before, outcome: check.outcome } } : {};
@@ -136,8 +142,8 @@ function prepareWrite(
 /** Applies writes at their place in the total order, or defers them until the peers have agreed on a CIB. */
 export function receiveWrites(turn: Turn, from: NodeName, writes: readonly CibWriteMessage[]): void {
   const received = writes.map(write => ({ from, write }));
-  if (turn.agreed === undefined) {
-    turn.set({ deferredWrites: [...turn.state.deferredWrites, ...received] });
+  if (getAgreed(turn) === undefined) {
+    updateState(turn, { deferredWrites: [...turn.state.deferredWrites, ...received] });
     return;
   }
   applyWrites(turn, received);
@@ -145,19 +151,19 @@ export function receiveWrites(turn: Turn, from: NodeName, writes: readonly CibWr
 
 /** The changes are announced and stored together. */
 export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
-  const before = turn.cib;
+  const before = getCib(turn);
   const messages = writes.map(({ write }) => write);
   const isOfOneNode = writes.every(({ from }) => from === writes[0]?.from);
   for (let i = 0; i < writes.length; ) {
     const { from, write } = writes[i] as State['deferredWrites'][number];
-    const series = isOfOneNode ? applyHistorySeries(turn.cib, messages, i) : undefined;
+    const series = isOfOneNode ? applyHistorySeries(getCib(turn), messages, i) : undefined;
     if (series === undefined) applyWrite(turn, from, write);
     else recordSeries(turn, from, messages.slice(i, i + series.length), series);
     i += series?.length ?? 1;
   }
-  if (writes.length > 0) saveSnapshot(turn, expectDefined(turn.agreed, 'the agreement'));
-  if (turn.cib !== before && turn.state.checkAt === undefined)
-    turn.set({ checkAt: addDuration(turn.env.now, CHECK_DELAY) });
+  if (writes.length > 0) saveSnapshot(turn, expectDefined(getAgreed(turn), 'the agreement'));
+  if (getCib(turn) !== before && turn.state.checkAt === undefined)
+    updateState(turn, { checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
   storeCibIfNeeded(turn);
 }
@@ -169,15 +175,18 @@ function recordSeries(
   writes: readonly CibWriteMessage[],
   { cib, changes }: AppliedSeries,
 ): void {
-  const agreed = expectDefined(turn.agreed, 'the agreement');
+  const agreed = expectDefined(getAgreed(turn), 'the agreement');
   const target: Progress = { applied: agreed.applied + writes.length, durable: -1 };
-  turn.setAgreed(agreed, { applied: target.applied, awaitedReports: addReport(turn, agreed, from, target) });
-  turn.set({ cib });
+  updateAgreed(turn, agreed, {
+    applied: target.applied,
+    awaitedReports: addReport(turn, agreed, from, target),
+  });
+  updateState(turn, { cib });
   if (agreed.hasOwnTerm) {
     for (const { sentAt } of writes.slice(0, changes))
       countWrite(turn, { round: agreed.round, isChange: false, sentAt });
   }
-  if (from !== turn.self) return;
+  if (from !== turn.env.node.name) return;
   for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target, isChange: false });
 }
 
@@ -187,13 +196,13 @@ const addReport = (
   origin: NodeName,
   target: Progress,
 ): Agreed['awaitedReports'] =>
-  isReporter({ peer: turn.self, origin, target }, agreed, turn.state.view)
+  isReporter({ peer: turn.env.node.name, origin, target }, agreed, turn.state.view)
     ? [...agreed.awaitedReports, { origin, target }]
     : agreed.awaitedReports;
 
 function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
-  const agreed = expectDefined(turn.agreed, 'the agreement');
-  const before = turn.cib;
+  const agreed = expectDefined(getAgreed(turn), 'the agreement');
+  const before = getCib(turn);
   const outcome = applyToCib(turn, from, write);
   const applied = agreed.applied + 1;
   const after = outcome.ok ? outcome.cib : before;
@@ -205,7 +214,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const target: Progress = { applied, durable };
   const isChange = isPersistent && !isDaemon(write.identity);
   const hasChange = agreed.hasChange || isChange;
-  turn.setAgreed(agreed, {
+  updateAgreed(turn, agreed, {
     applied,
     lastPersistentWrite,
     hasChange,
@@ -213,7 +222,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   });
   if (after !== before) {
     if (agreed.hasOwnTerm) countWrite(turn, { round: agreed.round, isChange, sentAt: write.sentAt });
-    turn.set({ cib: after });
+    updateState(turn, { cib: after });
     if (!isDaemon(write.identity) && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
       const body = {
         kind: 'client-status-write',
@@ -229,7 +238,7 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
       turn.effects.push({ kind: 'send-to-recorder', body });
     }
   }
-  if (from === turn.self)
+  if (from === turn.env.node.name)
     recordOutcome(turn, write.call, outcome, { target, isChange: needsDisk && hasChange });
 }
 
@@ -239,12 +248,12 @@ const isStatusWriteOfDaemon = ({ identity, request: { section, xpath } }: CibWri
 
 /** The CIB is usually still that of the check before the write was sent. */
 function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutcome {
-  const expected = from === turn.self ? turn.state.pending.get(write.call)?.expected : undefined;
-  if (expected?.before === turn.cib) return expected.outcome;
+  const expected = from === turn.env.node.name ? turn.state.pending.get(write.call)?.expected : undefined;
+  if (expected?.before === getCib(turn)) return expected.outcome;
   try {
-    return computeOutcome(turn, turn.cib, { from, write, isValid: write.validAt === formatPlace(turn) });
+    return computeOutcome(turn, getCib(turn), { from, write, isValid: write.validAt === formatPlace(turn) });
   } catch (error) {
-    turn.log('crit', `cannot apply a write of ${from}: ${describeError(error)}`);
+    log(turn, 'crit', `cannot apply a write of ${from}: ${describeError(error)}`);
     return refuse('invalid');
   }
 }
@@ -308,10 +317,10 @@ function recordOutcome(
   const { pending } = turn.state;
   if (outcome.ok) {
     const appliedWrite = { requester: write.requester, ...applied, ...outputOf(outcome) };
-    turn.set({ pending: withEntry(pending, call, appliedWrite) });
+    updateState(turn, { pending: withEntry(pending, call, appliedWrite) });
   } else {
-    turn.set({ pending: withoutEntry(pending, call) });
-    turn.reply(write.requester, createRefusal(outcome));
+    updateState(turn, { pending: withoutEntry(pending, call) });
+    sendReply(turn, write.requester, createRefusal(outcome));
   }
 }
 

@@ -3,6 +3,7 @@
 import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
 import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
+import { findNodeState } from '../../cib/node-state.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
@@ -20,7 +21,6 @@ import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
-import { findNodeState } from '../incarnations.ts';
 import { clearFailCounts } from './dc/fail-counts.ts';
 import { xpathOfResource } from './node/history.ts';
 import { startShutdown } from './node/shutdown.ts';

@@ -15,6 +15,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
@@ -95,7 +96,6 @@ import {
   type Turn,
   updateDcState,
   updateLocal,
-  updateState,
 } from './turn.ts';
 
 export type State = ControllerState;

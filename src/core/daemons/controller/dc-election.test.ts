@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { a, b, createDcTurn, NOW } from '../../../testing/dc-turn.ts';
+import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { EMPTY_VIEW } from '../../cluster/view.ts';
 import { FEATURE_SET } from '../../model/version.ts';
@@ -11,7 +12,6 @@ import {
   startElection,
   startElectionIfDue,
 } from './dc-election.ts';
-import { updateState } from './turn.ts';
 
 test('a candidate that receives the offer of a former DC stays a candidate, and votes again', () => {
   const turn = createDcTurn();

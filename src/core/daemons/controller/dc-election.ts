@@ -12,17 +12,18 @@
  */
 
 import { addDuration, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
+import { findNodeState } from '../../cib/node-state.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { attribute } from '../../xml/element.ts';
-import { findNodeState } from '../incarnations.ts';
 import { isOverdue, offerJoin } from './dc/joins.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
 import { createDcState } from './state.ts';
-import { log, multicast, send, type Turn, updateState } from './turn.ts';
+import { log, multicast, send, type Turn } from './turn.ts';
 
 /** Announces to all peers that this node has no DC. */
 export function announceNode(turn: Turn): void {

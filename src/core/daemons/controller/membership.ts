@@ -1,6 +1,7 @@
 /** Changes of the cluster membership: their effect on the election, on joins and on the running transition. */
 
 import { seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { findDepartedPeers, findJoinedPeers, updateView, type View } from '../../cluster/view.ts';
 import { type NodeName, nodeName } from '../../model/names.ts';
@@ -14,7 +15,7 @@ import { handleQuorumLoss } from './node/own-fencing.ts';
 import { rejectOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
 import type { ControllerState } from './state.ts';
-import { log, sendAlerts, type Turn, updateDcState, updateState } from './turn.ts';
+import { log, sendAlerts, type Turn, updateDcState } from './turn.ts';
 
 const DEFAULT_RESTART_TIME = seconds(10);
 

@@ -1,11 +1,8 @@
 /** Cluster options that the controller uses. */
-import { type Duration, instant, milliseconds, seconds } from '../../base/time.ts';
-import { unpackNvpairs } from '../../cib/nvpairs.ts';
+
+import { type Duration, instant } from '../../base/time.ts';
+import { readClusterOptions } from '../../cib/cluster-options.ts';
 import type { RuleContext } from '../../cib/rules/context.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { parseBoolean } from '../../model/boolean.ts';
-import { parseInterval } from '../../model/interval.ts';
-import { type ClusterOptionName, readClusterOption } from '../../model/options/registry.ts';
 import type { XmlElement } from '../../xml/element.ts';
 
 export interface Options {
@@ -36,38 +33,26 @@ export interface Options {
   readonly loadThreshold: number;
 }
 
-/** Shorter than the default of `join-integration-timeout`, because the services of the node are not recovered meanwhile. */
-const JOIN_LIMIT = seconds(60);
-
 export function readOptions(cib: XmlElement | undefined, context: RuleContext): Options {
-  const section = cib === undefined ? undefined : sectionOf(cib, 'crm_config');
-  const { values } = unpackNvpairs(section, {
-    setName: 'cluster_property_set',
-    context,
-    firstSetId: 'cib-bootstrap-options',
-  });
-  const duration = (name: ClusterOptionName): Duration =>
-    parseInterval(readClusterOption(name, values) ?? '') ?? milliseconds(0);
-  const count = (name: ClusterOptionName): number =>
-    Math.max(0, Number.parseInt(readClusterOption(name, values) ?? '0', 10) || 0);
-  const quorumPolicy = readClusterOption('no-quorum-policy', values);
+  const { text, flag, duration, count } = readClusterOptions(cib, context);
+  const quorumPolicy = text('no-quorum-policy');
   return {
     dcDeadtime: duration('dc-deadtime'),
     electionTimeout: duration('election-timeout'),
-    joinLimit: values.has('join-integration-timeout') ? duration('join-integration-timeout') : JOIN_LIMIT,
+    joinLimit: duration('join-integration-timeout'),
     recheckInterval: duration('cluster-recheck-interval'),
     shutdownEscalation: duration('shutdown-escalation'),
-    shutdownLock: parseBoolean(readClusterOption('shutdown-lock', values)) === true,
+    shutdownLock: flag('shutdown-lock'),
     transitionDelay: duration('transition-delay'),
-    fencingEnabled: parseBoolean(readClusterOption('fencing-enabled', values)) !== false,
-    startupFencing: parseBoolean(readClusterOption('startup-fencing', values)) !== false,
+    fencingEnabled: flag('fencing-enabled'),
+    startupFencing: flag('startup-fencing'),
     ignoresQuorum: quorumPolicy === 'ignore',
     fencesWithoutQuorum: quorumPolicy === 'fence' || quorumPolicy === 'suicide',
-    fencingReaction: readClusterOption('fencing-reaction', values) === 'panic' ? 'panic' : 'stop',
-    startFailureIsFatal: parseBoolean(readClusterOption('start-failure-is-fatal', values)) !== false,
+    fencingReaction: text('fencing-reaction') === 'panic' ? 'panic' : 'stop',
+    startFailureIsFatal: flag('start-failure-is-fatal'),
     maxFencingAttempts: count('fencing-max-attempts'),
     nodeActionLimit: count('node-action-limit'),
-    loadThreshold: Number.parseFloat(readClusterOption('load-threshold', values) ?? '0') / 100,
+    loadThreshold: Number.parseFloat(text('load-threshold') ?? '0') / 100,
   };
 }
 

@@ -1,5 +1,7 @@
 /** Context of one `step` of the controller: its state so far, the effects it returns, and functions that change both. */
+
 import type { Instant } from '../../base/time.ts';
+import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
@@ -13,11 +15,7 @@ export type Effect =
   | CommonEffect
   | EffectOf<'send-to-executor' | 'kill-executor' | 'compute-transition' | 'save-status' | 'exit' | 'panic'>;
 
-/** Created by `step` and dropped at its end. */
-export interface Turn {
-  state: ControllerState;
-  readonly effects: Effect[];
-  readonly env: DaemonEnv;
+export interface Turn extends MachineTurn<ControllerState, Effect, DaemonEnv> {
   /** Messages of this node to itself, handled within the same step. */
   readonly messagesToSelf: ControllerMessage[];
   /** This node, while `env.node` is a remote node: see `remote/served-node.ts`. */
@@ -26,10 +24,6 @@ export interface Turn {
 
 /** `on_node` in the records of operations. */
 export const executingNode = ({ holder, env }: Turn): NodeName => holder ?? env.node.name;
-
-export function updateState(turn: Turn, change: Partial<ControllerState>): void {
-  turn.state = { ...turn.state, ...change };
-}
 
 export function updateLocal(turn: Turn, change: Partial<LocalState>): void {
   turn.state = { ...turn.state, local: { ...turn.state.local, ...change } };

@@ -44,8 +44,8 @@ function startAlert(turn: Turn, alert: AlertCall): void {
   const { nextEffect: effect, lastAlert } = turn.state;
   const sequence = lastAlert + 1;
   turn.state = { ...turn.state, nextEffect: effect + 1, lastAlert: sequence };
-  const deadline = addDuration(turn.now, alert.timeout);
-  setRun(turn, { kind: 'alert', effect, alert, startedAt: turn.now, deadline });
+  const deadline = addDuration(turn.env.now, alert.timeout);
+  setRun(turn, { kind: 'alert', effect, alert, startedAt: turn.env.now, deadline });
   const { path, time, timestampFormat } = alert;
   const environment = { ...alert.environment, CRM_alert_node_sequence: String(sequence) };
   turn.effects.push({ kind: 'spawn-alert', effect, path, time, timestampFormat, environment });

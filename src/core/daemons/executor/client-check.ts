@@ -12,7 +12,7 @@ const PING_TIMEOUT = seconds(60);
 const MAX_DELAY = seconds(5);
 
 export function handlePing(turn: Turn): void {
-  turn.state = { ...turn.state, pingDeadline: addDuration(turn.now, PING_TIMEOUT) };
+  turn.state = { ...turn.state, pingDeadline: addDuration(turn.env.now, PING_TIMEOUT) };
   turn.effects.push({ kind: 'reply', reply: { kind: 'pong' } });
 }
 
@@ -23,9 +23,9 @@ export function endClientCheck(turn: Turn): void {
 
 export function checkClient(turn: Turn): void {
   const { pingDeadline } = turn.state;
-  if (pingDeadline === undefined || pingDeadline > turn.now) return;
-  turn.state = { ...turn.state, pingDeadline: addDuration(turn.now, PING_TIMEOUT) };
-  if (turn.now - pingDeadline > MAX_DELAY) return;
+  if (pingDeadline === undefined || pingDeadline > turn.env.now) return;
+  turn.state = { ...turn.state, pingDeadline: addDuration(turn.env.now, PING_TIMEOUT) };
+  if (turn.env.now - pingDeadline > MAX_DELAY) return;
   const text = `pacemakerd has not sent a ping for ${PING_TIMEOUT / 1000} s: killing it, so that a new one continues`;
   turn.effects.push({ kind: 'log', level: 'crit', text }, { kind: 'kill-client' });
 }

@@ -55,7 +55,7 @@ export function step(
   event: Event,
   { now, clockOffset = 0 }: Env,
 ): readonly [State, readonly Effect[]] {
-  const turn: Turn = { state, effects: [], now, clockOffset };
+  const turn: Turn = { state, effects: [], env: { now, clockOffset } };
   handleEvent(turn, event);
   for (const name of turn.state.queues.keys()) startNextAction(turn, name);
   continueConnections(turn, state.runs);
@@ -132,7 +132,7 @@ function handleEvent(turn: Turn, event: Event): void {
       checkClient(turn);
       return;
     case 'shut-down':
-      turn.state = { ...turn.state, exitDeadline: addDuration(turn.now, MAX_EXIT_DELAY) };
+      turn.state = { ...turn.state, exitDeadline: addDuration(turn.env.now, MAX_EXIT_DELAY) };
       return;
     default:
       unreachable(event);
@@ -141,7 +141,7 @@ function handleEvent(turn: Turn, event: Event): void {
 
 function exitWhenDone(turn: Turn): void {
   const { exitDeadline, ...state } = turn.state;
-  if (exitDeadline === undefined || (hasAlerts(turn) && exitDeadline > turn.now)) return;
+  if (exitDeadline === undefined || (hasAlerts(turn) && exitDeadline > turn.env.now)) return;
   turn.state = state;
   turn.effects.push({ kind: 'exit' });
 }

@@ -28,8 +28,8 @@ function startMetadataRun(turn: Turn, agent: AgentReference): void {
     kind: 'metadata',
     effect,
     agent,
-    startedAt: turn.now,
-    deadline: addDuration(turn.now, TIMEOUT),
+    startedAt: turn.env.now,
+    deadline: addDuration(turn.env.now, TIMEOUT),
   });
   const action = agent.standard === 'stonith' ? 'metadata' : 'meta-data';
   turn.effects.push({ kind: 'spawn', effect, agent, action, parameters: {}, resource: agent.type });

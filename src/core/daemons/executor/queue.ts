@@ -59,7 +59,7 @@ function scheduleRecurring(turn: Turn, name: string, action: ExecutorAction): vo
   if (startDelay > 0) {
     setRecurring(turn, name, key, {
       action,
-      nextAt: addDuration(turn.now, action.startDelay ?? action.interval),
+      nextAt: addDuration(turn.env.now, action.startDelay ?? action.interval),
     });
     return;
   }
@@ -75,18 +75,21 @@ function scheduleRecurring(turn: Turn, name: string, action: ExecutorAction): vo
   const otherActions = queue.waiting.filter(
     ({ action: waiting }) => waiting.interval === 0 || formatRecurringKey(waiting) !== key,
   );
-  setQueue(turn, name, { ...queue, waiting: [...otherActions, { action, queuedAt: turn.now }] });
+  setQueue(turn, name, { ...queue, waiting: [...otherActions, { action, queuedAt: turn.env.now }] });
 }
 
 function enqueueAction(turn: Turn, name: string, action: ExecutorAction): void {
   const queue = getQueue(turn.state, name);
-  setQueue(turn, name, { ...queue, waiting: [...queue.waiting, { action, queuedAt: turn.now }] });
+  setQueue(turn, name, { ...queue, waiting: [...queue.waiting, { action, queuedAt: turn.env.now }] });
 }
 
 function delayAction(turn: Turn, name: string, action: ExecutorAction): void {
   const queue = getQueue(turn.state, name);
-  const startAt = addDuration(turn.now, action.startDelay ?? action.interval);
-  setQueue(turn, name, { ...queue, delayed: [...queue.delayed, { action, queuedAt: turn.now, startAt }] });
+  const startAt = addDuration(turn.env.now, action.startDelay ?? action.interval);
+  setQueue(turn, name, {
+    ...queue,
+    delayed: [...queue.delayed, { action, queuedAt: turn.env.now, startAt }],
+  });
 }
 
 /** Starts the next action of the queue, unless one is running. */
@@ -118,8 +121,8 @@ function answerForFenceDevice(turn: Turn, name: string, action: ExecutorAction):
     reportResult(turn, {
       action,
       outcome: { status: EXECUTION.done, exitStatus },
-      queuedAt: turn.now,
-      startedAt: turn.now,
+      queuedAt: turn.env.now,
+      startedAt: turn.env.now,
     });
   if (action.operation === 'stop') {
     setQueue(turn, name, { ...queue, deviceStarted: false });
@@ -136,20 +139,20 @@ function answerForFenceDevice(turn: Turn, name: string, action: ExecutorAction):
 export function enqueueDueActions(turn: Turn, { withoutRecurring = false } = {}): void {
   for (const [name, { recurring, delayed }] of turn.state.queues) {
     for (const [key, operation] of recurring) {
-      if (withoutRecurring || operation.nextAt === undefined || operation.nextAt > turn.now) continue;
+      if (withoutRecurring || operation.nextAt === undefined || operation.nextAt > turn.env.now) continue;
       setRecurring(turn, name, key, clearNextRun(operation));
       enqueueAction(turn, name, operation.action);
     }
-    if (delayed.some(({ startAt }) => startAt <= turn.now)) {
+    if (delayed.some(({ startAt }) => startAt <= turn.env.now)) {
       const queue = getQueue(turn.state, name);
       const due = delayed
-        .filter(({ startAt }) => startAt <= turn.now)
+        .filter(({ startAt }) => startAt <= turn.env.now)
         .map(({ action, queuedAt }) => ({ action, queuedAt }));
       const waiting = [...queue.waiting, ...due];
       setQueue(turn, name, {
         ...queue,
         waiting,
-        delayed: delayed.filter(({ startAt }) => startAt > turn.now),
+        delayed: delayed.filter(({ startAt }) => startAt > turn.env.now),
       });
     }
   }
@@ -192,8 +195,8 @@ function removeRecurring(turn: Turn, name: string, key: string, reason: 'cancell
     reportResult(turn, {
       action: recurring.action,
       outcome: CANCELLED,
-      queuedAt: turn.now,
-      startedAt: turn.now,
+      queuedAt: turn.env.now,
+      startedAt: turn.env.now,
     });
   }
 }
@@ -211,7 +214,7 @@ export function clearResource(turn: Turn, resource: string): void {
   });
   for (const { action, queuedAt } of [...waiting, ...delayed]) {
     if (action.interval === 0)
-      reportResult(turn, { action, outcome: CANCELLED, queuedAt, startedAt: turn.now });
+      reportResult(turn, { action, outcome: CANCELLED, queuedAt, startedAt: turn.env.now });
   }
   // The resource may still be active: report its last action, so that the controller probes it.
   const lastAction = turn.state.activeResources.get(resource);

@@ -17,7 +17,7 @@ export interface FinishedAction {
 /** Sends the result to `pacemakerd` and keeps it until it is acknowledged. */
 export function reportResult(turn: Turn, { action, outcome, ...times }: FinishedAction): ExecutorResult {
   // All times of a result get the same offset, so that a step of the clock does not change its durations.
-  const toHostTime = (time: Instant): Instant => instant(time + turn.clockOffset);
+  const toHostTime = (time: Instant): Instant => instant(time + turn.env.clockOffset);
   const result: ExecutorResult = {
     result: turn.state.nextResult,
     action,
@@ -25,7 +25,7 @@ export function reportResult(turn: Turn, { action, outcome, ...times }: Finished
     queuedAt: toHostTime(times.queuedAt),
     startedAt: toHostTime(times.startedAt),
     ...(times.changedAt === undefined ? {} : { changedAt: toHostTime(times.changedAt) }),
-    endedAt: toHostTime(turn.now),
+    endedAt: toHostTime(turn.env.now),
   };
   const unacknowledged = [...turn.state.unacknowledged, result];
   turn.state = {

@@ -21,7 +21,7 @@ interface RunReport {
   readonly output?: string | undefined;
 }
 
-export function logRun({ effects, now }: Turn, { startedAt }: Run, report: RunReport): void {
+export function logRun({ effects, env: { now } }: Turn, { startedAt }: Run, report: RunReport): void {
   const { level, subject, outcome } = report;
   const duration = durationBetween(startedAt, now);
   effects.push({ kind: 'log', level, text: `${subject}: ${outcome} after ${duration} ms` });

@@ -45,8 +45,8 @@ const getTimeout = (action: ExecutorAction): Duration =>
 
 export function startRun(turn: Turn, queue: string, { action, queuedAt }: QueuedAction): void {
   recordActionStart(turn, action);
-  const deadline = addDuration(turn.now, getTimeout(action));
-  spawnAgent(turn, { kind: 'action', queue, action, queuedAt, startedAt: turn.now, deadline });
+  const deadline = addDuration(turn.env.now, getTimeout(action));
+  spawnAgent(turn, { kind: 'action', queue, action, queuedAt, startedAt: turn.env.now, deadline });
 }
 
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
@@ -82,7 +82,7 @@ function pauseForRetry(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   const { action, ending, tries = 1 } = run;
   if (!isDeviceMonitor(action) || ending !== undefined || outcome.exitStatus === OCF.ok) return false;
   const timeout = getTimeout(action);
-  const timeLeft = durationBetween(turn.now, run.deadline);
+  const timeLeft = durationBetween(turn.env.now, run.deadline);
   if (
     !shouldRetry(action.parameters, 'monitor', {
       tries,
@@ -97,7 +97,7 @@ function pauseForRetry(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
     ...run,
     tries: tries + 1,
     retryTimeout: timeLeft,
-    deadline: addDuration(turn.now, RETRY_PAUSE),
+    deadline: addDuration(turn.env.now, RETRY_PAUSE),
   });
   return true;
 }
@@ -110,7 +110,7 @@ function endPause(turn: Turn, { retryTimeout, ...run }: PausedRun): void {
     return;
   }
   deleteRun(turn, run.effect);
-  spawnAgent(turn, { ...run, deadline: addDuration(turn.now, retryTimeout) });
+  spawnAgent(turn, { ...run, deadline: addDuration(turn.env.now, retryTimeout) });
 }
 
 const isPaused = (run: Run): run is PausedRun => run.kind === 'action' && run.retryTimeout !== undefined;
@@ -157,10 +157,10 @@ function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   const isSame = reported?.status === outcome.status && reported.exitStatus === outcome.exitStatus;
   // An agent that prints the same in each run would fill the log.
   if (!isSame || recurring.errorOutput !== errorOutput) logActionRun(turn, run, outcome, errorOutput);
-  const times = { queuedAt, startedAt, changedAt: turn.now };
+  const times = { queuedAt, startedAt, changedAt: turn.env.now };
   setRecurring(turn, run.queue, key, {
     action: recurring.action,
-    nextAt: addDuration(turn.now, recurring.action.interval),
+    nextAt: addDuration(turn.env.now, recurring.action.interval),
     reported: isSame ? reported : reportResult(turn, { action: recurring.action, outcome, ...times }),
     errorOutput,
   });
@@ -177,12 +177,12 @@ export function endRunEarly(turn: Turn, run: Run, reason: Ending['reason']): voi
     setRun(turn, { ...run, ending: { ...run.ending, reason } });
     return;
   }
-  if (isPaused(run)) setRun(turn, { ...run, ending: { reason, signal: 'TERM' }, deadline: turn.now });
+  if (isPaused(run)) setRun(turn, { ...run, ending: { reason, signal: 'TERM' }, deadline: turn.env.now });
   else sendSignal(turn, run, { reason, signal: 'TERM' });
 }
 
 function sendSignal(turn: Turn, run: Run, ending: Ending): void {
-  setRun(turn, { ...run, ending, deadline: addDuration(turn.now, SIGNAL_TIMEOUT) });
+  setRun(turn, { ...run, ending, deadline: addDuration(turn.env.now, SIGNAL_TIMEOUT) });
   const { reason, signal } = ending;
   const isTimeout = reason === 'timeout' && signal === 'TERM' && run.kind === 'action';
   turn.effects.push({ kind: 'kill-group', effect: run.effect, signal, ...(isTimeout ? { isTimeout } : {}) });
@@ -198,7 +198,7 @@ export function keepFlightRecord(turn: Turn, effect: EffectId, flightRecord: Fli
 /** Sends TERM to each run that exceeds its timeout, then KILL, and finally stops waiting for it. */
 export function enforceTimeouts(turn: Turn): void {
   for (const run of turn.state.runs.values()) {
-    if (run.deadline > turn.now) continue;
+    if (run.deadline > turn.env.now) continue;
     if (isPaused(run)) endPause(turn, run);
     else if (run.ending === undefined) sendSignal(turn, run, { reason: 'timeout', signal: 'TERM' });
     else if (run.ending.signal === 'TERM') sendSignal(turn, run, { ...run.ending, signal: 'KILL' });

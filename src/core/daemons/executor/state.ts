@@ -1,6 +1,8 @@
 /** State of the executor; see `executor.ts` for its invariants. */
+
 import { withEntry } from '../../base/map-edits.ts';
 import type { Duration, Instant } from '../../base/time.ts';
+import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
@@ -125,13 +127,11 @@ export const INITIAL_STATE: ExecutorState = {
   lastAlert: 0,
 };
 
-/** The state and the effects of the current step. Must not be kept after it. */
-export interface Turn {
-  state: ExecutorState;
-  readonly effects: ExecutorEffect[];
-  readonly now: Instant;
-  readonly clockOffset: number;
-}
+export type Turn = MachineTurn<
+  ExecutorState,
+  ExecutorEffect,
+  { readonly now: Instant; readonly clockOffset: number }
+>;
 
 const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };
 

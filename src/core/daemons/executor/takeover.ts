@@ -80,7 +80,7 @@ function takeOverNode(
     const delay = reported === undefined ? (action.startDelay ?? spacing) : spacing;
     setRecurring(turn, name, formatRecurringKey(action), {
       action,
-      nextAt: addDuration(turn.now, delay),
+      nextAt: addDuration(turn.env.now, delay),
       ...(reported === undefined ? {} : { reported }),
     });
     if (action.agent.standard === 'stonith')

@@ -6,6 +6,7 @@
  *    `pcmk_ACTION_retries` attempts in all.
  * 3. Each call ends once, also if its device is removed, or the executor is lost or does not answer.
  */
+
 import {
   addDuration,
   type Duration,
@@ -14,12 +15,13 @@ import {
   milliseconds,
   seconds,
 } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { ExecutorResult } from '../../messages/executor.ts';
 import { RETRY_PAUSE, shouldRetry } from '../../model/fence-parameters.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
 import { createAgentParameters, type Device, getActionLimit, getAgentAction, remapAction } from './device.ts';
 import type { AgentCall, Outcome } from './state.ts';
-import { createNumber, findDevice, log, type Turn, updateState } from './turn.ts';
+import { createNumber, findDevice, log, type Turn } from './turn.ts';
 
 export interface EndedCall {
   readonly call: AgentCall;

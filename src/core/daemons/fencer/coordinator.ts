@@ -1,6 +1,7 @@
 /** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
 
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
 import type { FenceOffer, FenceRunResult } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
@@ -11,7 +12,7 @@ import * as planning from './attempts.ts';
 import { OFFER_INTERVAL } from './device-queries.ts';
 import { isPresent, startSelfFencing } from './self-fencing.ts';
 import type { CoordinatedFencing, Failure, FencingOperation, SelfFencing } from './state.ts';
-import { getDefaultTimeout, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
+import { getDefaultTimeout, multicast, multicastEntry, type Turn, withoutKey } from './turn.ts';
 
 /** Time for the first offer of a peer. */
 const OFFER_TIMEOUT = seconds(10);

@@ -5,7 +5,9 @@
  *    that a slow device does not delay the others.
  * 2. If `list` fails, the last successful list counts. Without `pcmk_host_check`, `status` is tried then, too.
  */
+
 import { addDuration, type Duration, milliseconds, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
 import { readHostCheck } from '../../model/fence-parameters.ts';
@@ -27,7 +29,7 @@ import {
 import { isMetadataPending, requestMetadata } from './placement.ts';
 import type { DeviceCheck, DeviceQuery, TargetCheck } from './state.ts';
 import { parseTargetList } from './target-list.ts';
-import { findDevice, getDefaultTimeout, getDevices, log, type Turn, updateState } from './turn.ts';
+import { findDevice, getDefaultTimeout, getDevices, log, type Turn } from './turn.ts';
 import { isVerified } from './verified-devices.ts';
 
 /** Time between partial offers. Also the time to wait for the executor, the placement and the metadata. */

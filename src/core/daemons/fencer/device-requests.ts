@@ -1,5 +1,7 @@
 /** Requests of clients that register, test or list single devices. */
+
 import type { Duration } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { ClientReply } from '../../messages/client.ts';
 import { readConfiguredTargets, readHostMap, WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import {
@@ -17,7 +19,7 @@ import { requestMetadata } from './placement.ts';
 import { recordDeviceResult } from './self-test.ts';
 import type { ClientRequester } from './state.ts';
 import { parseTargetList } from './target-list.ts';
-import { findDevice, getDefaultTimeout, type Turn, updateState } from './turn.ts';
+import { findDevice, getDefaultTimeout, type Turn } from './turn.ts';
 
 interface DeviceRequest {
   readonly operation: 'query-device' | 'list-targets';

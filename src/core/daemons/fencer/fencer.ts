@@ -13,8 +13,10 @@
  * 6. Each peer announces a result once.
  * 7. A reboot never runs `on` with a device that unfences: only the node itself may get its storage back, after it has rejoined.
  */
+
 import { unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { FencerRequest } from '../../messages/client.ts';
 import type { ExecutorReply } from '../../messages/executor.ts';
 import type { FencerMessage } from '../../messages/fencer.ts';
@@ -61,7 +63,7 @@ import {
 import { handleFenceOrder, handleRequest } from './requests.ts';
 import { recordDeviceResult, runSelfTestIfDue } from './self-test.ts';
 import { type FencerState, INITIAL_STATE } from './state.ts';
-import { type FencerEffect, multicast, type Turn, updateState } from './turn.ts';
+import { type FencerEffect, multicast, type Turn } from './turn.ts';
 
 export type State = FencerState;
 

@@ -1,5 +1,6 @@
 /** All pending fencings of the cluster and the fencing history. Every peer keeps the same records. */
 
+import { updateState } from '../../base/turn.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import type {
   FenceRequest,
@@ -16,7 +17,7 @@ import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
 import { CONTROLLER_CLIENT, type FencingOperation, type Outcome } from './state.ts';
-import { log, multicast, multicastEntry, type Turn, updateState, withoutKey } from './turn.ts';
+import { log, multicast, multicastEntry, type Turn, withoutKey } from './turn.ts';
 
 /** Maximum number of entries in the history. */
 const MAX_HISTORY = 500;

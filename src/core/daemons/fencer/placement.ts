@@ -1,5 +1,6 @@
 /** The devices that this node may use according to the CIB, and the metadata of their agents. */
 
+import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
@@ -7,7 +8,7 @@ import type { DevicePlacement } from '../contract.ts';
 import { hostNow } from '../host-clock.ts';
 import { type Device, readMetadata } from './device.ts';
 import type { FencerState } from './state.ts';
-import { createNumber, getDevices, log, type Turn, updateState, withoutKey } from './turn.ts';
+import { createNumber, getDevices, log, type Turn, withoutKey } from './turn.ts';
 
 /** Requests a new placement of devices if the configuration has changed. One computation runs at a time. */
 export function updatePlacement(turn: Turn, cib: XmlElement): void {

@@ -1,6 +1,7 @@
 /** Requests of clients and of the controller. */
 
 import { durationBetween } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
 import { isValidLevel, withoutLevel } from '../../cib/fencing-levels.ts';
@@ -16,7 +17,7 @@ import { handleDeviceRequest, registerDevice } from './device-requests.ts';
 import { createEventElement, createPendingElement, MANUAL_CONFIRMATION } from './operation.ts';
 import { createDevicesElement } from './self-test.ts';
 import { CONTROLLER_CLIENT, type PendingRequest } from './state.ts';
-import { createNumber, getDefaultTimeout, multicast, type Turn, updateState, withoutKey } from './turn.ts';
+import { createNumber, getDefaultTimeout, multicast, type Turn, withoutKey } from './turn.ts';
 
 export function handleFenceOrder(turn: Turn, { request, target, action, timeout, delay }: FenceOrder): void {
   requestFencing(

@@ -2,13 +2,15 @@
  * Each node tests its fence devices a few times a day. A configured monitor runs on one node only, but any node may have to
  * fence, and each has its own network, agents and secrets.
  */
+
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { addAgentCall } from './agent-calls.ts';
 import { getTimeout } from './device.ts';
 import { requestMetadata } from './placement.ts';
 import type { Outcome } from './state.ts';
-import { getDefaultTimeout, getDevices, log, type Turn, updateState } from './turn.ts';
+import { getDefaultTimeout, getDevices, log, type Turn } from './turn.ts';
 
 const INTERVAL = seconds(6 * 3600);
 /** The first test is at a random time in this range, because some devices allow only one login at a time. */

@@ -1,6 +1,7 @@
 /** The step in progress, and functions that all parts of the fencer use. */
 
 import type { Duration } from '../../base/time.ts';
+import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { FencerMessage, FencingEntry } from '../../messages/fencer.ts';
 import { WATCHDOG_AGENT } from '../../model/fence-parameters.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
@@ -10,16 +11,7 @@ import type { FencerState } from './state.ts';
 
 export type FencerEffect = CommonEffect | EffectOf<'send-to-executor' | 'compute-device-placement' | 'panic'>;
 
-/** The state and the effects of the current step. */
-export interface Turn {
-  state: FencerState;
-  readonly effects: FencerEffect[];
-  readonly env: DaemonEnv;
-}
-
-export function updateState(turn: Turn, changes: Partial<FencerState>): void {
-  turn.state = { ...turn.state, ...changes };
-}
+export type Turn = MachineTurn<FencerState, FencerEffect, DaemonEnv>;
 
 /** A number for an executor call or an effect. It is at least the time, so that it was not used before a restart. */
 export function createNumber(turn: Turn): number {

@@ -1,10 +1,13 @@
 /** Events for the agents of this node: one that takes unusually long, and the output of one that has failed. */
+
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
 import { isFailure } from '../../operation-history/operation-record.ts';
 import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
+import { hostNow } from '../host-clock.ts';
 import { isPromotable, isProvidedElsewhere } from './services.ts';
-import { type RunningAction, type State, type Turn, toPrintableLine } from './state.ts';
+import { type RunningAction, reportFact, type State, type Turn, toPrintableLine } from './state.ts';
 
 const MIN_SLOW_MS = 10_000;
 /** An operation is slow after this multiple of its last duration, or after half of its timeout. */
@@ -19,7 +22,7 @@ export function noteActionStart(turn: Turn, action: ExecutorAction): void {
   if (action.asker !== 'controller' || action.interval > 0 || action.timeout === 0) return;
   const startedAt = addDuration(turn.env.now, action.startDelay ?? milliseconds(0));
   const checkAt = addDuration(startedAt, milliseconds(Math.min(MIN_SLOW_MS, Math.ceil(action.timeout / 2))));
-  turn.set({ running: [...turn.state.running, { action, startedAt, checkAt }] });
+  updateState(turn, { running: [...turn.state.running, { action, startedAt, checkAt }] });
 }
 
 export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
@@ -27,13 +30,13 @@ export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
   const { running, outputs } = turn.state;
   if (action.asker !== 'controller') return;
   if (action.interval === 0)
-    turn.set({ running: running.filter(other => other.action.call !== action.call) });
+    updateState(turn, { running: running.filter(other => other.action.call !== action.call) });
   const transitionKey = action.userData ?? '';
   const expectedExitStatus = parseExpectedExitStatus(transitionKey) ?? 0;
   if (!isFailure({ executionStatus, exitStatus, expectedExitStatus })) return;
   const lines = [result.output, result.errorOutput].flatMap(text => selectLastLines(text ?? ''));
   const others = outputs.filter(output => output.transitionKey !== transitionKey).slice(1 - MAX_OUTPUTS);
-  turn.set({ outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
+  updateState(turn, { outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
 }
 
 /** The executor has hidden the secrets. The exit reason is in the event of the result. */
@@ -47,7 +50,7 @@ const selectLastLines = (text: string): readonly string[] =>
 export function reportSlowActions(turn: Turn): void {
   const { running } = turn.state;
   if (running.every(({ checkAt }) => checkAt > turn.env.now)) return;
-  turn.set({
+  updateState(turn, {
     running: running.flatMap(entry => (entry.checkAt > turn.env.now ? entry : checkAction(turn, entry))),
   });
 }
@@ -75,10 +78,10 @@ function checkAction(turn: Turn, entry: RunningAction): readonly RunningAction[]
     agent.standard !== 'stonith' &&
     operation === (isPromotable(cib, resource) ? 'demote' : 'stop') &&
     !isProvidedElsewhere(cib, resource, [node]);
-  turn.report({
+  reportFact(turn, {
     ...({ kind: 'slow', resource, operation, node, durationMs, timeoutMs } as const),
     ...(usualMs !== undefined && { usualMs }),
-    ...(isAway && { awaySince: instant(Math.floor(turn.time - durationMs)) }),
+    ...(isAway && { awaySince: instant(Math.floor(hostNow(turn.env) - durationMs)) }),
   });
   return [];
 }

@@ -1,4 +1,5 @@
 /** The event for a write that has changed the configuration. Its cost depends on the changed objects alone. */
+
 import { sectionOf } from '../../cib/sections.ts';
 import { formatConfiguration } from '../../crm-language/format/format-configuration.ts';
 import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts';
@@ -10,7 +11,7 @@ import { attribute, element, idOf, walk, withChildren, type XmlElement } from '.
 import type { ConfigurationWrite } from '../daemon-messages.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { identifyCib } from './nodes.ts';
-import { type Turn, toPrintableLine } from './state.ts';
+import { observeFact, type Turn, toPrintableLine } from './state.ts';
 
 const MAX_SUMMARIES = 5;
 const MAX_STATEMENT_LENGTH = 100;
@@ -49,7 +50,7 @@ function selectChangedParts(before: XmlElement, after: XmlElement): readonly [Si
 export function observeConfiguration(turn: Turn, write: ConfigurationWrite): void {
   const fact = describeWrite(write);
   if (fact !== undefined)
-    turn.observe(`${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, fact);
+    observeFact(turn, `${identifyCib(write.after)} ${attribute(write.after, 'cib-last-written')}`, fact);
 }
 
 /** Returns `undefined` if no object has changed. */

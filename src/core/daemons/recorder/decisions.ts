@@ -2,12 +2,14 @@
  * Events of the DC: the decisions of each transition that it starts, and the end of its work. A transition that replaces an
  * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
  */
+
+import { updateState } from '../../base/turn.ts';
 import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
 import { hasJoined } from './nodes.ts';
 import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
-import { type OpenDecision, type Turn, toPrintableLine } from './state.ts';
+import { type OpenDecision, reportFact, type Turn, toPrintableLine } from './state.ts';
 
 /** For one subject; a clone has some for each instance. */
 const MAX_OPEN_DECISIONS = 64;
@@ -47,10 +49,14 @@ export function reportDecisions(turn: Turn, transition: number): void {
     entry =>
       decided.get(entry.subject)?.find(({ decision }) => isRepetition(decision, entry.decision)) ?? entry,
   );
-  turn.set({ computation: undefined, decided: Map.groupBy(open, ({ subject }) => subject), problems });
+  updateState(turn, {
+    computation: undefined,
+    decided: Map.groupBy(open, ({ subject }) => subject),
+    problems,
+  });
   if (decisions.length > 0) {
-    turn.set({ recordedTransition: transition });
-    turn.report({ kind: 'decision', transition, cibVersion: computation.version, decisions });
+    updateState(turn, { recordedTransition: transition });
+    reportFact(turn, { kind: 'decision', transition, cibVersion: computation.version, decisions });
   }
   if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event')))
     reportEnd(turn);
@@ -110,7 +116,11 @@ function reportEnd(turn: Turn): void {
   if (last === undefined || last.kind === 'settled') return;
   const hasQuorum = membership?.quorate === true;
   const running = hasQuorum ? listRunningAbsentees(turn) : [];
-  turn.report({ kind: 'settled', hasQuorum, ...(running.length > 0 && { running }) }, { isUrgent: false });
+  reportFact(
+    turn,
+    { kind: 'settled', hasQuorum, ...(running.length > 0 && { running }) },
+    { isUrgent: false },
+  );
 }
 
 /** The events of another partition can arrive after the last transition, and begin an absence that has ended. */
@@ -122,7 +132,8 @@ export function repeatEnd(turn: Turn): void {
   );
   if (last?.kind !== 'settled' || last.author !== turn.env.node.name || !membership?.quorate) return;
   const running = listRunningAbsentees(turn);
-  if (running.length > 0) turn.report({ kind: 'settled', hasQuorum: true, running }, { isUrgent: false });
+  if (running.length > 0)
+    reportFact(turn, { kind: 'settled', hasQuorum: true, running }, { isUrgent: false });
 }
 
 function listRunningAbsentees({
@@ -177,5 +188,5 @@ export function followDecisions(turn: Turn, events: readonly ClusterEvent[]): vo
       );
     }
   }
-  if (decided !== undefined) turn.set({ decided });
+  if (decided !== undefined) updateState(turn, { decided });
 }

@@ -5,8 +5,10 @@
  * peer drops its own event when that one arrives, and sends it only if that takes too long: so the times are usually those
  * of one clock, and no event is lost with the DC.
  */
+
 import { memoize } from '../../base/memoize.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { findEndedAbsences } from '../../events/absences.ts';
 import type { ClusterEvent } from '../../events/event.ts';
 import {
@@ -55,7 +57,7 @@ export function handleMessage(turn: Turn, from: string, message: RecorderMessage
     const differing = selectDifferingEvents(record, message.parts);
     if (differing.length === 0) return;
     const events = [...new Set([...(backlog?.events ?? []), ...differing])];
-    turn.set({ backlog: { events, since: backlog?.since ?? turn.env.now } });
+    updateState(turn, { backlog: { events, since: backlog?.since ?? turn.env.now } });
   }
 }
 
@@ -74,7 +76,10 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     if (kept.length === queue?.events.length) return queue;
     return kept.length === 0 ? undefined : { events: kept, since: turn.env.now };
   };
-  turn.set({ outbox: keep(outbox, ({ id }) => !received.has(id)), backlog: keep(backlog, isUnsent) });
+  updateState(turn, {
+    outbox: keep(outbox, ({ id }) => !received.has(id)),
+    backlog: keep(backlog, isUnsent),
+  });
   // Each node logs its own quorum.
   const news = added.filter(
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
@@ -92,7 +97,7 @@ export function addToRecord(turn: Turn, events: readonly ClusterEvent[], { isSav
   const [first] = added;
   if (first === undefined) return merge;
   const lastOrder = Math.min(added.at(-1)?.order ?? 0, MAX_ORDER);
-  turn.set({ record, lastOrder: Math.max(turn.state.lastOrder, lastOrder) });
+  updateState(turn, { record, lastOrder: Math.max(turn.state.lastOrder, lastOrder) });
   if (isSaved) return merge;
   turn.effects.push(
     { kind: 'save-events', added, all: record.events },
@@ -107,7 +112,7 @@ export function exchangeEvents(turn: Turn): void {
   const { outbox, backlog, rank } = turn.state;
   const isDue = (queue: Queue): boolean => (findDueTime(queue, rank) ?? 0) <= turn.env.now;
   if (outbox !== undefined && (turn.isUrgent || isDue(outbox))) {
-    turn.set({ outbox: undefined });
+    updateState(turn, { outbox: undefined });
     addToRecord(turn, outbox.events);
     for (const events of splitIntoMessages(outbox.events))
       multicast(turn, { kind: 'events', events, isLate: false });
@@ -120,7 +125,7 @@ export function exchangeEvents(turn: Turn): void {
     milliseconds(BACKLOG_PAUSE_MS - BATCH_DELAY_MS - rank * DELAY_PER_RANK_MS),
   );
   const rest = backlog.events.slice(events.length);
-  turn.set({ backlog: rest.length === 0 ? undefined : { events: rest, since } });
+  updateState(turn, { backlog: rest.length === 0 ? undefined : { events: rest, since } });
 }
 
 const listIds = memoize(({ events }: EventRecord) => new Set(events.map(({ id }) => id)));
@@ -135,7 +140,7 @@ function queueObserved(turn: Turn): void {
   const lastOrder = events.at(-1)?.order;
   if (lastOrder === undefined) return;
   logEvents(turn, record.events, { waiting, newest: events });
-  turn.set({
+  updateState(turn, {
     lastOrder,
     outbox: { events: [...waiting, ...events], since: outbox?.since ?? turn.env.now },
   });

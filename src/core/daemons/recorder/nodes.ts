@@ -1,5 +1,8 @@
 /** Events for nodes: quorum, joins, leaves, losses, fencing, and the attributes and tickets that the cluster acts on. */
+
 import { type Instant, instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
+import { findNodeState } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
 import type { ClusterEvent, EventOfKind } from '../../events/event.ts';
@@ -7,10 +10,11 @@ import { isTrue } from '../../model/boolean.ts';
 import { isFailure, readOperationRecords } from '../../operation-history/operation-record.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import type { EventOf, FencingEnded } from '../daemon-messages.ts';
-import { findNodeState, hasIncarnation, isSameBoot, readIncarnation } from '../incarnations.ts';
+import { hostNow } from '../host-clock.ts';
+import { hasIncarnation, isSameBoot, readIncarnation } from '../incarnations.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { findHistory, isOnline, isRemote, listLostServices, listNodeStates, nameOf } from './services.ts';
-import { type Turn, toPrintableLine } from './state.ts';
+import { observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
 
 /** A version alone is used again after a restart of the whole cluster. */
 export const identifyCib = (cib: XmlElement | undefined): string =>
@@ -31,7 +35,7 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   // A request for a fencing that Corosync has held for this membership is no sign of life.
   const findSignOfLife = (name: string, time = lastSeen.get(name) ?? 0) =>
     now - time > RELEASE_TIME_MS ? time : 0;
-  turn.set({
+  updateState(turn, {
     membership,
     membershipAt: now,
     arrivals: new Map(membership.peers.map(name => [name, arrivals.get(name) ?? now])),
@@ -49,12 +53,13 @@ export function observeMembership(turn: Turn, membership: EventOf<'membership'>)
   }
   if (membership.quorate === (previous?.quorate ?? true)) return;
   const missing = membership.configuredNodes.map(({ name }) => name).filter(name => !members.includes(name));
-  const key = `${membership.quorate} ${members} ${identifyCib(cib)} ${Math.floor(turn.time / MINUTE_MS)}`;
-  turn.observe(key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
+  const key = `${membership.quorate} ${members} ${identifyCib(cib)} ${Math.floor(hostNow(turn.env) / MINUTE_MS)}`;
+  observeFact(turn, key, { kind: 'quorum', hasQuorum: membership.quorate, members, missing });
 }
 
 /** Without a note, the node was alive one detection time ago: otherwise the membership would have changed. */
-function findLastSeen({ state, env, time }: Turn, node: string): Instant {
+function findLastSeen({ state, env }: Turn, node: string): Instant {
+  const time = hostNow(env);
   const lastSeen = state.lastSeen.get(node) ?? env.now - (state.membership?.detectionTime ?? 0);
   return instant(time - (env.now - lastSeen));
 }
@@ -62,7 +67,7 @@ function findLastSeen({ state, env, time }: Turn, node: string): Instant {
 /** The services that end with the node. */
 function markAsGone(turn: Turn, node: string, since: Instant) {
   const { cib, goneNodes, membership } = turn.state;
-  turn.set({ goneNodes: new Set(goneNodes).add(node) });
+  updateState(turn, { goneNodes: new Set(goneNodes).add(node) });
   if (cib === undefined) return [];
   const absent = listNodeStates(cib)
     .filter(state => !isRemote(state) && !membership?.members.some(({ name }) => name === nameOf(state)))
@@ -78,9 +83,9 @@ function observeLoss(
 ): void {
   const { cib, membership, goneNodes } = turn.state;
   if (goneNodes.has(node)) return;
-  if (part !== 'host') turn.set({ lastSeen: new Map(turn.state.lastSeen).set(node, turn.env.now) });
+  if (part !== 'host') updateState(turn, { lastSeen: new Map(turn.state.lastSeen).set(node, turn.env.now) });
   const observers = membership?.peers ?? [];
-  const services = markAsGone(turn, node, part === 'host' ? findLastSeen(turn, node) : turn.time);
+  const services = markAsGone(turn, node, part === 'host' ? findLastSeen(turn, node) : hostNow(turn.env));
   const hasQuorum = membership?.quorate === true;
   // Without its `pacemakerd`, the services of a node continue until it is fenced.
   const fact = {
@@ -91,7 +96,7 @@ function observeLoss(
     observers,
     services: part === 'pacemakerd' ? [] : services,
   } as const;
-  turn.observe(`${node} ${observers} ${identifyCib(cib)}`, {
+  observeFact(turn, `${node} ${observers} ${identifyCib(cib)}`, {
     ...fact,
     ...(isBeingFenced && { isBeingFenced }),
   });
@@ -108,20 +113,20 @@ export function noteFencingRequest(turn: Turn, target: string): void {
   // A lost node that is back has rebooted, or has stopped its services.
   // An earlier request that is still pending may have switched it off.
   if (isUp && !turn.state.goneNodes.has(target) && !lastSeen.has(target))
-    turn.set({ lastSeen: new Map(lastSeen).set(target, turn.env.now) });
+    updateState(turn, { lastSeen: new Map(lastSeen).set(target, turn.env.now) });
 }
 
 export function observeFencing(turn: Turn, ended: FencingEnded): void {
   const { id, target: node, action, ok, origin, client, delegate, isManual, failure } = ended;
   if (!ok && !turn.state.goneNodes.has(node))
-    turn.set({ lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
+    updateState(turn, { lastSeen: new Map([...turn.state.lastSeen].filter(([name]) => name !== node)) });
   // A late result can name an incarnation that has been replaced since.
   const isPresentTarget =
     ended.targetIncarnation === undefined
       ? !isManual
       : ended.targetIncarnation === readIncarnation(turn.state.cib, node);
   const lastSeen = ok && action !== 'on' && isPresentTarget ? findLastSeen(turn, node) : undefined;
-  turn.observe(`${id} ${ok}`, {
+  observeFact(turn, `${id} ${ok}`, {
     ...({ kind: 'fencing', node, action, origin, client } as const),
     ...(isManual ? { isManual } : delegate !== undefined && { delegate }),
     ...(failure && { failure: toPrintableLine(failure.reason ?? failure.refusal) }),
@@ -150,7 +155,7 @@ export function observeNodeState(
       const isRestart =
         hasJoined(old) && !isGone && isSameBoot(oldIncarnation ?? incarnation ?? '', incarnation ?? '');
       const how = isRemote(state) ? 'connection' : isRestart ? 'restart' : 'start';
-      turn.observe(`${node} ${identifyCib(cib)}`, { kind: 'joined', node, how });
+      observeFact(turn, `${node} ${identifyCib(cib)}`, { kind: 'joined', node, how });
       markAsPresent(turn, [node]);
     } else if (old !== undefined && isOnline(old) && !isOnline(state) && !isGone)
       observeDeparture(turn, cib, state);
@@ -165,7 +170,7 @@ const listReturnedNodes = ({ state: { goneNodes, membership, cib } }: Turn): rea
 /** On the DC, before it schedules: then the CIB has the present joins. */
 export function reportReturns(turn: Turn): void {
   const nodes = listReturnedNodes(turn);
-  for (const node of nodes) turn.report({ kind: 'joined', node, how: 'start' });
+  for (const node of nodes) reportFact(turn, { kind: 'joined', node, how: 'start' });
   if (nodes.length > 0) markAsPresent(turn, nodes);
 }
 
@@ -182,7 +187,7 @@ export function markAsPresent(turn: Turn, nodes: readonly string[]): void {
     nodes.includes(name) &&
     (name !== turn.env.node.name || turn.state.isAgreed) &&
     hasJoined(findNodeState(cib, name));
-  turn.set({
+  updateState(turn, {
     arrivals: new Map([...arrivals].map(([name, time]) => [name, isJoined(name) ? instant(0) : time])),
     goneNodes: new Set([...goneNodes].filter(name => !nodes.includes(name))),
     lastSeen: new Map([...lastSeen].filter(([name]) => !nodes.includes(name))),
@@ -194,8 +199,8 @@ function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void 
   const key = `${node} ${identifyCib(cib)}`;
   if (isRemote(state)) {
     if (hasFailedConnection(cib, node)) observeLoss(turn, node, 'connection');
-    else turn.observe(key, { kind: 'left', node, isRemote: true });
-  } else if (attribute(state, 'expected') === 'down') turn.observe(key, { kind: 'left', node });
+    else observeFact(turn, key, { kind: 'left', node, isRemote: true });
+  } else if (attribute(state, 'expected') === 'down') observeFact(turn, key, { kind: 'left', node });
   else if (attribute(state, 'expected') === 'member')
     observeLoss(turn, node, attribute(state, 'in_ccm') === 'false' ? 'host' : 'pacemakerd');
 }
@@ -245,7 +250,7 @@ function observeAttributes(
       ? [...after.keys()].some(other => other.split('#')[0] === name)
       : fullName === 'shutdown' && (value ?? '0') === '0';
     if (value === before.get(fullName) || isSkipped) continue;
-    turn.observe(`${node} ${name} ${identifyCib(cib)}`, {
+    observeFact(turn, `${node} ${name} ${identifyCib(cib)}`, {
       ...({ kind: 'attribute', node, name } as const),
       ...(value !== undefined && { value: toPrintableLine(value) }),
     });
@@ -262,6 +267,6 @@ export function observeTickets(turn: Turn, before: XmlElement, after: XmlElement
   for (const [old, current] of listChangedChildren(findTickets(before), findTickets(after))) {
     const [ticket, state] = [idOf(current ?? old ?? after) ?? '', readTicketState(current)];
     if (state !== readTicketState(old))
-      turn.observe(`${ticket} ${identifyCib(after)}`, { kind: 'ticket', ticket, state });
+      observeFact(turn, `${ticket} ${identifyCib(after)}`, { kind: 'ticket', ticket, state });
   }
 }

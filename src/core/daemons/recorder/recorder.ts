@@ -7,7 +7,9 @@
  * 3. An event has no secret of the configuration.
  * 4. Results share messages and writes to the disk, and probes with the expected result cost none.
  */
+
 import { earliest, type Instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
 import type { ClientIdentity } from '../../messages/client.ts';
@@ -31,7 +33,13 @@ import {
 import { answerRequest, observeRequest } from './requests.ts';
 import { observeResults } from './results.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
-import { INITIAL_STATE, type Effect as RecorderEffect, type State as RecorderState, Turn } from './state.ts';
+import {
+  INITIAL_STATE,
+  type Effect as RecorderEffect,
+  type State as RecorderState,
+  reportFact,
+  type Turn,
+} from './state.ts';
 
 export type State = RecorderState;
 export type Effect = RecorderEffect;
@@ -54,9 +62,9 @@ const MIN_CLOCK_STEP_MS = 2000;
 const MAX_RANK = 5;
 
 export function step(state: State, event: Event, env: DaemonEnv): readonly [State, readonly Effect[]] {
-  const turn = new Turn(state, env);
+  const turn: Turn = { state, effects: [], env, observed: [], isUrgent: false };
   if (Math.abs(event.clockStep) >= MIN_CLOCK_STEP_MS)
-    turn.report({ kind: 'clock', stepMs: Math.round(event.clockStep) });
+    reportFact(turn, { kind: 'clock', stepMs: Math.round(event.clockStep) });
   handleInput(turn, event);
   for (const effect of event.effects) observeEffect(turn, effect);
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
@@ -104,14 +112,19 @@ function handleInput(turn: Turn, event: Event): void {
       if (input.reply.kind === 'result') noteActionEnd(turn, input.reply.result);
       return;
     case 'executor-disconnected':
-      turn.set({ running: [] });
+      updateState(turn, { running: [] });
       return;
     case 'transition-computed':
-      if (computation !== undefined) turn.set({ computation: { ...computation, result: input.result } });
+      if (computation !== undefined)
+        updateState(turn, { computation: { ...computation, result: input.result } });
       return;
     case 'input-saved':
       if (input.transition === recordedTransition)
-        turn.report({ kind: 'input', transition: input.transition, file: input.file }, { isUrgent: false });
+        reportFact(
+          turn,
+          { kind: 'input', transition: input.transition, file: input.file },
+          { isUrgent: false },
+        );
       return;
     default:
   }
@@ -141,7 +154,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       if (effect.request.kind === 'execute') noteActionStart(turn, effect.request.action);
       return;
     case 'compute-transition':
-      turn.set({ computation: { version: formatVersion(effect.cib) } });
+      updateState(turn, { computation: { version: formatVersion(effect.cib) } });
       reportReturns(turn);
       return;
     case 'publish':
@@ -158,10 +171,10 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
 
 function observeAnnouncement(turn: Turn, announcement: Announcement): void {
   if (announcement.kind === 'fencing-ended') observeFencing(turn, announcement);
-  else if (announcement.kind === 'cib-agreed') turn.set({ isAgreed: announcement.agreed });
+  else if (announcement.kind === 'cib-agreed') updateState(turn, { isAgreed: announcement.agreed });
   else if (announcement.kind === 'cib-changed') {
     const { before, after } = announcement;
-    turn.set({ cib: after });
+    updateState(turn, { cib: after });
     if (before !== undefined && turn.state.isAgreed) observeStatus(turn, before, after);
     // The CIB of other nodes has replaced this one. Their record has the events.
     else
@@ -188,5 +201,5 @@ function updateRank(turn: Turn, dc: string | undefined): void {
   const peers = turn.state.membership?.peers ?? [];
   const sequence = [...peers.filter(name => name === dc), ...peers.filter(name => name !== dc).sort()];
   const rank = Math.min(Math.max(sequence.indexOf(turn.env.node.name), 0), MAX_RANK);
-  turn.set({ dc, rank });
+  updateState(turn, { dc, rank });
 }

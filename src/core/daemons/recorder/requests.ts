@@ -1,4 +1,5 @@
 /** The requests of clients: those for the record, and those that it has an event for. */
+
 import { readPermissions } from '../../cib/access/permissions.ts';
 import { selectReadablePart } from '../../cib/access/read-access.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
@@ -6,7 +7,8 @@ import type { EventOfKind } from '../../events/event.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, EventsRequest } from '../../messages/client.ts';
 import { encodeEvents } from '../../messages/recorder.ts';
 import { DENIED, userOf } from '../client-access.ts';
-import { type Turn, toPrintableLine } from './state.ts';
+import { hostNow } from '../host-clock.ts';
+import { reportFact, type Turn, toPrintableLine } from './state.ts';
 
 const MAX_TEXT_LENGTH = 1000;
 const MAX_SUBJECTS = 200;
@@ -23,14 +25,14 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   if (cib === undefined)
     return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
   const user = userOf(identity);
-  const permissions = readPermissions(cib, user, turn.time);
+  const permissions = readPermissions(cib, user, hostNow(turn.env));
   if (body.operation === 'add-request') {
     if (permissions?.every(({ kind }) => kind !== 'write')) return DENIED;
     reportRequest(turn, identity, body);
     return { ok: true };
   }
-  if (selectReadablePart(cib, user, turn.time) !== cib) return DENIED;
-  const hasOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, turn.time);
+  if (selectReadablePart(cib, user, hostNow(turn.env)) !== cib) return DENIED;
+  const hasOutputs = permissions === undefined || canWriteSection(cib, 'resources', user, hostNow(turn.env));
   const { from = 0 } = body;
   const events = record.events.filter(
     ({ order, kind }) => order >= from && (hasOutputs || kind !== 'output'),
@@ -39,7 +41,7 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
 }
 
 function reportRequest(turn: Turn, { user, name = 'unknown' }: ClientIdentity, request: Request): void {
-  turn.report({
+  reportFact(turn, {
     ...({ kind: 'request', user, client: toPrintableLine(name), node: turn.env.node.name } as const),
     text: toPrintableLine(request.text, MAX_TEXT_LENGTH),
     details: toPrintableLine(request.details ?? '', MAX_TEXT_LENGTH),

@@ -1,5 +1,7 @@
 /** Events for the results in the CIB. Probes and monitors with the expected result have none. */
+
 import { type Instant, instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
@@ -11,6 +13,7 @@ import {
   readOperationRecords,
 } from '../../operation-history/operation-record.ts';
 import { idOf, type XmlElement } from '../../xml/element.ts';
+import { hostNow } from '../host-clock.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { RELEASE_TIME_MS } from './nodes.ts';
 import {
@@ -21,7 +24,7 @@ import {
   isService,
   nameOf,
 } from './services.ts';
-import { type Turn, toPrintableLine } from './state.ts';
+import { observeFact, reportFact, type Turn, toPrintableLine } from './state.ts';
 
 /** After its arrival, a node writes the results that it has collected meanwhile. */
 const JOIN_TIME_MS = 30_000;
@@ -96,13 +99,13 @@ function observeResult(turn: Turn, result: Result): void {
     ...(exitReason && outcome === 'failed' ? { exitReason: toPrintableLine(exitReason) } : {}),
     ...(isService(history) && judgeService(result, time)),
   };
-  turn.observe(`${node} ${subject.resource} ${identify(record)}`, fact, time);
+  observeFact(turn, `${node} ${subject.resource} ${identify(record)}`, fact, time);
   const { outputs } = turn.state;
   const output =
     outcome === 'failed' && outputs.find(({ transitionKey }) => transitionKey === record.transitionKey);
   if (!output) return;
-  turn.set({ outputs: outputs.filter(other => other !== output) });
-  turn.report({ kind: 'output', ...subject, lines: output.lines });
+  updateState(turn, { outputs: outputs.filter(other => other !== output) });
+  reportFact(turn, { kind: 'output', ...subject, lines: output.lines });
 }
 
 /**
@@ -111,9 +114,9 @@ function observeResult(turn: Turn, result: Result): void {
  */
 function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const { arrivals, membership, membershipAt = 0, lastSeen, goneNodes } = turn.state;
-  if (record.lastChange === undefined) return turn.time;
+  if (record.lastChange === undefined) return hostNow(turn.env);
   const latestEnd = (record.lastChange + 1) * 1000 + (isRecurring(record) ? 0 : (record.executionTime ?? 0));
-  const delay = turn.time - latestEnd;
+  const delay = hostNow(turn.env) - latestEnd;
   const [memberTime, ringTime] = [turn.env.now - (arrivals.get(node) ?? 0), turn.env.now - membershipAt];
   const wasAway = memberTime < JOIN_TIME_MS && delay > memberTime;
   const detectionTime = membership?.detectionTime ?? 0;
@@ -124,7 +127,7 @@ function findEndTime(turn: Turn, { node, record }: Result): Instant {
   const wasHeld =
     (isFencingMember && delay > 0 && delay < detectionTime) ||
     (ringTime < RELEASE_TIME_MS && delay > ringTime && delay < ringTime + detectionTime);
-  return wasAway || wasHeld ? instant(latestEnd) : turn.time;
+  return wasAway || wasHeld ? instant(latestEnd) : hostNow(turn.env);
 }
 
 /** A monitor runs again one interval after its end. Before its first run, the last proof was the start or the probe. */

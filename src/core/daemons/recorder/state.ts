@@ -1,5 +1,7 @@
 /** The state of the recorder, and the context of one step. */
+
 import type { Instant } from '../../base/time.ts';
+import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
@@ -87,45 +89,30 @@ export const INITIAL_STATE: State = {
   outputs: [],
 };
 
-export class Turn {
-  state: State;
-  readonly env: DaemonEnv;
-  readonly effects: Effect[] = [];
+export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** The events of this step. */
-  readonly observed: ClusterEvent[] = [];
+  readonly observed: ClusterEvent[];
   /** One of them is known to this node alone, which may be fenced in a moment. */
-  isUrgent = false;
+  isUrgent: boolean;
+}
 
-  constructor(state: State, env: DaemonEnv) {
-    this.state = state;
-    this.env = env;
-  }
+/** Records a fact that all peers observe. `key` is the same on all of them, and differs from that of any other fact. */
+export function observeFact(
+  { state, env, observed }: Turn,
+  key: string,
+  fact: Fact,
+  time = hostNow(env),
+): void {
+  const order = Math.max(Math.floor(hostNow(env)) * 1000, (observed.at(-1)?.order ?? state.lastOrder) + 1);
+  const id = hashText(`${fact.kind} ${key}`).toString(36);
+  observed.push({ id, order, time: Math.floor(time) as Instant, author: env.node.name, ...fact });
+}
 
-  /** By the clock of the host. */
-  get time(): Instant {
-    return hostNow(this.env);
-  }
-
-  set(change: Partial<State>): void {
-    this.state = { ...this.state, ...change };
-  }
-
-  /** Records a fact that all peers observe. `key` is the same on all of them, and differs from that of any other fact. */
-  observe(key: string, fact: Fact, time = this.time): void {
-    const order = Math.max(
-      Math.floor(this.time) * 1000,
-      (this.observed.at(-1)?.order ?? this.state.lastOrder) + 1,
-    );
-    const id = hashText(`${fact.kind} ${key}`).toString(36);
-    this.observed.push({ id, order, time: Math.floor(time) as Instant, author: this.env.node.name, ...fact });
-  }
-
-  /** Records a fact that only this node observes. */
-  report(fact: Fact, { isUrgent } = { isUrgent: true }): void {
-    const { node, host } = this.env;
-    this.observe(`${node.name} ${host.incarnation} ${this.state.lastOrder} ${this.observed.length}`, fact);
-    this.isUrgent ||= isUrgent;
-  }
+/** Records a fact that only this node observes. */
+export function reportFact(turn: Turn, fact: Fact, { isUrgent } = { isUrgent: true }): void {
+  const { node, host } = turn.env;
+  observeFact(turn, `${node.name} ${host.incarnation} ${turn.state.lastOrder} ${turn.observed.length}`, fact);
+  turn.isUrgent ||= isUrgent;
 }
 
 /** Texts of agents and users: one line of limited length, without characters that XML or a terminal would act on. */

@@ -2,6 +2,7 @@
  * Passes the requests of programs on this host to the holder. A channel stays with the connection on which it was opened.
  * Our tools use the service `pacemaker-ts` of our cluster; for Pacemaker, each request is translated.
  */
+import { updateState } from '../../base/turn.ts';
 import { formatMessageFlags, refusal } from '../../ipc/exchange.ts';
 import { formatOwnMessage, OWN_SERVICE, readOwnNotification, readOwnReply } from '../../ipc/own-tools.ts';
 import { type PacemakerStep, translateForPacemaker } from '../../ipc/to-pacemaker.ts';
@@ -9,7 +10,7 @@ import type { ClientReply, ClientRequest } from '../../messages/client.ts';
 import type { ChannelInput, ChannelOutput } from '../../messages/remote.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ClientId } from '../contract.ts';
-import { type Channel, createNumber, type LinkId, send, type Turn, update, without } from './state.ts';
+import { type Channel, createNumber, type LinkId, send, type Turn, without } from './state.ts';
 
 interface Requester {
   readonly client: ClientId;
@@ -22,7 +23,7 @@ export const findChannelLink = ({ holder }: Turn['state']): LinkId | undefined =
   holder?.providesChannels === true ? holder.link : undefined;
 
 function setChannel(turn: Turn, id: string, channel: Channel): void {
-  update(turn, { channels: new Map(turn.state.channels).set(id, channel) });
+  updateState(turn, { channels: new Map(turn.state.channels).set(id, channel) });
 }
 
 function openChannel(turn: Turn, service: string, channel: Channel): string {
@@ -33,7 +34,7 @@ function openChannel(turn: Turn, service: string, channel: Channel): string {
 }
 
 function closeChannel(turn: Turn, id: string, { link }: Channel): void {
-  update(turn, { channels: without(turn.state.channels, id) });
+  updateState(turn, { channels: without(turn.state.channels, id) });
   send(turn, link, { kind: 'channel', message: { kind: 'destroy', channel: id } });
 }
 
@@ -63,7 +64,7 @@ export function handleLibraryMessage(turn: Turn, message: ChannelInput): void {
     return;
   }
   if (message.kind === 'new') setChannel(turn, channel, { kind: 'library', link });
-  if (message.kind === 'destroy') update(turn, { channels: without(turn.state.channels, channel) });
+  if (message.kind === 'destroy') updateState(turn, { channels: without(turn.state.channels, channel) });
   send(turn, link, { kind: 'channel', message });
 }
 
@@ -99,7 +100,7 @@ function continueTranslation(turn: Turn, { client, request }: Requester, step: P
 }
 
 export function removeClient(turn: Turn, client: ClientId): void {
-  update(turn, { clients: without(turn.state.clients, client) });
+  updateState(turn, { clients: without(turn.state.clients, client) });
   for (const [id, channel] of turn.state.channels)
     if (channel.kind !== 'library' && channel.client === client) closeChannel(turn, id, channel);
 }
@@ -133,7 +134,7 @@ export function loseChannelsOf(turn: Turn, link: LinkId): void {
 
 /** A request is never sent again: it may have taken effect. A tool is disconnected, because its subscriptions have ended. */
 function loseChannel(turn: Turn, id: string, channel: Channel): void {
-  update(turn, { channels: without(turn.state.channels, id) });
+  updateState(turn, { channels: without(turn.state.channels, id) });
   if (channel.kind === 'library')
     turn.effects.push({ kind: 'send-to-library', message: { kind: 'destroy', channel: id } });
   else if (channel.kind === 'call') reply(turn, channel, NOT_CONNECTED);

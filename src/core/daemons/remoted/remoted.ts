@@ -9,8 +9,10 @@
  * 5. After `shut-down`, the daemon exits when it has no holder, or when the holder refuses to stop the resources. It never
  *    stops a resource itself.
  */
+
 import { unreachable } from '../../base/assert.ts';
 import type { Instant } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { ExecutorReply } from '../../messages/executor.ts';
 import type { ChannelInput, RemoteReply, RemoteRequest } from '../../messages/remote.ts';
 import { parseDuration } from '../../model/interval.ts';
@@ -41,7 +43,6 @@ import {
   send,
   sendToAll,
   type Turn,
-  update,
 } from './state.ts';
 
 export type State = RemotedState;
@@ -92,7 +93,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
-      update(turn, { startedAt: turn.env.now });
+      updateState(turn, { startedAt: turn.env.now });
       return;
     case 'request':
       handleRequest(turn, event.link, event.request);
@@ -107,7 +108,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleLibraryMessage(turn, event.message);
       return;
     case 'client-connected':
-      update(turn, { clients: new Map(turn.state.clients).set(event.client, event.identity.name) });
+      updateState(turn, { clients: new Map(turn.state.clients).set(event.client, event.identity.name) });
       return;
     case 'client-request':
       handleClientRequest(turn, event, event.body);
@@ -116,7 +117,7 @@ function handleEvent(turn: Turn, event: Event): void {
       removeClient(turn, event.client);
       return;
     case 'shut-down':
-      update(turn, { isShuttingDown: true });
+      updateState(turn, { isShuttingDown: true });
       requestShutdown(turn);
       return;
     case 'tick':
@@ -135,10 +136,10 @@ function requestShutdown(turn: Turn): void {
 
 function removeLink(turn: Turn, link: LinkId): void {
   const { links, holder } = turn.state;
-  update(turn, { links: links.filter(other => other !== link) });
+  updateState(turn, { links: links.filter(other => other !== link) });
   loseChannelsOf(turn, link);
   if (holder?.link !== link) return;
-  update(turn, { holder: { ...holder, link: undefined } });
+  updateState(turn, { holder: { ...holder, link: undefined } });
   dropRecurring(turn);
 }
 
@@ -167,7 +168,7 @@ const NOTIFICATIONS: Readonly<Partial<Record<RemoteRequest['kind'], string>>> = 
 
 function handleRequest(turn: Turn, link: LinkId, request: RemoteRequest): void {
   const call = (turn.state.lastCall % MAX_CALL) + 1;
-  update(turn, { lastCall: call });
+  updateState(turn, { lastCall: call });
   const reply = (answer: Answer) => send(turn, link, { kind: 'reply', id: request.id, call, ...answer });
   if (request.kind === 'register') {
     register(turn, link, request, reply);
@@ -212,13 +213,13 @@ function register(
   }
   const keepsResults = request.keepsResults === true;
   const id = resumes ?? `${incarnation}-${createNumber(turn)}`;
-  update(turn, {
+  updateState(turn, {
     holder: { link, id, keepsResults, providesChannels },
     keptResults: keepsResults ? keptResults : [],
   });
   if (resumes === undefined) sendToAll(turn, { kind: 'new-client' });
   else if (previous?.link !== undefined) closeLink(turn, previous.link);
-  update(turn, { links: [...turn.state.links, link] });
+  updateState(turn, { links: [...turn.state.links, link] });
   for (const oldest of turn.state.links.slice(0, -MAX_LINKS)) closeLink(turn, oldest);
   log(
     turn,
@@ -265,7 +266,7 @@ function performRequest(
         recurring: recurring.filter(({ resource }) => resource === (request.resource ?? resource)),
       };
     case 'acknowledge':
-      update(turn, { keptResults: keptResults.filter(({ resultId }) => resultId !== request.resultId) });
+      updateState(turn, { keptResults: keptResults.filter(({ resultId }) => resultId !== request.resultId) });
       return { code: CODES.ok };
     case 'channel':
       handleHolderMessage(turn, link, request.message);

@@ -1,8 +1,10 @@
 /** The orders of the holder about resources, and their results. The executor runs the agents. */
+
 import { durationBetween, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
 import type { ExecutorResult } from '../../messages/executor.ts';
 import type { RemoteAction, RemoteAgent, RemoteOperation, RemoteResult } from '../../messages/remote.ts';
-import { CODES, createNumber, log, sendToAll, type Turn, update, without } from './state.ts';
+import { CODES, createNumber, log, sendToAll, type Turn, without } from './state.ts';
 
 export const MAX_KEPT_RESULTS = 5000;
 const MAX_UNFINISHED_ACTIONS = 10_000;
@@ -17,13 +19,13 @@ export function registerResource(
     key => present?.[key] === entry.agent[key],
   );
   if (!isSame) cancelMatching(turn, action => action.resource === resource);
-  update(turn, { resources: new Map(turn.state.resources).set(resource, entry) });
+  updateState(turn, { resources: new Map(turn.state.resources).set(resource, entry) });
   return CODES.ok;
 }
 
 export function unregisterResource(turn: Turn, resource: string): number {
   const { resources, recurring, unfinished } = turn.state;
-  update(turn, {
+  updateState(turn, {
     resources: without(resources, resource),
     recurring: recurring.filter(action => action.resource !== resource),
   });
@@ -42,8 +44,8 @@ export function execute(turn: Turn, action: RemoteAction, call: number): number 
   if (agent === undefined) return CODES.notRegistered;
   if (unfinished.size + recurring.length >= MAX_UNFINISHED_ACTIONS) return CODES.busy;
   if (interval > 0)
-    update(turn, { recurring: [...recurring.filter(other => !isSameOperation(other, action)), action] });
-  else update(turn, { unfinished: new Map(unfinished).set(call, resource) });
+    updateState(turn, { recurring: [...recurring.filter(other => !isSameOperation(other, action)), action] });
+  else updateState(turn, { unfinished: new Map(unfinished).set(call, resource) });
   if (operation === 'stop' && interval === 0) cancelMatching(turn, other => other.resource === resource);
   const request = { kind: 'execute', action: { ...action, asker: 'controller', call, agent } } as const;
   turn.effects.push({ kind: 'send-to-executor', request });
@@ -63,7 +65,7 @@ export function dropRecurring(turn: Turn): void {
 
 function cancelMatching(turn: Turn, isMatch: (action: RemoteAction) => boolean): boolean {
   const matches = turn.state.recurring.filter(isMatch);
-  update(turn, { recurring: turn.state.recurring.filter(action => !isMatch(action)) });
+  updateState(turn, { recurring: turn.state.recurring.filter(action => !isMatch(action)) });
   for (const { resource, operation, interval } of matches)
     turn.effects.push({
       kind: 'send-to-executor',
@@ -74,7 +76,7 @@ function cancelMatching(turn: Turn, isMatch: (action: RemoteAction) => boolean):
 
 export function reportResult(turn: Turn, result: ExecutorResult): void {
   turn.effects.push({ kind: 'send-to-executor', request: { kind: 'acknowledge', result: result.result } });
-  update(turn, { unfinished: without(turn.state.unfinished, result.action.call) });
+  updateState(turn, { unfinished: without(turn.state.unfinished, result.action.call) });
   const message = convertResult(turn, result);
   if (turn.state.holder?.keepsResults !== true) {
     sendToAll(turn, message);
@@ -84,7 +86,7 @@ export function reportResult(turn: Turn, result: ExecutorResult): void {
   const keptResults = [...turn.state.keptResults, kept];
   if (keptResults.length > MAX_KEPT_RESULTS)
     log(turn, 'warning', `dropped the oldest result: more than ${MAX_KEPT_RESULTS} are not acknowledged`);
-  update(turn, { keptResults: keptResults.slice(-MAX_KEPT_RESULTS) });
+  updateState(turn, { keptResults: keptResults.slice(-MAX_KEPT_RESULTS) });
   sendToAll(turn, kept);
 }
 

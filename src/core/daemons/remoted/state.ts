@@ -1,4 +1,5 @@
 import type { Duration, Instant } from '../../base/time.ts';
+import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { PacemakerCall } from '../../ipc/to-pacemaker.ts';
 import type { ClientReply, Notification } from '../../messages/client.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
@@ -85,18 +86,10 @@ export interface RemotedEnv {
   readonly readWatchdogTimeout: () => Duration | undefined;
 }
 
-export interface Turn {
-  state: RemotedState;
-  readonly effects: RemotedEffect[];
-  readonly env: RemotedEnv;
-}
-
-export function update(turn: Turn, changes: Partial<RemotedState>): void {
-  turn.state = { ...turn.state, ...changes };
-}
+export type Turn = MachineTurn<RemotedState, RemotedEffect, RemotedEnv>;
 
 export function createNumber(turn: Turn): number {
-  update(turn, { lastNumber: turn.state.lastNumber + 1 });
+  updateState(turn, { lastNumber: turn.state.lastNumber + 1 });
   return turn.state.lastNumber;
 }
 

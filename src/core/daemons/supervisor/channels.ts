@@ -6,7 +6,9 @@
  * 3. A channel ends with `destroy` from either side, or with the connection to the executor. `destroy` is never answered.
  * 4. An exception during the translation of a message ends only its channel.
  */
+
 import { unreachable } from '../../base/assert.ts';
+import type { Turn as MachineTurn } from '../../base/turn.ts';
 import * as channel from '../../ipc/channel.ts';
 import { MESSAGE_FLAGS } from '../../ipc/exchange.ts';
 import type { ChannelInput, ChannelOutput } from '../../messages/remote.ts';
@@ -36,11 +38,9 @@ interface WithChannels {
 type Result<State> = readonly [State, readonly SupervisorEffect[]];
 type Step<State> = (state: State, event: SupervisorEvent, env: SupervisorEnv) => Result<State>;
 
-interface Turn<State extends WithChannels = WithChannels> {
-  state: State;
-  /** In their order. It grows while it is read. */
-  readonly effects: SupervisorEffect[];
-  readonly env: SupervisorEnv;
+/** `effects` grows while it is read. */
+interface Turn<State extends WithChannels = WithChannels>
+  extends MachineTurn<State, SupervisorEffect, SupervisorEnv> {
   readonly post: (event: SupervisorEvent) => void;
 }
 

@@ -65,10 +65,10 @@ export const CLUSTER_OPTIONS = [
     name: 'join-integration-timeout',
     aliases: ['crmd-integration-timeout'],
     type: 'duration',
-    default: '3min',
+    default: '60s',
     category: 'advanced',
-    summary: 'Time that the DC waits for a joining node to respond',
-    help: 'After this time, the cluster continues without the node.',
+    summary: 'Time in which a running node must complete its join',
+    help: 'After this time the node counts as failed, and is fenced. Its services are not recovered meanwhile, so the default is shorter than the 3min of Pacemaker.',
   },
   {
     name: 'join-finalization-timeout',
@@ -123,7 +123,7 @@ export const CLUSTER_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether access to the CIB is restricted by access control lists (ACLs)',
-    help: 'ACLs are not enforced yet.',
+    help: 'The users root and hacluster always have full access.',
   },
   {
     name: 'cluster-ipc-limit',

@@ -1,3 +1,4 @@
+import { formatSeconds } from '../../base/duration-text.ts';
 import { lookUp } from '../../base/table.ts';
 import type { ActionRef, OrderCause, OrderRule } from '../../scheduler/explain/reason.ts';
 
@@ -34,9 +35,6 @@ export function formatAction({ task, resource, node, interval, key, fencing }: A
   const every = interval === 0 ? '' : ` every ${formatSeconds(interval)}`;
   return `${lookUp(TASKS, task) ?? task} of ${resource}${every}${onNode}`;
 }
-
-/** Milliseconds as seconds with their unit: `10 s`. */
-export const formatSeconds = (milliseconds: number): string => `${milliseconds / 1000} s`;
 
 /** Why one action comes before another, in words. */
 export const formatOrder = (order: readonly OrderCause[]): string => order.map(causeText).join('; ');

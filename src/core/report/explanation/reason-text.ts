@@ -1,3 +1,4 @@
+import { formatSeconds } from '../../base/duration-text.ts';
 import { lookUp } from '../../base/table.ts';
 import { formatScore, INFINITY, MINUS_INFINITY, score as toScore } from '../../model/score.ts';
 import type {
@@ -9,7 +10,7 @@ import type {
   ReasonKind,
 } from '../../scheduler/explain/reason.ts';
 import { formatOutcome } from '../status/operation-text.ts';
-import { formatAction, formatOrder, formatSeconds } from './action-text.ts';
+import { formatAction, formatOrder } from './action-text.ts';
 
 /** A reason as a sentence without its full stop: `node2 is in standby`. */
 export const formatReason = (reason: Reason): string => factText(reason);

@@ -1,6 +1,6 @@
+import { formatDuration } from '../../base/duration-text.ts';
 import { milliseconds } from '../../base/time.ts';
 import type { TimeZone } from '../../model/calendar.ts';
-import { formatDuration } from '../../model/interval.ts';
 import { parseOperationKey } from '../../model/operation-key.ts';
 import { formatExecutionStatus, formatExitStatus } from '../../model/operation-status-text.ts';
 import { isProbe } from '../../operation-history/operation-record.ts';

@@ -1,3 +1,4 @@
+import { compareText } from '../../base/text.ts';
 import type { Action } from '../model/action.ts';
 import { findNewestAction, formatNotifyKey } from '../model/action-index.ts';
 import { blockAction, is, requireAction, setFlag } from '../model/action-state.ts';
@@ -235,8 +236,6 @@ function joinNames(
   }
   return { resources: resources.join(' ') || EMPTY_LIST, nodes: nodes.join(' ') || EMPTY_LIST };
 }
-
-const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
 /** Sets the notification's variables. Makes the notification required if one of its own actions is. */
 function setVariables(clone: Resource, notification: Notification): void {

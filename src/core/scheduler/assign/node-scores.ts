@@ -1,3 +1,4 @@
+import { compareText } from '../../base/text.ts';
 import { addScores, MINUS_INFINITY, score } from '../../model/score.ts';
 import type { CandidateTable } from '../model/candidates.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -113,8 +114,6 @@ function compareLoads(left: Node, right: Node, preferred: Node | undefined): num
   if (byLoad !== 0 || preferred === undefined || left === right) return byLoad;
   return left === preferred ? -1 : right === preferred ? 1 : 0;
 }
-
-const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
 /** The node among the allowed nodes of the parent; of a top-level resource, among its own. */
 export const findParentCandidate = (resource: Resource, node: Node): Readonly<Candidate> | undefined =>

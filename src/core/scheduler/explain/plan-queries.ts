@@ -1,3 +1,4 @@
+import { compareText } from '../../base/text.ts';
 import { compareRoles } from '../../model/role.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
@@ -105,8 +106,6 @@ export function getPlacements(cluster: Cluster, id: string): readonly Placement[
 
 const comparePlacements = (left: Placement, right: Placement): number =>
   compareText(left.resource, right.resource) || compareText(left.node, right.node);
-
-const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0);
 
 function findInterchangeable(cluster: Cluster, id: string): readonly Resource[] {
   const resource = findResource(cluster, id);

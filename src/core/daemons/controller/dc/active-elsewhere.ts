@@ -8,6 +8,7 @@
  * - On a remote node whose holder has not written its history yet, after a restart of all `pacemakerd`.
  */
 
+import { hasNeverJoined, isBanned } from '../../../cib/node-state.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { nodeName, stripInstanceNumber } from '../../../model/names.ts';
@@ -37,7 +38,8 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
   const nodeStates = childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
   return unreachableNodes(state, cib, nodeStates).some(({ name, nodeState }) => {
     const isLost = !state.view.members.has(nodeName(name));
-    if (nodeState === undefined || hasNeverJoined(nodeState)) return options.startupFencing || !isLost;
+    if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
+      return options.startupFencing || !isLost;
     if (attribute(nodeState, 'expected') !== 'member') return false;
     const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
     return histories.length === 0 || histories.some(entries => mayHaveRole(role, latestOperations(entries)));
@@ -55,10 +57,6 @@ interface UnreachableNode {
   /** Absent: the node was never a member. */
   readonly nodeState: XmlElement | undefined;
 }
-
-/** The services of the node are unknown, for example after a restart of `pacemakerd` on all nodes. */
-const hasNeverJoined = (nodeState: XmlElement): boolean =>
-  attribute(nodeState, 'expected') === undefined && attribute(nodeState, 'join') !== 'banned';
 
 function unreachableNodes(
   { view, dcState }: ControllerState,
@@ -82,7 +80,7 @@ function unreachableNodes(
         !view.members.has(name) ||
         isJoining(nodeState) ||
         nodeState === undefined ||
-        hasNeverJoined(nodeState),
+        (hasNeverJoined(nodeState) && !isBanned(nodeState)),
     );
 }
 

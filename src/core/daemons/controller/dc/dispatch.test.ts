@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createAction, createEvent } from '../../../../testing/controller-fixture.ts';
 import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
+import { updateState } from '../../../base/turn.ts';
 import { nodeId } from '../../../model/names.ts';
 import { beginTransition, getActionPhase, selectActions } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { type Turn, updateState } from '../turn.ts';
+import type { Turn } from '../turn.ts';
 import { dispatchActions } from './dispatch.ts';
 
 /** The DC starts this action; `isPeerLost`: the node `b` has left the cluster. */

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { TEST_HOST } from '../../../../testing/host-properties.ts';
 import { Random } from '../../../base/random.ts';
 import { instant } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';
 import {
   type ActiveTransition,
@@ -14,7 +15,7 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { element } from '../../../xml/element.ts';
 import { handleMembership } from '../membership.ts';
 import { createDcState, type DcState, INITIAL_STATE } from '../state.ts';
-import { type Turn, updateDcState, updateState } from '../turn.ts';
+import { type Turn, updateDcState } from '../turn.ts';
 import {
   dropSettledFencings,
   enforceFencingTimeouts,

@@ -7,6 +7,8 @@
  */
 
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { findNodeState, isConfirmedManually } from '../../../cib/node-state.ts';
 import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
@@ -21,10 +23,10 @@ import type { XmlElement } from '../../../xml/element.ts';
 import { attribute, child } from '../../../xml/element.ts';
 import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';
 import { hostNow } from '../../host-clock.ts';
-import { findNodeState, isConfirmedManually, isSameBoot, readIncarnation } from '../../incarnations.ts';
+import { isSameBoot, readIncarnation } from '../../incarnations.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import type { ControllerState } from '../state.ts';
-import { log, type Turn, updateDcState, updateState, writeNodeAttribute } from '../turn.ts';
+import { log, type Turn, updateDcState, writeNodeAttribute } from '../turn.ts';
 import { completeAction } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { parseXml } from '../../../xml/parse.ts';
 import type { DcState, Join } from '../state.ts';
-import { type Turn, updateDcState, updateState } from '../turn.ts';
+import { type Turn, updateDcState } from '../turn.ts';
 import {
   continueJoins,
   enforceJoinLimits,

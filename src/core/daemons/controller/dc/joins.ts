@@ -8,15 +8,16 @@
  * 4. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
  *    (`node-states.ts`). Only a confirmed join ends or renews the limit: a restart of its `pacemakerd` does not.
  */
+import { formatDuration } from '../../../base/duration-text.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
-import { formatDuration } from '../../../model/interval.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { formatIncarnation } from '../../incarnations.ts';
 import type { ControllerState, DcState, Join } from '../state.ts';
-import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
+import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { failActionsOn } from './results.ts';
 import { requestTransition } from './transition-requests.ts';

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { a, b, createDcTurn, NOW } from '../../../../testing/dc-turn.ts';
 import { instant } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import { nodeId } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { type AttributeValues, attribute, element } from '../../../xml/element.ts';
 import type { ControllerState, DcState, Join } from '../state.ts';
-import { updateState } from '../turn.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 
 const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };

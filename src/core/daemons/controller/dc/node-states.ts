@@ -12,6 +12,7 @@
  * 6. Without a majority, a node that is lost while it returns is expected again: it can have quorum, too.
  */
 
+import { hasNeverJoined, isConfirmedManually, isReturning, MANUAL_ORIGIN } from '../../../cib/node-state.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
@@ -19,7 +20,6 @@ import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/nam
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
-import { isConfirmedManually, isReturning, MANUAL_ORIGIN } from '../../incarnations.ts';
 import { nodeStateOf, xpathOfLrm } from '../node/history.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import type { ControllerState, DcState } from '../state.ts';
@@ -182,8 +182,6 @@ const hasFields = (nodeState: XmlElement | undefined, fields: MembershipFields):
   Object.entries(fields).every(
     ([name, value]) => value === undefined || attribute(nodeState, name) === value,
   );
-
-const hasNeverJoined = (nodeState: XmlElement): boolean => attribute(nodeState, 'expected') === undefined;
 
 /** Deletes the `node_state` of nodes that left before they joined: the scheduler would read it as "known to be down". */
 function deleteUnjoinedNodes(turn: Turn, cib: XmlElement, nodes: readonly Node[]): boolean {

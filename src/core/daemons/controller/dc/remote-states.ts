@@ -8,7 +8,9 @@
  */
 
 import { memoize } from '../../../base/memoize.ts';
+import { updateState } from '../../../base/turn.ts';
 import { listClusterNodes } from '../../../cib/cluster-nodes.ts';
+import { findNodeState } from '../../../cib/node-state.ts';
 import { isRemoteNode, listConfiguredRemoteNodes } from '../../../cib/remote-nodes.ts';
 import {
   createRemoteStateUpdate,
@@ -24,19 +26,11 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
-import { findNodeState, readIncarnation } from '../../incarnations.ts';
+import { readIncarnation } from '../../incarnations.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
-import {
-  log,
-  sendAlerts,
-  type Turn,
-  updateDcState,
-  updateState,
-  writeCib,
-  writeClusterState,
-} from '../turn.ts';
+import { log, sendAlerts, type Turn, updateDcState, writeCib, writeClusterState } from '../turn.ts';
 import { requestTransition } from './transition-requests.ts';
 
 /** Returns whether anything had to be written. */

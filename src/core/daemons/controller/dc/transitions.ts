@@ -10,6 +10,7 @@
  */
 
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import {
   type ActiveTransition,
   beginTransition,
@@ -24,7 +25,7 @@ import { element, withAttribute, type XmlElement } from '../../../xml/element.ts
 import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
 import type { ControllerState, DcState } from '../state.ts';
-import { log, send, type Turn, updateDcState, updateState } from '../turn.ts';
+import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchActions } from './dispatch.ts';

@@ -1,3 +1,4 @@
+import { updateState } from '../../../base/turn.ts';
 import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { versionOf } from '../../../cib/version.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
@@ -6,15 +7,7 @@ import { FEATURE_SET } from '../../../model/version.ts';
 import { areServedNodesWritten } from '../remote/holder.ts';
 import { onAllNodes } from '../remote/served-node.ts';
 import type { ControllerState } from '../state.ts';
-import {
-  log,
-  send,
-  stopController,
-  type Turn,
-  updateLocal,
-  updateState,
-  writeNodeAttribute,
-} from '../turn.ts';
+import { log, send, stopController, type Turn, updateLocal, writeNodeAttribute } from '../turn.ts';
 import { applyStartState } from './start-state.ts';
 import { updateStorageAttributes } from './storage.ts';
 

@@ -1,16 +1,17 @@
 /** Situations in which this node gives up its services at once, or has to leave the cluster. */
 
+import { formatDuration } from '../../../base/duration-text.ts';
 import { milliseconds, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { isTrue } from '../../../model/boolean.ts';
-import { formatDuration } from '../../../model/interval.ts';
 import { isSameNodeName, type NodeName } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
-import { log, sendToExecutor, type Turn, updateState } from '../turn.ts';
+import { log, sendToExecutor, type Turn } from '../turn.ts';
 import { startShutdown } from './shutdown.ts';
 import { findStartParameters } from './start-parameters.ts';
 

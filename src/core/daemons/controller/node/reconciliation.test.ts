@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Bench, createAction, createRunningBench } from '../../../../testing/controller-fixture.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import { updateState } from '../../../base/turn.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { attribute, walk, withAttribute } from '../../../xml/element.ts';
 import { select } from '../../../xml/select.ts';
-import { updateLocal, updateState } from '../turn.ts';
+import { updateLocal } from '../turn.ts';
 import { handleHistoryWrite, writeResourceHistory } from './history-writes.ts';
 import { continueJoin } from './join.ts';
 

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
+import { updateState } from '../../../base/turn.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
 import type { History } from '../state.ts';
-import { updateLocal, updateState } from '../turn.ts';
+import { updateLocal } from '../turn.ts';
 import { continueShutdown, startShutdown } from './shutdown.ts';
 
 function createHistory(operation: 'start' | 'stop'): History {

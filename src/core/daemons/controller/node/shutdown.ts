@@ -5,6 +5,7 @@
  */
 
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import type { NodeId, NodeName } from '../../../model/names.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { attribute, child, walk, type XmlElement } from '../../../xml/element.ts';
@@ -18,7 +19,6 @@ import {
   send,
   stopController,
   type Turn,
-  updateState,
   writeCib,
   writeNodeAttribute,
 } from '../turn.ts';

@@ -1,10 +1,11 @@
 /** `PCMK_node_start_state`: the node joins the cluster in standby, or leaves it when it joins. */
 
+import { updateState } from '../../../base/turn.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import type { Member } from '../../contract.ts';
-import { log, type Turn, updateState, writeCib } from '../turn.ts';
+import { log, type Turn, writeCib } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
 import { deleteShutdownAttribute } from './shutdown.ts';
 

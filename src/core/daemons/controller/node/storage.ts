@@ -1,7 +1,8 @@
 /** Makes a failing disk of this node visible: in alerts, and in node attributes, which `crm_mon` shows. */
+import { updateState } from '../../../base/turn.ts';
 import { STORAGE_HEALTH, STORAGE_PROBLEM } from '../../../model/storage-attributes.ts';
 import { attribute, child, walk } from '../../../xml/element.ts';
-import { deleteNodeAttribute, sendAlerts, type Turn, updateState, writeNodeAttribute } from '../turn.ts';
+import { deleteNodeAttribute, sendAlerts, type Turn, writeNodeAttribute } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
 
 export function handleStorageChange(turn: Turn, problem: string | undefined): void {

@@ -1,5 +1,6 @@
 /** Follows the executor's connections to remote nodes, and passes its replies about a remote node to that node's state. */
 
+import { updateState } from '../../../base/turn.ts';
 import type {
   ConnectionListing,
   ExecutorAction,
@@ -15,7 +16,7 @@ import { withoutRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
 import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';
 import type { Connection } from '../state.ts';
-import { log, sendToExecutor, type Turn, updateLocal, updateState } from '../turn.ts';
+import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { endsConnection } from './conditions.ts';
 import { getServedNode, onServedNode, updateServedNode } from './served-node.ts';
 import { stopServing } from './takeover.ts';

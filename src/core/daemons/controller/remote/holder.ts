@@ -11,6 +11,7 @@
  *    then the scheduler either connects again or fences the node.
  * 5. The node's attributes are deleted when its connection stops or fails. They outlast a move and the loss of the holder.
  */
+import { findNodeState } from '../../../cib/node-state.ts';
 import {
   createRemoteStateUpdate,
   DISCONNECTED,
@@ -29,7 +30,6 @@ import {
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
-import { findNodeState } from '../../incarnations.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';
 import { createLocalProbe } from '../node/local-probes.ts';
 import { acceptOrder, rejectOrders } from '../node/waiting-orders.ts';

@@ -2,13 +2,15 @@
  * Runs the functions of `node/` and `migration/` for a remote node. They get a turn in which `state.local`,
  * `state.pendingWrites` and `env.node` are those of that node. Their requests to the executor get its name.
  */
+
 import type { Instant } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
 import type { ExecutorRequest } from '../../../messages/executor.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { element, idOf, type XmlElement } from '../../../xml/element.ts';
 import { loadSavedHistory, saveHistory } from '../node/saved-history.ts';
 import { type ControllerState, INITIAL_STATE, type ServedNode } from '../state.ts';
-import { type Effect, type Turn, updateState } from '../turn.ts';
+import type { Effect, Turn } from '../turn.ts';
 
 export type NodeWork = (turn: Turn) => void;
 

@@ -51,7 +51,7 @@ const findRun = ({ work }: Connection, effect: EffectId): NodeRun | undefined =>
 const getTimeout = (run: NodeRun): Duration =>
   (run.kind === 'action' && run.action.timeout) || DEFAULT_TIMEOUT;
 
-const findCheckTime = ({ now }: Turn, run: NodeRun): Instant =>
+const findCheckTime = ({ env: { now } }: Turn, run: NodeRun): Instant =>
   addDuration(addDuration(now, getTimeout(run)), RESULT_MARGIN);
 
 function setCall(connection: Connection, effect: EffectId, call: Call | undefined): void {
@@ -72,8 +72,8 @@ export function continueCalls(turn: Turn, connection: Connection): void {
   });
   for (const effect of connection.work.runs.keys()) {
     const run = findRun(connection, effect);
-    const { sendAt } = connection.calls.get(effect) ?? { sendAt: turn.now };
-    if (run !== undefined && sendAt !== undefined && sendAt <= turn.now) sendCall(turn, connection, run);
+    const { sendAt } = connection.calls.get(effect) ?? { sendAt: turn.env.now };
+    if (run !== undefined && sendAt !== undefined && sendAt <= turn.env.now) sendCall(turn, connection, run);
   }
 }
 
@@ -144,8 +144,11 @@ export function handleCallResult(turn: Turn, connection: Connection, result: Rem
   } else if (result.status !== EXECUTION.pending) {
     const { outcome, errorOutput } = readOutcome(result);
     finishCall(turn, connection, run, outcome, errorOutput);
-  } else if (turn.now - run.startedAt < getTimeout(run)) {
-    setCall(connection, run.effect, { sendAt: addDuration(turn.now, PENDING_PAUSE), checkAt: call.checkAt });
+  } else if (turn.env.now - run.startedAt < getTimeout(run)) {
+    setCall(connection, run.effect, {
+      sendAt: addDuration(turn.env.now, PENDING_PAUSE),
+      checkAt: call.checkAt,
+    });
   } else finishCall(turn, connection, run, createTimeout(getTimeout(run)));
 }
 
@@ -170,20 +173,20 @@ function finishCall(
 function checkOverdueCalls(turn: Turn, connection: Connection): void {
   const { silenceDeadline, calls } = connection;
   if (silenceDeadline !== undefined) {
-    if (silenceDeadline <= turn.now)
+    if (silenceDeadline <= turn.env.now)
       loseConnection(turn, connection, 'a result is overdue, and the daemon does not answer');
     return;
   }
   for (const [effect, call] of isRegistered(connection) ? calls : []) {
     const run = findRun(connection, effect);
-    if (run === undefined || call.checkAt > turn.now) continue;
+    if (run === undefined || call.checkAt > turn.env.now) continue;
     if (call.isOverdue) {
       finishCall(turn, connection, run, createTimeout(getTimeout(run)));
       continue;
     }
     setCall(connection, effect, { ...call, checkAt: findCheckTime(turn, run), isOverdue: true });
     if (connection.silenceDeadline === undefined) sendCommand(turn, connection, { kind: 'poke' });
-    connection.silenceDeadline = addDuration(turn.now, findSilenceLimit(turn, connection));
+    connection.silenceDeadline = addDuration(turn.env.now, findSilenceLimit(turn, connection));
   }
 }
 
@@ -218,7 +221,7 @@ export function abandonCalls(turn: Turn, connection: Connection): void {
   const reason = `No connection to the remote node ${connection.node}`;
   changeWork(turn, connection, inner => {
     const { runs, queues } = inner.state;
-    const times = { queuedAt: turn.now, startedAt: turn.now };
+    const times = { queuedAt: turn.env.now, startedAt: turn.env.now };
     const outcome = createDisconnection(reason);
     for (const run of runs.values()) {
       if (run.kind === 'metadata') finishMetadataRun(inner, run, undefined, reason);

@@ -36,7 +36,7 @@ function deliver(turn: Turn, connection: Connection, message: ChannelInput): voi
     sendReply(turn, { kind: 'channel', node: connection.node, message });
     return;
   }
-  const { messages = [], until = addDuration(turn.now, MAX_HOLD) } = connection.held ?? {};
+  const { messages = [], until = addDuration(turn.env.now, MAX_HOLD) } = connection.held ?? {};
   connection.held = { messages: [...messages, message], until };
   if (messages.length >= MAX_HELD_MESSAGES) destroyChannels(turn, connection);
 }
@@ -66,7 +66,7 @@ export function releaseHeldMessages(turn: Turn, connection: Connection): void {
   if (turn.state.isListed) {
     connection.held = undefined;
     for (const message of held.messages) deliver(turn, connection, message);
-  } else if (held.until <= turn.now) destroyChannels(turn, connection);
+  } else if (held.until <= turn.env.now) destroyChannels(turn, connection);
 }
 
 /** For a `pacemakerd` that is not connected: the tools get an error. */

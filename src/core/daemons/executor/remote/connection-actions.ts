@@ -103,7 +103,7 @@ function beginConnection(turn: Turn, connection: Connection, { action, effect, d
   connection.phase = 'connecting';
   connection.openedBy = action;
   connection.openingRun = effect;
-  startAttempts(turn, connection, durationBetween(turn.now, deadline));
+  startAttempts(turn, connection, durationBetween(turn.env.now, deadline));
 }
 
 function probe(turn: Turn, connection: Connection): Outcome {
@@ -124,10 +124,10 @@ function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Ou
   if (connection.phase === 'lost') {
     // The daemon of Pacemaker 2.1.5 exits before the answer to its request. In maintenance mode a stop follows, and no failure.
     const mayBeStopped = connection.shutdown === 'requested' || connection.shutdown === 'refused';
-    return mayBeStopped && run.deadline > turn.now ? undefined : createError(describeLoss(connection));
+    return mayBeStopped && run.deadline > turn.env.now ? undefined : createError(describeLoss(connection));
   }
   if (!isUp(connection)) return NOT_RUNNING;
-  if (run.deadline <= turn.now) {
+  if (run.deadline <= turn.env.now) {
     loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);
     return { ...createError(describeLoss(connection)), status: EXECUTION.timeout };
   }
@@ -147,8 +147,8 @@ export function handlePokeReply(turn: Turn, connection: Connection, effect: Effe
 /** Returns whether the first half of the timeout still lasts, and sets the deadline to its end. */
 function waitForHalfTimeout(turn: Turn, run: ActionRun): boolean {
   const deadline = addDuration(run.startedAt, milliseconds(Math.floor(run.action.timeout / 2)));
-  if (deadline > turn.now) setRun(turn, { ...run, deadline });
-  return deadline > turn.now;
+  if (deadline > turn.env.now) setRun(turn, { ...run, deadline });
+  return deadline > turn.env.now;
 }
 
 const isBusy = ({ work }: Connection): boolean => listUnfinished(work).length > 0;

@@ -64,7 +64,7 @@ export function changeConnection(turn: Turn, node: string, change?: (connection:
 
 /** Continues the connections that have a deadline now, or whose resource has an action that is new, cancelled or late. */
 export function continueConnections(turn: Turn, runsBefore: Turn['state']['runs']): void {
-  const isDue = (time: Instant | undefined) => time !== undefined && time <= turn.now;
+  const isDue = (time: Instant | undefined) => time !== undefined && time <= turn.env.now;
   for (const run of turn.state.runs.values()) {
     if (run.kind !== 'action' || !isConnectionAction(run.action)) continue;
     if (run !== runsBefore.get(run.effect) || isDue(run.deadline))

@@ -32,7 +32,7 @@ export function formatAddress({ openedBy, node }: Connection): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-export function startAttempts({ now }: Turn, connection: Connection, time: Duration): void {
+export function startAttempts({ env: { now } }: Turn, connection: Connection, time: Duration): void {
   connection.attempts = { until: addDuration(now, time), nextAt: now };
 }
 
@@ -40,10 +40,10 @@ export function startAttempts({ now }: Turn, connection: Connection, time: Durat
 export function continueAttempts(turn: Turn, connection: Connection): void {
   const { attempts, link, openedBy } = connection;
   const address = openedBy && readAddress(openedBy);
-  if (attempts === undefined || attempts.nextAt > turn.now || address === undefined) return;
-  if (link !== undefined || attempts.until <= turn.now) {
+  if (attempts === undefined || attempts.nextAt > turn.env.now || address === undefined) return;
+  if (link !== undefined || attempts.until <= turn.env.now) {
     // An attempt that was cut short has less to report than the one before it.
-    const earlier = attempts.until <= turn.now ? connection.problem : undefined;
+    const earlier = attempts.until <= turn.env.now ? connection.problem : undefined;
     failAttempt(turn, connection, earlier ?? { reason: 'no answer' });
     return;
   }
@@ -54,7 +54,7 @@ export function continueAttempts(turn: Turn, connection: Connection): void {
   turn.effects.push({ kind: 'open-link', link: id, ...address });
 }
 
-const limitTime = ({ now }: Turn, delay: Duration, { until }: NonNullable<Connection['attempts']>) =>
+const limitTime = ({ env: { now } }: Turn, delay: Duration, { until }: NonNullable<Connection['attempts']>) =>
   earliest(addDuration(now, delay), until) ?? until;
 
 function failAttempt(turn: Turn, connection: Connection, problem: Problem): void {
@@ -62,7 +62,7 @@ function failAttempt(turn: Turn, connection: Connection, problem: Problem): void
   closeLink(turn, connection);
   if (
     attempts !== undefined &&
-    attempts.until > turn.now &&
+    attempts.until > turn.env.now &&
     !attempts.isSingle &&
     problem.lasts === undefined
   ) {
@@ -109,7 +109,7 @@ export function finishRegistration(turn: Turn, connection: Connection, reply: Re
     'notice',
     `connected to ${formatAddress(connection)}${phase === 'connecting' ? '' : ' again'}`,
   );
-  connection.link = { ...link, registeredAt: turn.now };
+  connection.link = { ...link, registeredAt: turn.env.now };
   connection.attempts = undefined;
   connection.problem = undefined;
   connection.daemon = reply.daemon;
@@ -124,7 +124,7 @@ export function handleEndOfLink(turn: Turn, connection: Connection, problem: Pro
 }
 
 /** A daemon that keeps results lets the running actions finish. But a request without a reply may not have arrived. */
-function canResume({ now }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
+function canResume({ env: { now } }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
   if (phase !== 'open' || !daemon?.keepsResults || shutdown !== undefined || link?.registeredAt === undefined)
     return false;
   const isUncertain = [...link.pending.values()].some(purpose => {
@@ -143,7 +143,11 @@ function resume(turn: Turn, connection: Connection, reason: string): void {
   );
   closeLink(turn, connection);
   connection.calls = new Map([...connection.calls].filter(([, { number }]) => number !== undefined));
-  connection.attempts = { until: addDuration(turn.now, RESUME_TIME), nextAt: turn.now, isSingle: true };
+  connection.attempts = {
+    until: addDuration(turn.env.now, RESUME_TIME),
+    nextAt: turn.env.now,
+    isSingle: true,
+  };
 }
 
 export function closeLink(turn: Turn, connection: Connection): void {
@@ -168,7 +172,7 @@ export function loseConnection(turn: Turn, connection: Connection, reason: strin
   log(turn, connection, 'warning', `lost the connection to ${formatAddress(connection)}: ${reason}`);
   sendReply(turn, { kind: 'connection', node, change: { kind: 'lost', reason } });
   for (const [key, recurring] of getQueue(turn.state, node).recurring) {
-    if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.now });
+    if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.env.now });
   }
   enqueueDueActions(turn);
 }

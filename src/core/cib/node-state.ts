@@ -1,0 +1,42 @@
+/**
+ * What the `node_state` of a cluster node means. The DC writes it, and fencing depends on it:
+ *
+ * - `in_ccm`: whether the host is a member of Corosync. Missing until a DC has seen the host.
+ * - `crmd`: whether its `pacemakerd` runs.
+ * - `join`: how far it has joined the DC: `down`, `pending`, `member`, or `banned` if the DC has refused it.
+ * - `expected`: `member` while it may run services, `down` after a clean shutdown or a fencing. Missing before its first join.
+ */
+import { isSameNodeName } from '../model/names.ts';
+import { attribute, type XmlElement } from '../xml/element.ts';
+import { sectionOf } from './sections.ts';
+
+export const findNodeState = (cib: XmlElement | undefined, node: string): XmlElement | undefined =>
+  (cib && sectionOf(cib, 'status'))?.children.find(
+    state => state.name === 'node_state' && isSameNodeName(attribute(state, 'uname'), node),
+  );
+
+/** No DC has seen the host as a member of Corosync. */
+export const wasNeverSeen = (nodeState: XmlElement | undefined): boolean =>
+  nodeState === undefined || attribute(nodeState, 'in_ccm') === undefined;
+
+/** The services of such a node are unknown, for example after a restart of `pacemakerd` on all nodes. */
+export const hasNeverJoined = (nodeState: XmlElement): boolean =>
+  attribute(nodeState, 'expected') === undefined;
+
+export const isBanned = (nodeState: XmlElement): boolean => attribute(nodeState, 'join') === 'banned';
+
+/** The node has shut down cleanly, or was fenced: the DC records both alike. */
+export const hasLeftCleanly = (nodeState: XmlElement): boolean =>
+  attribute(nodeState, 'crmd') !== 'online' && attribute(nodeState, 'expected') === 'down';
+
+/** The node was down, and its new `pacemakerd` has not joined yet. */
+export const isReturning = (nodeState: XmlElement): boolean =>
+  attribute(nodeState, 'crmd') === 'online' &&
+  attribute(nodeState, 'join') === 'down' &&
+  attribute(nodeState, 'expected') === 'down';
+
+export const MANUAL_ORIGIN = 'manual_confirmation';
+
+/** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
+export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>
+  nodeState !== undefined && attribute(nodeState, 'crm-debug-origin') === MANUAL_ORIGIN;

@@ -1,0 +1,51 @@
+/**
+ * Loaded by `node --import`: removes the rule that `REMOVED_RULE` names from the CIB manager, by replacing one text of a
+ * source file. A model that passes without a rule does not check that rule.
+ */
+import assert from 'node:assert/strict';
+import { registerHooks } from 'node:module';
+
+const RULES = {
+  // The CIB of a minority can win by its version.
+  'term-ignored': { file: 'winner.ts', from: '    leftRank.term - rightRank.term ||\n', to: '' },
+  // A term counts before a majority has stored it.
+  'term-final-at-once': { file: 'term.ts', from: '  if (!isFinal) return;\n', to: '' },
+  // One disk is enough to confirm a change.
+  'one-disk-confirms': {
+    file: 'holders.ts',
+    from: 'return hasMajority(holders, view.configuredNodes);',
+    to: 'return holders.length > 0;',
+  },
+  // Survivors confirm changes without a term of their own.
+  'survivor-without-term': {
+    file: 'survivors.ts',
+    from: 'if (!view.quorate || view.hasMajority) return NO_NEED;',
+    to: 'return NO_NEED;',
+  },
+  // Both halves start a term before one has fenced the other.
+  'term-before-fencing': {
+    file: 'survivors.ts',
+    from: 'targets.length > 0 && canFence',
+    to: 'false && canFence',
+  },
+  // The CIB of another cluster can win.
+  'identity-ignored': { file: 'identity.ts', from: 'return cluster !== otherCluster;', to: 'return false;' },
+  // A majority with a restored disk outranks confirmed changes.
+  'confirmation-ignored': {
+    file: 'winner.ts',
+    from: '      Number(isComplete(left)) - Number(isComplete(right)) ||\n',
+    to: '',
+  },
+};
+
+const { file, from, to } = RULES[process.env.REMOVED_RULE];
+
+registerHooks({
+  load: (url, context, nextLoad) => {
+    const loaded = nextLoad(url, context);
+    if (!url.includes('/cib-manager/') || !url.endsWith(`/${file}`)) return loaded;
+    const parts = String(loaded.source).split(from);
+    assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
+    return { ...loaded, source: parts.join(to) };
+  },
+});
