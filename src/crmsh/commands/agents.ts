@@ -16,6 +16,7 @@ export const AGENTS_LEVEL: Level = {
     classes: {
       usage: '',
       summary: 'list the classes of agents and the providers of OCF agents',
+      hasPlan: true,
       run: session => {
         for (const agentClass of AGENT_CLASSES) {
           session.writeLine(
@@ -28,6 +29,7 @@ export const AGENTS_LEVEL: Level = {
     list: {
       usage: 'CLASS [PROVIDER]',
       summary: 'list the agents of a class',
+      hasPlan: true,
       run: (session, { words }) => {
         const [, agentClass, provider] = words;
         if (agentClass === undefined) return session.error('usage: list CLASS [PROVIDER]');
@@ -44,6 +46,7 @@ export const AGENTS_LEVEL: Level = {
       usage: 'TYPE',
       otherWords: ['ocf'],
       summary: 'list the providers of an OCF agent',
+      hasPlan: true,
       run: (session, { words }) => {
         const [, type] = words;
         if (type === undefined) return session.error('usage: providers TYPE');
@@ -54,6 +57,7 @@ export const AGENTS_LEVEL: Level = {
     info: {
       usage: '{[CLASS:[PROVIDER:]]TYPE | TYPE CLASS [PROVIDER]}',
       summary: 'show the description, parameters and operations of an agent',
+      hasPlan: true,
       aliases: ['meta'],
       run: (session, { words }) => printDescription(session, words.slice(1)),
       complete: listAgentNames,
@@ -61,6 +65,7 @@ export const AGENTS_LEVEL: Level = {
     validate: {
       usage: VALIDATE_USAGE,
       summary: 'let an agent check parameters on this host',
+      hasPlan: false,
       run: (session, { words: [, agentText, ...parameters] }) =>
         agentText === undefined
           ? session.error(`usage: validate ${VALIDATE_USAGE}`)
@@ -70,6 +75,7 @@ export const AGENTS_LEVEL: Level = {
     test: {
       usage: TEST_USAGE,
       summary: 'run all actions of an agent on this host, and name its mistakes',
+      hasPlan: false,
       help: `The test really starts and stops the service, without the cluster. FILE is the path of an OCF agent, such as ./MyAgent.
 It refuses a service that already runs, and parameters that may be those of a resource of the cluster; --force overrides both.`,
       run: async (session, { words: [, agentText, ...parameters] }) =>

@@ -79,12 +79,14 @@ export const ASSIST_LEVEL: Level = {
     template: {
       usage: 'PRIMITIVE …',
       summary: 'create a template for primitives with the same agent',
+      hasPlan: true,
       run: (session, { words }) => createTemplate(session, words.slice(1)),
       complete: listResources,
     },
     'weak-bond': {
       usage: 'RSC RSC …',
       summary: 'keep resources on one node, without making them depend on each other',
+      hasPlan: true,
       help: 'Creates a dummy resource and a colocation with it. If one of the resources fails, the others continue.',
       aliases: ['weak_bond'],
       run: (session, { words }) => createWeakBond(session, words.slice(1)),

@@ -41,6 +41,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
   return {
     usage,
     summary: `show, set or delete a ${term} of a ${target}`,
+    hasPlan: true,
     run: async (session, { words }) => {
       const [command, id, action, name, value] = words;
       const isSet = action === 'set' && value !== undefined;

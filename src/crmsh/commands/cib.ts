@@ -144,6 +144,7 @@ export const CIB_LEVEL: Level = {
     new: {
       usage: '[NAME] [withstatus] [force] [empty]',
       summary: 'create a shadow CIB from the live configuration and use it',
+      hasPlan: false,
       help: `withstatus  also copy the status
 force       overwrite an existing shadow CIB
 empty       begin with an empty configuration`,
@@ -153,12 +154,14 @@ empty       begin with an empty configuration`,
       usage: '[NAME | live]',
       otherWords: ['withstatus'],
       summary: 'use a shadow CIB for all further commands, or the live cluster again',
+      hasPlan: false,
       run: (session, { words }) => selectShadow(session, words[1] === 'live' ? undefined : words[1]),
       complete: listShadows,
     },
     reset: {
       usage: '[NAME]',
       summary: 'replace a shadow CIB by the live configuration',
+      hasPlan: false,
       run: (session, { words }) => {
         const name = words[1] ?? session.shadow;
         return isShadowName(name)
@@ -170,23 +173,27 @@ empty       begin with an empty configuration`,
     delete: {
       usage: '[NAME]',
       summary: 'delete a shadow CIB',
+      hasPlan: false,
       run: (session, { words }) => deleteShadow(session, words[1]),
       complete: listShadows,
     },
     commit: {
       usage: '[NAME]',
       summary: 'replace the live configuration by that of a shadow CIB',
+      hasPlan: true,
       run: (session, { words }) => commitShadow(session, words[1]),
       complete: listShadows,
     },
     diff: {
       usage: '',
       summary: 'show the changes that "cib commit" would make',
+      hasPlan: true,
       run: printDifference,
     },
     list: {
       usage: '',
       summary: 'list the shadow CIBs',
+      hasPlan: true,
       run: session => {
         for (const name of listShadows(session)) session.writeLine(name);
         return true;
@@ -195,6 +202,7 @@ empty       begin with an empty configuration`,
     import: {
       usage: 'FILE [NAME]',
       summary: 'create a shadow CIB from a CIB file',
+      hasPlan: false,
       run: (session, { words }) => importShadow(session, words[1], words[2]),
     },
   },

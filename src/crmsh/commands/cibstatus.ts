@@ -111,6 +111,7 @@ const EVENTS: Level['commands'] = {
   node: {
     usage: 'NODE {online | offline | unclean}',
     summary: 'pretend a state of a node',
+    hasPlan: true,
     run: (session, { words: [, node, state = ''] }) => {
       const option = lookUp(NODE_STATES, state);
       if (node === undefined || option === undefined)
@@ -123,6 +124,7 @@ const EVENTS: Level['commands'] = {
     usage: OPERATION_USAGE,
     otherWords: ['done'],
     summary: 'pretend the result of an operation',
+    hasPlan: true,
     help: `OPERATION is probe, monitor[:SECONDS], start, stop, promote, demote or another one of the agent.
 CODE is an exit status: a number, or one of ${Object.keys(EXIT_STATUSES).join(', ')}.
 NODE is by default the node where the resource is active.`,
@@ -132,6 +134,7 @@ NODE is by default the node where the resource is active.`,
   quorum: {
     usage: 'yes | no',
     summary: 'pretend that the partition has quorum, or not',
+    hasPlan: true,
     run: (session, { words: [, word] }) =>
       parseBoolean(word) === undefined
         ? session.error('usage: quorum {yes | no}')
@@ -140,6 +143,7 @@ NODE is by default the node where the resource is active.`,
   ticket: {
     usage: `TICKET {${TICKET_ACTIONS.join(' | ')}}`,
     summary: 'pretend a state of a ticket',
+    hasPlan: true,
     run: (session, { words: [, ticket, action = ''] }) =>
       ticket === undefined || !TICKET_ACTIONS.includes(action)
         ? session.error(`usage: ticket TICKET {${TICKET_ACTIONS.join(' | ')}}`)
@@ -154,6 +158,7 @@ export const CIBSTATUS_LEVEL: Level = {
     load: {
       usage: '{FILE | shadow:NAME | live}',
       summary: 'begin with the status in a file, or with that of the cluster',
+      hasPlan: true,
       run: (session, { words: [, word] }) => {
         if (word === undefined) return session.error('usage: load {FILE | shadow:NAME | live}');
         const source = word === 'live' ? undefined : readFileName(session, word);
@@ -165,6 +170,7 @@ export const CIBSTATUS_LEVEL: Level = {
     origin: {
       usage: '',
       summary: 'show where the status comes from',
+      hasPlan: true,
       run: session => {
         session.writeLine(getStatus(session).source ?? 'live');
         return true;
@@ -173,6 +179,7 @@ export const CIBSTATUS_LEVEL: Level = {
     save: {
       usage: '{FILE | shadow:NAME}',
       summary: 'save the configuration with the pretended status',
+      hasPlan: false,
       run: (session, { words: [, word] }) =>
         word === undefined
           ? session.error('usage: save {FILE | shadow:NAME}')
@@ -181,18 +188,21 @@ export const CIBSTATUS_LEVEL: Level = {
     show: {
       usage: '[changed]',
       summary: 'show the status, or only the pretended events',
+      hasPlan: true,
       run: (session, { words: [, word] }) => printStatus(session, word === 'changed'),
     },
     run: {
       usage: SIMULATION_USAGE,
       otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do',
+      hasPlan: true,
       run: (session, { words }) => simulate(session, '--run', ...readSimulationOptions(words)),
     },
     simulate: {
       usage: SIMULATION_USAGE,
       otherWords: ['nograph', 'actions', 'v', 'vv', 'vvv', 'vvvv'],
       summary: 'show what the cluster would do, and its status afterwards',
+      hasPlan: true,
       run: (session, { words }) => simulate(session, '--simulate', ...readSimulationOptions(words)),
     },
   },

@@ -43,6 +43,7 @@ export const COROSYNC_LEVEL: Level = {
     show: {
       usage: '',
       summary: 'print corosync.conf of this host',
+      hasPlan: false,
       run: async session => {
         const document = await readCorosyncConfiguration(session);
         if (document === undefined) return false;
@@ -53,12 +54,14 @@ export const COROSYNC_LEVEL: Level = {
     status: {
       usage: `[${Object.keys(STATUS_COMMANDS).join(' | ')}]`,
       summary: 'show the links (default), the quorum, the quorum device or the process groups',
+      hasPlan: false,
       run: (session, { words }) => printStatus(session, words[1] ?? 'ring'),
       complete: () => Object.keys(STATUS_COMMANDS),
     },
     get: {
       usage: 'PATH',
       summary: 'print all values of a setting, for example of nodelist.node.ring0_addr',
+      hasPlan: false,
       help: 'This is the value in corosync.conf. Corosync uses it after "reload" or a restart.',
       run: async (session, { words }) => {
         const [, path] = words;
@@ -74,6 +77,7 @@ export const COROSYNC_LEVEL: Level = {
     set: {
       usage: 'PATH VALUE [INDEX]',
       summary: 'change or add a setting, for example totem.token 5000',
+      hasPlan: false,
       help: `If several sections have the setting, INDEX selects one of them. The first has the index 0.
 An empty VALUE removes the setting.`,
       run: (session, { words }) => changeValue(session, words.slice(1)),
@@ -81,6 +85,7 @@ An empty VALUE removes the setting.`,
     'add-node': {
       usage: 'ADDRESS… [NAME]',
       summary: 'add a node with one address for each link to corosync.conf',
+      hasPlan: false,
       help: '"crm cluster join" on the new host does this and everything else that is needed.',
       aliases: ['add_node'],
       run: (session, { words }) => addNodeEntry(session, words.slice(1)),
@@ -88,6 +93,7 @@ An empty VALUE removes the setting.`,
     'del-node': {
       usage: 'NAME | ADDRESS',
       summary: 'remove a node from corosync.conf',
+      hasPlan: false,
       help: '"crm cluster remove" also stops the cluster there and deletes the node from the CIB.',
       aliases: ['del_node'],
       run: (session, { words }) => removeNodeEntry(session, words.slice(1)),
@@ -95,31 +101,37 @@ An empty VALUE removes the setting.`,
     diff: {
       usage: '[--checksum] [NODE …]',
       summary: 'compare corosync.conf between the nodes',
+      hasPlan: false,
       run: (session, { words }) => compareFile(session, [getCorosyncPath(session), ...words.slice(1)]),
     },
     push: {
       usage: '[NODE …]',
       summary: 'copy corosync.conf from this host to other nodes (default: all)',
+      hasPlan: false,
       run: (session, { words }) => pushConfiguration(session, words.slice(1)),
     },
     pull: {
       usage: 'NODE',
       summary: 'copy corosync.conf from another node to this host',
+      hasPlan: false,
       run: (session, { words }) => pullConfiguration(session, words.slice(1)),
     },
     reload: {
       usage: '',
       summary: 'make Corosync on all nodes read its configuration again',
+      hasPlan: false,
       run: session => printCommand(session, 'corosync-cfgtool -R'),
     },
     edit: {
       usage: '',
       summary: 'open corosync.conf in the editor',
+      hasPlan: false,
       run: editConfiguration,
     },
     log: {
       usage: '',
       summary: 'show the log file of Corosync',
+      hasPlan: false,
       run: async session => {
         const document = await readCorosyncConfiguration(session);
         if (document === undefined) return false;

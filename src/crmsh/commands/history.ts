@@ -77,10 +77,11 @@ async function loadChronicle(session: Session): Promise<Chronicle | undefined> {
 }
 
 const createEventCommand = (
-  description: Omit<Command, 'run'>,
+  description: Omit<Command, 'run' | 'hasPlan'>,
   run: (session: Session, chronicle: Chronicle, operands: readonly string[]) => boolean,
 ): Command => ({
   ...description,
+  hasPlan: false,
   run: async (session, { words: [, ...operands] }) => {
     const chronicle = await loadChronicle(session);
     return chronicle !== undefined && run(session, chronicle, operands);
@@ -89,10 +90,11 @@ const createEventCommand = (
 
 /** Creates a command that works with the files of all nodes. */
 const createCommand = (
-  description: Omit<Command, 'run'>,
+  description: Omit<Command, 'run' | 'hasPlan'>,
   run: (session: Session, history: History, operands: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
+  hasPlan: false,
   run: async (session, { words: [, ...operands] }) => {
     const history = await loadHistory(session);
     return history === undefined ? false : run(session, history, operands);
@@ -230,6 +232,7 @@ const SETTINGS: Level['commands'] = {
   limit: {
     usage: '[FROM [TO]]',
     summary: 'select a period (default: the last hour, or the whole report)',
+    hasPlan: false,
     aliases: ['timeframe'],
     run: (session, { words: [, ...words] }) => {
       if (words.length === 0) return changeState(session, { period: undefined });
@@ -240,6 +243,7 @@ const SETTINGS: Level['commands'] = {
   source: {
     usage: '[FILE | FOLDER | live]',
     summary: 'read a report of crm_report instead of the running cluster',
+    hasPlan: false,
     help: 'For a single command: crm --history FILE history COMMAND',
     run: (session, { words: [, source] }) => {
       if (source !== undefined)
@@ -252,11 +256,13 @@ const SETTINGS: Level['commands'] = {
     usage: '',
     otherWords: ['force'],
     summary: 'collect the history again',
+    hasPlan: false,
     run: session => changeState(session, {}),
   },
   exclude: {
     usage: '[PATTERN | clear]',
     summary: 'hide log lines and events that match a pattern',
+    hasPlan: false,
     run: (session, { words: [, pattern] }) => {
       const state = getState(session);
       if (pattern === undefined) for (const { source } of state.excluded) session.writeLine(source);
@@ -309,6 +315,7 @@ export const HISTORY_LEVEL: Level = {
     latest: {
       usage: '',
       summary: 'collect the history again, and show the events since the last time',
+      hasPlan: false,
       run: async session => {
         const { shownEvents } = getState(session);
         changeState(session, {});

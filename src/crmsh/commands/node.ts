@@ -63,6 +63,7 @@ const setNodeAttribute = (
 const createMaintenanceCommand = (value: 'true' | 'false', summary: string): Command => ({
   usage: SELECTION_USAGE,
   summary,
+  hasPlan: true,
   run: async (session, { words }) => {
     const nodes = await selectNodes(session, words.slice(1));
     return nodes !== undefined && setNodeAttribute(session, nodes, 'maintenance', value);
@@ -83,6 +84,7 @@ export const NODE_LEVEL: Level = {
     show: {
       usage: '[NODE]',
       summary: 'show nodes and their attributes',
+      hasPlan: true,
       aliases: ['list', 'status'],
       run: (session, { words }) => printNodes(session, words[1]),
       complete: listNodes,
@@ -90,6 +92,7 @@ export const NODE_LEVEL: Level = {
     standby: {
       usage: `${SELECTION_USAGE} [reboot | forever]`,
       summary: 'put nodes into standby: all resources are moved to other nodes or stopped',
+      hasPlan: true,
       help: `"forever" (default): until "node online". "reboot": until the node leaves the cluster.`,
       run: async (session, { words }) => {
         const operands = words.slice(1);
@@ -108,6 +111,7 @@ export const NODE_LEVEL: Level = {
     online: {
       usage: SELECTION_USAGE,
       summary: 'end the standby of nodes',
+      hasPlan: true,
       run: async (session, { words }) => {
         const nodes = await selectNodes(session, words.slice(1));
         return nodes !== undefined && endStandby(session, nodes);
@@ -122,6 +126,7 @@ export const NODE_LEVEL: Level = {
     fence: {
       usage: 'NODE',
       summary: 'fence a node: its fence device reboots it',
+      hasPlan: false,
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: fence NODE');
@@ -140,6 +145,7 @@ export const NODE_LEVEL: Level = {
     clearstate: {
       usage: 'NODE',
       summary: 'confirm that a node is down, if it cannot be fenced',
+      hasPlan: false,
       help: 'The cluster then starts the resources of the node elsewhere. If the node is still running, data can be lost.',
       run: async (session, { words }) => {
         const node = words.slice(1).find(word => !word.startsWith('-'));
@@ -154,6 +160,7 @@ export const NODE_LEVEL: Level = {
     delete: {
       usage: 'NODE',
       summary: 'remove a node from the cluster',
+      hasPlan: false,
       run: async (session, { words }) => {
         const node = words[1];
         if (node === undefined) return session.error('usage: delete NODE');
@@ -167,6 +174,7 @@ export const NODE_LEVEL: Level = {
       usage: 'HOST [-n NAME] [-g RESOURCE] [--standby] [-y]',
       checksOperands: true,
       summary: 'add a host as a remote or guest node, which runs services without being a member',
+      hasPlan: false,
       help: `Gives the host and all nodes a common key, starts pacemaker_remote on the host, and connects to it.
 
 -n, --name NAME       name of the node (default: HOST, or the host's own name if HOST is an address)
@@ -182,6 +190,7 @@ export const NODE_LEVEL: Level = {
       usage: '[-y] NODE',
       checksOperands: true,
       summary: 'move all services away from a remote or guest node, remove it, and delete its key',
+      hasPlan: false,
       run: async (session, { words }) =>
         session.usesCibFile
           ? session.error(NEEDS_CLUSTER)
@@ -201,6 +210,7 @@ export const NODE_LEVEL: Level = {
     'status-attr': {
       usage: STATUS_ATTRIBUTE_USAGE,
       summary: 'show, set or delete a transient attribute of a node',
+      hasPlan: true,
       help: 'A transient attribute is deleted when the node leaves the cluster.',
       run: async (session, { words }) => {
         const [, node, action, name, value] = words;
@@ -219,6 +229,7 @@ export const NODE_LEVEL: Level = {
     server: {
       usage: '[NODE …]',
       summary: 'show the network address of remote nodes and the name of other nodes',
+      hasPlan: true,
       run: (session, { words }) => printAddresses(session, words.slice(1)),
       complete: listNodes,
     },

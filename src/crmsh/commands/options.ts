@@ -41,6 +41,7 @@ const SETTING_COMMANDS: Readonly<Record<string, Command>> = Object.fromEntries(
       checksOperands: true,
       aliases: name.includes('-') ? [name.replaceAll('-', '_')] : [],
       summary,
+      hasPlan: !['colorscheme', 'editor', 'pager'].includes(name),
       run: (session, { words }) => setOption(session, words),
       complete: () => values,
     } satisfies Command,
@@ -54,6 +55,7 @@ export const OPTIONS_LEVEL: Level = {
     show: {
       usage: '[all | OPTION]',
       summary: 'show the values of the options',
+      hasPlan: true,
       run: (session, { words: [, name = 'all'] }) => {
         const text = formatSettings(
           session.options,
@@ -68,6 +70,7 @@ export const OPTIONS_LEVEL: Level = {
       usage: 'OPTION VALUE',
       checksOperands: true,
       summary: 'change the value of an option',
+      hasPlan: true,
       run: (session, { words }) => setOption(session, words.slice(1)),
       complete: (_, [, name]) =>
         name === undefined ? Object.keys(SETTINGS) : (findSetting(name)?.values ?? []),
@@ -75,12 +78,14 @@ export const OPTIONS_LEVEL: Level = {
     save: {
       usage: '',
       summary: 'keep the options for later sessions',
+      hasPlan: false,
       help: 'A single command, such as "crm options editor nano", saves its option itself.',
       run: session => saveOptions(session),
     },
     reset: {
       usage: '',
       summary: 'set all options to their defaults',
+      hasPlan: false,
       run: session => {
         for (const { field } of Object.values(SETTINGS))
           Object.assign(session.options, { [field]: DEFAULT_OPTIONS[field] });

@@ -32,6 +32,7 @@ interface MetaAttribute {
 const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Command => ({
   usage: 'RSC …',
   summary,
+  hasPlan: true,
   run: async (session, { words }) => {
     const [command, ...ids] = words;
     if (ids.length === 0) return session.error(`usage: ${command} RSC …`);
@@ -220,6 +221,7 @@ export const RESOURCE_LEVEL: Level = {
     manage: {
       usage: 'RSC …',
       summary: 'let the cluster start and stop resources again',
+      hasPlan: true,
       help: 'Offers to end the maintenance of the resources, which would keep them unmanaged. "crm -F" ends it.',
       run: async (session, { words: [, ...ids] }) =>
         ids.length === 0
@@ -236,6 +238,7 @@ export const RESOURCE_LEVEL: Level = {
       usage: MAINTENANCE_USAGE,
       otherWords: ['true', 'false', 'yes', 'no'],
       summary: 'begin or end the maintenance of a resource: it is not started, stopped or monitored',
+      hasPlan: true,
       run: async (session, { words }) => {
         const [, id, state = 'on'] = words;
         if (id === undefined || !/^(on|off|true|false|yes|no)$/.test(state)) {
@@ -249,6 +252,7 @@ export const RESOURCE_LEVEL: Level = {
     restart: {
       usage: 'RSC …',
       summary: 'stop resources and start them again',
+      hasPlan: false,
       run: async (session, { words }) => {
         const [, ...ids] = words;
         if (ids.length === 0) return session.error('usage: restart RSC …');
@@ -262,6 +266,7 @@ export const RESOURCE_LEVEL: Level = {
     move: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'move a resource to another node, by a constraint that remains until "clear"',
+      hasPlan: true,
       help: LIFETIME_HELP,
       aliases: ['migrate'],
       createArgs: operands => createLocationArgs('--move', operands),
@@ -270,6 +275,7 @@ export const RESOURCE_LEVEL: Level = {
     ban: createToolCommand({
       usage: 'RSC [NODE] [LIFETIME] [force]',
       summary: 'ban a resource from a node, by a constraint that remains until "clear"',
+      hasPlan: true,
       help: LIFETIME_HELP,
       createArgs: operands => createLocationArgs('--ban', operands),
       report: reportMoveConstraints,
@@ -278,23 +284,27 @@ export const RESOURCE_LEVEL: Level = {
       usage: 'RSC [NODE]',
       otherWords: ['force'],
       summary: 'delete the constraints that "move" and "ban" have created',
+      hasPlan: true,
       aliases: ['unmove', 'unmigrate', 'unban'],
       createArgs: operands => createActionArgs('--clear', operands),
     }),
     cleanup: createToolCommand({
       usage: '[RSC] [NODE] [force]',
       summary: 'delete failures from the history; the cluster then probes the resources again',
+      hasPlan: false,
       createArgs: operands => createActionArgs('--cleanup', operands),
     }),
     refresh: createToolCommand({
       usage: '[RSC] [NODE] [force]',
       summary: 'delete the whole operation history; the cluster then probes the resources again',
+      hasPlan: false,
       aliases: ['reprobe'],
       createArgs: operands => createActionArgs('--refresh', operands),
     }),
     status: {
       usage: '[RSC …]',
       summary: 'show the status of all resources, or the nodes where some are active',
+      hasPlan: true,
       aliases: ['show', 'list'],
       run: (session, { words: [, ...ids] }) =>
         ids.length === 0 ? runTool(session, 'crm_resource', ['--list']) : locateResources(session, ids),
@@ -303,6 +313,7 @@ export const RESOURCE_LEVEL: Level = {
     locate: {
       usage: '[RSC …]',
       summary: 'show the nodes where resources are active',
+      hasPlan: true,
       run: async (session, { words: [, ...ids] }) =>
         locateResources(session, ids.length === 0 ? await listOutermostResources(session) : ids),
       complete: listResources,
@@ -310,6 +321,7 @@ export const RESOURCE_LEVEL: Level = {
     operations: {
       usage: '[RSC] [NODE]',
       summary: 'show the operation history of resources',
+      hasPlan: true,
       run: (session, { words: [, resource, node] }) => {
         const selection = createSelectionArgs(resource, node);
         return runTool(session, 'crm_mon', ['-1', '--include', 'none,operations', ...selection]);
@@ -319,6 +331,7 @@ export const RESOURCE_LEVEL: Level = {
     constraints: {
       usage: 'RSC',
       summary: 'show the constraints of a resource',
+      hasPlan: true,
       run: async (session, { words: [, id] }) => {
         if (id === undefined) return session.error('usage: constraints RSC');
         const { printConstraints } = await import('./configure/show.ts');
@@ -329,11 +342,13 @@ export const RESOURCE_LEVEL: Level = {
     scores: {
       usage: '',
       summary: 'show the allocation scores of all resources',
+      hasPlan: true,
       run: session => runTool(session, 'crm_simulate', ['-sUL']),
     },
     failcount: {
       usage: FAIL_COUNT_USAGE,
       summary: 'show, set or delete the fail count of a resource on a node',
+      hasPlan: true,
       run: (session, { words }) => runFailCount(session, words.slice(1)),
       complete: (session, words) => {
         if (words.length === 1) return listResources(session);
@@ -343,6 +358,7 @@ export const RESOURCE_LEVEL: Level = {
     secret: {
       usage: SECRET_USAGE,
       summary: 'keep the value of a parameter, such as a password, out of the configuration',
+      hasPlan: false,
       help: `set      make VALUE the secret value
 stash    move the value from the configuration to files that only root can read
 unstash  move the value back to the configuration

@@ -58,6 +58,7 @@ export const ROOT_LEVEL: Level = {
     status: {
       usage: `[${Object.keys(STATUS_OPTIONS).join(' | ')} …]`,
       summary: 'show the status of nodes and resources',
+      hasPlan: true,
       help: 'Each word selects options of crm_mon. The options themselves are accepted, too.',
       aliases: ['st'],
       run: (session, { words }) => printStatus(session, words.slice(1)),
@@ -67,6 +68,7 @@ export const ROOT_LEVEL: Level = {
       usage: '[-f TIME] [-t TIME] [DEST]',
       checksOperands: true,
       summary: 'collect logs, configuration and status of all nodes in one archive',
+      hasPlan: false,
       help: 'Runs crm_report; "crm_report --help" shows all options. Without TIME, the report begins 12 hours ago.',
       run: (session, { words: [, ...words] }) => {
         const args = words.flatMap(word => lookUp(REPORT_OPTIONS, word) ?? word);
@@ -78,6 +80,7 @@ export const ROOT_LEVEL: Level = {
       usage: 'FILE [update]',
       otherWords: ['replace', 'push'],
       summary: 'show the difference, the actions and the interruptions if FILE became the configuration',
+      hasPlan: false,
       help: `With "update", objects that are not in FILE are kept.
 "configure load {replace | update} FILE --token TOKEN" commits the plan, unless the cluster has changed meanwhile.`,
       run: async (session, { words: [, file, method = 'replace'] }) => {
@@ -91,6 +94,7 @@ export const ROOT_LEVEL: Level = {
       usage: '[pairs]',
       summary:
         'simulate the loss of each node or pair of nodes, and show which resources are down afterwards',
+      hasPlan: true,
       run: async (session, { words }) => {
         const { printNodeLosses } = await import('../shell/plan.ts');
         return printNodeLosses(session, words.includes('pairs') ? 'pair' : 'node');
@@ -99,6 +103,7 @@ export const ROOT_LEVEL: Level = {
     verify: {
       usage: '[scores]',
       summary: 'check the configuration for errors; with "scores", also show the allocation scores',
+      hasPlan: true,
       run: async (session, { words }) => {
         const { verifyDraft } = await import('./configure/commit.ts');
         const ok = await verifyDraft(session);

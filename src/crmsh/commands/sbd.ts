@@ -15,11 +15,13 @@ export const SBD_LEVEL: Level = {
     status: {
       usage: '',
       summary: 'show sbd, the watchdog and the disks of each node',
+      hasPlan: false,
       run: session => printSbdStatus(session),
     },
     configure: {
       usage: 'show [disk_metadata|sysconfig|property] | NAME=VALUE …',
       summary: 'show or change the timeouts and the watchdog',
+      hasPlan: false,
       help: `watchdog-device=DEVICE              a device, or the name of a driver
 watchdog-timeout=SECONDS            an unhealthy node is reset after this time
 msgwait-timeout=SECONDS             with disks: a node counts as fenced this long after its message
@@ -39,6 +41,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
     device: {
       usage: 'add|remove DISK …',
       summary: 'add or remove disks',
+      hasPlan: false,
       help: `sbd uses up to three disks. All data on a new disk will be lost. ${RESTART}`,
       run: (session, { words: [, action, ...words] }) => {
         const paths = words.flatMap(word => word.split(';')).filter(path => path !== '');
@@ -51,6 +54,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
     purge: {
       usage: '[crashdump]',
       summary: 'stop using sbd, or only its crash dumps',
+      hasPlan: false,
       help: `Disables sbd, renames its settings to sbd.bak, and deletes its fence device. Without another fence device, fencing is
 disabled. ${RESTART}`,
       run: (session, { words: [, ...words] }) => {

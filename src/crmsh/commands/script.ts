@@ -67,18 +67,21 @@ export const SCRIPT_LEVEL: Level = {
       usage: '[names]',
       otherWords: ['all'],
       summary: 'list the scripts, which configure common services',
+      hasPlan: true,
       run: (session, { words }) => listScripts(session, words.includes('names')),
     },
     show: {
       usage: 'SCRIPT',
       otherWords: ['all'],
       summary: 'show the parameters of a script',
+      hasPlan: true,
       run: (session, { words: [, name] }) => showScript(session, name),
       complete: completeScript,
     },
     verify: {
       usage: RUN_USAGE,
       summary: 'show the configuration that a script would create',
+      hasPlan: true,
       run: (session, { words: [, ...words] }) => {
         const text = createStatements(session, words);
         if (text !== undefined) session.write(text);
@@ -89,6 +92,7 @@ export const SCRIPT_LEVEL: Level = {
     run: {
       usage: RUN_USAGE,
       summary: 'configure a service',
+      hasPlan: true,
       run: async (session, { words: [, ...words] }) => {
         const text = createStatements(session, words);
         if (text === undefined) return false;

@@ -47,7 +47,7 @@ function readStatements(session: Session, name: string): string | undefined {
 
 /** Creates a command for an existing form. */
 const createCommand = (
-  description: Pick<Command, 'usage' | 'summary' | 'help'>,
+  description: Pick<Command, 'usage' | 'summary' | 'hasPlan' | 'help'>,
   run: (session: Session, name: string, words: readonly string[]) => boolean | Promise<boolean>,
 ): Command => ({
   ...description,
@@ -67,6 +67,7 @@ export const TEMPLATE_LEVEL: Level = {
     list: {
       usage: '[templates | configs]',
       summary: 'list the templates, and the configurations that "new" has created',
+      hasPlan: true,
       run: (session, { words: [, kind] }) => {
         if (kind !== 'configs') session.writeLine(`Templates: ${Object.keys(TEMPLATES).join(' ')}`);
         if (kind !== 'templates') session.writeLine(`Configurations: ${listForms(session).join(' ')}`);
@@ -77,22 +78,23 @@ export const TEMPLATE_LEVEL: Level = {
     new: {
       usage: NEW_USAGE,
       summary: 'create a configuration from templates, and select it',
+      hasPlan: false,
       run: (session, { words }) => saveNewForm(session, words.slice(1)),
       complete: () => [...Object.keys(TEMPLATES), 'params'],
     },
     load: createCommand(
-      { usage: 'CONFIG', summary: 'select the configuration for the next commands' },
+      { usage: 'CONFIG', summary: 'select the configuration for the next commands', hasPlan: true },
       (session, name) => {
         currentForms.set(session, name);
         return true;
       },
     ),
     edit: createCommand(
-      { usage: '[CONFIG]', summary: 'edit the values of a configuration' },
+      { usage: '[CONFIG]', summary: 'edit the values of a configuration', hasPlan: false },
       (session, name) => editFile(session, getPath(session, name)),
     ),
     show: createCommand(
-      { usage: '[CONFIG]', summary: 'show a configuration in crm syntax' },
+      { usage: '[CONFIG]', summary: 'show a configuration in crm syntax', hasPlan: true },
       (session, name) => {
         const text = readStatements(session, name);
         session.write(text ?? '');
@@ -103,6 +105,7 @@ export const TEMPLATE_LEVEL: Level = {
       {
         usage: '[update | replace] [CONFIG]',
         summary: 'load a configuration, like "configure load"',
+        hasPlan: true,
         help: 'The default is "update". "replace" deletes all other objects except the nodes.',
       },
       async (session, name, words) => {
@@ -117,7 +120,7 @@ export const TEMPLATE_LEVEL: Level = {
       },
     ),
     delete: createCommand(
-      { usage: 'CONFIG', summary: 'delete the file of a configuration' },
+      { usage: 'CONFIG', summary: 'delete the file of a configuration', hasPlan: false },
       (session, name) => {
         rmSync(getPath(session, name));
         return true;

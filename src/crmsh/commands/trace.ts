@@ -169,6 +169,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
   trace: {
     usage: `${USAGE} [FOLDER]`,
     summary: 'let the agent of a resource write traces of its operations',
+    hasPlan: true,
     help: 'Without OPERATION, all operations are traced. The files are in FOLDER (default: /var/lib/heartbeat/trace_ra/TYPE).',
     run: async (session, { words: [command, ...operands] }) => {
       const selection = readSelection(operands);
@@ -188,6 +189,7 @@ export const TRACE_COMMANDS: Readonly<Record<string, Command>> = {
   untrace: {
     usage: USAGE,
     summary: 'end the traces of a resource',
+    hasPlan: true,
     run: async (session, { words: [command, ...operands] }) => {
       const selection = readSelection(operands);
       if (selection === undefined) return session.error(`usage: ${command} ${USAGE}`);

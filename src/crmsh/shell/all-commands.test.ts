@@ -8,7 +8,6 @@ import { pathsOf } from '../../core/model/node-paths.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { LEVELS, loadLevel, ROOT } from './levels.ts';
 import { findExtraWord } from './operands.ts';
-import { hasPlan } from './plannable.ts';
 
 const levels = await Promise.all([ROOT, ...Object.keys(LEVELS)].map(loadLevel));
 const commands = levels.flatMap(level =>
@@ -118,14 +117,14 @@ const OPERANDS = [
 
 test('no command with --plan changes a file, runs a command on a host or connects to a daemon', async context => {
   const { createShell, file, takeErrors, effects } = await createObservedBench(context);
-  for (const { level, name } of commands) {
-    for (const operands of hasPlan(level, name) && level !== 'configure' ? OPERANDS : ['']) {
+  for (const { level, name, command } of commands) {
+    for (const operands of command.hasPlan && level !== 'configure' ? OPERANDS : ['']) {
       const shell = createShell();
       Object.assign(shell.session.options, { force: true, checkFrequency: 'never' });
       const line = [...getPath(level), name, name === 'filter' ? 'cat' : operands, '--plan'].join(' ');
       const ok = await shell.executeLine(line);
       const errors = takeErrors();
-      if (!hasPlan(level, name)) assert.match(`${ok} ${errors}`, /^false ERROR: .* has no plan/, line);
+      if (!command.hasPlan) assert.match(`${ok} ${errors}`, /^false ERROR: .* has no plan/, line);
       assert.equal(readFileSync(file, 'utf8'), CIB, line);
       assert.deepEqual([...effects, ...readdirSync(dirname(file))], ['cib.xml'], line);
     }

@@ -12,6 +12,11 @@ export interface Command {
   readonly usage: string;
   /** One line for the list of commands. */
   readonly summary: string;
+  /**
+   * The command may run with `--plan`: its only effect is a change of the CIB, or it has none. A command that runs an agent,
+   * writes a file or needs a daemon has no plan.
+   */
+  readonly hasPlan: boolean;
   /** More paragraphs for `help COMMAND`. */
   readonly help?: string;
   /** Words that `usage` does not show, such as those that only crmsh needs. Any other extra word is an error. */

@@ -96,7 +96,7 @@ export class Shell {
         `unexpected word "${extraWord}"; a value with blanks needs quotes. Usage: ${name} ${command.usage}`.trim(),
       );
     const level = this.openLevels.at(-1) ?? ROOT;
-    if (this.session.options.plan && !(await import('./plannable.ts')).hasPlan(level, name))
+    if (this.session.options.plan && !command.hasPlan)
       return this.session.error(
         `"${level === ROOT ? name : `${level} ${name}`}" has no plan; nothing was done`,
       );

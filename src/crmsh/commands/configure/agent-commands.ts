@@ -23,7 +23,7 @@ import { openDraft, reportProblems } from './commit.ts';
 const createPrimitiveCommand = (
   summary: string,
   handle: (session: Session, draft: Draft, primitive: Primitive) => Promise<boolean>,
-): Command => ({
+): Omit<Command, 'hasPlan'> => ({
   usage: 'PRIMITIVE …',
   summary,
   complete: listResources,
@@ -43,6 +43,7 @@ const createPrimitiveCommand = (
 /** Commands of the level `configure` that run the agents of resources, also before a commit. */
 export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
   'default-timeouts': {
+    hasPlan: true,
     ...createPrimitiveCommand(
       'raise the timeouts of operations to those that the agent advises',
       raiseTimeouts,
@@ -50,6 +51,7 @@ export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
     aliases: ['default_timeouts'],
   },
   'validate-all': {
+    hasPlan: false,
     ...createPrimitiveCommand(
       'let the agent check the parameters on this host',
       async (session, { cib }, primitive) =>
@@ -60,6 +62,7 @@ export const AGENT_COMMANDS: Readonly<Record<string, Command>> = {
   rsctest: {
     usage: 'RSC … [NODE …]',
     summary: 'start, monitor and stop resources on one node after the other, without the cluster',
+    hasPlan: false,
     help: `The resources start in the given order and stop in the opposite order. They must be uncommitted or stopped with
 "resource stop", and inactive on all nodes. With CIB_file or PCMK_node_folder, only this host is checked and tested.`,
     run: async (session, { words }) =>

@@ -18,6 +18,7 @@ export const EDIT_COMMANDS: Readonly<Record<string, Command>> = {
   delete: {
     usage: '[--force] ID …',
     summary: 'delete objects and the constraints that refer to them',
+    hasPlan: true,
     help: `The members of a deleted group or clone are kept, and each of them gets its constraints.
 An active resource is deleted only with --force. The cluster then stops it as a removed resource.`,
     aliases: ['remove', 'rm'],
@@ -27,6 +28,7 @@ An active resource is deleted only with --force. The cluster then stops it as a 
   rename: {
     usage: 'OLD NEW',
     summary: 'change the id of an object and all references to it',
+    hasPlan: true,
     run: async (session, { words }) => {
       const [, from, to, ...extraWords] = words;
       if (from === undefined || to === undefined || extraWords.length > 0) {
@@ -44,12 +46,14 @@ An active resource is deleted only with --force. The cluster then stops it as a 
   erase: {
     usage: '[nodes]',
     summary: 'delete the whole configuration except the nodes; with "nodes", delete them, too',
+    hasPlan: true,
     run: (session, { words }) =>
       editDraft(session, draft => ({ cib: eraseObjects(draft.cib, { nodes: words[1] === 'nodes' }) })),
   },
   refresh: {
     usage: '',
     summary: 'discard all uncommitted changes',
+    hasPlan: true,
     run: session => {
       session.draft = undefined;
       return true;
@@ -58,18 +62,21 @@ An active resource is deleted only with --force. The cluster then stops it as a 
   modgroup: {
     usage: GROUP_USAGE,
     summary: 'add a member to a group or remove one',
+    hasPlan: true,
     run: (session, { words }) => changeGroup(session, words.slice(1)),
     complete: listIds,
   },
   set: {
     usage: SET_USAGE,
     summary: 'change the value of a parameter, a meta attribute or an attribute of an operation',
+    hasPlan: true,
     help: 'The value must already be set. Examples: "set web.port 8080", "set web.monitor10s.timeout 30s".',
     run: (session, { words }) => setValue(session, words.slice(1)),
   },
   schema: {
     usage: '[SCHEMA]',
     summary: 'show or set the schema version of the configuration',
+    hasPlan: true,
     run: async (session, { words }) => {
       const draft = await openDraft(session);
       if (draft === undefined) return false;
@@ -82,6 +89,7 @@ An active resource is deleted only with --force. The cluster then stops it as a 
   upgrade: {
     usage: 'force',
     summary: 'convert the configuration to the newest schema version',
+    hasPlan: true,
     run: async (session, { words }) => {
       const isForced = session.options.force || words.includes('force') || words.includes('--force');
       if (!isForced) return session.error('an upgrade cannot be undone; "upgrade force" confirms it');

@@ -14,6 +14,7 @@ import { STATEMENT_HELP } from './statement-help.ts';
 /** Creates the command for a statement of crm syntax, such as `primitive web apache …`. */
 const createStatementCommand = (keyword: string): Command => ({
   ...(lookUp(STATEMENT_HELP, keyword) ?? { usage: '…', summary: `define a ${keyword}` }),
+  hasPlan: true,
   checksOperands: true,
   run: defineObject,
   complete: async (session, words) =>
@@ -63,6 +64,7 @@ export const CONFIGURE_LEVEL: Level = {
       usage: '[force] [--plan | --token TOKEN]',
       otherWords: ['replace'],
       summary: 'verify the changes and send them to the cluster',
+      hasPlan: true,
       help: `Only the changes are sent: concurrent changes of other users to other parts are kept.
 With "force", the configuration is committed despite errors. --plan only prints the difference, the actions,
 the interruptions and a token; with --token, the commit fails if that plan is no longer true.`,
@@ -71,6 +73,7 @@ the interruptions and a token; with --token, the commit fails if that plan is no
     verify: {
       usage: '',
       summary: 'check the configuration, including uncommitted changes, for errors',
+      hasPlan: true,
       run: session => verifyDraft(session),
     },
   },
