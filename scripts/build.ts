@@ -30,7 +30,7 @@ interface Program {
 }
 
 const createEntryPoint = (module: string): string =>
-  `import { main } from './src/tools/tool.ts'; import { tool } from '${module}'; void main(tool);`;
+  `import { main } from './src/tools/shared/tool.ts'; import { tool } from '${module}'; void main(tool);`;
 
 const tools = readdirSync(join(ROOT, 'src/tools'))
   .filter(file => isTool(file))
