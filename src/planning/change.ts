@@ -4,7 +4,7 @@ import { memoize } from '../core/base/memoize.ts';
 import type { Instant } from '../core/base/time.ts';
 import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
-import { Draft } from '../core/crm-language/edit/draft.ts';
+import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { nodeName, resourceId } from '../core/model/names.ts';

@@ -3,7 +3,7 @@ import { memoize } from '../core/base/memoize.ts';
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
-import { Draft } from '../core/crm-language/edit/draft.ts';
+import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';

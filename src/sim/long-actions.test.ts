@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sectionOf } from '../core/cib/sections.ts';
-import { Draft } from '../core/crm-language/edit/draft.ts';
+import { Draft } from '../core/crm-language/draft.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { createCib } from '../playground/example.ts';
 import { readCib, SteeredCluster } from './steered-cluster.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { instant } from '../core/base/time.ts';
 import { emptyCib } from '../core/cib/empty.ts';
-import { Draft } from '../core/crm-language/edit/draft.ts';
+import { Draft } from '../core/crm-language/draft.ts';
 import { type Injections, NO_INJECTIONS } from '../core/injection/inject.ts';
 import { executeOnPaper } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';

@@ -2,7 +2,7 @@
 
 import { findSimilarName } from '../../core/base/similar-name.ts';
 import type { Finding } from '../../core/crm-language/check-references.ts';
-import { Draft } from '../../core/crm-language/edit/draft.ts';
+import { Draft } from '../../core/crm-language/draft.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { parseIntervalOrZero } from '../../core/model/interval.ts';
 import { findOption } from '../../core/model/options/registry.ts';

@@ -1,9 +1,9 @@
 /** The changes of the configuration that add and remove a remote or guest node. */
 import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { isRemoteAgent } from '../../core/cib/remote-nodes.ts';
+import { Draft } from '../../core/crm-language/draft.ts';
 import { listIds } from '../../core/crm-language/edit/assign-ids.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
-import { Draft } from '../../core/crm-language/edit/draft.ts';
 import { removeObjects } from '../../core/crm-language/edit/remove-objects.ts';
 import {
   type ChangeResult,

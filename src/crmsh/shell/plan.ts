@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import { Draft } from '../../core/crm-language/edit/draft.ts';
+import { Draft } from '../../core/crm-language/draft.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';

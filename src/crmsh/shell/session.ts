@@ -1,5 +1,5 @@
 import type { Connection } from '../../client/connection.ts';
-import type { Draft } from '../../core/crm-language/edit/draft.ts';
+import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyCib } from '../../cib/empty.ts';
-import { Draft } from '../edit/draft.ts';
+import { Draft } from '../draft.ts';
 import { formatGraph } from './format-graph.ts';
 
 test('members and constraints are arrows', () => {

@@ -1,5 +1,5 @@
+import type { Draft } from '../../../core/crm-language/draft.ts';
 import { applyStatements } from '../../../core/crm-language/edit/apply-statements.ts';
-import type { Draft } from '../../../core/crm-language/edit/draft.ts';
 import { listObjects } from '../../../core/crm-language/objects.ts';
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { appendChildren } from '../../../core/xml/edit.ts';

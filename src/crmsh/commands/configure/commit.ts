@@ -1,4 +1,4 @@
-import { Draft } from '../../../core/crm-language/edit/draft.ts';
+import { Draft } from '../../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';

@@ -1,4 +1,4 @@
-import type { Draft } from '../../../core/crm-language/edit/draft.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
 import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
 import { eraseObjects, removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
 import { renameObject } from '../../../core/crm-language/edit/rename-object.ts';

@@ -1,5 +1,5 @@
 import { lookUp } from '../../../core/base/table.ts';
-import type { Draft } from '../../../core/crm-language/edit/draft.ts';
+import type { Draft } from '../../../core/crm-language/draft.ts';
 import { type CrmObject, getMemberIds, listObjects } from '../../../core/crm-language/objects.ts';
 import { attribute, attributePairs, idOf, walk } from '../../../core/xml/element.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { emptyCib } from '../../cib/empty.ts';
-import { formatXml } from '../../xml/format.ts';
+import { emptyCib } from '../cib/empty.ts';
+import { formatXml } from '../xml/format.ts';
 import { Draft } from './draft.ts';
 
 function listMessages(text: string): string {

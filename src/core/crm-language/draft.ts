@@ -1,18 +1,18 @@
-import { createPatchset } from '../../cib/patchset/create.ts';
-import { isEqualTree } from '../../xml/edit.ts';
-import type { XmlElement } from '../../xml/element.ts';
-import { checkOptions } from '../check-options.ts';
-import { checkReferences, type Finding } from '../check-references.ts';
-import { findContradictions } from '../contradictions.ts';
-import { collectObjects, ObjectTable } from '../object-table.ts';
-import { type CrmObject, getMemberIds, getObjectKey, isContainer, listObjects } from '../objects.ts';
-import { hasModernSchema } from '../parse/modernize.ts';
-import { parseConfiguration } from '../parse/parse-configuration.ts';
-import type { SyntaxProblem } from '../parse/statement.ts';
-import { listReferences } from '../references.ts';
-import type { ProviderLookup } from '../statements/resource.ts';
-import { applyToTable, type LoadMethod } from './apply-statements.ts';
-import { type Adjustment, adjustConstraints, listContainers } from './enter-container.ts';
+import { createPatchset } from '../cib/patchset/create.ts';
+import { isEqualTree } from '../xml/edit.ts';
+import type { XmlElement } from '../xml/element.ts';
+import { checkOptions } from './check-options.ts';
+import { checkReferences, type Finding } from './check-references.ts';
+import { findContradictions } from './contradictions.ts';
+import { applyToTable, type LoadMethod } from './edit/apply-statements.ts';
+import { type Adjustment, adjustConstraints, listContainers } from './edit/enter-container.ts';
+import { collectObjects, ObjectTable } from './object-table.ts';
+import { type CrmObject, getMemberIds, getObjectKey, isContainer, listObjects } from './objects.ts';
+import { hasModernSchema } from './parse/modernize.ts';
+import { parseConfiguration } from './parse/parse-configuration.ts';
+import type { SyntaxProblem } from './parse/statement.ts';
+import { listReferences } from './references.ts';
+import type { ProviderLookup } from './statements/resource.ts';
 
 /**
  * A copy of the CIB with uncommitted changes. A commit sends only the difference to the original, without a CIB
