@@ -18,6 +18,14 @@ test('the exit reason names a common mistake, unless the agent has printed a rea
       "/usr/bin/env: 'python': No such file or directory",
       'exit status 127: the command python was not found',
     ],
+    [
+      'start',
+      127,
+      '/a/Web: 12: httpd: Permission denied',
+      'exit status 127: the command httpd was not found',
+    ],
+    ['monitor', 7, '/a/Web: 9: pidof: Permission denied', 'the command pidof was not found'],
+    ['start', 1, '/a/Web: 9: /opt/httpd: Permission denied', undefined],
     ['start', 127, '', 'exit status 127: a command of the agent was not found'],
     [
       'start',

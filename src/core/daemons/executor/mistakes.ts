@@ -9,6 +9,8 @@ const NOT_FOUND = 127;
 
 /** The messages of dash, bash, BusyBox and env. */
 const MISSING_COMMAND = /: (?:line )?\d+: (?:exec: )?([^\s:]+): (?:command )?not found$/;
+/** The message of dash for the same mistake, if the account cannot read a folder of PATH. */
+const MISSING_IN_UNREADABLE_PATH = /: \d+: (?:exec: )?([^\s:/]+): Permission denied$/;
 const MISSING_PROGRAM = /: ['‘]?([^\s:'‘’]+)['’]?: (?:No such file or directory|(?:command )?not found)$/;
 const DENIED_PROGRAM = /: ['‘]?([^\s:'‘’]+)['’]?: Permission denied$/;
 
@@ -17,7 +19,7 @@ const findLast = (lines: readonly string[], pattern: RegExp): string | undefined
 
 /** A command that the shell has not found. The script continues after it, so that any exit status can follow. */
 export const findMissingCommand = (errorLines: readonly string[]): string | undefined =>
-  findLast(errorLines, MISSING_COMMAND);
+  findLast(errorLines, MISSING_COMMAND) ?? findLast(errorLines, MISSING_IN_UNREADABLE_PATH);
 
 export interface FailedRun {
   readonly standard: string;
@@ -29,7 +31,7 @@ export interface FailedRun {
 
 export function nameMistake({ standard, operation, status, errorLines }: FailedRun): string | undefined {
   if (status === NOT_FOUND) {
-    const command = findLast(errorLines, MISSING_PROGRAM);
+    const command = findLast(errorLines, MISSING_PROGRAM) ?? findMissingCommand(errorLines);
     return `exit status 127: ${command === undefined ? 'a command of the agent' : `the command ${command}`} was not found`;
   }
   if (status === NOT_EXECUTABLE) {
