@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { build } from 'esbuild';
-import { inputPath, readCases } from '../corpus/cases.ts';
+import { formatXml } from '../../src/core/xml/format.ts';
+import { generateCib } from '../../src/testing/random-cib/random-cib.ts';
 import { schedulePlan } from './schedule-plan.ts';
 
-const CASES = 10;
+const CASES = 30;
 const NOW = Date.UTC(2026, 5, 1);
 const TIMEOUT_MS = 120_000;
 
@@ -27,15 +28,6 @@ async function bundleScheduler(): Promise<string> {
     logLevel: 'silent',
   });
   return outputFiles[0]?.text ?? '';
-}
-
-/** Reads ten cases, evenly spread over the corpus. */
-function readDocuments(): readonly string[] {
-  const cases = readCases();
-  return Array.from({ length: CASES }, (_, index) => {
-    const name = cases[Math.floor((index * cases.length) / CASES)]?.name ?? '';
-    return readFileSync(inputPath(name), 'utf8');
-  });
 }
 
 const formatScriptValue = (value: unknown): string => JSON.stringify(value).replaceAll('<', '\\u003c');
@@ -80,7 +72,7 @@ test('the scheduler gives the same plans in a browser as in Node.js, byte for by
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'browser-'));
   try {
-    const documents = readDocuments();
+    const documents = Array.from({ length: CASES }, (_, seed) => formatXml(generateCib(seed + 1)));
     const file = join(folder, 'page.html');
     writeFileSync(file, formatPage(await bundleScheduler(), documents));
     const document = await renderPage(browser ?? '', file, folder);
