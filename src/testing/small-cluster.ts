@@ -64,6 +64,8 @@ export class SmallCluster {
   now: Instant = instant(1_700_000_000_000);
   /** Exit status of an agent run; `undefined` if the run never ends. */
   agent: (node: string, resource: string, action: string) => number | undefined = () => 0;
+  /** Output of the action `meta-data`. */
+  metadata = '';
   loadAverage = 0;
   validate: SupervisorEnv['validate'] = () => [];
   /** Returns a message as its receivers get it. */
@@ -274,7 +276,8 @@ export class SmallCluster {
       node.agentRuns.push(`${effect.resource} ${effect.action}`);
       const status = this.agent(node.name, effect.resource, effect.action);
       if (status === undefined) return;
-      const exited = { kind: 'exited', effect: effect.effect, status, stdout: '', stderr: '' } as const;
+      const stdout = effect.action === 'meta-data' ? this.metadata : '';
+      const exited = { kind: 'exited', effect: effect.effect, status, stdout, stderr: '' } as const;
       this.#callbacks.push(() => this.stepExecutor(node, exited));
     } else if (effect.kind === 'spawn-alert') {
       node.alerts.push(effect.environment);

@@ -1,9 +1,9 @@
-import type { Duration, Instant } from '../base/time.ts';
-import { digestOfParameters, operationDigests, parametersForDigest } from '../cib/operation-digests.ts';
+import { type Duration, type Instant, milliseconds } from '../base/time.ts';
+import { type OperationParameters, operationDigests } from '../cib/operation-digests.ts';
 import { formatOperationKey } from '../model/operation-key.ts';
 import { EXECUTION, type ExecutionStatus } from '../model/operation-status.ts';
 import { FEATURE_SET } from '../model/version.ts';
-import { type AttributeValues, element, type XmlElement } from '../xml/element.ts';
+import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
 import { isFailure, isMigration, OperationRecord } from './operation-record.ts';
 import { formatTransitionMagic } from './transition-key.ts';
 
@@ -35,8 +35,12 @@ export interface OperationResult {
 
 /** Parameters with special treatment, from the agent's metadata. */
 export interface ReloadRules {
-  /** Parameters whose change needs a restart. Absent: the agent cannot reload. */
-  readonly restart?: readonly string[];
+  /** Absent: the agent cannot reload. */
+  readonly reload?: {
+    readonly action: 'reload' | 'reload-agent';
+    /** Parameters whose change needs a restart. */
+    readonly restart: readonly string[];
+  };
   readonly private: readonly string[];
 }
 
@@ -69,13 +73,15 @@ export function createRecords(
   return interval > 0 ? [failure] : [record, failure];
 }
 
+export const isReload = (operation: string): boolean =>
+  operation === 'reload' || operation === 'reload-agent';
+
 /**
  * A reload is recorded as a start, since the resource has the parameters of its last start. A reload that did not end is
  * recorded as a probe without a result.
  */
 function getRecordedOperation({ operation, executionStatus }: OperationResult): string {
-  const isReload = operation === 'reload' || operation === 'reload-agent';
-  if (!isReload || executionStatus === EXECUTION.pending) return operation;
+  if (!isReload(operation) || executionStatus === EXECUTION.pending) return operation;
   return executionStatus === EXECUTION.done ? 'start' : 'monitor';
 }
 
@@ -125,32 +131,67 @@ function digestAttributes({
   reloadRules,
 }: OperationResult): AttributeValues {
   if (parameters === undefined) return {};
-  const digested = {
-    parameters,
-    interval,
-    ...(timeout === undefined ? {} : { timeout: String(timeout) }),
-    ...(reloadRules === undefined ? {} : { privateNames: reloadRules.private }),
-    ...(reloadRules?.restart === undefined ? {} : { restartNames: reloadRules.restart }),
+  const digested = { parameters, interval, ...(timeout === undefined ? {} : { timeout: String(timeout) }) };
+  const hasRules = reloadRules !== undefined && hasRuleDigests(operation);
+  return {
+    'op-digest': operationDigests(digested).all,
+    ...(hasRules ? ruleAttributes(digested, reloadRules) : {}),
   };
-  const attributes = { 'op-digest': operationDigests(digested).all };
-  if (reloadRules === undefined || interval > 0 || operation === 'stop') return attributes;
-  const { nonprivate, nonreloadable } = parametersForDigest(digested);
-  const restart =
-    reloadRules.restart === undefined
-      ? {}
-      : {
-          'op-force-restart': formatNames(reloadRules.restart),
-          'op-restart-digest': digestOfParameters(nonreloadable),
-        };
-  const secure =
-    reloadRules.private.length === 0
-      ? {}
-      : {
-          'op-secure-params': formatNames(reloadRules.private),
-          'op-secure-digest': digestOfParameters(nonprivate),
-        };
-  return { ...attributes, ...restart, ...secure };
 }
 
-/** Pacemaker searches for ` NAME `, so the list begins and ends with a space. */
-const formatNames = (names: readonly string[]): string => ` ${names.join(' ')} `;
+const OPERATIONS_WITH_RULE_DIGESTS: ReadonlySet<string> = new Set([
+  'start',
+  'monitor',
+  'promote',
+  'demote',
+  'reload',
+  'reload-agent',
+  'migrate_to',
+  'migrate_from',
+]);
+
+/** Whether the record of an operation has the digests that follow from the agent's metadata. */
+export const hasRuleDigests = (operation: string): boolean => OPERATIONS_WITH_RULE_DIGESTS.has(operation);
+
+function ruleAttributes(operation: OperationParameters, rules: ReloadRules): AttributeValues {
+  // A recurring operation is scheduled again instead of reloaded.
+  const restartNames = operation.interval > 0 ? undefined : rules.reload?.restart;
+  const privateNames = rules.private.length === 0 ? undefined : rules.private;
+  const digests = operationDigests({
+    ...operation,
+    privateNames: rules.private,
+    restartNames: restartNames ?? [],
+  });
+  return {
+    'op-force-restart': restartNames && formatNames(restartNames),
+    'op-restart-digest': restartNames && digests.nonreloadable,
+    'op-secure-params': privateNames && formatNames(privateNames),
+    'op-secure-digest': privateNames && digests.nonprivate,
+  };
+}
+
+/**
+ * Returns the record with the digests that follow from `rules`, or the same object if it has them. Its parameters are those
+ * of the `candidates` that fit its `op-digest`. If none fits, the record can only lose its permission to reload.
+ */
+export function withRuleDigests(
+  record: OperationRecord,
+  rules: ReloadRules,
+  candidates: readonly OperationParameters['parameters'][],
+): OperationRecord {
+  if (!hasRuleDigests(record.operation ?? '')) return record;
+  const operation = candidates
+    .map(parameters => ({ parameters, interval: milliseconds(record.interval) }))
+    .find(candidate => operationDigests(candidate).all === record.digest);
+  if (operation === undefined && rules.reload !== undefined) return record;
+  const attributes: AttributeValues =
+    operation === undefined
+      ? { 'op-force-restart': undefined, 'op-restart-digest': undefined }
+      : ruleAttributes(operation, rules);
+  const isEqual = Object.entries(attributes).every(([name, value]) => attribute(record.xml, name) === value);
+  return isEqual ? record : new OperationRecord(withAttributes(record.xml, attributes));
+}
+
+/** In Pacemaker's form. It searches for ` NAME `, so the list begins and ends with spaces. */
+const formatNames = (names: readonly string[]): string =>
+  names.length === 0 ? '' : `  ${names.toReversed().join(' ')}  `;

@@ -26,7 +26,7 @@ test('a restart of pacemakerd starts, stops and fences nothing, and loses no res
   assert.equal(formatState(bench.controller('b')), 'S_NOT_DC');
   assert.deepEqual(bench.history('b'), ['r_last_0 0:0', 'r_monitor_10000 0:0', 'r_last_failure_0 0:7']);
   assert.ok(bench.attributes('b').includes('fail-count-r#monitor_10000=1'));
-  assert.deepEqual(bench.node('b').agentRuns, did);
+  assert.deepEqual(bench.node('b').agentRuns, [...did, 'Dummy meta-data']);
   assert.deepEqual(bench.node('b').executor?.unacknowledged, []);
 });
 

@@ -136,13 +136,19 @@ export interface LocalState {
   readonly orderQueue: OrderQueue;
   /** By agent, from its latest metadata. */
   readonly reloadRules: ReadonlyMap<string, ReloadRules>;
-  /** Agents whose metadata was requested from the executor, by request number. */
-  readonly metadataRequests: ReadonlyMap<number, string>;
+  /** By request number. */
+  readonly metadataRequests: ReadonlyMap<number, MetadataRequest>;
   readonly lastLoadCheck: LoadCheck | undefined;
   /** Results whose history could not be written; the next write covers them. */
   readonly unsavedResults: readonly number[];
   /** When to compare the history in the CIB with `history`, and to rewrite it if they differ. */
   readonly rewriteAt: Instant | undefined;
+}
+
+interface MetadataRequest {
+  readonly agent: ExecutorAction['agent'];
+  /** Actions whose records lack the digests that follow from the metadata. */
+  readonly actions: readonly ExecutorAction[];
 }
 
 export interface ServedNode {
@@ -194,6 +200,8 @@ export interface WaitingOrder {
   readonly deadline: Instant;
   /** It also waits until the node's limit of parallel actions allows it, see `node/order-queue.ts`. */
   readonly isQueued: boolean;
+  /** A reload that has requested the metadata of its agent. */
+  readonly hasRequestedMetadata?: true;
   /** Present once the history has the pending operation, see `node/write-ahead.ts`. */
   readonly record:
     | { readonly isConfirmed: boolean; readonly replaced: OperationRecord | undefined }

@@ -1,126 +1,109 @@
 /**
  * Metadata of agents. It marks the parameters that can change without a restart, and the private ones. The history has
- * digests of the others, by which the scheduler detects changes.
+ * digests of the others, by which the scheduler detects changes. Invariants:
+ *
+ * 1. The metadata is requested with the first action of an agent, for the active resources of an earlier `pacemakerd`, and
+ *    with each start: the agent may have been upgraded.
+ * 2. Only a reload waits for it. Other records get their digests when it arrives. `op-digest` never changes by that, so
+ *    new metadata alone restarts nothing.
+ * 3. A reload runs with the action that the agent has for it, and only if the history still allows a reload.
  */
 
-import { instant, milliseconds } from '../../../base/time.ts';
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
+import { addDuration, milliseconds } from '../../../base/time.ts';
 import type { ExecutorAction, ExecutorReply } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
-import { parseBoolean } from '../../../model/boolean.ts';
-import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { createRecords, lastRecordId, type ReloadRules } from '../../../operation-history/format-record.ts';
-import type { OperationRecord } from '../../../operation-history/operation-record.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../../../xml/element.ts';
-import { parseXml } from '../../../xml/parse.ts';
-import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
-import { withRecords } from './history.ts';
+import {
+  hasRuleDigests,
+  type ReloadRules,
+  withRuleDigests,
+} from '../../../operation-history/format-record.ts';
+import type { LocalState } from '../state.ts';
+import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { writeResourceHistory } from './history-writes.ts';
+import { parseReloadRules } from './reload-rules.ts';
 
-const formatAgent = ({ standard, provider = '', type }: ExecutorAction['agent']): string =>
-  `${standard}:${provider}:${type}`;
+type Agent = ExecutorAction['agent'];
 
-/** Requests the metadata of an OCF agent when it starts a resource: the agent may have been upgraded. */
-export function requestMetadata(turn: Turn, { agent, call }: ExecutorAction): void {
-  const { metadataRequests } = turn.state.local;
-  const agentName = formatAgent(agent);
-  if (
-    agent.standard !== 'ocf' ||
-    isConnectionAgent(agent) ||
-    [...metadataRequests.values()].includes(agentName)
-  )
-    return;
-  updateLocal(turn, { metadataRequests: new Map(metadataRequests).set(call, agentName) });
-  sendToExecutor(turn, { kind: 'metadata', asker: 'controller', request: call, agent });
-}
-
-export const reloadRulesOf = (turn: Turn, agent: ExecutorAction['agent']): ReloadRules | undefined =>
-  isConnectionAgent(agent) ? CONNECTION_RULES : turn.state.local.reloadRules.get(formatAgent(agent));
+const formatAgent = ({ standard, provider = '', type }: Agent): string => `${standard}:${provider}:${type}`;
 
 /** The connection to a remote node has no agent that could print metadata. */
-const CONNECTION_RULES: ReloadRules = { restart: ['server', 'port'], private: [] };
+const CONNECTION_RULES: ReloadRules = {
+  reload: { action: 'reload-agent', restart: ['server', 'port'] },
+  private: [],
+};
 
-const NO_RULES: ReloadRules = { private: [] };
+export const reloadRulesOf = (turn: Turn, agent: Agent): ReloadRules | undefined =>
+  isConnectionAgent(agent) ? CONNECTION_RULES : turn.state.local.reloadRules.get(formatAgent(agent));
 
-/** Corrects the digests in the records of starts that ended before new metadata arrived. */
+const findRequest = ({ metadataRequests }: LocalState, agent: Agent) =>
+  [...metadataRequests].find(([, request]) => formatAgent(request.agent) === formatAgent(agent));
+
+export const isMetadataPending = (local: LocalState, agent: Agent): boolean =>
+  findRequest(local, agent) !== undefined;
+
+/** Requests the metadata for an action, if its record needs them. The call of the action must be unique. */
+export function requestMetadata(turn: Turn, action: ExecutorAction): void {
+  const { agent, call, operation } = action;
+  const hasParameters = agent.standard === 'ocf' || agent.standard === 'stonith';
+  if (!hasParameters || isConnectionAgent(agent) || !hasRuleDigests(operation)) return;
+  const isKnown = reloadRulesOf(turn, agent) !== undefined;
+  if (isKnown && operation !== 'start') return;
+  const { local } = turn.state;
+  const [request = call, pending] = findRequest(local, agent) ?? [];
+  const actions = isKnown ? (pending?.actions ?? []) : [...(pending?.actions ?? []), action];
+  updateLocal(turn, { metadataRequests: withEntry(local.metadataRequests, request, { agent, actions }) });
+  if (pending === undefined) sendToExecutor(turn, { kind: 'metadata', asker: 'controller', request, agent });
+}
+
+/** If the agent fails, its earlier metadata stay in use. */
 export function handleMetadata(
   turn: Turn,
   reply: Extract<ExecutorReply, { readonly kind: 'metadata' }>,
 ): void {
-  const { reloadRules, runningParameters } = turn.state.local;
-  const metadataRequests = new Map(turn.state.local.metadataRequests);
-  const agentName = metadataRequests.get(reply.request);
-  if (agentName === undefined) return;
-  metadataRequests.delete(reply.request);
-  const oldRules = reloadRules.get(agentName) ?? NO_RULES;
-  const rules = reply.xml === undefined ? oldRules : parseReloadRules(reply.xml);
-  updateLocal(turn, { metadataRequests });
-  if (JSON.stringify(rules) === JSON.stringify(oldRules)) return;
-  updateLocal(turn, { reloadRules: new Map(reloadRules).set(agentName, rules) });
-  for (const [resource, { agent, records }] of turn.state.local.history ?? []) {
-    if (formatAgent({ ...agent, standard: agent.class }) !== agentName) continue;
-    const record = records.get(lastRecordId(resource));
-    const parameters = runningParameters.get(resource);
-    if (record === undefined || parameters === undefined) continue;
-    if (record.operation !== 'start' || record.executionStatus !== EXECUTION.done) continue;
-    rewriteStartRecord(turn, record, { resource, parameters, reloadRules: rules });
+  const { reloadRules, metadataRequests } = turn.state.local;
+  const request = metadataRequests.get(reply.request);
+  if (request === undefined) return;
+  updateLocal(turn, { metadataRequests: withoutEntry(metadataRequests, reply.request) });
+  if (reply.xml === undefined) return;
+  const agentName = formatAgent(request.agent);
+  const rules = parseReloadRules(reply.xml, request.agent.standard);
+  if (JSON.stringify(rules) === JSON.stringify(reloadRules.get(agentName))) return;
+  updateLocal(turn, { reloadRules: withEntry(reloadRules, agentName, rules) });
+  const actionsByResource = Map.groupBy(request.actions, ({ resource }) => resource);
+  for (const [resource, { agent }] of turn.state.local.history ?? []) {
+    if (formatAgent({ ...agent, standard: agent.class }) === agentName)
+      correctDigests(turn, resource, rules, actionsByResource.get(resource) ?? []);
   }
 }
 
-interface StartDigests {
-  readonly resource: string;
-  readonly parameters: Readonly<Record<string, string>>;
-  readonly reloadRules: ReloadRules;
-}
-
-function rewriteStartRecord(turn: Turn, record: OperationRecord, digests: StartDigests): void {
-  const { history } = turn.state.local;
-  const { resource } = digests;
+function correctDigests(
+  turn: Turn,
+  resource: string,
+  rules: ReloadRules,
+  actions: readonly ExecutorAction[],
+): void {
+  const { history, runningParameters } = turn.state.local;
   const resourceHistory = history?.get(resource);
   if (history === undefined || resourceHistory === undefined) return;
-  const records = createRecords({
-    ...digests,
-    operation: 'start',
-    interval: milliseconds(0),
-    timeout: milliseconds(0),
-    transitionKey: record.transitionKey,
-    node: executingNode(turn),
-    call: record.call,
-    executionStatus: EXECUTION.done,
-    exitStatus: record.exitStatus ?? OCF.ok,
-    changedAt: instant((record.lastChange ?? 0) * 1000),
-    executionTime: milliseconds(record.executionTime ?? 0),
-    queueTime: milliseconds(record.queueTime ?? 0),
-    origin: 'do_update_resource',
-  });
-  updateLocal(turn, { history: withRecords(history, resource, resourceHistory.agent, records) });
-  writeResourceHistory(turn, resource, []);
+  const candidates = [runningParameters.get(resource) ?? {}, ...actions.map(({ parameters }) => parameters)];
+  const records = new Map(
+    [...resourceHistory.records].map(([id, record]) => [id, withRuleDigests(record, rules, candidates)]),
+  );
+  if ([...records].every(([id, record]) => record === resourceHistory.records.get(id))) return;
+  updateLocal(turn, { history: withEntry(history, resource, { ...resourceHistory, records }) });
+  // The corrections for all resources of the agent share a message.
+  writeResourceHistory(turn, resource, [], { sendBy: addDuration(turn.env.now, milliseconds(1)) });
 }
 
 /**
- * Agents of OCF 1.1 with the action `reload-agent` mark each parameter that it can reload. Older agents with the action
- * `reload` can reload all parameters that are not `unique`.
+ * Whether the metadata rule out a reload. The DC can have planned it from a record that has been corrected since; its next
+ * transition restarts the resource.
  */
-function parseReloadRules(metadata: string): ReloadRules {
-  const document = parseXml(metadata);
-  if (!document.ok) return NO_RULES;
-  const parameters = childrenOf(document.root, 'parameters', 'parameter');
-  const actions = new Set(
-    childrenOf(document.root, 'actions', 'action').map(action => attribute(action, 'name')),
+export function isReloadImpossible(turn: Turn, { agent, resource }: ExecutorAction): boolean {
+  const records = [...(turn.state.local.history?.get(resource)?.records.values() ?? [])];
+  return (
+    reloadRulesOf(turn, agent) !== undefined &&
+    records.every(({ restartDigest }) => restartDigest === undefined)
   );
-  const namesWhere = (matches: (parameter: XmlElement) => boolean): readonly string[] =>
-    parameters.filter(matches).flatMap(parameter => attribute(parameter, 'name') ?? []);
-  const isTrue = (parameter: XmlElement, name: string) => parseBoolean(attribute(parameter, name)) === true;
-  const privateNames = namesWhere(parameter => isTrue(parameter, 'private'));
-  if (actions.has('reload-agent')) {
-    return { restart: namesWhere(parameter => !isTrue(parameter, 'reloadable')), private: privateNames };
-  }
-  if (actions.has('reload')) {
-    return { restart: namesWhere(parameter => isTrue(parameter, 'unique')), private: privateNames };
-  }
-  return { private: privateNames };
-}
-
-function childrenOf(root: XmlElement, listName: string, name: string): readonly XmlElement[] {
-  const list = child(root, listName);
-  return list === undefined ? [] : childrenNamed(list, name);
 }

@@ -6,7 +6,7 @@ import type { ExecutorAction } from '../../../messages/executor.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { createRecords } from '../../../operation-history/format-record.ts';
+import { createRecords, isReload } from '../../../operation-history/format-record.ts';
 import {
   isLastFailure,
   isPending,
@@ -20,7 +20,7 @@ import { executingNode, send, sendToExecutor, type Turn, updateLocal } from '../
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
-import { requestMetadata } from './metadata.ts';
+import { reloadRulesOf, requestMetadata } from './metadata.ts';
 import { findStartParameters } from './start-parameters.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
@@ -115,7 +115,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
-  if (operation === 'start') requestMetadata(turn, action);
+  requestMetadata(turn, action);
   sendToExecutor(turn, { kind: 'execute', action });
 }
 
@@ -152,16 +152,17 @@ const isMigratedInstance = (turn: Turn, order: ResourceOrder): boolean =>
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
   const { resource, operation } = order;
   const { CRM_meta_op_target_rc: _expected, ...parameters } = order.attributes;
+  const agent = {
+    standard: resource.class,
+    ...(resource.provider === undefined ? {} : { provider: resource.provider }),
+    type: resource.type,
+  };
   return {
     asker: 'controller',
     call: turn.state.local.nextCall,
     resource: resource.id,
-    agent: {
-      standard: resource.class,
-      ...(resource.provider === undefined ? {} : { provider: resource.provider }),
-      type: resource.type,
-    },
-    operation,
+    agent,
+    operation: isReload(operation) ? (reloadRulesOf(turn, agent)?.reload?.action ?? operation) : operation,
     interval: intervalOf(order),
     timeout: timeoutOf(order),
     startDelay: milliseconds(Number(parameters.CRM_meta_start_delay ?? 0)),
@@ -210,8 +211,10 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
+  const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,
+    ...(reloadRules === undefined ? {} : { reloadRules }),
     transitionKey: action.userData ?? '',
     node: executingNode(turn),
     call: -1,

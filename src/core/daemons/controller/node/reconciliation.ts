@@ -36,6 +36,7 @@ import { expectAnswer } from './executor-check.ts';
 import { nodeStateOf, withoutRecords, withoutResource } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
 import { createLocalProbe } from './local-probes.ts';
+import { requestMetadata } from './metadata.ts';
 import { acknowledgeOrder, recordPending } from './orders.ts';
 import { handleResult } from './results.ts';
 import { restoreHistory } from './saved-history.ts';
@@ -84,6 +85,7 @@ export function reconcileHistory(turn: Turn): void {
     ]),
     rewriteAt: turn.env.now,
   });
+  requestMetadataOfActiveResources(turn, listing);
   reportLostOrders(turn, listing, results);
   recordRunningOperations(turn, listing.running);
   for (const result of results) {
@@ -97,6 +99,14 @@ export function reconcileHistory(turn: Turn): void {
   cancelUnrecordedOperations(turn, listing.recurring);
   executeHistoryRequests(turn);
   probeResourcesWithoutHistory(turn, listing);
+}
+
+/** Their records can be from an earlier release, or from a time when the metadata could not be read. */
+function requestMetadataOfActiveResources(turn: Turn, { known, running, recurring }: Listing): void {
+  for (const action of [...known, ...running, ...recurring]) {
+    const records = turn.state.local.history?.get(action.resource)?.records.values() ?? [];
+    if (action.asker === 'controller' && mayBeActive([...records])) requestMetadata(turn, action);
+  }
 }
 
 /** Such a start has no result, but its stop needs its parameters. */

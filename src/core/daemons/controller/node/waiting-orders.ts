@@ -1,18 +1,21 @@
 /**
  * Orders of the DC that cannot start yet. They wait until the executor's operations have been compared with the history,
  * until their own record is confirmed (`write-ahead.ts`) and, before a live migration, until the target node has recorded it.
+ * A reload waits for the metadata of its agent (`metadata.ts`).
  */
 
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeName } from '../../../model/names.ts';
+import { isReload } from '../../../operation-history/format-record.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
 import { checkConnectionOrder, findServingPeer } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { countFreeSlots } from './load.ts';
-import { acknowledgeOrder, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
+import { acknowledgeOrder, createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
 import { isStartedWithOtherParameters } from './start-parameters.ts';
 import { hasRecord, recordOrder, withdrawRecord } from './write-ahead.ts';
 
@@ -52,6 +55,17 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
     if (record === undefined) return recordOrder(turn, waitingOrder);
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
     if (!record.isConfirmed || target === 'unrecorded') return waitingOrder;
+  }
+  if (isReload(order.operation)) {
+    const action = createExecutorAction(turn, order);
+    if (reloadRulesOf(turn, action.agent) === undefined && !waitingOrder.hasRequestedMetadata) {
+      updateLocal(turn, { nextCall: action.call + 1 });
+      requestMetadata(turn, action);
+      return { ...waitingOrder, hasRequestedMetadata: true };
+    }
+    if (isMetadataPending(turn.state.local, action.agent)) return waitingOrder;
+    if (isReloadImpossible(turn, action))
+      return void rejectOrder(turn, waitingOrder, 'the agent cannot apply the change without a restart');
   }
   if (waitingOrder.isQueued && countFreeSlots(turn.state.local) <= 0) return waitingOrder;
   executeOrder(turn, order);
