@@ -191,3 +191,11 @@ test('a transition graph with a loop is an error', async () => {
   assert.match(out, /Revised Cluster Status:/);
   assert.equal((await runToolOnCib(tool, document, '-L', '-R')).exit, 'ok');
 });
+
+test('a CIB that turns the validation off gets a warning', async () => {
+  const simulate = cib => runToolOnCib(tool, cib, '-L', '-S');
+  const { exit, err } = await simulate(createCib({}).replace('pacemaker-3.9', 'none'));
+  assert.equal(exit, 'ok');
+  assert.match(err, /^Schema validation of configuration is disabled/);
+  assert.equal((await simulate(createCib({}))).err, '');
+});

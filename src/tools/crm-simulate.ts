@@ -14,7 +14,13 @@ import { localNow, localTimeZone, systemTime } from '../system/clock.ts';
 import type { OptionValues } from './shared/command-line.ts';
 import { JSON_NOT_SUPPORTED, printAnswers } from './shared/explanation.ts';
 import { main, type Tool, ToolError } from './shared/tool.ts';
-import { getCibSource, transferStatus, updateVersion, writeOutputFile } from './simulate/cib-source.ts';
+import {
+  findSchemaWarning,
+  getCibSource,
+  transferStatus,
+  updateVersion,
+  writeOutputFile,
+} from './simulate/cib-source.ts';
 import { definition } from './simulate/definition.ts';
 import { profileFolder } from './simulate/profile.ts';
 import { formatSimulation, type SimulationView } from './simulate/text.ts';
@@ -34,6 +40,8 @@ export const tool: Tool<typeof definition.options> = {
     }
     const source = getCibSource(commandLine, invocation);
     const sourceCib = await source.read();
+    const warning = findSchemaWarning(sourceCib);
+    if (warning !== undefined) report.log(warning);
     const cib = translateToNewestSchema(sourceCib);
     const question = getQuestion(values);
     if (report.format === 'json' && question === undefined) throw JSON_NOT_SUPPORTED;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { instant } from '../../src/core/base/time.ts';
 import { NO_INJECTIONS } from '../../src/core/injection/inject.ts';
 import { parseDate } from '../../src/core/model/iso8601.ts';
@@ -10,7 +10,8 @@ import { type Schedule, type ScheduleInput, schedule } from '../../src/core/sche
 import { graphElement } from '../../src/core/transition/graph-xml.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
-import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
+import { CONFORMANCE_FOLDER, skipWithoutConformance } from '../../src/testing/reference-data.ts';
+import { findSchemaWarning } from '../../src/tools/simulate/cib-source.ts';
 import { formatSimulation } from '../../src/tools/simulate/text.ts';
 
 /** A case of Pacemaker's scheduler regression tests, with additional arguments of `crm_simulate`. */
@@ -22,10 +23,27 @@ export interface TestCase {
 export type Output = 'graph' | 'dot' | 'scores' | 'summary';
 export const OUTPUTS: readonly Output[] = ['graph', 'dot', 'scores', 'summary'];
 
-const FOLDER = join(CONFORMANCE_FOLDER, 'scheduler');
+/** A checkout of Pacemaker 3.0.2, which has all cases. The conformance data have only a part. */
+const SOURCE = process.env.PACEMAKER_SOURCE || undefined;
+const FOLDER =
+  SOURCE === undefined ? join(CONFORMANCE_FOLDER, 'scheduler') : resolve(SOURCE, 'cts/scheduler');
 
-export const readCases = (): readonly TestCase[] =>
-  JSON.parse(readFileSync(join(FOLDER, 'cases.json'), 'utf8'));
+/** The option `skip` of a test that reads the cases. */
+export const skipWithoutCases: string | false =
+  SOURCE === undefined &&
+  skipWithoutConformance !== false &&
+  `${skipWithoutConformance}, and PACEMAKER_SOURCE is not set`;
+
+export function readCases(): readonly TestCase[] {
+  if (SOURCE === undefined) return JSON.parse(readFileSync(join(FOLDER, 'cases.json'), 'utf8'));
+  // Pacemaker's test program lists the cases, as in: SchedulerTest("name", "description", ["-t", "2005-020"])
+  // The folder has two more inputs. It does not run them, and their expected outputs are those of an old release.
+  const program = readFileSync(join(FOLDER, '../cts-scheduler.in'), 'utf8');
+  const entries = program.matchAll(/SchedulerTest\("([^"]+)",(?:\s*"[^"]*",\s*(\[[^\]]*\]))?/g);
+  const cases = [...entries].map(([, name = '', args = '[]']) => ({ name, args: JSON.parse(args) }));
+  assert.notEqual(cases.length, 0, `${SOURCE} is no checkout of Pacemaker 3.0.2`);
+  return cases;
+}
 
 /** Path of the CIB of a case. */
 export const inputPath = (name: string): string => join(FOLDER, 'xml', `${name}.xml`);
@@ -58,7 +76,7 @@ function readCib(name: string) {
 
 export interface Simulation {
   readonly schedule: Schedule;
-  /** Standard output of `crm_simulate -S`. */
+  /** Standard error and standard output of `crm_simulate -S`. */
   readonly summary: string;
 }
 
@@ -87,7 +105,7 @@ export function simulateCase(testCase: TestCase): Simulation {
   assert.ok(result.schedule);
   return {
     schedule: result.schedule,
-    summary: formatSimulation(result, { ...SUMMARY_VIEW, requestedTimeText: date }),
+    summary: `${findSchemaWarning(cib) ?? ''}\n${formatSimulation(result, { ...SUMMARY_VIEW, requestedTimeText: date })}`,
   };
 }
 

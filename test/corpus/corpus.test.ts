@@ -1,10 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
-import { formatOutputs, isEqual, OUTPUTS, readCases, readExpectedLines, simulateCase } from './cases.ts';
+import {
+  formatOutputs,
+  isEqual,
+  OUTPUTS,
+  readCases,
+  readExpectedLines,
+  simulateCase,
+  skipWithoutCases,
+} from './cases.ts';
 
 test("graph, DOT file, scores and summary of every case equal Pacemaker's", {
-  skip: skipWithoutConformance,
+  skip: skipWithoutCases,
 }, () => {
   const differences: string[] = [];
   for (const testCase of readCases()) {

@@ -4,10 +4,9 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { RelaxNGValidator, XmlDocument } from 'libxml2-wasm';
 import { xmlRegisterFsInputProviders } from 'libxml2-wasm/lib/nodejs.mjs';
-import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { tool } from '../../src/tools/crm-simulate.ts';
 import { executeTool } from '../../src/tools/shared/tool.ts';
-import { inputPath, readCases } from './cases.ts';
+import { inputPath, readCases, skipWithoutCases } from './cases.ts';
 
 /** Pacemaker's schema of the XML output of its commands. */
 const SCHEMA = '/usr/share/pacemaker/api/api-result.rng';
@@ -20,7 +19,7 @@ const SOME_SECTIONS: readonly (readonly string[])[] = [['-S'], ['-R', '-s'], ['-
 const missing = existsSync(SCHEMA) ? false : `${SCHEMA} is not installed (Debian: package pacemaker-common)`;
 
 test("the XML output of crm_simulate for every case is valid against Pacemaker's schema", {
-  skip: skipWithoutConformance || missing,
+  skip: skipWithoutCases || missing,
 }, async () => {
   xmlRegisterFsInputProviders();
   using schema = XmlDocument.fromBuffer(readFileSync(SCHEMA), { url: pathToFileURL(SCHEMA).href });
@@ -47,7 +46,7 @@ async function runTool(words: readonly string[]): Promise<string> {
     args: words,
     environment: {},
     writeOutput: text => printed.push(text),
-    writeError: text => assert.fail(text),
+    writeError: text => assert.match(text, /^Schema validation of configuration is disabled/),
   });
   assert.equal(exit, 'ok');
   return printed.join('');

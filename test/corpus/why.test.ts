@@ -4,8 +4,7 @@ import { test } from 'node:test';
 import { sumScores } from '../../src/core/scheduler/assign/node-scores.ts';
 import { getAddends } from '../../src/core/scheduler/explain/score-reasons.ts';
 import type { Schedule } from '../../src/core/scheduler/schedule.ts';
-import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
-import { readCases, readInput, scheduleCase } from './cases.ts';
+import { readCases, readInput, scheduleCase, skipWithoutCases } from './cases.ts';
 import { explainAll, undoCauses } from './why.ts';
 
 /** How many causes can be undone without effect, by kind and case. The numbers only fall. */
@@ -23,7 +22,7 @@ const withMembers = (resource: Resource): readonly Resource[] => [
 ];
 
 test('in every case, each planned action and each stopped resource has a reason, and scores equal their parts', {
-  skip: skipWithoutConformance,
+  skip: skipWithoutCases,
 }, () => {
   const wrong: string[] = [];
   for (const testCase of readCases()) {
@@ -43,7 +42,7 @@ test('in every case, each planned action and each stopped resource has a reason,
 });
 
 test('undoing a cause alters the decision that it explains, except for the listed causes', {
-  skip: skipWithoutConformance,
+  skip: skipWithoutCases,
 }, () => {
   const counts = new Map<string, number>();
   let all = 0;

@@ -123,6 +123,12 @@ function omitNewNodeNames(section: XmlElement, original: XmlElement | undefined)
   return withAttribute(section, 'on_node', original && attribute(original, 'on_node'));
 }
 
+/** Pacemaker's warning for a CIB that turns the validation off. */
+export const findSchemaWarning = (cib: XmlElement): string | undefined =>
+  attribute(cib, 'validate-with') === 'none'
+    ? 'Schema validation of configuration is disabled (support for validate-with set to "none" is deprecated and will be removed in a future release)'
+    : undefined;
+
 export const readCibFile = (path: string): XmlElement => requireCib(readXmlFile(path), path);
 
 function requireCib(parsed: InputXml, sourceName: string): XmlElement {

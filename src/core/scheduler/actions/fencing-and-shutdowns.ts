@@ -170,7 +170,12 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   if (stops.length === 0 && node.connection !== undefined)
     relate(findNewestAction(node.connection, 'stop'), fencing, ORDER.ordered, 'connection-last');
   // Only the probes prove that the host resource has ended without a stop, and that it has not migrated before its stop.
-  if (stops.length === 0 || (hasOwnStatus(node.status) && isTrue(launcher?.meta.get('allow-migrate')))) {
+  // A guest can lack a node_state, so the other nodes show who has written the status.
+  const needsProbes =
+    stops.length === 0
+      ? cluster.status.nodes.some(hasOwnStatus)
+      : hasOwnStatus(node.status) && isTrue(launcher?.meta.get('allow-migrate'));
+  if (needsProbes) {
     for (const action of launcher?.actions ?? []) {
       if (action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster')
         relate(action, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
