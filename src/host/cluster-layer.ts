@@ -8,6 +8,8 @@ export interface ClusterLayer {
   readonly multicast: (payload: string) => void;
   /** Sends a message to one peer, in the same order. */
   readonly send: (to: NodeName, payload: string) => void;
+  /** See `PeerProtocols`. */
+  readonly protocolOf: (node: NodeName) => number | undefined;
   /** Reports to the peers that this node has left the cluster in order, so that they do not wait for its return. */
   readonly leave?: () => void;
   readonly close: () => void;

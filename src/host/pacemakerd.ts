@@ -29,7 +29,6 @@ import { Loop, type Performers } from './loop.ts';
 import { enableNativeMd5 } from './native-md5.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import type { RecordFolderOptions } from './record-folder.ts';
-import { ReloadCopy } from './reload-copy.ts';
 import { SbdLink } from './sbd/sbd-link.ts';
 import { SbdStatus } from './sbd/sbd-status.ts';
 import { SchedulerThread } from './scheduler/scheduler-thread.ts';
@@ -75,7 +74,6 @@ export class Pacemakerd {
   readonly #attributes: AttributeStore;
   readonly #status: StatusStore;
   readonly #events: EventStore;
-  readonly #reloadCopy: ReloadCopy;
   #executor: ExecutorConnection | undefined;
   #clusterLayer: ClusterLayer | undefined;
   readonly #sbdStatus = new SbdStatus(process.env);
@@ -96,6 +94,7 @@ export class Pacemakerd {
     const properties = readHostProperties(process.env);
     const random = new Random(randomInt(SEED_COUNT));
     const incarnation = formatIncarnation(cluster.boot, randomInt(SEED_COUNT));
+    const protocolOf = (name: NodeName) => this.#clusterLayer?.protocolOf(name);
     this.#loop = new Loop({
       machine: { ...supervisor, step: stepContainingErrors },
       performers: this.#performers(),
@@ -112,14 +111,13 @@ export class Pacemakerd {
           zoneOffset,
           clockOffset: this.#measureClockOffset(),
         };
-        return { now: now(), node, host, random, validate };
+        return { now: now(), node, host, random, validate, protocolOf };
       },
     });
     const { attributeFolder, statusFolder } = configuration.paths;
     this.#attributes = new AttributeStore(describeFolder(attributeFolder, 'the transient attributes', log));
     this.#status = new StatusStore(describeFolder(statusFolder, 'the parts of the status', log));
     this.#events = new EventStore(configuration.paths.eventFolder, (level, text) => log.write(level, text));
-    this.#reloadCopy = new ReloadCopy(configuration.paths.reloadFile, log);
     this.#clients = new ClientListener(event => this.#loop.post(event));
     this.#commands = new CommandListener(command => this.#runCommand(command));
     this.#scheduler = new SchedulerThread({
@@ -142,7 +140,6 @@ export class Pacemakerd {
   async start(): Promise<void> {
     const { configuration, cluster, disk } = this.#options;
     const { paths } = configuration;
-    this.#reloadCopy.moveTo(this.#status, cluster.node.id);
     this.#loop.post({
       kind: 'started',
       ...loadCib(disk),
@@ -217,7 +214,6 @@ export class Pacemakerd {
   /** Ends only this process, for an upgrade. Services keep running, and the next `pacemakerd` takes over. */
   handOver(): void {
     this.#isHandingOver = true;
-    this.#reloadCopy.delete();
     if (!this.#isStoring) this.#exit('restart', 'another pacemakerd process takes over');
   }
 

@@ -7,8 +7,9 @@ import { createInitial, type Event, type Membership } from '../core/cluster/proc
 import type { ConfiguredNode } from '../core/cluster/votes.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
 
-export const nodesNamed = (...names: readonly string[]): readonly Node[] =>
-  names.map((name, index) => ({ id: nodeId(String(index + 1)), name: nodeName(name) }));
+export function nodesNamed(...names: readonly string[]): readonly Node[] {
+  return names.map((name, index) => ({ id: nodeId(String(index + 1)), name: nodeName(name) }));
+}
 export const NODES = nodesNamed('a', 'b', 'c');
 
 type Stream = Extract<Event<string>, { readonly kind: 'frame' | 'processes' | 'ring' }>;
@@ -22,6 +23,8 @@ export class Host {
   key: ProcessKey | undefined;
   /** The node list of this host, if it differs from that of the cluster. */
   configuredNodes: readonly ConfiguredNode[] | undefined;
+  /** Has release 0.1.0. */
+  isUnsupported = false;
   boot = 1;
   side = 0;
   ring = 0;
@@ -132,8 +135,9 @@ export class FakeCorosync {
     this.#formRings();
   }
 
-  transmit(from: Host, frame: ProcessFrame<string>): void {
+  transmit(from: Host, sent: ProcessFrame<string>): void {
     if (from.key === undefined) return;
+    const frame = sent.kind === 'greeting' ? { ...sent, isUnsupported: from.isUnsupported } : sent;
     for (const host of this.#ringOf(from)) {
       if (host.key !== undefined) host.inbox.push({ kind: 'frame', from: from.key, frame });
     }

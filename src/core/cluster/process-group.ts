@@ -14,7 +14,7 @@
  *    If Corosync was stopped in order, its node stays a member for a while; see `absent-nodes.ts`.
  * 4. A process that has not sent anything for some seconds is excluded by a multicast, unless the ring is too slow to
  *    return the observer's own frames. When it reads that message, it reports itself as isolated and rejoins.
- * 5. Processes with incompatible protocol versions are never in one membership; see `selectCompatible`. Nor are two
+ * 5. Processes with incompatible protocol versions are never in one membership; see `protocol.ts`. Nor are two
  *    nodes with one name; see `node-identity.ts`.
  * 6. Each message of this node to all peers or to itself arrives here exactly once and in its order. If the connection
  *    to Corosync was lost, or this node was excluded, it may arrive here only.
@@ -53,8 +53,8 @@ import {
   type Turn,
   transmit,
 } from './process-group-state.ts';
-import { reportMembership, reportRingChange } from './process-reports.ts';
-import { selectCompatible } from './protocol-selection.ts';
+import { logRefused, reportMembership, reportRingChange } from './process-reports.ts';
+import { selectCompatible } from './protocol.ts';
 import { hasMajority } from './votes.ts';
 
 const SLOW_JOIN = milliseconds(1000);
@@ -66,6 +66,7 @@ export function step<Payload>(
 ): readonly [State<Payload>, readonly Effect<Payload>[]] {
   const turn: Turn<Payload> = { state, effects: [], env };
   handleEvent(turn, event);
+  if (hasUnsupportedProcess(turn.state) !== hasUnsupportedProcess(state)) greetAgain(turn);
   return [turn.state, turn.effects];
 }
 
@@ -83,8 +84,7 @@ function handleEvent<Payload>(turn: Turn<Payload>, event: Event<Payload>): void 
       disconnect(turn);
       break;
     case 'reconfigured':
-      updateState(turn, { announced: NO_REPORT });
-      greetIfDue(turn);
+      greetAgain(turn);
       break;
     case 'quorum':
       updateState(turn, { quorum: { ring: event.ring, quorate: event.quorate } });
@@ -151,12 +151,20 @@ function sendPayload<Payload>(turn: Turn<Payload>, payload: Payload, to: NodeNam
   else updateState(turn, { pending: [...pending, payload] });
 }
 
+function greetAgain<Payload>(turn: Turn<Payload>): void {
+  updateState(turn, { announced: NO_REPORT });
+  greetIfDue(turn);
+}
+
 /** Sends a greeting if the last one does not have the present ring and quorum. */
 function greetIfDue<Payload>(turn: Turn<Payload>): void {
   const { ring, quorum, announced, incarnation, previous, view } = turn.state;
   if (ring === 0 || quorum.ring !== ring) return;
   if (announced.ring === ring && announced.quorate === quorum.quorate) return;
-  const { node, boot, protocol } = turn.env;
+  const { node, boot } = turn.env;
+  // Releases 0.1.0 and 0.2.0 announce the same protocol. All processes must select alike, so both are refused for now.
+  const { version, oldest } = turn.env.protocol;
+  const protocol = { version, oldest: hasUnsupportedProcess(turn.state) ? version : oldest };
   const configuredNodes = fillNames(turn.env.configuredNodes, turn.state.names);
   const number = turn.state.greetingCount + 1;
   updateState(turn, { greetingCount: number, announced: quorum });
@@ -166,6 +174,9 @@ function greetIfDue<Payload>(turn: Turn<Payload>): void {
     absentNodes: listAbsences(turn.state.absentNodes, turn.env.now),
   });
 }
+
+const hasUnsupportedProcess = <Payload>({ processes }: State<Payload>): boolean =>
+  [...processes.values()].some(({ isUnsupported }) => isUnsupported);
 
 // The ordered stream
 
@@ -198,7 +209,12 @@ function handleProcesses<Payload>(
       .map(([key]) => key);
     updateState(turn, { absentNodes: recordDepartures(absentNodes, departed.map(nodeIdOf), turn.env.now) });
   }
-  const created: Process = { isExcluded: false, hasSentFarewell: false, silentTicks: 0 };
+  const created: Process = {
+    isExcluded: false,
+    isUnsupported: false,
+    hasSentFarewell: false,
+    silentTicks: 0,
+  };
   const known = new Map([...processes].filter(([key]) => !joined.includes(key)));
   updateState(turn, { processes: new Map(present.map(key => [key, known.get(key) ?? created])) });
   // Until the new ring is reported, no greeting counts.
@@ -207,8 +223,8 @@ function handleProcesses<Payload>(
   else {
     awaitGreetings(turn);
     const slowJoinAt = turn.state.slowJoinAt ?? addDuration(turn.env.now, SLOW_JOIN);
-    updateState(turn, { announced: NO_REPORT, ...(turn.state.phase === 'joined' && { slowJoinAt }) });
-    greetIfDue(turn);
+    if (turn.state.phase === 'joined') updateState(turn, { slowJoinAt });
+    greetAgain(turn);
   }
 }
 
@@ -217,8 +233,8 @@ const nodeIdOf = (key: ProcessKey): NodeId => nodeId(key.slice(0, key.indexOf(':
 /** From now on, a new greeting of every process is needed for a new membership. */
 function awaitGreetings<Payload>(turn: Turn<Payload>): void {
   const processes = new Map<ProcessKey, Process>();
-  for (const [key, { greeting, isExcluded, hasSentFarewell, silentTicks }] of turn.state.processes) {
-    processes.set(key, { isExcluded: false, hasSentFarewell, silentTicks });
+  for (const [key, { greeting, isExcluded, ...facts }] of turn.state.processes) {
+    processes.set(key, { ...facts, isExcluded: false });
     // Processes that have just joined do not know about the exclusion.
     if (isExcluded) transmitExclusion(turn, key, greeting);
   }
@@ -232,7 +248,11 @@ function handleFrame<Payload>(turn: Turn<Payload>, from: ProcessKey, frame: Proc
   switch (frame.kind) {
     case 'greeting':
       if (frame.ring !== turn.state.ring) break;
-      updateProcess(turn, from, { greeting: frame, isExcluded: false });
+      updateProcess(turn, from, {
+        greeting: frame,
+        isExcluded: false,
+        isUnsupported: frame.isUnsupported === true,
+      });
       adoptAbsentNodes(turn, frame);
       installIfComplete(turn);
       break;
@@ -294,6 +314,8 @@ function installIfComplete<Payload>(turn: Turn<Payload>): void {
   for (const [key, { greeting, isExcluded }] of processes) {
     if (isExcluded) continue;
     if (greeting === undefined) return;
+    // Its sender greets again when it has seen the unsupported process.
+    if (greeting.protocol.oldest < greeting.protocol.version && hasUnsupportedProcess(turn.state)) return;
     greetings.set(key, greeting);
   }
   // After an exclusion this process waits for its new greeting.
@@ -324,27 +346,6 @@ const isSearching = <Payload>({ state, env }: Turn<Payload>): boolean =>
 
 const isIsolationDue = <Payload>({ state, env }: Turn<Payload>): boolean =>
   state.isolatedAt !== undefined && state.isolatedAt <= env.now;
-
-function logRefused<Payload>(
-  turn: Turn<Payload>,
-  greetings: ReadonlyMap<ProcessKey, Greeting>,
-  compatible: ReadonlyMap<ProcessKey, Greeting>,
-): void {
-  const [member] = compatible.values();
-  if (member === undefined || greetings.size === compatible.size) return;
-  const refused = new Set(turn.state.refused);
-  for (const [key, { incarnation, node, protocol }] of greetings) {
-    if (compatible.has(key) || refused.has(incarnation)) continue;
-    refused.add(incarnation);
-    const namesake = [...compatible.values()].find(other => isSameNodeName(other.node.name, node.name))?.node;
-    const reason =
-      namesake !== undefined && namesake.id !== node.id
-        ? `the nodes with the ids ${node.id} and ${namesake.id} have this name. Give each node its own name in corosync.conf`
-        : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. Install the same release on all nodes`;
-    log(turn, 'err', `${node.name} cannot join the cluster: ${reason}`);
-  }
-  updateState(turn, { refused });
-}
 
 function install<Payload>(
   turn: Turn<Payload>,

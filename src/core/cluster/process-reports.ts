@@ -3,8 +3,8 @@ import { updateState } from '../base/turn.ts';
 import { isSameNodeName } from '../model/names.ts';
 import { computeRestartTime } from './absent-nodes.ts';
 import { isNamed } from './node-identity.ts';
-import type { Node } from './process-frames.ts';
-import type { Membership, Turn } from './process-group-state.ts';
+import type { Greeting, Node, ProcessKey } from './process-frames.ts';
+import { log, type Membership, type Turn } from './process-group-state.ts';
 
 export function reportRingChange<Payload>(turn: Turn<Payload>, isPending: boolean): void {
   updateState(turn, { slowJoinAt: undefined });
@@ -33,3 +33,27 @@ export function reportMembership<Payload>(
 
 const areEqual = (left: Membership | undefined, right: Membership): boolean =>
   JSON.stringify(left) === JSON.stringify(right);
+
+export function logRefused<Payload>(
+  turn: Turn<Payload>,
+  greetings: ReadonlyMap<ProcessKey, Greeting>,
+  compatible: ReadonlyMap<ProcessKey, Greeting>,
+): void {
+  const [member] = compatible.values();
+  if (member === undefined || greetings.size === compatible.size) return;
+  const refused = new Set(turn.state.refused);
+  const unsupported = [...greetings.values()].find(({ isUnsupported }) => isUnsupported);
+  for (const [key, { incarnation, node, protocol }] of greetings) {
+    if (compatible.has(key) || refused.has(incarnation)) continue;
+    refused.add(incarnation);
+    const namesake = [...compatible.values()].find(other => isSameNodeName(other.node.name, node.name))?.node;
+    const reason =
+      namesake !== undefined && namesake.id !== node.id
+        ? `the nodes with the ids ${node.id} and ${namesake.id} have this name. Give each node its own name in corosync.conf`
+        : unsupported !== undefined
+          ? `${unsupported.node.name} has release 0.1.0, which cannot run beside this one. Upgrade it to 0.2.0 first, or stop Pacemaker there and install this release`
+          : `it uses protocol version ${protocol.version}, ${member.node.name} uses version ${member.protocol.version}. Install the same release on all nodes`;
+    log(turn, 'err', `${node.name} cannot join the cluster: ${reason}`);
+  }
+  updateState(turn, { refused });
+}

@@ -11,6 +11,7 @@ import type { Duration, Instant } from '../base/time.ts';
 import type { Problem } from '../cib/call.ts';
 import type { Lineage } from '../cib/lineage.ts';
 import type { HostLoad } from '../cluster/load.ts';
+import type { PeerProtocols } from '../cluster/protocol.ts';
 import type { ConfiguredNode } from '../cluster/votes.ts';
 import type { ClusterEvent, Decision } from '../events/event.ts';
 import type { AttributeState } from '../messages/attributes.ts';
@@ -31,7 +32,7 @@ export interface Machine<State, Event, Effect, Env> {
 }
 
 /** Inputs for a step of the supervisor. */
-export interface SupervisorEnv {
+export interface SupervisorEnv extends PeerProtocols {
   readonly now: Instant;
   /** This node. */
   readonly node: Member;

@@ -36,7 +36,6 @@ const deletion: CibWriteMessage = {
 };
 
 const messages: readonly CibMessage[] = [
-  modification,
   { kind: 'writes', writes: [modification, deletion] },
   { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, hasTerm: true },
   { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, problem: 'ENOSPC: no space left' },
@@ -49,8 +48,6 @@ const messages: readonly CibMessage[] = [
     lineage: { term: 1_794_000_000_000, writes: 12, previous: { term: 7, writes: 2 } },
     fingerprint: 'ff',
     isConfigured: false,
-    wasQuorate: true,
-    readsBatches: true,
     sentAt: instant(5),
   },
   { kind: 'progress', round: 'a.1.2', applied: 3, durable: 3, confirmed: { term: 7, writes: 2 } },
@@ -67,7 +64,6 @@ const messages: readonly CibMessage[] = [
     nodes: [nodeName('n1')],
     isChosen: true,
     termRequest: 'change',
-    readsBatches: true,
     sentAt: instant(5),
   },
   { kind: 'document', round: 'a.1.2', cib: element('cib', { epoch: 1 }, [element('status')]) },

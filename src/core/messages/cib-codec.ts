@@ -28,8 +28,6 @@ export function encodeCibMessage(message: CibMessage): XmlElement {
   switch (message.kind) {
     case 'writes':
       return element('cib_command', { t: 'cib', cib_op: 'cib_writes' }, message.writes.map(encodeWrite));
-    case 'write':
-      return encodeWrite(message);
     case 'progress': {
       const { round, applied, durable, hasTerm, problem } = message;
       const confirmed = formatMark(message.confirmed);
@@ -87,7 +85,7 @@ function encodeWrite({ call, request, identity, sentAt, zoneOffset, validAt }: C
 }
 
 function encodePosition(message: Extract<CibMessage, { readonly kind: 'position' }>): XmlElement {
-  const { round, version, lineage, fingerprint, isConfigured, wasQuorate, readsBatches, sentAt } = message;
+  const { round, version, lineage, fingerprint, isConfigured, sentAt } = message;
   return createCommand('cib_position', {
     round,
     admin_epoch: version.adminEpoch,
@@ -103,8 +101,8 @@ function encodePosition(message: Extract<CibMessage, { readonly kind: 'position'
     nodes: message.nodes?.join(' '),
     chosen: message.isChosen,
     'term-request': message.termRequest,
-    'have-quorum': wasQuorate,
-    batches: readsBatches,
+    // Without it, 0.2.0 would send each write in a message of its own.
+    batches: true,
     at: sentAt,
   });
 }
@@ -149,7 +147,7 @@ export function decodeCibMessage(xml: XmlElement): CibMessage | undefined {
       return writes.length === xml.children.length ? { kind: 'writes', writes } : undefined;
     }
     default:
-      return decodeWrite(xml);
+      return undefined;
   }
 }
 
@@ -158,9 +156,7 @@ const readData = (xml: XmlElement): XmlElement | undefined => child(xml, 'cib_ca
 function decodePosition(xml: XmlElement): Position {
   const number = (name: string) => Number(attribute(xml, name) ?? 0);
   const previous = { term: number('previous-term'), writes: number('previous-writes') };
-  const [nodes, termRequest, quorum] = ['nodes', 'term-request', 'have-quorum'].map(name =>
-    attribute(xml, name),
-  );
+  const [nodes, termRequest] = ['nodes', 'term-request'].map(name => attribute(xml, name));
   return {
     version: {
       adminEpoch: number('admin_epoch'),
@@ -174,13 +170,10 @@ function decodePosition(xml: XmlElement): Position {
       ...parseOrigin(name => attribute(xml, name)),
     },
     fingerprint: attribute(xml, 'digest') ?? '',
-    // Earlier releases do not send it.
     isConfigured: attribute(xml, 'configured') !== 'false',
     ...(nodes === undefined ? {} : { nodes: parseNodeNames(nodes) }),
     ...(attribute(xml, 'chosen') === 'true' ? { isChosen: true } : {}),
     ...(termRequest === 'change' || termRequest === 'fencing' ? { termRequest } : {}),
-    ...(quorum === undefined ? {} : { wasQuorate: quorum === 'true' }),
-    readsBatches: attribute(xml, 'batches') === 'true',
     sentAt: instant(number('at')),
   };
 }

@@ -34,10 +34,6 @@ const POSITION = record({
   isChosen: optional(BOOLEAN),
   /** Why the peers should start a term although they are no majority, see `survivors.ts`. */
   termRequest: optional(oneOf('change', 'fencing')),
-  /** Only from earlier releases, which rank by it: whether the sender's last partition had quorum. */
-  wasQuorate: optional(BOOLEAN),
-  /** Whether the sender can read the message `writes`. */
-  readsBatches: BOOLEAN,
   sentAt: TIME,
 });
 export type Position = TypeOf<typeof POSITION>;
@@ -73,8 +69,6 @@ export type CibWriteMessage = TypeOf<typeof WRITE>;
 export const CIB_MESSAGE = variants('kind', {
   /** Every node applies these writes at their place in the total order. */
   writes: record({ writes: list(WRITE) }),
-  /** A single write, while a peer has a release that cannot read `writes`. */
-  write: WRITE,
   /** To the nodes that sent writes: numbers of the last write of the round that is applied, and that is on disk. */
   progress: PROGRESS.extend({ round: TEXT }),
   /** The peers that usually report to the sender are slow: all peers report their progress. */

@@ -164,10 +164,9 @@ function decodeRun(from: XmlElement, id: string): FenceRun {
     target,
     action,
     timeout: milliseconds(readNumber(from, 'st_timeout')),
-    ...readOptionalDuration(from, 'st_max_wait', 'maxWait'),
+    maxWait: milliseconds(readNumber(from, 'st_max_wait')),
     delay: readNumber(from, 'st_delay'),
-    // Earlier releases do not send it.
-    requestedAction: (attribute(from, 'st_requested_action') ?? action) as FencingAction,
+    requestedAction: readText(from, 'st_requested_action') as FencingAction,
     client: readText(from, 'st_clientname'),
     last: readBoolean(from, 'last'),
     ...readOptionalText(from, 'st_target_incarnation', 'targetIncarnation'),

@@ -86,7 +86,7 @@ export const FENCER_MESSAGE = variants('kind', {
     action: FENCING_ACTION,
     timeout: DURATION,
     /** The time for which the run may wait for a busy device without a loss of its `timeout`. */
-    maxWait: optional(DURATION),
+    maxWait: DURATION,
     /** Delay in addition to that of the device; negative: no delay at all. */
     delay: number(),
     /** The action and the client of the request: a peer that has joined since does not have it. */
@@ -94,7 +94,7 @@ export const FENCER_MESSAGE = variants('kind', {
     client: TEXT,
     /** The fencing is complete if this run succeeds. The peer sends the result if the coordinator has left by then. */
     last: BOOLEAN,
-    /** After the first run, for a peer that has joined since: see `daemons/incarnations.ts`. Release 0.1.0 does not send it. */
+    /** After the first run, for a peer that has joined since: see `daemons/incarnations.ts`. */
     targetIncarnation: optional(TEXT),
   }),
   /** To all, from the peer that used the device. */
@@ -105,7 +105,7 @@ export const FENCER_MESSAGE = variants('kind', {
     refusal: optional(FENCING_REFUSAL),
     reason: optional(TEXT),
   }),
-  /** `targetIncarnation`: see `daemons/incarnations.ts`. Release 0.1.0 does not send it. */
+  /** `targetIncarnation`: see `daemons/incarnations.ts`. */
   result: record({ entry: FENCING_ENTRY, targetIncarnation: optional(TEXT) }),
   /** To all, when a peer joins. */
   history: record({ entries: list(FENCING_ENTRY) }),

@@ -28,8 +28,6 @@ export interface NodePaths {
   readonly attributeFolder: string;
   /** Parts of the status section: likewise. */
   readonly statusFolder: string;
-  /** The CIB at the time of `systemctl reload pacemaker`: see `host/reload-copy.ts`. */
-  readonly reloadFile: string;
   /** Id of the current run of the operating system; deleted when the host restarts. */
   readonly bootIdFile: string;
 }
@@ -60,7 +58,6 @@ const SYSTEM_PATHS: NodePaths = {
   loginSocket: '/run/pacemaker-login.socket',
   attributeFolder: '/run/crm/attributes',
   statusFolder: '/run/crm/status',
-  reloadFile: '/run/crm/reload.xml',
   bootIdFile: '/run/crm/boot-id',
 };
 
@@ -84,7 +81,6 @@ export function pathsOf(folder: string | undefined): NodePaths {
     loginSocket: `${folder}/login.socket`,
     attributeFolder: `${folder}/run/attributes`,
     statusFolder: `${folder}/run/status`,
-    reloadFile: `${folder}/run/reload.xml`,
     bootIdFile: `${folder}/run/boot-id`,
   };
 }

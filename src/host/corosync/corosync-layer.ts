@@ -15,6 +15,7 @@ import {
   type Event,
   type State,
 } from '../../core/cluster/process-group-state.ts';
+import { PROTOCOL } from '../../core/cluster/protocol.ts';
 import { type NodeName, nodeId } from '../../core/model/names.ts';
 import { now } from '../../system/clock.ts';
 import type { ClusterLayer, NodeHandlers } from '../cluster-layer.ts';
@@ -25,7 +26,6 @@ import { encodeFrame, FrameAssembler } from './frame-codec.ts';
 import type { ProcessAddress } from './libraries.ts';
 import { type CorosyncConfiguration, readCorosyncConfiguration } from './node-list.ts';
 
-const PROTOCOL = { version: 1, oldest: 1 };
 const RECONNECT_INTERVAL_MS = 200;
 /** Corosync refuses messages for some 20 to 70 ms while it forms a ring. */
 const RESEND_INTERVAL_MS = 3;
@@ -93,6 +93,11 @@ export class CorosyncLayer implements ClusterLayer {
 
   send(to: NodeName, payload: string): void {
     this.#loop.post({ kind: 'send', to, payload });
+  }
+
+  protocolOf(name: NodeName): number | undefined {
+    return [...this.#loop.state.view.processes.values()].find(({ node }) => node.name === name)?.protocol
+      .version;
   }
 
   /** Bypasses the loop, which may be delivering the message that ends this process. */
@@ -236,7 +241,7 @@ export class CorosyncLayer implements ClusterLayer {
   /** Sends all frames of one turn of the event loop together: Corosync has real-time priority, and would interrupt for each. */
   #transmit(frame: ProcessFrame<string>): void {
     if (this.#outgoing.length === 0) setImmediate(() => this.#flush());
-    this.#outgoing.push(...encodeFrame(frame, { mayCompress: this.#assembler.isCompressionRead }));
+    this.#outgoing.push(...encodeFrame(frame));
   }
 
   /** Sends what Corosync accepts now, and tries the rest again soon. */

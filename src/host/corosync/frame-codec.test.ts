@@ -12,37 +12,33 @@ test('a frame is the same after its pieces are put together, with and without co
     { kind: 'payload', payload: 'é' },
     { kind: 'payload', payload: randomBytes(600_000).toString('hex') },
   ];
-  for (const mayCompress of [false, true]) {
-    for (const frame of frames) {
-      const assembler = new FrameAssembler();
-      assert.deepEqual(
-        encodeFrame(frame, { mayCompress }).flatMap(piece => assembler.add('1:1', piece) ?? []),
-        [frame],
-      );
-    }
+  for (const frame of frames) {
+    const assembler = new FrameAssembler();
+    assert.deepEqual(
+      encodeFrame(frame).flatMap(piece => assembler.add('1:1', piece) ?? []),
+      [frame],
+    );
   }
-  assert.ok(countBytes(encodeFrame(LONG, { mayCompress: true })) < countBytes(encodeFrame(LONG)) / 20);
+  assert.ok(countBytes(encodeFrame(LONG)) < LONG.payload.length / 20);
 });
 
-test('frames are compressed only when every process has announced that it reads them', () => {
-  const assembler = new FrameAssembler();
-  const [announcing] = encodeFrame({ kind: 'farewell' });
-  const ofEarlierRelease = Buffer.from([3, ...announcing.subarray(1)]);
-  assert.equal(assembler.isCompressionRead, false);
-  assembler.keepOnly(['1:10', '2:20']);
-  assembler.add('1:10', announcing);
-  assert.equal(assembler.isCompressionRead, false);
-  assert.deepEqual(assembler.add('2:20', ofEarlierRelease), { kind: 'farewell' });
-  assembler.keepOnly(['1:10']);
-  assert.equal(assembler.isCompressionRead, false, 'the process may return with the next ring');
-  assembler.keepOnly(['1:10', '2:21']);
-  assembler.add('2:21', announcing);
-  assert.equal(assembler.isCompressionRead, true);
-  assembler.keepOnly(['1:10', '2:22']);
-  assert.equal(assembler.isCompressionRead, false);
+test('a greeting is never compressed, and one in the pieces of 0.1.0 is marked as unsupported', () => {
+  const [piece] = encodeFrame({
+    ...{
+      kind: 'greeting',
+      node: { id: '1', name: 'a' },
+      incarnation: 'i',
+      number: 1,
+      boot: 'b'.repeat(5000),
+    },
+    ...{ protocol: { version: 1, oldest: 1 }, configuredNodes: [], ring: 1, quorate: true },
+    ...{ previous: '', isEstablished: false },
+  });
+  assert.equal(new FrameAssembler().add('1:1', piece).isUnsupported, false);
+  assert.equal(new FrameAssembler().add('1:1', Buffer.from([3, ...piece.subarray(1)])).isUnsupported, true);
 });
 
 test('damaged compressed data are dropped', () => {
-  const [piece] = encodeFrame(LONG, { mayCompress: true });
+  const [piece] = encodeFrame(LONG);
   assert.equal(new FrameAssembler().add('1:1', piece.subarray(0, 100)), undefined);
 });

@@ -16,19 +16,20 @@ const MAX_FRAME_BYTES = 256 * 1024 * 1024;
 /** First byte of a piece: bits. */
 const FIRST_PIECE = 1;
 const LAST_PIECE = 2;
-/** Set in all pieces by a sender that reads compressed frames. Release 0.1.0 ignores it. */
+/** Set in all pieces by every release after 0.1.0. */
 const READS_COMPRESSION = 4;
 const IS_COMPRESSED = 8;
 /** First byte of a frame. */
 const PAYLOAD = 0x50;
 const JSON_FRAME = 0x4a;
 
-export function encodeFrame(frame: ProcessFrame<string>, { mayCompress = false } = {}): readonly Buffer[] {
+export function encodeFrame(frame: ProcessFrame<string>): readonly Buffer[] {
   const plain =
     frame.kind === 'payload'
       ? Buffer.from(`P${frame.to ?? ''}\n${frame.payload}`)
       : Buffer.from(`J${JSON.stringify(frame)}`);
-  const isCompressed = mayCompress && plain.length >= MIN_COMPRESSED_BYTES;
+  // A release that is refused must be able to read the greetings.
+  const isCompressed = frame.kind === 'payload' && plain.length >= MIN_COMPRESSED_BYTES;
   const bytes = isCompressed ? deflateRawSync(plain, { level: 1 }) : plain;
   const flags = READS_COMPRESSION | (isCompressed ? IS_COMPRESSED : 0);
   const pieces: Buffer[] = [];
@@ -48,8 +49,6 @@ function decompress(bytes: Buffer): Buffer {
   }
 }
 
-const getNodeId = (process: ProcessKey): string | undefined => process.split(':')[0];
-
 function decodeFrame(bytes: Buffer): ProcessFrame<string> | undefined {
   if (bytes[0] === JSON_FRAME) {
     const decoded = decodeShape(bytes.toString('utf8', 1), CONTROL_FRAME);
@@ -65,33 +64,11 @@ function decodeFrame(bytes: Buffer): ProcessFrame<string> | undefined {
 /** Puts the pieces of frames together, for each sender. */
 export class FrameAssembler {
   readonly #pieces = new Map<ProcessKey, Buffer[]>();
-  /** The last sender on each node, by its id. */
-  readonly #senders = new Map<
-    string | undefined,
-    { readonly process: ProcessKey; readonly readsCompression: boolean }
-  >();
-  #present: readonly ProcessKey[] = [];
-
-  /**
-   * Whether all processes read compressed frames. One that joins later gets no message from before this process greets it.
-   * One that was lost with a ring can return before that.
-   */
-  get isCompressionRead(): boolean {
-    return (
-      this.#present.length > 0 &&
-      this.#present.every(process => this.#senders.get(getNodeId(process))?.process === process) &&
-      [...this.#senders.values()].every(({ readsCompression }) => readsCompression)
-    );
-  }
 
   /** The frame that this piece completes, if any. */
   add(sender: ProcessKey, piece: Buffer): ProcessFrame<string> | undefined {
     const bits = piece[0] ?? 0;
     const content = piece.subarray(1);
-    this.#senders.set(getNodeId(sender), {
-      process: sender,
-      readsCompression: (bits & READS_COMPRESSION) !== 0,
-    });
     if ((bits & FIRST_PIECE) !== 0) this.#pieces.set(sender, []);
     const pieces = this.#pieces.get(sender);
     // The first pieces were sent before this process joined.
@@ -100,12 +77,12 @@ export class FrameAssembler {
     if ((bits & LAST_PIECE) === 0) return undefined;
     this.#pieces.delete(sender);
     const bytes = pieces.length === 1 ? content : Buffer.concat(pieces);
-    return decodeFrame((bits & IS_COMPRESSED) === 0 ? bytes : decompress(bytes));
+    const frame = decodeFrame((bits & IS_COMPRESSED) === 0 ? bytes : decompress(bytes));
+    return frame?.kind === 'greeting' ? { ...frame, isUnsupported: (bits & READS_COMPRESSION) === 0 } : frame;
   }
 
   /** Drops the incomplete frames of senders that have left. */
   keepOnly(senders: readonly ProcessKey[]): void {
-    this.#present = senders;
     for (const sender of this.#pieces.keys()) if (!senders.includes(sender)) this.#pieces.delete(sender);
   }
 }

@@ -1,7 +1,13 @@
+import { PROTOCOL } from '../../core/cluster/protocol.ts';
 import type { Member } from '../../core/daemons/contract.ts';
+import type { NodeName } from '../../core/model/names.ts';
 import type { Cluster, ClusterHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { BusClient } from './bus-client.ts';
+
+/** The bus has no greetings. So each payload, a JSON text with XML, begins with the protocol in a comment, which 0.2.0 skips. */
+const addProtocol = (payload: string): string => `"<!--${PROTOCOL.version}-->${payload.slice(1)}`;
+const readProtocol = (payload: string): number => Number(/^"<!--(\d{1,6})-->/.exec(payload)?.[1] ?? 1);
 
 /**
  * Resolves when the hub has sent the first membership. A `pacemakerd` that started without one would elect itself as DC.
@@ -14,6 +20,7 @@ export function waitForLocalBus(
   type Delivery = (handlers: ClusterHandlers) => void;
   const queue: Delivery[] = [];
   let deliver = (delivery: Delivery): void => void queue.push(delivery);
+  const protocols = new Map<NodeName, number>([[node.name, PROTOCOL.version]]);
   return new Promise(resolve => {
     const join: Cluster['join'] = handlers => {
       // The caller needs the returned layer to handle them.
@@ -21,7 +28,12 @@ export function waitForLocalBus(
         deliver = delivery => delivery(handlers);
         for (const delivery of queue.splice(0)) deliver(delivery);
       });
-      return client;
+      return {
+        multicast: payload => client.multicast(addProtocol(payload)),
+        send: (to, payload) => client.send(to, addProtocol(payload)),
+        protocolOf: name => protocols.get(name),
+        close: () => client.close(),
+      };
     };
     const client = new BusClient({
       path: socket,
@@ -33,7 +45,11 @@ export function waitForLocalBus(
           deliver(handlers => handlers.membership(membership));
           resolve({ node, infrastructure: 'local-bus', join });
         },
-        message: (from, payload) => deliver(handlers => handlers.message(from, payload)),
+        message: (from, payload) =>
+          deliver(handlers => {
+            protocols.set(from, readProtocol(payload));
+            handlers.message(from, payload);
+          }),
       },
     });
   });

@@ -77,32 +77,6 @@ test('placements of fence devices have a minimum interval', async () => {
 });
 
 /** Two online nodes, an unreachable remote node that has to be fenced, and resources that have not started yet. */
-const CIB = `<cib validate-with="pacemaker-3.9" have-quorum="1" dc-uuid="1" epoch="1" num_updates="0" admin_epoch="0">
-<configuration><crm_config/><nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>
-<primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
-<primitive id="fence" class="stonith" type="fence_dummy"/>
-<primitive id="web" class="ocf" provider="heartbeat" type="Dummy"/>
-</resources><constraints><rsc_order id="o" first="r1" then="web"/></constraints></configuration><status>
-<node_state id="1" uname="a" in_ccm="true" crmd="online" join="member" expected="member"/>
-<node_state id="2" uname="b" in_ccm="true" crmd="online" join="member" expected="member" incarnation="old/1"/>
-<node_state id="r1" uname="r1" remote_node="true"><lrm id="r1"><lrm_resources><lrm_resource id="web" class="ocf" provider="heartbeat" type="Dummy">
-<lrm_rsc_op id="web_last_0" operation="start" operation_key="web_start_0" transition-key="1:1:0:x" transition-magic="0:0;1:1:0:x" call-id="1" rc-code="0" op-status="0" interval="0"/>
-</lrm_resource></lrm_resources></lrm></node_state></status></cib>`;
-
-test('a remote node that an old node does not support prevents no action of other resources', async () => {
-  const parsed = parseXml(CIB);
-  assert.ok(parsed.ok);
-  const { reply } = await computeTransition(60_000, parsed.root);
-  assert.ok(reply.kind === 'transition');
-  const { graph, problems } = reply.result;
-  const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
-  assert.ok(keys.includes('web_start_0'), keys.join(' '));
-  assert.ok(!keys.some(key => key?.startsWith('stonith') || key?.startsWith('r1')), keys.join(' '));
-  assert.match(
-    problems.join('\n'),
-    /the remote node r1 is not used until all nodes support it: upgrade Pacemaker on b/,
-  );
-});
 
 test('a large graph arrives whole, also after a change of the CIB, and its large input is saved', async () => {
   const inputFolder = mkdtempSync(join(tmpdir(), 'scheduler-'));

@@ -1,7 +1,6 @@
 /** The worker thread of `scheduler-thread.ts`. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
-import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
 import { describeDecisions } from '../../core/report/simulation/decisions.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -60,9 +59,9 @@ function computeTransition({
   transition,
 }: Extract<WorkerRequest, { readonly kind: 'transition' }>): void {
   clearTimeout(idleSave);
-  const supported = restrictRemoteNodes(updateCib(changes));
+  const cib = updateCib(changes);
   const plan = schedule({
-    cib: supported.cib,
+    cib,
     now,
     timeZone: localTimeZone,
     transition,
@@ -77,11 +76,11 @@ function computeTransition({
     result: {
       graph: parts.length === 0 ? graph : { ...graph, synapses: [] },
       decisions: describeDecisions(plan),
-      problems: [...supported.problems, ...problems],
+      problems,
     },
     parts,
   });
-  const input = { cib: supported.cib, now, problems, options: status.options.values };
+  const input = { cib, now, problems, options: status.options.values };
   const save = () => runWithLock(lock, () => saveInput(transition, input));
   if (graph.synapses.length > 0) save();
   else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);

@@ -392,29 +392,3 @@ test('a bundle promotes another replica after the host of the promoted one is fe
   assert.equal(events[0], `fenced ${host}`);
   assert.ok(findPromoted() !== undefined);
 });
-
-test('remote nodes wait for the last node with an executor of an earlier release', () => {
-  let isOld = true;
-  const withOldExecutor: Bug = {
-    name: 'old-executor',
-    description: '',
-    executorEffect: (effect, { index }) => {
-      if (!isOld || index !== 2 || effect.kind !== 'reply' || effect.reply.kind !== 'listed') return [effect];
-      const { connections: _, ...reply } = effect.reply;
-      return [{ ...effect, reply }];
-    },
-  };
-  const cluster = new Cluster({}, withOldExecutor);
-  assert.equal(cluster.host().daemon?.newestClient, undefined);
-  isOld = false;
-  cluster.world.node(2).endExecutor();
-  cluster.run(20);
-  assert.deepEqual(cluster.locate(), [R1]);
-
-  isOld = true;
-  cluster.world.node(2).endExecutor();
-  cluster.run(10);
-  cluster.prefer(R1, 'n3');
-  assert.deepEqual(withoutProbes(cluster.run(20)), []);
-  assert.notEqual(cluster.holder().member.name, 'n3');
-});

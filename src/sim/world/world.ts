@@ -2,7 +2,6 @@ import { expectDefined } from '../../core/base/assert.ts';
 import { memoize } from '../../core/base/memoize.ts';
 import { Random } from '../../core/base/random.ts';
 import type { Instant } from '../../core/base/time.ts';
-import { restrictRemoteNodes } from '../../core/cib/remote-support.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ComputedTransition, DevicePlacement, Member } from '../../core/daemons/contract.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
@@ -231,7 +230,6 @@ export class World {
   schedule(input: { cib: XmlElement; now: Instant; transition: number }): ComputedTransition {
     const plan = schedule({
       ...input,
-      cib: restrictRemoteNodes(input.cib).cib,
       previousHistories: this.#previousHistories,
     });
     const { graph, problems, status } = plan;

@@ -86,7 +86,6 @@ export function sendPosition(turn: Turn): void {
     nodes: listNodes(cib),
     ...(isChosen ? { isChosen } : {}),
     ...(termRequest === undefined ? {} : { termRequest }),
-    readsBatches: true,
     sentAt: hostNow(turn.env),
   });
 }
@@ -156,7 +155,6 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   const { fingerprint } = position;
   const result = concludeLineage(position, { round, view, positions, candidates });
   const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
-  updateState(turn, { peersReadBatches: [...positions.values()].every(({ readsBatches }) => readsBatches) });
   if (positions.get(turn.env.node.name)?.fingerprint === fingerprint) {
     if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, positions, fingerprint);
     startAgreement(turn, result);

@@ -145,30 +145,6 @@ test('a write of a daemon does not wait until earlier writes are on disk', () =>
   assert.ok(hasMatch(node.state.cib, "//node_state[@id='y']"));
 });
 
-test('peers of an earlier release receive each write in a message of its own', () => {
-  const cluster = new CibCluster(1, 3);
-  const perform = cluster.perform.bind(cluster);
-  cluster.perform = (node, effect) => {
-    if (effect.kind !== 'multicast' || effect.message.body.kind !== 'position' || node.name !== 'n3')
-      return perform(node, effect);
-    const body = { ...effect.message.body, readsBatches: false };
-    perform(node, { kind: 'multicast', message: { to: 'cib', body } });
-  };
-  for (const node of cluster.nodes) cluster.start(node);
-  cluster.settle();
-  const sent = recordMessages(cluster);
-  for (const request of [1, 2, 3]) cluster.request(firstNode(cluster), request, addNode(`x${request}`));
-  cluster.settle();
-  assert.deepEqual(
-    sent.filter(message => message.includes('write')),
-    ['n1 write', 'n1 write', 'n1 write'],
-  );
-  cluster.stop(cluster.nodes[2] as Node);
-  cluster.settle();
-  cluster.request(firstNode(cluster), 4, addNode('x4'));
-  assert.equal(sent.at(-1), 'n1 writes');
-});
-
 test('if the reporting peer is slow, a write is answered with the report of another', () => {
   const cluster = startCibCluster(1);
   const [origin, , third] = cluster.nodes as readonly [Node, Node, Node];

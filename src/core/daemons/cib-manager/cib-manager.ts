@@ -162,9 +162,6 @@ function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
     case 'writes':
       receiveWrites(turn, from, message.writes);
       break;
-    case 'write':
-      receiveWrites(turn, from, [message]);
-      break;
     case 'progress':
       recordProgress(turn, from, message.round, message);
       recordConfirmation(turn, message);

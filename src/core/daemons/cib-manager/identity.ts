@@ -15,7 +15,7 @@ import type { Position } from '../../messages/cib.ts';
 import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { View } from './state.ts';
-import { hasEarlierRelease, type Positions, rankPeers } from './winner.ts';
+import { type Positions, rankPeers } from './winner.ts';
 
 type Peer = readonly [NodeName, Position];
 
@@ -54,7 +54,7 @@ function findSide(peer: Peer, positions: Positions): Positions {
 export function selectCandidates(positions: Positions, view: View): Positions | undefined {
   const peers = rankPeers(positions).flatMap(name => [...positions].filter(peer => peer[0] === name));
   const [best] = peers;
-  if (best === undefined || hasEarlierRelease(positions)) return positions;
+  if (best === undefined) return positions;
   if (!peers.some(peer => isForeign(best, peer))) return findSide(best, positions);
   const configured = peers.filter(([, { isConfigured }]) => isConfigured);
   const chosen = configured.find(([, { isChosen }]) => isChosen === true);

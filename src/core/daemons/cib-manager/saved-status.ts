@@ -34,7 +34,7 @@ export function saveStatus(turn: Turn): void {
   });
 }
 
-export function selectSavedStatus(cib: XmlElement, peers: readonly string[]): XmlElement {
+function selectSavedStatus(cib: XmlElement, peers: readonly string[]): XmlElement {
   const parts = (sectionOf(cib, 'status')?.children ?? []).flatMap(part => selectPart(part, peers));
   return element(NAME, { 'have-quorum': attribute(cib, 'have-quorum') }, parts);
 }

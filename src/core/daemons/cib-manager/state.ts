@@ -22,8 +22,6 @@ export interface State {
   readonly backup: CibBackup | undefined;
   /** The last patchset did not produce the expected CIB: request the full one. */
   readonly needsFullCib: boolean;
-  /** Whether all peers can read several writes in one message: those of earlier releases cannot. */
-  readonly peersReadBatches: boolean;
   /** Writes of this node's clients and daemons that are not answered yet, by call number. */
   readonly pending: ReadonlyMap<number, PendingWrite>;
   /** Requests that wait for an agreement, or for earlier writes of this node. */
@@ -102,7 +100,6 @@ export interface RoundResult {
   readonly lineage: Lineage;
   /** The term is that of these peers, so their writes count in it. */
   readonly hasOwnTerm: boolean;
-  readonly hasEarlierRelease: boolean;
 }
 
 /** Writes are counted from the start of the agreement; every peer counts the same ones. */
@@ -182,7 +179,6 @@ export const INITIAL_STATE: State = {
   isRingChanging: false,
   isChosen: false,
   needsFullCib: false,
-  peersReadBatches: false,
   pending: new Map(),
   unsent: [],
   deferredWrites: [],

@@ -43,7 +43,7 @@ export function findTermNeed(turn: Turn): TermNeed {
   if (!view.quorate || view.hasMajority) return NO_NEED;
   const agreed = getAgreed(turn);
   const cib = getCib(turn);
-  if (agreed !== undefined && (agreed.hasOwnTerm || agreed.hasEarlierRelease)) return NO_NEED;
+  if (agreed?.hasOwnTerm) return NO_NEED;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(findNodeState(cib, name)));
   // Quorum counts hosts. If it rests on hosts without `pacemakerd`, the absent nodes can have the CIB of a majority.

@@ -20,7 +20,7 @@ import type { RoundResult, View } from './state.ts';
 import { findFailingPeers } from './storage.ts';
 import type { Turn } from './turn.ts';
 import { getAgreed, updateAgreed } from './turn.ts';
-import { hasEarlierRelease, type Positions } from './winner.ts';
+import type { Positions } from './winner.ts';
 
 interface Round {
   readonly round: string;
@@ -36,12 +36,11 @@ export function concludeLineage(
   { round, view, positions, candidates }: Round,
 ): RoundResult {
   const all = [...positions.values()];
-  const isMixed = hasEarlierRelease(positions);
   const requests = all.flatMap(({ fingerprint, termRequest }) =>
-    fingerprint === winner.fingerprint && termRequest !== undefined && !isMixed ? [termRequest] : [],
+    fingerprint === winner.fingerprint && termRequest !== undefined ? [termRequest] : [],
   );
   const hasOwnTerm = view.hasMajority || requests.length > 0;
-  const result = { round, hasOwnTerm, hasEarlierRelease: isMixed };
+  const result = { round, hasOwnTerm };
   const inherited = mergeLineages(winner, [...candidates.values()]);
   const highestTerm = Math.max(...all.map(({ lineage }) => lineage.term));
   const continued = {

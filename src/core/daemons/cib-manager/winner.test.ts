@@ -10,7 +10,6 @@ const position = (fingerprint: string, changes: Partial<Position> = {}): Positio
   lineage: { term: 1, writes: 3 },
   fingerprint,
   isConfigured: true,
-  readsBatches: true,
   sentAt: instant(0),
   ...changes,
 });
@@ -73,10 +72,4 @@ test('a higher term loses if it lacks a confirmed change, but not if that change
 
 test('a term that an earlier release has stored counts as changed', () => {
   assert.equal(selectOf({ lineage: { term: 2, writes: 0 } }, confirmed), 'a');
-});
-
-test('with a peer of an earlier release, the order is that of this peer', () => {
-  assert.equal(selectOf({ lineage: { term: 1, writes: 4 } }, { wasQuorate: true }), 'b');
-  assert.equal(selectOf({ lineage: { term: 1, writes: 4 } }, { wasQuorate: false }), 'a');
-  assert.equal(selectOf({ ...withoutChange, wasQuorate: false }, confirmed), 'a');
 });

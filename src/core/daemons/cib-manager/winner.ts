@@ -5,10 +5,6 @@ import type { NodeName } from '../../model/names.ts';
 
 export type Positions = ReadonlyMap<NodeName, Position>;
 
-/** Whether a peer runs a release whose ranking has neither identities nor confirmed changes. */
-export const hasEarlierRelease = (positions: Positions): boolean =>
-  [...positions.values()].some(({ wasQuorate }) => wasQuorate !== undefined);
-
 /**
  * Sorts the peers by their CIBs, the best first; peers with the same CIB by name. The criteria, in this order:
  * 1. a CIB that has been configured, because nodes with empty disks can be the majority;
@@ -18,18 +14,15 @@ export const hasEarlierRelease = (positions: Positions): boolean =>
  * 5. the higher version, as in Pacemaker;
  * 6. the CIB that more peers have, because a corrupted one is alone;
  * 7. the fingerprint, so that every node selects the same CIB.
- *
- * With a peer of an earlier release, the order is the one which that peer computes.
  */
 export function rankPeers(positions: Positions): readonly NodeName[] {
   const all = [...positions.values()];
   const countHolders = ({ fingerprint }: Position): number =>
     all.filter(position => position.fingerprint === fingerprint).length;
-  const witnesses = hasEarlierRelease(positions) ? [] : all;
   const isComplete = ({ lineage, version }: Position): boolean =>
     hasConfirmedChanges(
       lineage,
-      witnesses.filter(witness => witness.version.adminEpoch === version.adminEpoch),
+      all.filter(witness => witness.version.adminEpoch === version.adminEpoch),
     );
   const compare = (left: Position, right: Position): number => {
     const [leftRank, rightRank] = [rankOf(left.lineage), rankOf(right.lineage)];
@@ -38,7 +31,6 @@ export function rankPeers(positions: Positions): readonly NodeName[] {
       left.version.adminEpoch - right.version.adminEpoch ||
       Number(isComplete(left)) - Number(isComplete(right)) ||
       leftRank.term - rightRank.term ||
-      Number(left.wasQuorate === true) - Number(right.wasQuorate === true) ||
       leftRank.writes - rightRank.writes ||
       left.version.epoch - right.version.epoch ||
       left.version.numUpdates - right.version.numUpdates ||

@@ -82,8 +82,7 @@ export function sendUnsentWrites(turn: Turn): void {
   }
   // All were refused: the next ones need not wait.
   if (writes.length === 0) sendUnsentWrites(turn);
-  else if (turn.state.peersReadBatches) multicast(turn, { kind: 'writes', writes });
-  else for (const write of writes) multicast(turn, write);
+  else multicast(turn, { kind: 'writes', writes });
 }
 
 function predictCib(turn: Turn, before: XmlElement, writes: readonly CibWriteMessage[]): XmlElement {

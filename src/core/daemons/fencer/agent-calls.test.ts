@@ -99,17 +99,6 @@ test('a run that has waited for its device keeps its whole timeout, but waits no
   assert.deepEqual([cluster.takeAnswers(), cluster.runningAgents], [['ok', 'failed', 'ok'], []]);
 });
 
-test('for a coordinator of an earlier release, the wait for the device is part of the timeout', () => {
-  const cluster = startCluster();
-  TRIGGERS.reboot(cluster);
-  const [operation] = cluster.states.get(n1)?.operations.values() ?? [];
-  const { maxWait: _, ...order } = operation?.run ?? assert.fail();
-  cluster.feed(n1, { kind: 'message', from: nodeName('n2'), body: { ...order, id: 'n2.1' } });
-  cluster.advanceTo(51_000);
-  cluster.finishAgent(0);
-  assert.deepEqual(listTimeouts(cluster), [10_000]);
-});
-
 test('a call ends if the executor is lost or silent, and its late result is ignored', () => {
   const lost = startCluster();
   TRIGGERS.monitor(lost);

@@ -100,10 +100,3 @@ test('a peer with a working monitor uses the device, then the one with more devi
     undefined,
   );
 });
-
-test('a storage device in the offer of an earlier release is not switched on again', () => {
-  const offers = new Map([[a, [offer('disk', { unfencesAutomatically: true }), offer('power')]]]);
-  assert.deepEqual(describe(createPlan('reboot', offers, [['disk', 'power']])), [
-    'disk off, power off, power on',
-  ]);
-});

@@ -108,9 +108,7 @@ function planLevel(
 ): Attempt {
   if (action !== 'reboot' || devices.length < 2)
     return devices.map(device => ({ device, action, mayFail: false }));
-  // Offers of earlier releases have no `staysOff`.
-  const staysOff = (id: string) =>
-    offered.some(offer => offer.device === id && (offer.staysOff === true || offer.unfencesAutomatically));
+  const staysOff = (id: string) => offered.some(offer => offer.device === id && offer.staysOff === true);
   return [
     ...devices.map(device => ({ device, action: 'off', mayFail: false }) as const),
     ...devices

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineDevice, FencerCluster, formatTopology } from '../../../testing/fencer-cluster.ts';
-import { milliseconds, seconds } from '../../base/time.ts';
+import { milliseconds } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import { nodeName } from '../../model/names.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
@@ -151,33 +151,6 @@ for (const device of ['disk', 'automatic', 'on_target', 'provider', 'stay', 'no_
     assert.equal(calls, `n1 ${device} off, n1 a off, n1 a on => ok`);
   });
 }
-
-test('a peer leaves a storage device off, even if a coordinator of an earlier release orders the on of a reboot', () => {
-  const cluster = new FencerCluster({ devices: [defineDevice('disk', {}, 'fence_automatic')] });
-  const [from, target] = [nodeName('n2'), nodeName('n3')];
-  const order = {
-    kind: 'run',
-    id: 'n2.1',
-    run: 3,
-    peer: nodeName('n1'),
-    device: 'disk',
-    target,
-    client: 'c',
-  } as const;
-  const details = {
-    action: 'on',
-    requestedAction: 'reboot',
-    timeout: seconds(60),
-    delay: 0,
-    last: true,
-  } as const;
-  cluster.feed(order.peer, { kind: 'message', from, body: { ...order, ...details } });
-  assert.deepEqual(cluster.runningAgents, []);
-  assert.deepEqual(
-    cluster.queue.map(({ message }) => message),
-    [{ kind: 'run-result', id: 'n2.1', run: 3, ok: true }],
-  );
-});
 
 test('each step has the timeout of its device for its action, or else that of the request', () => {
   const timeouts = { pcmk_off_timeout: '4000s', pcmk_on_timeout: '1500ms', pcmk_reboot_timeout: '9' };

@@ -5,14 +5,14 @@ import type { FenceRun } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { addAgentCall } from './agent-calls.ts';
-import { chooseDelay, type Device, runsOnlyOnTarget, staysOff } from './device.ts';
+import { chooseDelay, type Device, runsOnlyOnTarget } from './device.ts';
 import { resetHost } from './self-fencing.ts';
 import { recordDeviceResult } from './self-test.ts';
 import type { Outcome } from './state.ts';
 import { findDevice, log, multicast, type Turn } from './turn.ts';
 
 export function acceptRun(turn: Turn, order: FenceRun): void {
-  const { device: id, action, requestedAction, target, peer } = order;
+  const { device: id, action, target, peer } = order;
   if (id === WATCHDOG_DEVICE) {
     resetHost(turn, order);
     return;
@@ -20,9 +20,6 @@ export function acceptRun(turn: Turn, order: FenceRun): void {
   const device = findDevice(turn.state, id);
   if (device === undefined) {
     refuseRun(turn, order, `device ${id} is not available on ${peer}`);
-  } else if (action === 'on' && requestedAction === 'reboot' && staysOff(device)) {
-    // Coordinators of earlier releases order this step. After a failure they would order the next peer.
-    multicastRunResult(turn, order, { ok: true });
   } else if (runsOnlyOnTarget(device, action) && !isSameNodeName(target, peer)) {
     refuseRun(turn, order, `only ${target} itself can run ${action} with device ${id}`);
   } else {
@@ -31,7 +28,7 @@ export function acceptRun(turn: Turn, order: FenceRun): void {
 }
 
 function scheduleRun(turn: Turn, order: FenceRun, device: Device): void {
-  const { action, target, timeout, maxWait = 0 } = order;
+  const { action, target, timeout, maxWait } = order;
   const deviceDelay = order.delay < 0 || action === 'on' ? 0 : chooseDelay(device, target, turn.env.random);
   const delay = milliseconds(deviceDelay + Math.max(order.delay, 0));
   if (delay > 0)

@@ -6,7 +6,7 @@
  * 2. If it returns before that time, the fencing fails: perhaps `sbd` found the node healthy again and has not reset it.
  */
 
-import { addDuration } from '../../base/time.ts';
+import { addDuration, milliseconds } from '../../base/time.ts';
 import { readRemoteStates } from '../../cib/remote-states.ts';
 import type { FenceRun } from '../../messages/fencer.ts';
 import { WATCHDOG_DEVICE } from '../../model/fence-parameters.ts';
@@ -39,6 +39,7 @@ export function startSelfFencing(
     target,
     action,
     timeout,
+    maxWait: milliseconds(0),
     delay: 0,
     requestedAction: action,
     client,

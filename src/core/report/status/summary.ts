@@ -1,5 +1,4 @@
 import type { Instant } from '../../base/time.ts';
-import { restrictRemoteNodes } from '../../cib/remote-support.ts';
 import { parseInterval } from '../../model/interval.ts';
 import { readClusterOption } from '../../model/options/registry.ts';
 import type { ClusterStatus } from '../../status/cluster-status.ts';
@@ -43,8 +42,6 @@ export function summaryLines(status: ClusterStatus, options: SummaryOptions): re
     );
   }
   if (parts.has('counts')) lines.push(...countLines(status));
-  if (parts.has('counts') && options.daemonState !== undefined)
-    lines.push(...restrictRemoteNodes(status.cib).problems.map(problem => `WARNING: ${problem}`));
   if (parts.has('options')) lines.push(...optionLines(status));
   return lines;
 }

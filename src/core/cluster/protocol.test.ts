@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FakeCorosync } from '../../testing/fake-corosync.ts';
+import { PROTOCOL, peerCan } from './protocol.ts';
+
+/** Starts the hosts a, b and c one after the other. */
+function startReleases(...releases) {
+  const cluster = new FakeCorosync();
+  for (const [i, host] of cluster.hosts.entries()) {
+    if (releases[i] === 'present') cluster.protocols.set(host.node.name, PROTOCOL);
+    host.isUnsupported = releases[i] === '0.1.0';
+    cluster.start(host);
+    cluster.settle();
+  }
+  return cluster;
+}
+const listPeers = ({ hosts }) => hosts.map(({ membership }) => membership.peers.join(''));
+
+test('nodes of this release and of 0.2.0 are in one membership', () => {
+  assert.deepEqual(listPeers(startReleases('0.2.0', 'present', '0.2.0')), ['abc', 'abc', 'abc']);
+});
+
+test('a node of 0.1.0 is never a peer of this release, and the log has the way out', () => {
+  const cluster = startReleases('present', 'present', '0.1.0');
+  const [a, , c] = cluster.hosts;
+  assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
+  assert.equal(c.membership.quorate, false);
+  assert.ok(a.memberships.every(({ peers }) => !peers.includes('c')));
+  assert.match(a.logs.join(), /^c cannot join the cluster: c has release 0.1.0.* Upgrade it to 0.2.0 first/);
+});
+
+test('a node of this release waits until a running cluster has no node of 0.1.0', () => {
+  const cluster = startReleases('0.2.0', '0.1.0', 'present');
+  assert.deepEqual(listPeers(cluster), ['ab', 'ab', 'c']);
+  cluster.stop(cluster.hosts[1]);
+  cluster.settle();
+  assert.deepEqual(cluster.hosts[2].membership.peers, ['a', 'c']);
+});
+
+test('an ability follows from the protocol, and an unknown peer has none', () => {
+  const env = { protocolOf: node => ({ a: 1, b: 2 })[node] };
+  assert.deepEqual(
+    ['a', 'b', 'c'].map(node => peerCan(env, node, 'owns-actions')),
+    [false, true, false],
+  );
+  assert.ok(peerCan({}, 'a', 'owns-actions'));
+});
