@@ -210,3 +210,20 @@ test('a long action does not take the only place that a high load leaves', () =>
   run(3);
   assert.notEqual(locate('web'), '');
 });
+
+test('monitors with a start delay of an hour delay no transition, and do not run early', () => {
+  const ids = Array.from({ length: 12 }, (_, index) => `late${index}`);
+  const define = (id: string) => `primitive ${id} ocf:pacemaker:Dummy op monitor interval=1s start-delay=1h`;
+  const { log, run, configure, locate, crash, isIdle } = startCluster({
+    slow: '',
+    text: ids.map(define).join('\n'),
+  });
+  run(30);
+  assert.ok(isIdle());
+  configure(`${define('late0')} meta target-role=Stopped`);
+  assert.equal(locate('late0'), '');
+  crash('late1');
+  log.length = 0;
+  run(60);
+  assert.deepEqual(log, []);
+});

@@ -1,4 +1,5 @@
 /** Starts the actions of a transition: sends each to its node or to the fencer, or executes it on the DC. */
+
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import {
@@ -17,6 +18,7 @@ import {
   returnActions,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
@@ -45,6 +47,10 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
   const messages = new Map<NodeName, Orders>();
   const queuedActions = findQueuedActions(turn.state, activeTransition, actions);
   for (const action of actions) {
+    if (isWaitingForFirstRun(turn.state.cib, action)) {
+      completeAction(turn, action.id, { failed: false });
+      continue;
+    }
     // While a connection moves, the order goes to the node that is the holder now.
     const node = findServingPeer(turn.state, nodeName(action.node?.name ?? '')) ?? nodeOf(action);
     const order = action.kind === 'rsc_op' ? createOrder(turn, action) : undefined;

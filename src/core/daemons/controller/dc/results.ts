@@ -6,6 +6,7 @@
  * 2. Each result is handled once, even if its history entry is written again.
  * 3. Fencing deletes the target's history and attributes. That does not abort the transition that ordered the fencing.
  */
+
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { earliest, type Instant } from '../../../base/time.ts';
@@ -30,6 +31,7 @@ import {
   recordResult,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { isDelayedAction } from '../long-delay.ts';
 import type { DcState } from '../state.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
 import { resolveKey } from './carried-actions.ts';
@@ -96,7 +98,11 @@ function isFencedByTransition(turn: Turn, node: string): boolean {
 
 function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void {
   const magic = parseTransitionMagic(record.transitionMagic);
-  if (magic === undefined || magic.executionStatus === EXECUTION.pending) return;
+  if (magic === undefined) return;
+  if (magic.executionStatus === EXECUTION.pending) {
+    completeDelayedAction(turn, resolveKey(turn.state.dcState, magic.key));
+    return;
+  }
   const failed = isFailure(record);
   const description = `${record.operationKey} on ${node}`;
   const action = completeMatchingAction(turn, resolveKey(turn.state.dcState, magic.key), {
@@ -106,6 +112,15 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
   });
   if (failed && countFailure(turn, node, record, { ignored: isFailureIgnored(action) }))
     awaitFailCount(turn, node);
+}
+
+function completeDelayedAction(turn: Turn, key: TransitionKey): void {
+  const { dcState } = turn.state;
+  const transition = dcState?.activeTransition;
+  if (transition === undefined || key.run !== dcState?.run || key.transition !== transition.graph.id) return;
+  const action = findAction(transition, key.action);
+  if (action === undefined || getActionPhase(transition, key.action) !== 'running') return;
+  if (isDelayedAction(action)) completeAction(turn, key.action, { failed: false });
 }
 
 interface Result {

@@ -24,6 +24,7 @@ import type { TransitionGraph } from '../../../transition/graph.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
+import { isDelayedAction } from '../long-delay.ts';
 import type { ControllerState, DcState } from '../state.ts';
 import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
@@ -181,7 +182,10 @@ function finishTransition(
 /** A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one. */
 const hasRunActions = (transition: ActiveTransition): boolean =>
   transition.index.actions.some(
-    ({ kind, id }) => kind !== 'pseudo_event' && getActionPhase(transition, id) === 'confirmed',
+    action =>
+      action.kind !== 'pseudo_event' &&
+      getActionPhase(transition, action.id) === 'confirmed' &&
+      !isDelayedAction(action),
   );
 
 function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {

@@ -34,3 +34,10 @@ test('each node reports its load when it has changed', () => {
   bench.run(31_000);
   assert.deepEqual(loadsOf(bench), ['normal 16', 'normal 16', 'normal 16']);
 });
+
+test('PCMK_node_action_limit=0 means twice the processors, whatever the cluster option is', () => {
+  const bench = new Bench();
+  bench.host = { actionLimit: 0 };
+  setOption(bench, 'node-action-limit', '5');
+  assert.deepEqual(loadsOf(bench), ['normal 16', 'normal 16', 'normal 16']);
+});

@@ -1,6 +1,8 @@
 /** This node reports its load to the DC: when it joins, and when the load or a limit has changed. */
+
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { computeLoadLevel, getActionLimit, type LoadLevel } from '../../../cluster/load.ts';
+import { hasLongDelay } from '../long-delay.ts';
 import type { ControllerState, LocalState } from '../state.ts';
 import { log, send, type Turn, updateLocal } from '../turn.ts';
 
@@ -28,7 +30,7 @@ export function reportLoad(turn: Turn): void {
   if (isSameJoin && last?.options === options && !isDue) return;
   const level = isDue ? measureLevel(turn, last.level) : (last?.level ?? 'normal');
   const actionLimit =
-    host.actionLimit ?? (options.nodeActionLimit || host.processors * ACTIONS_PER_PROCESSOR);
+    (host.actionLimit ?? options.nodeActionLimit) || host.processors * ACTIONS_PER_PROCESSOR;
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;
   updateLocal(turn, { lastLoadCheck: { join: join.id, options, nextAt, level, actionLimit } });
   if (isSameJoin && last?.level === level && last.actionLimit === actionLimit) return;
@@ -37,7 +39,8 @@ export function reportLoad(turn: Turn): void {
 
 /** How many further operations this node may start now. */
 export const countFreeSlots = ({ lastLoadCheck, running }: LocalState): number =>
-  (lastLoadCheck === undefined ? 1 : getActionLimit(lastLoadCheck)) - running.size;
+  (lastLoadCheck === undefined ? 1 : getActionLimit(lastLoadCheck)) -
+  [...running.values()].filter(action => !hasLongDelay(action)).length;
 
 function measureLevel(turn: Turn, lastLevel: LoadLevel): LoadLevel {
   const { processors, measureLoad } = turn.env.host;
