@@ -3,6 +3,8 @@
 import { type Duration, instant } from '../../base/time.ts';
 import { readClusterOptions } from '../../cib/cluster-options.ts';
 import type { RuleContext } from '../../cib/rules/context.ts';
+import type { ClusterOptionName } from '../../model/options/registry.ts';
+import { parseScore } from '../../model/score.ts';
 import type { XmlElement } from '../../xml/element.ts';
 
 export interface Options {
@@ -35,13 +37,16 @@ export interface Options {
 
 export function readOptions(cib: XmlElement | undefined, context: RuleContext): Options {
   const { text, flag, duration, count } = readClusterOptions(cib, context);
+  // In Pacemaker, a timer of 0 does not run. Here it would end at once, and get a healthy node fenced.
+  const limit = (name: ClusterOptionName): Duration =>
+    duration(name) || readClusterOptions(undefined, context).duration(name);
   const quorumPolicy = text('no-quorum-policy');
   return {
     dcDeadtime: duration('dc-deadtime'),
-    electionTimeout: duration('election-timeout'),
-    joinLimit: duration('join-integration-timeout'),
+    electionTimeout: limit('election-timeout'),
+    joinLimit: limit('join-integration-timeout'),
     recheckInterval: duration('cluster-recheck-interval'),
-    shutdownEscalation: duration('shutdown-escalation'),
+    shutdownEscalation: limit('shutdown-escalation'),
     shutdownLock: flag('shutdown-lock'),
     transitionDelay: duration('transition-delay'),
     fencingEnabled: flag('fencing-enabled'),
@@ -50,7 +55,7 @@ export function readOptions(cib: XmlElement | undefined, context: RuleContext): 
     fencesWithoutQuorum: quorumPolicy === 'fence' || quorumPolicy === 'suicide',
     fencingReaction: text('fencing-reaction') === 'panic' ? 'panic' : 'stop',
     startFailureIsFatal: flag('start-failure-is-fatal'),
-    maxFencingAttempts: count('fencing-max-attempts'),
+    maxFencingAttempts: parseScore(text('fencing-max-attempts') ?? '') ?? 0,
     nodeActionLimit: count('node-action-limit'),
     loadThreshold: Number.parseFloat(text('load-threshold') ?? '0') / 100,
   };
