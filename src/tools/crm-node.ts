@@ -1,3 +1,4 @@
+import { compareNames } from '../core/base/text.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { nodeName } from '../core/model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../core/xml/element.ts';
@@ -36,7 +37,7 @@ const definition = defineCommand({
       takes: 'value',
       valueName: 'NAME',
       group: 'commands',
-      help: 'Remove a node from the cluster, after it has been stopped and removed from the configuration of the cluster layer (requires --force)',
+      help: 'Remove the node with this name or id from the cluster, after it has been stopped and removed from the configuration of the cluster layer (requires --force)',
     },
     force: { short: 'f', takes: 'nothing', group: 'additional', help: 'Confirm a dangerous command' },
     corosync: { short: 'C', takes: 'nothing', hidden: true, help: 'Ignored' },
@@ -68,14 +69,12 @@ async function performCommand(
   command: (typeof COMMANDS)[number],
   argument: string,
 ): Promise<ExitCode> {
-  if (command === 'remove') {
-    await session.requestOutput({ kind: 'controller', operation: 'remove-node', node: nodeName(argument) });
-    return 'ok';
-  }
   const reply = await session.requestOutput({ kind: 'controller', operation: 'who-am-i' });
-  const nodes = reply === undefined ? [] : childrenNamed(reply, 'node');
+  const nodes = reply === undefined ? [] : childrenNamed(reply, 'node').toSorted(compareNodes);
   const read = (name: string) => (reply === undefined ? '' : (attribute(reply, name) ?? ''));
   switch (command) {
+    case 'remove':
+      return removeNode(session, nodes, argument);
     case 'name':
       return printName(report, read('node'));
     case 'cluster-id':
@@ -93,6 +92,21 @@ async function performCommand(
     case 'partition':
       return printPartition(report, nodes);
   }
+}
+
+const compareNodes = (left: XmlElement, right: XmlElement): number =>
+  compareNames(attribute(left, 'name') ?? '', attribute(right, 'name') ?? '');
+
+async function removeNode(
+  session: Session,
+  nodes: readonly XmlElement[],
+  nameOrId: string,
+): Promise<ExitCode> {
+  const known = nodes.map(readNode);
+  const node = known.find(({ name }) => name === nameOrId) ?? known.find(({ id }) => id === nameOrId);
+  const name = nodeName(node?.name ?? nameOrId);
+  await session.requestOutput({ kind: 'controller', operation: 'remove-node', node: name });
+  return 'ok';
 }
 
 function printName(report: Report, name: string): ExitCode {

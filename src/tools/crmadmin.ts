@@ -180,7 +180,7 @@ async function printControllerState(session: Session, report: Report, values: Va
   const timeout = timeoutText === undefined ? undefined : parseInterval(timeoutText);
   const reply = await Promise.race([
     session.request({ kind: 'controller', operation: 'ping', node: nodeName(node) }),
-    wait(timeout ?? DEFAULT_TIMEOUT, undefined, { ref: false }),
+    wait(timeout || DEFAULT_TIMEOUT, undefined, { ref: false }),
   ]);
   const state = reply?.ok && reply.output !== undefined ? attribute(reply.output, 'state') : undefined;
   if (state === undefined) {
@@ -192,9 +192,13 @@ async function printControllerState(session: Session, report: Report, values: Va
 }
 
 async function printPacemakerdState(session: Session, report: Report, { quiet }: Values): Promise<ExitCode> {
-  await session.requestOutput({ kind: 'controller', operation: 'ping' });
-  report.line(quiet ? 'running' : "Status of pacemakerd: 'Pacemaker is running'");
-  report.xml(element('pacemakerd', { sys_from: 'pacemakerd', state: 'running' }));
+  const reply = await session.requestOutput({ kind: 'controller', operation: 'ping' });
+  const isShuttingDown = reply !== undefined && attribute(reply, 'shutting-down') === 'true';
+  const [state, text] = isShuttingDown
+    ? ['shutting_down', 'Pacemaker daemons are shutting down']
+    : ['running', 'Pacemaker is running'];
+  report.line(quiet ? state : `Status of pacemakerd: '${text}'`);
+  report.xml(element('pacemakerd', { sys_from: 'pacemakerd', state }));
   return 'ok';
 }
 

@@ -21,7 +21,7 @@ import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
-import { clearFailCounts } from './dc/fail-counts.ts';
+import { clearFailCounts, createFailCountPattern } from './dc/fail-counts.ts';
 import { xpathOfResource } from './node/history.ts';
 import { startShutdown } from './node/shutdown.ts';
 import { findServingPeer } from './remote/conditions.ts';
@@ -137,13 +137,13 @@ export function formatState(state: ControllerState): string {
 function describeCluster({ state, env }: Turn): XmlElement {
   const { view, cib, dc } = state;
   const nodes = new Map<string, XmlElement>();
-  for (const [name, id] of view.members) {
-    nodes.set(id, element('node', { id, name, state: view.peers.has(name) ? 'member' : 'lost' }));
-  }
+  // A member of the cluster layer has a vote, even without `pacemakerd`.
+  for (const [name, id] of view.members) nodes.set(id, element('node', { id, name, state: 'member' }));
   const section = cib === undefined ? undefined : sectionOf(cib, 'nodes');
   for (const entry of section === undefined ? [] : childrenNamed(section, 'node')) {
     const [id, name] = [attribute(entry, 'id'), attribute(entry, 'uname')];
-    if (id !== undefined && !nodes.has(id)) nodes.set(id, element('node', { id, name, state: 'lost' }));
+    if (id !== undefined && !nodes.has(id) && attribute(entry, 'type') !== 'remote')
+      nodes.set(id, element('node', { id, name, state: 'lost' }));
   }
   return element(
     'controller',
@@ -153,6 +153,7 @@ function describeCluster({ state, env }: Turn): XmlElement {
       state: formatState(state),
       dc,
       quorate: view.quorate,
+      'shutting-down': state.shutdown === undefined ? undefined : 'true',
     },
     [...nodes.values()],
   );
@@ -168,7 +169,7 @@ function refreshHistory(turn: Turn, body: Refresh): ClientReply {
   const { cib, dc } = turn.state;
   if (cib === undefined || dc === undefined) return createRefusal('no-dc', 'there is no DC');
   const histories = selectHistories(turn, cib, body);
-  for (const { state, id } of histories) deleteHistory(turn, state, id);
+  for (const { state, id } of histories) deleteHistory(turn, { state, id }, body);
   const affected = histories.map(({ state, id }) =>
     element('resource', { id, node: attribute(state, 'uname') }),
   );
@@ -210,10 +211,12 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
   return histories;
 }
 
-function deleteHistory(turn: Turn, state: XmlElement, id: string): void {
+function deleteHistory(turn: Turn, { state, id }: ResourceHistory, body: Refresh): void {
   const node = nodeName(attribute(state, 'uname') ?? '');
+  const { failedOperation, interval } = body.failuresOnly === true ? body : {};
   // Only the instances of a unique clone have their number in the name of the fail count.
-  for (const resource of new Set([id, stripInstanceNumber(id)])) clearFailCounts(turn, { resource, node });
+  for (const resource of new Set([id, stripInstanceNumber(id)]))
+    clearFailCounts(turn, { resource, node, failedOperation, interval });
   if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(id) })) return;
   const xpath = xpathOfResource(attribute(state, 'id') ?? '', id);
   writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
@@ -259,8 +262,9 @@ function hasMatchingFailure(resource: XmlElement, { failedOperation, interval }:
 /** A fail count can outlast its failure in the history, for example if it was counted during a refresh. */
 function hasFailCount(state: XmlElement, id: string, { failedOperation, interval }: Refresh): boolean {
   const attributes = child(state, 'transient_attributes');
-  if (attributes === undefined || failedOperation !== undefined || interval !== undefined) return false;
-  return [...walk(attributes)].some(pair => attribute(pair, 'name')?.startsWith(`fail-count-${id}#`));
+  if (attributes === undefined) return false;
+  const pattern = new RegExp(createFailCountPattern({ resource: id, failedOperation, interval }));
+  return [...walk(attributes)].some(pair => pattern.test(attribute(pair, 'name') ?? ''));
 }
 
 function failResource(turn: Turn, resource: ReturnType<typeof resourceId>, node: NodeName): ClientReply {

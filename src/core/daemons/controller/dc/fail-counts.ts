@@ -105,17 +105,25 @@ function failCountValue(
 export const isFailureIgnored = (action: GraphAction | undefined): boolean =>
   action !== undefined && getActionAttribute(action, 'CRM_meta_on_fail') === 'ignore';
 
+export interface FailCountSelection {
+  readonly resource: string;
+  readonly failedOperation?: string | undefined;
+  readonly interval?: number | undefined;
+}
+
+/** A regular expression for the names of the attributes. */
+export function createFailCountPattern({ resource, failedOperation, interval }: FailCountSelection): string {
+  const quote = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const operation = `#${failedOperation === undefined ? '.*' : quote(failedOperation)}_${interval ?? '[0-9]+'}`;
+  const isForAll = failedOperation === undefined && interval === undefined;
+  return `^(fail-count|last-failure)-${quote(resource)}${isForAll ? '(#.*)?' : operation}$`;
+}
+
 /** Deletes the fail counts of a resource on a node: those of one operation, or all. */
 export function clearFailCounts(
   turn: Turn,
-  {
-    resource,
-    node,
-    operation,
-  }: { readonly resource: string; readonly node: NodeName; readonly operation?: string },
+  { node, ...selection }: FailCountSelection & { readonly node: NodeName },
 ): void {
-  const escaped = resource.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  const suffix = operation === undefined ? '(#.*)?' : `#${operation}`;
   turn.effects.push({
     kind: 'send-to-attributes',
     body: {
@@ -123,7 +131,7 @@ export function clearFailCounts(
       body: {
         kind: 'attribute',
         operation: 'delete',
-        pattern: `^(fail-count|last-failure)-${escaped}${suffix}$`,
+        pattern: createFailCountPattern(selection),
         node,
       },
     },

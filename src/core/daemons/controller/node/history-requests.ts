@@ -64,7 +64,7 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     transitionKey,
     node: executingNode(turn),
     call: nextCall,
-    executionStatus: EXECUTION.error,
+    executionStatus: EXECUTION.done,
     exitStatus: OCF.unknownError,
     exitReason: 'Simulated failure',
     changedAt: hostNow(turn.env),
