@@ -48,8 +48,8 @@ const CIB = `<cib have-quorum="1" dc-uuid="2" cib-last-written="Tue Nov 24 00:00
     <tickets><ticket_state id="T" granted="true" standby="true"/></tickets>
   </status></cib>`;
 
-function createOptions(sections: readonly Section[], view: Partial<View> = {}) {
-  const parsed = parseXml(CIB);
+function createOptions(sections: readonly Section[], view: Partial<View> = {}, cib = CIB) {
+  const parsed = parseXml(cib);
   assert.ok(parsed.ok);
   return {
     status: readClusterStatus({ cib: parsed.root, now: NOW }),
@@ -173,4 +173,15 @@ test('a page lists the cluster options and the node attributes in other words th
   assert.match(text, /Config Options/);
   assert.match(text, /Resource management: enabled/);
   assert.match(text, /Node Attributes\s+n1:\s+place: Paris/);
+});
+
+test('an infinite fail count is printed as a number, which monitoring checks can read', () => {
+  const options = createOptions(['failcounts'], {}, CIB.replace('value="2"', 'value="INFINITY"'));
+  assert.match(formatStatusText(options), / fail-count=1000000 /);
+  assert.match(
+    statusElements(options)
+      .map(part => formatXml(part))
+      .join(),
+    / fail-count="1000000"/,
+  );
 });

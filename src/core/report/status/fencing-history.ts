@@ -1,6 +1,7 @@
 import { lookUp } from '../../base/table.ts';
 import { type Instant, instant } from '../../base/time.ts';
 import type { TimeZone } from '../../model/calendar.ts';
+import { isSameNodeName } from '../../model/names.ts';
 import { attribute, childrenNamed, element, type XmlElement } from '../../xml/element.ts';
 import { type Outline, section } from '../outline.ts';
 import { formatDateTime } from './operation-text.ts';
@@ -17,11 +18,32 @@ export interface FencingEvent {
   readonly delegate?: string;
   readonly completed?: Instant;
   readonly reason?: string;
+  /** Of a failure: the node that has later executed the same action on the target with success. */
+  readonly laterSuccessBy?: string;
 }
 
-/** Reads the fencer's reply to a history request. */
+/** Reads the fencer's reply to a history request: pending events first, then the newest. */
 export function readFencingHistory(reply: XmlElement | undefined): readonly FencingEvent[] {
-  return reply === undefined ? [] : childrenNamed(reply, 'fence_event').map(readEvent).sort(compareEvents);
+  const events = reply === undefined ? [] : childrenNamed(reply, 'fence_event').map(readEvent);
+  // The fencer lists the oldest first, and its times have only seconds.
+  const ended = events
+    .filter(({ state }) => state !== 'pending')
+    .toReversed()
+    .sort((left, right) => (right.completed ?? 0) - (left.completed ?? 0))
+    .map((event, i, sorted) => {
+      const laterSuccessBy = event.state === 'failed' ? findSuccess(event, sorted.slice(0, i)) : undefined;
+      return laterSuccessBy === undefined ? event : { ...event, laterSuccessBy };
+    });
+  return [...events.filter(({ state }) => state === 'pending'), ...ended];
+}
+
+/** Prefers the node that has failed before. */
+function findSuccess(failure: FencingEvent, events: readonly FencingEvent[]): string | undefined {
+  const delegates = events
+    .filter(({ state, action }) => state === 'success' && action === failure.action)
+    .filter(({ target }) => isSameNodeName(target, failure.target))
+    .map(({ delegate = 'some node' }) => delegate);
+  return delegates.find(delegate => delegate === failure.delegate) ?? delegates[0];
 }
 
 function readEvent(event: XmlElement): FencingEvent {
@@ -42,17 +64,11 @@ function readEvent(event: XmlElement): FencingEvent {
   };
 }
 
-/** Pending events first, then the newest. */
-function compareEvents(left: FencingEvent, right: FencingEvent): number {
-  const rank = ({ state }: FencingEvent) => (state === 'pending' ? 0 : 1);
-  return rank(left) - rank(right) || (right.completed ?? 0) - (left.completed ?? 0);
-}
-
-/** Keeps only the newest of completed events with the same target, action, state, client, origin and delegate. */
+/** Keeps only the newest success of each action on a target, and its newest failure for each executing node. */
 export function reduceFencingHistory(events: readonly FencingEvent[]): readonly FencingEvent[] {
   const knownKeys = new Set<string>();
-  return events.filter(({ target, action, state, client, origin, delegate }) => {
-    const key = JSON.stringify([target, action, state, client, origin, delegate]);
+  return events.filter(({ target, action, state, delegate }) => {
+    const key = JSON.stringify([target.toLowerCase(), action, state, state === 'failed' && delegate]);
     const isNew = state === 'pending' || !knownKeys.has(key);
     knownKeys.add(key);
     return isNew;
@@ -89,7 +105,7 @@ export function formatFencingEvent(
   event: FencingEvent,
   { isComplete, timeZone }: FencingTextOptions,
 ): string {
-  const { target, action, state, client, origin, delegate, completed, reason } = event;
+  const { target, action, state, client, origin, delegate, completed, reason, laterSuccessBy } = event;
   const when = isComplete ? 'completed' : `last-${STATE_NAMES[state]}`;
   const parts = [
     ...(delegate === undefined ? [] : [`delegate=${delegate}`]),
@@ -98,7 +114,8 @@ export function formatFencingEvent(
     ...(completed === undefined ? [] : [`${when}='${formatDateTime(completed, timeZone)}'`]),
   ];
   const reasonText = reason === undefined ? '' : ` (${reason})`;
-  return `${lookUp(ACTION_NAMES, action) ?? action} of ${target} ${STATE_NAMES[state]}${reasonText}: ${parts.join(', ')}`;
+  const note = laterSuccessBy === undefined ? '' : ` (a later attempt from ${laterSuccessBy} succeeded)`;
+  return `${lookUp(ACTION_NAMES, action) ?? action} of ${target} ${STATE_NAMES[state]}${reasonText}: ${parts.join(', ')}${note}`;
 }
 
 /** The `fence_history` element. */

@@ -4,7 +4,7 @@ import type { TimeZone } from '../../model/calendar.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
 import { formatExitStatus } from '../../model/operation-status-text.ts';
-import { formatScore, INFINITY, score } from '../../model/score.ts';
+import { INFINITY } from '../../model/score.ts';
 import { type ResourceHistory, uniqueHistories } from '../../operation-history/node-history.ts';
 import { isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../status/cluster-status.ts';
@@ -145,7 +145,7 @@ function formatHistoryHeading(
   { id, resource, failures, lastFailure }: ShownHistory,
 ): string {
   if (resource === undefined) return `${id}: orphan`;
-  const count = failures > 0 ? ` fail-count=${formatScore(score(failures))}` : '';
+  const count = failures > 0 ? ` fail-count=${Math.min(failures, INFINITY)}` : '';
   const last = lastFailure > 0 ? ` last-failure='${formatTime(instant(lastFailure * 1000), timeZone)}'` : '';
   return `${id}: migration-threshold=${getThreshold(resource)}${count}${last}`;
 }
@@ -214,7 +214,7 @@ function resourceHistoryElement(
           orphan: false,
           removed: false,
           'migration-threshold': getThreshold(resource),
-          'fail-count': failures > 0 ? formatScore(score(failures)) : undefined,
+          'fail-count': failures > 0 ? Math.min(failures, INFINITY) : undefined,
           'last-failure': lastFailure > 0 ? formatTime(instant(lastFailure * 1000), timeZone) : undefined,
         };
   return element(
