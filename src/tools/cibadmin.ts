@@ -2,16 +2,17 @@ import { lookUpUser } from '../client/other-user.ts';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
 import { type AccessStyle, formatAccess, mapAccess } from '../core/cib/access/format-access.ts';
 import type { CibOperation } from '../core/cib/call.ts';
+import { refuse } from '../core/cib/call.ts';
 import { digestOnDisk, digestOnWire } from '../core/cib/digest.ts';
 import { emptyCib } from '../core/cib/empty.ts';
-import { performCall } from '../core/cib/perform-call.ts';
+import { performCall, selectMatches } from '../core/cib/perform-call.ts';
 import { isSectionName } from '../core/cib/sections.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { FEATURE_SET, formatBuildInfo } from '../core/model/version.ts';
 import { attribute, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { formatElementPath, select } from '../core/xml/select.ts';
+import { formatElementPath } from '../core/xml/select.ts';
 import { systemTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
 import { ConnectionError, formatProblem, type Session, withCib } from './shared/session.ts';
@@ -353,12 +354,10 @@ function printRefusal(report: Report, reply: Extract<ClientReply, { readonly ok:
 }
 
 function printPaths(report: Report, cib: XmlElement, xpath: string): ExitCode {
-  const selection = select(cib, xpath);
-  if (!selection.ok || selection.matches.length === 0) {
-    report.error('Call failed: No such device or address', { bare: true });
-    return 'no-such-object';
-  }
-  const paths = selection.matches.map(({ path }) => formatElementPath(cib, path));
+  const matches = selectMatches(cib, xpath);
+  if ('refusal' in matches) return printRefusal(report, matches);
+  if (matches.length === 0) return printRefusal(report, refuse('no-such-object'));
+  const paths = matches.map(({ path }) => formatElementPath(cib, path));
   const results = paths.map(id => element('xpath-query-path', { id }));
   if (report.format === 'xml') return printDocument(report, element('xpath-query', {}, results));
   for (const path of paths) report.line(path);

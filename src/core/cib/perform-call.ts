@@ -129,6 +129,7 @@ function queryElements(cib: XmlElement, { section, xpath, noChildren = false }: 
     noChildren ? withChildren(element, []) : element;
   if (xpath !== undefined) {
     const matches = selectElements(cib, xpath);
+    if ('refusal' in matches) return matches;
     const [first, ...others] = matches;
     if (first === undefined) return refuse('no-such-object');
     const outputElements = matches.map(match => formatOutput(match.element));
@@ -143,12 +144,20 @@ function queryElements(cib: XmlElement, { section, xpath, noChildren = false }: 
   return { ok: true, cib, output: formatOutput(elementAt(cib, path)) };
 }
 
-/** Selects distinct elements. As in Pacemaker, an invalid expression selects nothing. */
-function selectElements(cib: XmlElement, xpath: string): readonly Match[] {
+/** As in Pacemaker, an invalid expression selects nothing. One beyond a limit is refused. */
+export function selectMatches(cib: XmlElement, xpath: string): readonly Match[] | CibFailure {
   const selection = select(cib, xpath);
-  if (!selection.ok) return [];
+  if (selection.ok) return selection.matches;
+  if (!selection.isBeyondLimit) return [];
+  return { ...refuse('invalid'), message: `The XPath cannot be evaluated: ${selection.message}` };
+}
+
+/** Selects distinct elements. */
+function selectElements(cib: XmlElement, xpath: string): readonly Match[] | CibFailure {
+  const matches = selectMatches(cib, xpath);
+  if ('refusal' in matches) return matches;
   const seenElements = new Set<XmlElement>();
-  return selection.matches.filter(({ element }) => !seenElements.has(element) && seenElements.add(element));
+  return matches.filter(({ element }) => !seenElements.has(element) && seenElements.add(element));
 }
 
 // Create
@@ -156,7 +165,9 @@ function selectElements(cib: XmlElement, xpath: string): readonly Match[] {
 function createObjects(cib: XmlElement, { section, xpath, input }: CibCall): ChangeResult {
   if (input === undefined) return refuse('invalid');
   if (xpath !== undefined) {
-    const [match] = selectElements(cib, xpath);
+    const matches = selectElements(cib, xpath);
+    if ('refusal' in matches) return matches;
+    const [match] = matches;
     if (match !== undefined) return addObjects(cib, match.path, [input]);
     return refuse('schema', { problems: [{ message: `no element matches ${xpath}` }] });
   }
@@ -203,7 +214,9 @@ function modifyElement(cib: XmlElement, call: CibCall): ChangeResult {
   const { section, xpath, allowCreate = false } = call;
   if (call.input === undefined) return refuse('invalid');
   if (xpath !== undefined) {
-    const [match] = selectElements(cib, xpath);
+    const matches = selectElements(cib, xpath);
+    if ('refusal' in matches) return matches;
+    const [match] = matches;
     return match === undefined
       ? refuse('no-such-object')
       : mergeIntoMatch(cib, match.path, call.input, false);
@@ -242,7 +255,9 @@ function mergeIntoMatch(
 function replaceElement(cib: XmlElement, { section, xpath, input }: CibCall): ChangeResult {
   if (input === undefined) return refuse('invalid');
   if (xpath !== undefined) {
-    const [match] = selectElements(cib, xpath);
+    const matches = selectElements(cib, xpath);
+    if ('refusal' in matches) return matches;
+    const [match] = matches;
     return match === undefined ? refuse('no-such-object') : updateElementAt(cib, match.path, () => input);
   }
   if (input.name === 'cib' && (section === undefined || section === 'cib')) {
@@ -266,7 +281,9 @@ function isReplacedBy(element: XmlElement, replacement: XmlElement): boolean {
 
 function removeElements(cib: XmlElement, { operation, section, xpath, input }: CibCall): ChangeResult {
   if (xpath !== undefined) {
-    const paths = selectElements(cib, xpath).flatMap(({ path }) => (path.length === 0 ? [] : [path]));
+    const matches = selectElements(cib, xpath);
+    if ('refusal' in matches) return matches;
+    const paths = matches.flatMap(({ path }) => (path.length === 0 ? [] : [path]));
     if (paths.length === 0) return cib;
     return removeElementsAt(cib, operation === 'delete-all' ? paths : paths.slice(0, 1));
   }

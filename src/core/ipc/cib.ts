@@ -3,13 +3,13 @@ import { lookUp } from '../base/table.ts';
 import type { CibCall, CibOperation } from '../cib/call.ts';
 import { requireConfiguration } from '../cib/patchset/apply.ts';
 import { createPatchset } from '../cib/patchset/create.ts';
-import { performCall } from '../cib/perform-call.ts';
+import { performCall, selectMatches } from '../cib/perform-call.ts';
 import { NEWEST_SCHEMA, SCHEMAS } from '../cib/schema/versions.ts';
 import { versionOf } from '../cib/version.ts';
 import type { ClientReply } from '../messages/client.ts';
 import { findPath, updateElementAt } from '../xml/edit.ts';
 import { attribute, element, withAttribute, withAttributes, type XmlElement } from '../xml/element.ts';
-import { formatElementPath, select } from '../xml/select.ts';
+import { formatElementPath } from '../xml/select.ts';
 import {
   type Answer,
   acknowledgement,
@@ -142,8 +142,9 @@ const withCib = (answer: Resume, resume: (cib: XmlElement) => Exchange): Exchang
 
 const queryPaths = (xpath: string, answer: Resume): Exchange =>
   withCib(answer, cib => {
-    const selection = select(cib, xpath);
-    const paths = (selection.ok ? selection.matches : []).map(({ path }) =>
+    const matches = selectMatches(cib, xpath);
+    if ('refusal' in matches) return answer(matches);
+    const paths = matches.map(({ path }) =>
       element('xpath-query-path', { id: formatElementPath(cib, path) }),
     );
     if (paths.length === 0) return answer(refusal('no-such-object', 'no element matches'));

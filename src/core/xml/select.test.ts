@@ -108,6 +108,7 @@ test('an expression that would take too long is an error', () => {
       const selection = select(root, xpath);
       assert.ok(!selection.ok);
       assert.match(selection.message, /too long|too complex|the limit is/);
+      assert.ok(selection.isBeyondLimit);
     }
   });
   assert.ok(duration < 20_000, `${duration} ms`);

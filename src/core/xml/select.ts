@@ -2,7 +2,7 @@ import { COMMENT, idOf, type XmlElement } from './element.ts';
 import { evaluate } from './xpath/evaluate.ts';
 import { createDocument, type Node, pathOf } from './xpath/node.ts';
 import { parseXPath } from './xpath/parse.ts';
-import { type Expression, XPathError } from './xpath/syntax.ts';
+import { type Expression, XPathError, XPathLimitError } from './xpath/syntax.ts';
 import { isNodes, type Value } from './xpath/value.ts';
 import { startWork } from './xpath/work.ts';
 
@@ -19,7 +19,8 @@ export interface Match {
 
 export type Selection =
   | { readonly ok: true; readonly matches: readonly Match[] }
-  | { readonly ok: false; readonly message: string };
+  /** `isBeyondLimit`: the expression may have matches, so the caller must not report that it has none. */
+  | { readonly ok: false; readonly message: string; readonly isBeyondLimit?: true };
 
 /**
  * Selects nodes by an XPath 1.0 expression; the matches are in document order. Not supported: variables, namespaces,
@@ -31,9 +32,11 @@ export function select(root: XmlElement, xpath: string): Selection {
     if (!isNodes(value)) return { ok: false, message: 'the result of the expression is not a set of nodes' };
     return { ok: true, matches: value.flatMap(toMatch) };
   } catch (error) {
+    if (error instanceof XPathLimitError) return { ok: false, message: error.message, isBeyondLimit: true };
     if (error instanceof XPathError) return { ok: false, message: error.message };
     // Deeply nested parentheses exhaust the stack, and very long texts cannot be joined.
-    if (error instanceof RangeError) return { ok: false, message: 'the expression is too complex' };
+    if (error instanceof RangeError)
+      return { ok: false, message: 'the expression is too complex', isBeyondLimit: true };
     throw error;
   }
 }
@@ -42,7 +45,7 @@ const MAX_LENGTH = 100_000;
 
 function evaluateXPath(root: XmlElement, xpath: string): Value {
   if (xpath.length > MAX_LENGTH)
-    throw new XPathError(`the expression has ${xpath.length} characters; the limit is ${MAX_LENGTH}`);
+    throw new XPathLimitError(`the expression has ${xpath.length} characters; the limit is ${MAX_LENGTH}`);
   startWork();
   return evaluate(parseCached(xpath), { node: createDocument(root), position: 1, size: 1 });
 }

@@ -26,6 +26,8 @@ export async function resolveAttributes(
     return request;
   const cib = await session.queryCib();
   const selection = select(cib, xpath);
+  // The CIB manager refuses it with the reason.
+  if (!selection.ok && selection.isBeyondLimit) return request;
   const matches = selection.ok ? selection.matches.slice(0, operation === 'delete-all' ? undefined : 1) : [];
   const isDeletion = operation === 'delete' || operation === 'delete-all';
   // The user's ACLs may hide a match.

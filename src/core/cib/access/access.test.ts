@@ -124,3 +124,17 @@ test('marks show where the access changes', () => {
     /<pcmk-access-denied:primitive id="a"/,
   );
 });
+
+test('a denial whose XPath is beyond a limit denies everything', () => {
+  const denial = '<acl_permission kind="deny" xpath="//primitive/following::primitive"/>';
+  assert.equal(callAs('sue', sectionPermission('write') + denial, QUERY), 'denied');
+});
+
+test('a request whose XPath is beyond a limit is refused, and does not look like one without a match', () => {
+  const input = parseRoot('<primitive id="a" type="y"/>');
+  for (const operation of ['query', 'create', 'modify', 'replace', 'delete', 'delete-all'] as const) {
+    for (const xpath of [`//primitive${' '.repeat(100_000)}`, '//primitive/preceding::*', "id('a')"])
+      assert.equal(callAs('root', '', { operation, xpath, input }), 'invalid', operation);
+  }
+  assert.equal(callAs('root', '', { operation: 'query', xpath: '//primitive[' }), 'no-such-object');
+});

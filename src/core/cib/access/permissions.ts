@@ -107,6 +107,8 @@ export function selectPermittedElements(
   const selected = new Map<XmlElement, Set<PermissionKind>>();
   for (const { kind, xpath } of permissions) {
     const selection = select(cib, xpath);
+    // What such a permission denies is unknown, so it denies everything.
+    if (kind === 'deny' && !selection.ok && selection.isBeyondLimit) return new Map();
     const matches: readonly Match[] = selection.ok ? selection.matches : [];
     for (const { element } of matches) {
       const kinds = selected.get(element) ?? new Set();

@@ -67,7 +67,12 @@ function unpackSimple(cluster: Cluster, xml: XmlElement): void {
   if (pattern === undefined) return;
   const invert = pattern.startsWith('!');
   const expression = parsePattern(invert ? pattern.slice(1) : pattern);
-  if (expression === undefined) return;
+  if (expression === undefined) {
+    cluster.problems.push(
+      `warning: Ignoring constraint '${attribute(xml, 'id')}' because its rsc-pattern is not valid, or too long`,
+    );
+    return;
+  }
   for (const resource of cluster.resources) {
     const submatches = expression.match(resource.id);
     if (submatches !== undefined && !invert) addLocations(xml, resource, { submatches });

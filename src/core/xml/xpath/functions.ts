@@ -1,7 +1,7 @@
 import { lookUp } from '../../base/table.ts';
 import { COMMENT } from '../element.ts';
 import type { Node } from './node.ts';
-import { XPathError } from './syntax.ts';
+import { XPathError, XPathLimitError } from './syntax.ts';
 import { isNodes, toBoolean, toNumber, toText, type Value } from './value.ts';
 import { countWork } from './work.ts';
 
@@ -14,9 +14,14 @@ export interface Context {
 
 type Implementation = (parameters: readonly Value[], context: Context) => Value;
 
+const UNSUPPORTED_FUNCTIONS = ['id', 'lang', 'namespace-uri'];
+
 export function callFunction(name: string, parameters: readonly Value[], context: Context): Value {
   const definition = lookUp(FUNCTIONS, name);
-  if (definition === undefined) throw new XPathError(`function ${name}() is not supported`);
+  if (definition === undefined) {
+    const message = `function ${name}() is not supported`;
+    throw UNSUPPORTED_FUNCTIONS.includes(name) ? new XPathLimitError(message) : new XPathError(message);
+  }
   const [minimum, maximum, implementation] = definition;
   if (parameters.length < minimum || parameters.length > maximum) {
     throw new XPathError(`function ${name}() cannot have ${parameters.length} parameters`);

@@ -6,6 +6,7 @@ import {
   type NodeTest,
   type Step,
   XPathError,
+  XPathLimitError,
 } from './syntax.ts';
 
 interface Token {
@@ -196,6 +197,8 @@ class XPathParser {
     if (this.#accept('@')) return 'attribute';
     if (!this.#isNext('::', 1)) return 'child';
     const axis = AXES.find(name => this.#isNext(name));
+    const unsupported = ['following', 'preceding', 'namespace'].find(name => this.#isNext(name));
+    if (unsupported !== undefined) throw new XPathLimitError(`the axis ${unsupported} is not supported`);
     if (axis === undefined) this.#fail();
     this.#index += 2;
     return axis;

@@ -1,6 +1,9 @@
 /** Thrown for errors in an expression; `select` returns them as a result. */
 export class XPathError extends Error {}
 
+/** The expression may be valid and have matches, but it is beyond a limit or uses a part of XPath that is not supported. */
+export class XPathLimitError extends XPathError {}
+
 /** Syntax tree of an XPath 1.0 expression. */
 export type Expression =
   | { readonly kind: 'literal'; readonly value: string | number }
