@@ -11,6 +11,17 @@ const PLAN_OPTION = /\s--(?:plan|token(?:=|\s+|$)(\S*))(?!\S)(?=(?:[^"'\\]|\\.|"
 const UP_COMMANDS = ['up', 'back', '..', 'end', 'cd'];
 const QUIT_COMMANDS = ['quit', 'bye', 'exit'];
 
+/**
+ * Programs that call `crm` without a shell pass `name="value"` with its quotes. As in crmsh, quotes in an argument with a
+ * blank belong to the value. So do those that enclose only a part of it, as in JSON.
+ */
+function unquote(argument: string): string {
+  const match = /^([^\s"'=]+=)?("(?:[^"\\]|\\.)*"|'[^']*')$/.exec(argument);
+  if (match === null || /\s/.test(argument)) return argument;
+  const split = splitWords(match[2] ?? '');
+  return 'problem' in split ? argument : `${match[1] ?? ''}${split.words[0]?.text ?? ''}`;
+}
+
 /** Executes input lines and changes between levels. */
 export class Shell {
   readonly session: Session;
@@ -48,7 +59,9 @@ export class Shell {
 
   /** Executes the arguments of the command line. An argument can contain a complete `xml` statement. */
   async executeWords(args: readonly string[]): Promise<boolean> {
-    const words = args.flatMap(word => (/^xml\s+</.test(word) ? ['xml', word.slice(3).trim()] : [word]));
+    const words = args.flatMap(word =>
+      /^xml\s+</.test(word) ? ['xml', word.slice(3).trim()] : [unquote(word)],
+    );
     const isXml = words.some((word, index) => word === 'xml' && words[index + 1]?.startsWith('<'));
     const mustQuote = (word: string) => !isXml && (/[\s"'\\]/.test(word) || word === '');
     return this.#execute(words, words.map(word => (mustQuote(word) ? quote(word) : word)).join(' '));
