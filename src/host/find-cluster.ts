@@ -11,19 +11,30 @@ import type { NodeConfiguration } from './node-configuration.ts';
 
 const RETRY_MS = 200;
 
+interface FoundCluster extends Cluster {
+  /** Ends the membership of this host: its vote no longer counts for the quorum, and DLM no longer waits for it. */
+  readonly endMembership?: () => void;
+}
+
 /** Resolves when Corosync or the hub of the local bus can be used. */
-export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<Cluster> {
+export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<FoundCluster> {
   const boot = readBootId(paths.bootIdFile);
   if (localBus !== undefined)
     return { ...(await waitForLocalBus(localBus, (level, text) => log.write(level, text))), boot };
   // Loaded only here: the local bus needs no native library.
   const { readCorosyncConfiguration } = await import('./corosync/node-list.ts');
   const { CorosyncLayer } = await import('./corosync/corosync-layer.ts');
+  const { stopCorosync } = await import('./corosync/stop-corosync.ts');
+  const endMembership = (): void => {
+    const problem = stopCorosync();
+    if (problem === undefined) log.write('notice', 'stopped Corosync');
+    else log.write('err', `cannot stop Corosync, so this host keeps its vote (${problem})`);
+  };
   for (let attempt = 0; ; attempt += 1) {
     try {
       const configuration = readCorosyncConfiguration();
       const join: Cluster['join'] = handlers => new CorosyncLayer({ configuration, boot, handlers, log });
-      return { node: configuration.self, boot, infrastructure: 'corosync', join };
+      return { node: configuration.self, boot, infrastructure: 'corosync', join, endMembership };
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       if (attempt === 0) log.write('notice', `waiting for Corosync: ${reason}`);

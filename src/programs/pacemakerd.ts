@@ -84,7 +84,10 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     exit: outcome => {
       process.exitCode = exitNumber(EXIT_CODES[outcome]);
       // Gives pending replies one turn of the event loop to be sent.
-      setImmediate(() => process.exit());
+      setImmediate(() => {
+        if (outcome === 'fatal') cluster.endMembership?.();
+        process.exit();
+      });
     },
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());

@@ -90,6 +90,7 @@ function loadCfg() {
     getDescriptor: library.func('int corosync_cfg_fd_get(uint64_t handle, _Out_ int *descriptor)'),
     trackStart: library.func('int corosync_cfg_trackstart(uint64_t handle, uint8_t flags)'),
     replyToShutdown: library.func('int corosync_cfg_replyto_shutdown(uint64_t handle, int reply)'),
+    tryShutdown: library.func('int corosync_cfg_try_shutdown(uint64_t handle, int flags)'),
     dispatch: library.func('int corosync_cfg_dispatch(uint64_t handle, int mode)'),
     finalize: library.func('int corosync_cfg_finalize(uint64_t handle)'),
   };
