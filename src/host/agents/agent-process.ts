@@ -1,7 +1,9 @@
 /** Runs a program in a session and process group of its own, and captures its output. */
+
 import type { ChildProcess } from 'node:child_process';
 import type { EventEmitter } from 'node:events';
 import type { Readable } from 'node:stream';
+import { sendSignal } from '../../system/process-table.ts';
 import { signalGroup } from './process-records.ts';
 
 /** Default limit for stdout, and limit for stderr. Of a longer output, the middle is discarded: the end has the error. */
@@ -18,6 +20,8 @@ export interface Program {
   /** Text for standard input. Default: none. */
   readonly input?: string;
   readonly maxOutputBytes?: number;
+  /** Signals go to the program alone, not to its process group. */
+  readonly sparesChildren?: boolean;
   /** Default: the account of this process. */
   readonly account?: { readonly uid: number; readonly gid: number };
 }
@@ -47,6 +51,7 @@ export class AgentProcess {
   readonly #process: Child | undefined;
   readonly #stdout: OutputBuffer;
   readonly #stderr: OutputBuffer;
+  readonly #sparesChildren: boolean;
   #isKilled = false;
   #hasEnded = false;
 
@@ -54,6 +59,7 @@ export class AgentProcess {
     const startWithNode = () => startProcess(program, error => setImmediate(() => failed(error)));
     const child = spawner === undefined ? startWithNode() : spawner.start(program, startWithNode);
     this.#process = child;
+    this.#sparesChildren = program.sparesChildren === true;
     this.#stdout = new OutputBuffer(child?.stdout, program.maxOutputBytes);
     this.#stderr = new OutputBuffer(child?.stderr);
     if (child === undefined) return;
@@ -92,7 +98,9 @@ export class AgentProcess {
 
   #signalGroup(signal: NodeJS.Signals): void {
     const { pid } = this;
-    if (pid !== undefined) signalGroup(pid, signal);
+    if (pid === undefined) return;
+    if (!this.#sparesChildren) signalGroup(pid, signal);
+    else if (!this.#hasEnded) sendSignal(pid, signal);
   }
 
   /** Waits for the end of the output, but not for long: a daemon started by the program may keep it open forever. */

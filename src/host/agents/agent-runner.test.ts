@@ -162,6 +162,20 @@ test('a signal ends the whole process group, including processes that ignore TER
   assert.equal(isAlive(pid), false);
 });
 
+test('with on-fail=block, a signal ends the agent and leaves the service that it has started', async context => {
+  const file = join(root, 'blocked');
+  script('ocf/resource.d/test/Blocked', `sleep 30 >/dev/null 2>&1 & echo $! >${file}; wait`);
+  const runner = new RunnerUnderTest();
+  const ended = runner.run(1, 'ocf', 'Blocked', 'start', { CRM_meta_on_fail: 'block' });
+  while (!existsSync(file) || readFileSync(file, 'utf8') === '')
+    await new Promise(resolve => setTimeout(resolve, 5));
+  const pid = Number(readFileSync(file, 'utf8'));
+  context.after(() => process.kill(pid));
+  runner.agents.signal(1, 'TERM');
+  await ended;
+  assert.equal(isAlive(pid), true);
+});
+
 /** Whether the process exists and is not a zombie. */
 const isAlive = (pid: number): boolean => {
   const { stdout } = spawnSync('ps', ['-o', 'stat=', '-p', String(pid)], { encoding: 'utf8' });

@@ -210,7 +210,9 @@ export class AgentRunner {
         post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: message });
       },
     };
-    const child = new AgentProcess(program, handlers, spawner);
+    // With `on-fail=block`, the administrator wants to find the service as the failed agent has left it.
+    const sparesChildren = call.parameters.CRM_meta_on_fail === 'block';
+    const child = new AgentProcess({ ...program, sparesChildren }, handlers, spawner);
     const session = child.pid;
     if (session === undefined) return;
     this.#processRecords?.add(session);
