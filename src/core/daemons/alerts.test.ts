@@ -151,3 +151,12 @@ test('rules of an alert compare the local time', () => {
   assert.equal(callsFor(alert('2'), LOST).length, 0);
   assert.equal(callsFor(alert('0'), LOST).length, 1);
 });
+
+test('the id of a remote node is 0', () => {
+  const [call] = callsFor('<alert id="a" path="/a"/>', {
+    ...LOST,
+    node: nodeName('far'),
+    nodeId: nodeId('far'),
+  });
+  assert.equal(call?.environment.CRM_alert_nodeid, '0');
+});

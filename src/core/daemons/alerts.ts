@@ -70,14 +70,17 @@ type Variables = Readonly<Record<string, string | number>>;
 const addPrefix = (variables: Variables): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(variables).map(([name, value]) => [`CRM_alert_${name}`, String(value)]));
 
+/** The id of a remote node is its name, but agents expect a number. */
+const formatNodeId = (id: NodeId): string => (/^\d+$/.test(id) ? id : '0');
+
 function describeEvent(event: AlertEvent): Variables {
   switch (event.kind) {
     case 'node':
-      return { node: event.node, nodeid: event.nodeId, desc: event.state };
+      return { node: event.node, nodeid: formatNodeId(event.nodeId), desc: event.state };
     case 'attribute':
       return {
         node: event.node,
-        nodeid: event.nodeId,
+        nodeid: formatNodeId(event.nodeId),
         attribute_name: event.name,
         attribute_value: event.value ?? '',
       };

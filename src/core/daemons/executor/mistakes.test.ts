@@ -26,6 +26,7 @@ test('the exit reason names a common mistake, unless the agent has printed a rea
     ],
     ['monitor', 7, '/a/Web: 9: pidof: Permission denied', 'the command pidof was not found'],
     ['start', 1, '/a/Web: 9: /opt/httpd: Permission denied', undefined],
+    ['start', 1, 'waiting...ocf-exit-reason:no disk', 'no disk'],
     ['start', 127, '', 'exit status 127: a command of the agent was not found'],
     [
       'start',
@@ -118,4 +119,17 @@ test('each problem of metadata has its own message in the log', () => {
     bench.messages.join('\n'),
     /^warning agent ocf:heartbeat:Dummy: .* failed with exit status 3\n.* printed nothing.*\n.* not valid XML: line 2.*\n.* <a> instead of <resource-agent>$/,
   );
+});
+
+test('an exit status that OCF does not define is reported as 1, with the number in the reason', () => {
+  const report = (status: number) => {
+    const bench = new ExecutorBench();
+    bench.request({ kind: 'execute', action: createAction(1, 'start') });
+    bench.feed({ kind: 'exited', effect: 1, status, stdout: '', stderr: '' });
+    const [{ exitStatus, exitReason }] = bench.state.unacknowledged;
+    return [exitStatus, exitReason];
+  };
+  assert.deepEqual(report(193), [1, 'exit status 193, which OCF does not define']);
+  assert.deepEqual(report(127), [1, 'exit status 127: a command of the agent was not found']);
+  assert.deepEqual(report(190), [190, undefined]);
 });

@@ -117,7 +117,20 @@ function convertServiceState(status: number): number {
 /** For other actions the exit statuses 0 to 7 are the same as in OCF. */
 const convertServiceExit = (status: number): number => (status <= OCF.notRunning ? status : OCF.unknownError);
 
-const OCF_EXIT_REASON = /^ocf-exit-reason:(.*)$/gm;
+/** An exit status that OCF does not define counts as 1. Otherwise the history could show the agent as not run (193). */
+export function replaceUndefinedStatus({ agent }: AgentOperation, outcome: Outcome): Outcome {
+  const { status, exitStatus } = outcome;
+  const isDefined = exitStatus <= OCF.failedPromoted || REGULAR_STATUSES.includes(exitStatus);
+  if (agent.standard !== 'ocf' || status !== EXECUTION.done || isDefined) return outcome;
+  return {
+    exitReason: `exit status ${exitStatus}, which OCF does not define`,
+    ...outcome,
+    exitStatus: OCF.unknownError,
+  };
+}
+
+/** It can follow the output of a command that has not ended its line. */
+const OCF_EXIT_REASON = /^.*ocf-exit-reason:(.*)$/gm;
 /** An exit reason is stored in the CIB, and shown in one line. */
 const MAX_LINE_LENGTH = 500;
 const EXAMINED_LINES = 20;

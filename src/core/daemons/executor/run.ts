@@ -12,7 +12,14 @@ import type { EffectId, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
 import { finishMetadataRun } from './metadata.ts';
-import { CANCELLED, createTimeout, findPrintedReason, type Outcome, translateOperation } from './outcome.ts';
+import {
+  CANCELLED,
+  createTimeout,
+  findPrintedReason,
+  type Outcome,
+  replaceUndefinedStatus,
+  translateOperation,
+} from './outcome.ts';
 import { reportResult } from './result.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
@@ -125,7 +132,7 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
   const { action, ending, flightRecord } = run;
   switch (ending?.reason) {
     case undefined:
-      return outcome;
+      return replaceUndefinedStatus(action, outcome);
     case 'timeout': {
       const causes = [flightRecord?.summary, findPrintedReason(errorOutput)].filter(
         cause => cause !== undefined,
