@@ -142,12 +142,13 @@ export interface ComputedTransition {
   readonly problems: readonly string[];
 }
 
-/** Fence devices that may run on this node, with their parameters for this node. */
+/** Fence devices with their parameters for this node: see `scheduler/device-placement.ts`. */
 export type DevicePlacement = readonly {
   readonly id: string;
   readonly agent: string;
   readonly parameters: Readonly<Record<string, string>>;
   readonly providesUnfencing?: true;
+  readonly needsStart?: true;
 }[];
 
 export type SupervisorEffect =

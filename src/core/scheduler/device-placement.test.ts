@@ -16,7 +16,9 @@ const cib = (resources: string, constraints = '') => {
 const DEVICE =
   '<primitive id="f" class="stonith" type="fence_x"><instance_attributes id="i"><nvpair id="n" name="ip" value="10.0.0.1"/></instance_attributes></primitive>';
 const placed = (document: ReturnType<typeof cib>, node: string) =>
-  placeDevices({ cib: document, now: instant(0), node }).map(({ id }) => id);
+  placeDevices({ cib: document, now: instant(0), node })
+    .filter(({ needsStart }) => !needsStart)
+    .map(({ id }) => id);
 
 test('a fence device is available to all nodes without a ban', () => {
   assert.deepEqual(placeDevices({ cib: cib(DEVICE), now: instant(0), node: 'a' }), [

@@ -21,11 +21,16 @@ export interface PlacedDevice {
   readonly parameters: Readonly<Record<string, string>>;
   /** The meta-attribute `provides` is `unfencing`. */
   readonly providesUnfencing?: true;
+  /**
+   * By the configuration alone, the device is disabled or banned from the node. It may be active there nevertheless: a rule
+   * can depend on a transient attribute or on the time. The node may then use it.
+   */
+  readonly needsStart?: true;
 }
 
 /**
- * Returns the fence devices that a node may use, with their parameters on that node. Only the configuration counts: a
- * device need not be active on the node, and need not be active at all.
+ * Returns the fence devices with their parameters on a node. Only the configuration counts: a device that is allowed on the
+ * node need not be active there, and need not be active at all.
  */
 export const placeDevices = ({ node, ...input }: PlaceDevicesInput): readonly PlacedDevice[] =>
   placeDevicesByNode(input)(node);
@@ -52,16 +57,23 @@ export function placeDevicesByNode({
 function addDevices(resource: Resource, node: Node, devices: Map<string, PlacedDevice>): void {
   for (const child of resource.children) addDevices(child, node, devices);
   const id = getXmlId(resource);
-  if (!resource.flags.fenceDevice || isDisabled(resource) || devices.has(id)) return;
-  if ((resource.allowedNodes.peek(node)?.score ?? -1) < 0) return;
-  const { parent } = resource;
-  if (parent?.kind === 'group' && (parent.allowedNodes.peek(node)?.score ?? 0) < 0) return;
+  if (!resource.flags.fenceDevice) return;
+  const needsStart = !isAllowed(resource, node);
+  const otherInstance = devices.get(id);
+  if (otherInstance !== undefined && (needsStart || otherInstance.needsStart !== true)) return;
   devices.set(id, {
     id,
     agent: resource.status.agent?.type ?? '',
     parameters: Object.fromEntries(getParameters(resource, node)),
     ...(resource.meta.get('provides')?.toLowerCase() === 'unfencing' ? { providesUnfencing: true } : {}),
+    ...(needsStart ? { needsStart } : {}),
   });
+}
+
+function isAllowed(resource: Resource, node: Node): boolean {
+  if (isDisabled(resource) || (resource.allowedNodes.peek(node)?.score ?? -1) < 0) return false;
+  const { parent } = resource;
+  return parent?.kind !== 'group' || (parent.allowedNodes.peek(node)?.score ?? 0) >= 0;
 }
 
 const isDisabled = ({ meta }: Resource): boolean => {

@@ -1,7 +1,9 @@
 /** The means that the configuration gives to fence a node. Whether a device works is not in the CIB. */
+
 import { memoize } from '../base/memoize.ts';
 import { instant } from '../base/time.ts';
 import { findLevels, type Levels } from '../cib/fencing-levels.ts';
+import { findNodeState } from '../cib/node-state.ts';
 import {
   isConfiguredTarget,
   readConfiguredTargets,
@@ -12,6 +14,7 @@ import {
 import { parseDuration } from '../model/interval.ts';
 import { nodeName } from '../model/names.ts';
 import { readClusterOption } from '../model/options/registry.ts';
+import { selectUsableDevices } from '../operation-history/device-history.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { readParameters } from '../status/configuration/attribute-sets.ts';
 import { child, type XmlElement } from '../xml/element.ts';
@@ -65,7 +68,7 @@ function listDevicesOf(
 ): readonly PlacedDevice[] {
   const placement = getPlacement(status);
   const devices = users
-    .flatMap(({ name }) => placement.get(name) ?? [])
+    .flatMap(({ name }) => selectUsableDevices(findNodeState(status.cib, name), placement.get(name) ?? []))
     .filter(({ agent }) => agent !== WATCHDOG_AGENT)
     .filter(
       ({ parameters }) =>

@@ -8,10 +8,12 @@
 
 import { addDuration, type Duration, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { findNodeState } from '../../cib/node-state.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
 import { readHostCheck } from '../../model/fence-parameters.ts';
 import { isSameNodeName, type NodeName } from '../../model/names.ts';
+import { isVerified } from '../../operation-history/device-history.ts';
 import { element } from '../../xml/element.ts';
 import { addAgentCall, type EndedCall } from './agent-calls.ts';
 import {
@@ -30,7 +32,6 @@ import { isMetadataPending, requestMetadata } from './placement.ts';
 import type { DeviceCheck, DeviceQuery, TargetCheck } from './state.ts';
 import { parseTargetList } from './target-list.ts';
 import { findDevice, getDefaultTimeout, getDevices, log, type Turn } from './turn.ts';
-import { isVerified } from './verified-devices.ts';
 
 /** Time between partial offers. Also the time to wait for the executor, the placement and the metadata. */
 export const OFFER_INTERVAL = seconds(8);
@@ -214,7 +215,7 @@ function createOffer({ state, env }: Turn, device: Device, { target }: DeviceQue
   }
   return {
     device: device.id,
-    verified: isVerified(device.id, env.node.name, state.cib),
+    verified: isVerified(findNodeState(state.cib, env.node.name), device.id),
     priority: Number(device.parameters.priority ?? 0) || 0,
     unfencesAutomatically: unfencesAutomatically(device),
     ...(staysOff(device) ? { staysOff: true } : {}),

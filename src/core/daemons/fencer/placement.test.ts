@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { milliseconds, seconds } from '../../base/time.ts';
 import { nodeName } from '../../model/names.ts';
+import { element } from '../../xml/element.ts';
+import { parseXml } from '../../xml/parse.ts';
 import type { Effect } from './fencer.ts';
 
 const n1 = nodeName('n1');
@@ -96,4 +98,18 @@ test('each result of the executor is acknowledged; after a reconnection, only th
     cluster.heldEffects.map(([, effect]) => effect.kind === 'send-to-executor' && effect.request),
     [11, 1].map(result => ({ kind: 'acknowledge', result })),
   );
+});
+
+test('a device that the configuration alone does not allow is usable from its start to its stop', () => {
+  const cluster = new FencerCluster({ devices: [{ ...defineDevice('d'), needsStart: true }], nodes: [n1] });
+  const listAfter = (operation: string, exitStatus: number) => {
+    const record = `<lrm_rsc_op id="d_last_0" operation="${operation}" interval="0" call-id="1" rc-code="${exitStatus}"/>`;
+    const history = `<lrm><lrm_resources><lrm_resource id="d">${record}</lrm_resource></lrm_resources></lrm>`;
+    const status = parseXml(`<status><node_state uname="n1">${history}</node_state></status>`).root;
+    cluster.feed(n1, { kind: 'cib-changed', after: element('cib', {}, [cluster.cib.children[0], status]) });
+    return listDevices(cluster);
+  };
+  assert.deepEqual(listAfter('monitor', 7), []);
+  assert.deepEqual(listAfter('start', 0), ['d']);
+  assert.deepEqual(listAfter('stop', 0), []);
 });

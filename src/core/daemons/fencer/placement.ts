@@ -1,7 +1,9 @@
 /** The devices that this node may use according to the CIB, and the metadata of their agents. */
 
 import { updateState } from '../../base/turn.ts';
+import { findNodeState } from '../../cib/node-state.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { selectUsableDevices } from '../../operation-history/device-history.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import type { DevicePlacement } from '../contract.ts';
@@ -13,6 +15,7 @@ import { createNumber, getDevices, log, type Turn, withoutKey } from './turn.ts'
 /** Requests a new placement of devices if the configuration has changed. One computation runs at a time. */
 export function updatePlacement(turn: Turn, cib: XmlElement): void {
   updateState(turn, { cib });
+  selectDevices(turn);
   const { placement } = turn.state;
   const configuration = sectionOf(cib, 'configuration');
   if (
@@ -26,6 +29,12 @@ export function updatePlacement(turn: Turn, cib: XmlElement): void {
   turn.effects.push({ kind: 'compute-device-placement', effect, cib, now: hostNow(turn.env) });
 }
 
+function selectDevices(turn: Turn): void {
+  const { cib, placement } = turn.state;
+  const devices = selectUsableDevices(findNodeState(cib, turn.env.node.name), placement.configured);
+  updateState(turn, { placement: { ...placement, devices } });
+}
+
 /** The rules of the devices' constraints and parameters can have other results now. */
 export function handleClockStep(turn: Turn): void {
   const { cib, placement } = turn.state;
@@ -34,10 +43,11 @@ export function handleClockStep(turn: Turn): void {
   if (cib !== undefined) updatePlacement(turn, cib);
 }
 
-export function setPlacement(turn: Turn, effect: number, devices: DevicePlacement): void {
+export function setPlacement(turn: Turn, effect: number, configured: DevicePlacement): void {
   const { pendingEffect, ...placement } = turn.state.placement;
   if (pendingEffect !== effect) return;
-  updateState(turn, { placement: { ...placement, devices, isComputed: true } });
+  updateState(turn, { placement: { ...placement, configured, isComputed: true } });
+  selectDevices(turn);
   const targetLists = getDevices(turn.state).flatMap(({ id, targetList }) =>
     targetList === undefined ? [] : [[id, targetList] as const],
   );

@@ -49,6 +49,9 @@ interface DeviceResults {
 }
 
 interface Placement {
+  /** All devices of the configuration. */
+  readonly configured: readonly DeviceDefinition[];
+  /** Those that this node may use now. */
   readonly devices: readonly DeviceDefinition[];
   readonly isComputed: boolean;
   readonly pendingEffect?: EffectId;
@@ -187,7 +190,7 @@ export const INITIAL_STATE: FencerState = {
   peers: [],
   members: [],
   executorConnected: false,
-  placement: { devices: [], isComputed: false },
+  placement: { configured: [], devices: [], isComputed: false },
   registeredDevices: new Map(),
   registeredLevels: [],
   agents: new Map(),

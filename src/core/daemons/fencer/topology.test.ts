@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
 import { nodeName } from '../../model/names.ts';
+import { isVerified } from '../../operation-history/device-history.ts';
 import { element } from '../../xml/element.ts';
-import { isVerified } from './verified-devices.ts';
 
 const level = (target: Record<string, string>, index: number, devices?: string) =>
   element('fencing-level', { ...target, index, devices });
@@ -80,11 +80,8 @@ test('a device is verified on a node if its last operation there has succeeded, 
       }),
     );
     const resources = element('lrm_resources', {}, [element('lrm_resource', { id: 'd' }, operations)]);
-    const cib = element('cib', {}, [
-      element('status', {}, [element('node_state', { uname: 'n1' }, [element('lrm', {}, [resources])])]),
-    ]);
-    assert.ok(!isVerified('d', nodeName('n2'), cib));
-    return isVerified('d', nodeName('n1'), cib);
+    assert.ok(!isVerified(undefined, 'd'));
+    return isVerified(element('node_state', {}, [element('lrm', {}, [resources])]), 'd');
   };
   assert.ok(check(['monitor', 7], ['start', 0]));
   assert.deepEqual(
