@@ -4,24 +4,26 @@ import { isSameNodeName, type NodeName, stripInstanceNumber } from '../../../mod
 import { attribute, idOf, walk, type XmlElement } from '../../../xml/element.ts';
 import { nodeStateOf } from '../node/history.ts';
 
-/** Whether the DC is certain to probe the resource on the remote node if it has no history there. Rules are not evaluated. */
-export function isProbedByDc(cib: XmlElement, resource: string, node: NodeName): boolean {
-  const id = stripInstanceNumber(resource);
-  const top = sectionOf(cib, 'resources')?.children.find(xml =>
-    [...walk(xml)].some(part => idOf(part) === id),
-  );
+/**
+ * Whether the DC is certain to probe the resource on the remote node if it has no history there. A rule, a set, a pattern,
+ * a tag or a template makes that uncertain: only the scheduler evaluates them.
+ */
+export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName): boolean {
+  const tops = sectionOf(cib, 'resources')?.children.filter(({ name }) => name !== 'template') ?? [];
+  const findTop = (id: string | undefined) =>
+    id === undefined ? undefined : tops.find(xml => [...walk(xml)].some(part => idOf(part) === id));
+  const top = findTop(stripInstanceNumber(resource));
   if (top === undefined || areProbesDisabled(cib, node)) return false;
-  const family = new Set([...walk(top)].map(idOf));
-  const locations = (sectionOf(cib, 'constraints')?.children ?? []).filter(
-    xml =>
-      attribute(xml, 'resource-discovery') !== undefined &&
-      (attribute(xml, 'rsc') === undefined || family.has(attribute(xml, 'rsc'))),
-  );
   const select = (discovery: string) =>
-    locations.filter(xml => attribute(xml, 'resource-discovery') === discovery);
+    (sectionOf(cib, 'constraints')?.children ?? []).filter(
+      xml =>
+        attribute(xml, 'resource-discovery') === discovery && (findTop(attribute(xml, 'rsc')) ?? top) === top,
+    );
   const mayApply = (xml: XmlElement) => isSameNodeName(attribute(xml, 'node') ?? node, node);
+  const applies = (xml: XmlElement) =>
+    attribute(xml, 'rsc') === idOf(top) && isSameNodeName(attribute(xml, 'node'), node);
   const exclusive = select('exclusive');
-  return !select('never').some(mayApply) && (exclusive.length === 0 || exclusive.some(mayApply));
+  return !select('never').some(mayApply) && (exclusive.length === 0 || exclusive.some(applies));
 }
 
 const SWITCHES: ReadonlySet<string | undefined> = new Set([

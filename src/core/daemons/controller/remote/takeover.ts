@@ -2,9 +2,9 @@
  * The history of a remote node when its holder changes. Invariants:
  *
  * 1. After a move of the connection the history continues, with its call ids, as that of the new holder.
- * 2. After any other start the DC probes the resources. Until then a running one counts as running: it may be deleted from
- *    the configuration first. The history of another one stays if it may be active and the DC would not probe it, or if it
- *    has a shutdown lock.
+ * 2. After any other start no history counts as a probe, unless it has a shutdown lock: the scheduler alone decides what is
+ *    probed. Until then a running resource counts as running: it may be deleted from the configuration first. The history of
+ *    another one that may be active is deleted only if a probe is certain.
  * 3. A start, promotion or migration without a result from the daemon becomes a failed probe, so that the resource is
  *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
  */
@@ -24,12 +24,13 @@ import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation
 import { withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
 import { nodeStateOf, readResources } from '../node/history.ts';
+import { isConfigured } from '../node/local-probes.ts';
 import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
 import { saveHistory } from '../node/saved-history.ts';
 import { rejectOrders } from '../node/waiting-orders.ts';
 import { type History, INITIAL_STATE, type Listing, type ResourceHistory } from '../state.ts';
 import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
-import { isProbedByDc } from './discovery.ts';
+import { isProbeCertain } from './discovery.ts';
 import { onServedNode, updateServedNode } from './served-node.ts';
 
 const EMPTY_LISTING: Listing = {
@@ -69,21 +70,21 @@ function adoptRecords(resource: XmlElement, holder: string): XmlElement {
 function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
   const kept = new Map<string, ResourceHistory>();
   for (const [resource, history] of recorded) {
+    const { agent } = history;
     const records = [...history.records.values()];
     const last = history.records.get(lastRecordId(resource));
-    const interrupted = findInterruption(resource, history);
-    const needsRecord = mayBeActive(records) && !isProbedByDc(cib, resource, turn.env.node.name);
+    const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
     // No result and no probe will replace a pending record.
-    const cause = interrupted ?? (needsRecord ? records.find(isPendingAction) : undefined);
-    if (cause !== undefined)
-      kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
-    else if (needsRecord || history.lock !== undefined) kept.set(resource, history);
-    else if (last !== undefined && showsRunning(last, records))
-      kept.set(resource, {
-        agent: history.agent,
-        records: new Map([[lastRecordId(resource), last]]),
-        needsProbe: true,
-      });
+    const pending = needsRecord ? records.find(isPendingAction) : undefined;
+    // The DC repeats a probe that it has requested.
+    const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
+    const cause = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
+    const hasFailedSince = records.some(record => isLastFailure(record) && record.call >= (last?.call ?? 0));
+    if (cause !== undefined) kept.set(resource, { agent, records: createFailure(turn, resource, cause) });
+    else if (history.lock !== undefined) kept.set(resource, history);
+    else if (last !== undefined && showsRunning(last, records) && !(needsRecord && hasFailedSince))
+      kept.set(resource, { agent, records: new Map([[lastRecordId(resource), last]]), needsProbe: true });
+    else if (needsRecord && !isProbeRepeated) kept.set(resource, { ...history, needsProbe: true });
   }
   return kept;
 }
