@@ -67,12 +67,8 @@ const perform = (body: Unchecked<ControllerRequest>, resume: (output: XmlElement
 const withCluster = (resume: (cluster: XmlElement) => Exchange): Exchange =>
   perform({ kind: 'controller', operation: 'members' }, resume);
 
-/** The others are remote nodes with permanent attributes. */
-const listClusterNodes = (cluster: XmlElement): readonly XmlElement[] =>
-  cluster.children.filter(node => readNumber(node, 'id') !== undefined);
-
 const findNode = (message: XmlElement, cluster: XmlElement): XmlElement | undefined =>
-  listClusterNodes(cluster).find(
+  cluster.children.find(
     node =>
       idOf(node) === idOf(message) || isSameNodeName(attribute(node, 'name'), attribute(message, 'uname')),
   );
@@ -96,7 +92,7 @@ function describeNode(message: XmlElement, cluster: XmlElement, { remoteNode }: 
 }
 
 function listNodes(cluster: XmlElement): XmlElement {
-  const nodes = listClusterNodes(cluster).map(node =>
+  const nodes = cluster.children.map(node =>
     element('node', { id: idOf(node), uname: attribute(node, 'name'), in_ccm: attribute(node, 'state') }),
   );
   return element('nodes', {}, nodes);

@@ -2,7 +2,7 @@
 
 import { unreachable } from '../../base/assert.ts';
 import type { CibCall } from '../../cib/call.ts';
-import { resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
+import { listClusterNodes, resolveNodeNameInCib } from '../../cib/cluster-nodes.ts';
 import { findNodeState } from '../../cib/node-state.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
@@ -19,6 +19,7 @@ import {
 import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
+import type { ClientId } from '../contract.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
 import { clearFailCounts, createFailCountPattern } from './dc/fail-counts.ts';
@@ -45,7 +46,10 @@ export function handleClientRequest(
   if (body.operation === 'ping' && body.node !== undefined && body.node !== turn.env.node.name) {
     const { startedAt, view } = turn.state;
     if (startedAt !== undefined && view.peers.has(body.node)) {
-      send(turn, body.node, { kind: 'ping', reference: { run: startedAt, client, request } });
+      send(turn, body.node, {
+        kind: 'ping',
+        reference: { run: startedAt, client: encodeClient(client), request },
+      });
       return;
     }
     const reply = createRefusal('no-such-object', `node ${body.node} is not online`);
@@ -55,12 +59,16 @@ export function handleClientRequest(
   turn.effects.push({ kind: 'reply', client, request, reply: executeRequest(turn, body) });
 }
 
+/** A message has no negative numbers, but a tool on a remote node has a negative id. */
+const encodeClient = (client: ClientId): number => (client < 0 ? -2 * client - 1 : 2 * client);
+const decodeClient = (code: number): ClientId => (code % 2 === 1 ? -(code + 1) / 2 : code / 2);
+
 /** Sends the state of another node to the client that has requested it, unless this controller has restarted since. */
 export function handlePingReply(turn: Turn, node: NodeName, reference: PingReference, state: string): void {
   const { run, client, request } = reference;
   if (run !== turn.state.startedAt) return;
   const output = element('controller', { node, state });
-  turn.effects.push({ kind: 'reply', client, request, reply: { ok: true, output } });
+  turn.effects.push({ kind: 'reply', client: decodeClient(client), request, reply: { ok: true, output } });
 }
 
 const createRefusal = (refusal: 'no-dc' | 'no-such-object' | 'invalid', message: string): ClientReply => ({
@@ -139,11 +147,8 @@ function describeCluster({ state, env }: Turn): XmlElement {
   const nodes = new Map<string, XmlElement>();
   // A member of the cluster layer has a vote, even without `pacemakerd`.
   for (const [name, id] of view.members) nodes.set(id, element('node', { id, name, state: 'member' }));
-  const section = cib === undefined ? undefined : sectionOf(cib, 'nodes');
-  for (const entry of section === undefined ? [] : childrenNamed(section, 'node')) {
-    const [id, name] = [attribute(entry, 'id'), attribute(entry, 'uname')];
-    if (id !== undefined && !nodes.has(id) && attribute(entry, 'type') !== 'remote')
-      nodes.set(id, element('node', { id, name, state: 'lost' }));
+  for (const { id, name } of listClusterNodes(cib)) {
+    if (!nodes.has(id)) nodes.set(id, element('node', { id, name, state: 'lost' }));
   }
   return element(
     'controller',

@@ -169,6 +169,23 @@ test('the controller names the remote node, the cluster nodes and the DC', () =>
   assert.match(bench.call('crmd', task('ping', 'crm_sys_to="crmd" crm_host_to="absent"')), /\ndestroy$/);
 });
 
+test('a tool on a remote node gets the state of every controller', () => {
+  const bench = new ChannelBench();
+  for (const node of ['a', 'b', 'c'])
+    assert.match(
+      bench.call('crmd', task('ping', `crm_sys_to="crmd" crm_host_to="${node}"`)),
+      new RegExp(`src="${node}".*crmd_state="S_`),
+    );
+});
+
+test('a remote node with an entry in the configuration is not listed among the members', () => {
+  const bench = new ChannelBench();
+  const entry = '<node id="far" uname="far" type="remote"/>';
+  assert.match(bench.call('cib_rw', cibCall('create', 'cib_section="nodes"', entry)), /cib_rc="0"/);
+  const listed = bench.call('crmd', task('list-nodes')).match(/uname="\w+"/g);
+  assert.deepEqual(listed, ['uname="a"', 'uname="b"', 'uname="c"']);
+});
+
 test('lrm_delete deletes one history, and none if it is incomplete', () => {
   const bench = new ChannelBench();
   bench.agent = createDummyAgent(new Set());
