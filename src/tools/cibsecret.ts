@@ -1,13 +1,23 @@
 import { formatInputProblem } from '../core/base/encoding.ts';
 import { lookUp } from '../core/base/table.ts';
-import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
-import { attribute, childrenNamed } from '../core/xml/element.ts';
+import { stripInstanceNumber } from '../core/model/names.ts';
+import type { ClusterStatus } from '../core/status/cluster-status.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { hostTime } from '../system/clock.ts';
 import { readInputFile, STANDARD_INPUT } from '../system/input-file.ts';
 import { SECRET_MARK, type SecretStore } from '../system/secrets/secret-store.ts';
 import { tool as resourceTool } from './crm-resource.ts';
 import { defineCommand, type OptionValues } from './shared/command-line.ts';
-import { copyFiles, copyStore, findLocalStores, replaceStore } from './shared/copy-secrets.ts';
+import {
+  type CopyFailures,
+  copyFiles,
+  copyStore,
+  findLocalStores,
+  listSecretHosts,
+  replaceStore,
+  type SecretHost,
+} from './shared/copy-secrets.ts';
 import { formatHelp } from './shared/help.ts';
 import { withCluster } from './shared/session.ts';
 import {
@@ -40,9 +50,9 @@ const definition = defineCommand({
   delete RESOURCE PARAMETER       Delete the parameter and its secret value
   sync                            Copy all secrets from this node to the other nodes
 
-The CIB contains lrm:// instead of the value. The value is in a file on each node, which only root can read; the nodes need
-ssh access to each other as root. A new value takes effect when the resource starts again. After a node was down or has joined
-the cluster, run "cibsecret sync" on another node.`,
+The CIB contains lrm:// instead of the value. The value is in a file on each node, which only root can read. This host needs
+ssh access as root to the other nodes, also to remote and guest nodes. A new value takes effect when the resource starts again.
+After a node was down, run "cibsecret sync" on another node.`,
 });
 
 type Values = OptionValues<typeof definition.options>;
@@ -54,7 +64,8 @@ interface Secret {
   readonly store: SecretStore;
   readonly otherStores: readonly SecretStore[];
   /** The other nodes, if they run on other hosts. */
-  readonly hosts: readonly string[];
+  readonly hosts: readonly SecretHost[];
+  readonly status: ClusterStatus;
   readonly usesCib: boolean;
   readonly report: Report;
   readonly invocation: Invocation;
@@ -112,27 +123,18 @@ async function createSecret(
   invocation: Invocation,
 ): Promise<Omit<Secret, 'resource' | 'parameter'>> {
   const [store, ...otherStores] = findLocalStores(invocation.environment);
-  const hosts = await findOtherHosts(invocation);
-  return {
-    store,
-    otherStores,
-    hosts: otherStores.length > 0 ? [] : hosts,
-    usesCib: !values['no-cib'],
-    report,
-    invocation,
-  };
+  const { status, localNode } = await queryCluster(invocation);
+  const hosts =
+    otherStores.length > 0 ? [] : listSecretHosts(status).filter(({ name }) => name !== localNode);
+  return { store, otherStores, hosts, status, usesCib: !values['no-cib'], report, invocation };
 }
 
-async function findOtherHosts(invocation: Invocation): Promise<readonly string[]> {
+async function queryCluster(invocation: Invocation) {
   try {
-    return await withCluster('cibsecret', invocation, 'controller', async session => {
-      const localNode = await session.findLocalNode(invocation);
-      const nodes = sectionOf(await session.queryCib(), 'nodes');
-      return childrenNamed(nodes ?? { name: 'nodes', attributes: [], children: [] }, 'node')
-        .filter(node => attribute(node, 'type') !== 'remote')
-        .flatMap(node => attribute(node, 'uname') ?? [])
-        .filter(name => name !== localNode);
-    });
+    return await withCluster('cibsecret', invocation, 'controller', async session => ({
+      localNode: await session.findLocalNode(invocation),
+      status: readClusterStatus({ cib: await session.queryCib(), ...hostTime() }),
+    }));
   } catch (error) {
     if (!(error instanceof ToolError)) throw error;
     throw new ToolError('unavailable', 'pacemaker not running? cibsecret needs pacemaker');
@@ -195,9 +197,23 @@ async function setSecret(secret: Secret, operand: string | undefined): Promise<v
       'config',
       `CIB value <${current}> different for ${describe(secret)}; please delete it first`,
     );
-  await storeValue(secret, value);
+  const failures = await storeValue(secret, value);
+  const host = current === SECRET_MARK ? undefined : listActiveNodes(secret).find(name => failures.has(name));
+  if (host !== undefined)
+    throw new ToolError(
+      'error',
+      `${secret.resource} runs on ${host} and would fail without the value; the CIB has not been changed`,
+    );
   await setParameter(secret, SECRET_MARK);
 }
+
+const listActiveNodes = ({ status, resource }: Secret): readonly string[] =>
+  status.nodes
+    .filter(
+      ({ online, activeResources }) =>
+        online && activeResources.some(({ id }) => stripInstanceNumber(id) === resource),
+    )
+    .map(({ name }) => name);
 
 function readValue({ invocation }: Secret): string {
   invocation.writeError('Enter value: ');
@@ -246,15 +262,15 @@ async function deleteSecret(secret: Secret): Promise<void> {
 
 async function copyAllSecrets({ store, otherStores, hosts, report }: Secret): Promise<void> {
   for (const other of otherStores) replaceStore(other, store);
-  if (hosts.length > 0) report.line(`INFO: syncing ${store.folder} to ${hosts.join(' ')} ...`);
+  if (hosts.length > 0) report.line(`INFO: syncing ${store.folder} to ${formatHosts(hosts)} ...`);
   reportFailures(report, await copyStore(hosts, store));
 }
 
 // The value on all nodes
 
-async function storeValue(secret: Secret, value: string): Promise<void> {
+async function storeValue(secret: Secret, value: string): Promise<CopyFailures> {
   for (const store of [secret.store, ...secret.otherStores]) store.write(secret, value);
-  await copyValue(secret, 'syncing');
+  return copyValue(secret, 'syncing');
 }
 
 async function deleteValue(secret: Secret): Promise<void> {
@@ -262,15 +278,19 @@ async function deleteValue(secret: Secret): Promise<void> {
   await copyValue(secret, 'deleting');
 }
 
-async function copyValue(secret: Secret, action: 'syncing' | 'deleting'): Promise<void> {
+async function copyValue(secret: Secret, action: 'syncing' | 'deleting'): Promise<CopyFailures> {
   const { store, hosts, report } = secret;
-  if (hosts.length === 0) return;
+  if (hosts.length === 0) return new Map();
   const path = store.pathOf(secret);
-  report.line(`INFO: ${action} ${path} ${action === 'syncing' ? 'to' : 'from'} ${hosts.join(' ')} ...`);
-  reportFailures(report, await copyFiles(hosts, [path, `${path}.sign`]));
+  report.line(`INFO: ${action} ${path} ${action === 'syncing' ? 'to' : 'from'} ${formatHosts(hosts)} ...`);
+  const failures = await copyFiles(hosts, [path, `${path}.sign`]);
+  reportFailures(report, failures);
+  return failures;
 }
 
-function reportFailures(report: Report, failures: ReadonlyMap<string, string>): void {
+const formatHosts = (hosts: readonly SecretHost[]): string => hosts.map(({ name }) => name).join(' ');
+
+function reportFailures(report: Report, failures: CopyFailures): void {
   for (const [host, reason] of failures)
     report.line(`WARNING: node ${host} has not been updated (${reason}); run "cibsecret sync" later`);
 }

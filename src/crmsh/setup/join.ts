@@ -26,6 +26,7 @@ import { installNode, readClusterFiles } from './install-node.ts';
 import { isInNetwork } from './links.ts';
 import { distributeConfiguration } from './reconfigure.ts';
 import { copyKey } from './remote-key.ts';
+import { copySecrets } from './secrets.ts';
 import { authorizeThrough, ensureAccess, exchangeKeys } from './ssh-access.ts';
 
 export interface JoinOptions {
@@ -51,6 +52,7 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   if (typeof node === 'string') return session.error(node);
   if (!(await copySbdSettings(session, { from: memberHost, to: own }))) return false;
   if (!(await copyKey(session, { from: memberHost, to: own }))) return false;
+  await copySecrets(session, { from: memberHost, to: own });
 
   const nodes = readNodes(document);
   const memberNodes = nodes.filter(entry => !isEntryOf(entry, own));

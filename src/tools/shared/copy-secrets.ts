@@ -2,6 +2,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readParameters } from '../../core/status/configuration/attribute-sets.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
@@ -17,18 +19,45 @@ export function findLocalStores(environment: Environment): readonly [SecretStore
   return [createStore(first ?? environment[NODE_FOLDER_VARIABLE]), ...others.map(createStore)];
 }
 
-/** Makes files on other hosts equal to those of this host. Returns the reason for each host where this failed. */
-export async function copyFiles(
-  hosts: readonly string[],
-  paths: readonly string[],
-): Promise<ReadonlyMap<string, string>> {
-  const results = await Promise.all(hosts.map(host => copyToHost(host, paths)));
-  return new Map(
-    results.flatMap((result, index): [string, string][] =>
-      result.status === 0 ? [] : [[hosts[index] as string, describeFailure(result)]],
-    ),
-  );
+/** A node on another host. */
+export interface SecretHost {
+  readonly name: string;
+  /** The destinations for ssh, in the order of the attempts. */
+  readonly addresses: readonly string[];
 }
+
+/** Members, remote nodes and guests: the executor of each reads secrets from its own disk. The nodes of a bundle have no ssh. */
+export const listSecretHosts = (status: ClusterStatus): readonly SecretHost[] =>
+  status.nodes.flatMap(({ name, connection }) => {
+    if (connection?.parent?.kind === 'bundle') return [];
+    const parameters = connection && readParameters(status, connection, undefined);
+    const address = parameters?.get('addr') || parameters?.get('server') || name;
+    // The name of a remote node need not be that of a host. And ssh would read a leading dash as an option.
+    return { name, addresses: [...new Set([address, name])].filter(text => !/^[-#]/.test(text)) };
+  });
+
+/** The reason for each node that was not updated. */
+export type CopyFailures = ReadonlyMap<string, string>;
+
+async function copyToAll(
+  hosts: readonly SecretHost[],
+  copy: (address: string) => Promise<HostResult>,
+): Promise<CopyFailures> {
+  const findFailure = async ({ name, addresses }: SecretHost): Promise<[string, string][]> => {
+    const reasons: string[] = [];
+    for (const address of addresses) {
+      const result = await copy(address);
+      if (result.status === 0) return [];
+      reasons.push(describeFailure(result));
+    }
+    return [[name, reasons[0] ?? 'it has no address']];
+  };
+  return new Map((await Promise.all(hosts.map(findFailure))).flat());
+}
+
+/** Makes files on other hosts equal to those of this host. */
+export const copyFiles = (hosts: readonly SecretHost[], paths: readonly string[]): Promise<CopyFailures> =>
+  copyToAll(hosts, host => copyToHost(host, paths));
 
 async function copyToHost(host: string, paths: readonly string[]): Promise<HostResult> {
   let result: HostResult = { status: 0, output: '', errors: '' };
@@ -49,15 +78,15 @@ const listFiles = ({ folder }: SecretStore): readonly string[] =>
         .map(entry => join(entry.parentPath, entry.name))
     : [];
 
-/** Replaces the store on other hosts. */
-export async function copyStore(
-  hosts: readonly string[],
-  store: SecretStore,
-): Promise<ReadonlyMap<string, string>> {
-  await Promise.all(
-    hosts.map(host => runCommand({ host, script: `rm -rf -- ${quoteForShell(store.folder)}` })),
-  );
-  return copyFiles(hosts, listFiles(store));
+/** Replaces the store on other hosts. It deletes only what this host lacks: a monitor there can need a secret at any time. */
+export function copyStore(hosts: readonly SecretHost[], store: SecretStore): Promise<CopyFailures> {
+  const files = listFiles(store);
+  const folder = quoteForShell(store.folder);
+  const script = `[ ! -d ${folder} ] || { keep=$(cat); find ${folder} -type f | grep -vxF -e "$keep" | while read -r file; do rm -f -- "$file"; done; }`;
+  return copyToAll(hosts, async host => {
+    const result = await copyToHost(host, files);
+    return result.status === 0 ? runCommand({ host, script, input: files.join('\n') }) : result;
+  });
 }
 
 /** Replaces a store by another one on this host. */
