@@ -13,6 +13,8 @@ import { BusClient } from './local-bus/bus-client.ts';
 import type { Log } from './log.ts';
 import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
+import { readRemotePort } from './remote-port.ts';
+import { CertificateWatch } from './tls/certificate-watch.ts';
 
 const LEFTOVER_POLL_MS = 50;
 const ROUNDS_BEFORE_WARNING = 40;
@@ -38,7 +40,11 @@ export class PacemakerExecd {
   readonly #listener: Listener;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
-  readonly #links = new RemoteLinks(process.env, event => this.#loop.post(event));
+  readonly #links = new RemoteLinks(process.env, event => {
+    if (event.kind === 'link-opened') this.#certificates.check();
+    this.#loop.post(event);
+  });
+  readonly #certificates: CertificateWatch;
   readonly #log: Log;
   readonly #activeResources: ActiveResourceStore;
   readonly #measureClockOffset = createClockOffsetMeter();
@@ -57,6 +63,15 @@ export class PacemakerExecd {
     this.#configuration = configuration;
     this.#clientAccount = clientAccount;
     this.#log = log;
+    this.#certificates = new CertificateWatch({
+      environment: process.env,
+      log,
+      listPeers: () => this.#links.listExpiries(),
+      report: expiries => {
+        if (this.#loop.state.isListed) this.#listener.reply({ kind: 'certificates', expiries });
+      },
+    });
+    const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
       reply: ({ reply }) => this.#listener.reply(reply),
       spawn: effect => this.#agents.spawn(effect),
@@ -91,7 +106,7 @@ export class PacemakerExecd {
     this.#loop = new Loop({
       machine: executor,
       performers,
-      env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset() }),
+      env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset(), remotePort }),
     });
     this.#listener =
       createListener?.(event => this.#loop.post(event)) ??
@@ -109,6 +124,7 @@ export class PacemakerExecd {
     await this.#endLeftovers();
     this.#loop.post({ kind: 'started', activeResources: this.#activeResources.read() });
     await this.#listener.listen(paths.executorSocket, this.#clientAccount);
+    this.#certificates.start();
     // Corosync itself keeps the node a member.
     if (localBus === undefined) return;
     this.#bus = new BusClient({

@@ -1,10 +1,11 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseEnv } from 'node:util';
-import { REMOTE_PORT } from '../core/messages/remote.ts';
+import { parsePort, REMOTE_PORT } from '../core/messages/remote.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
 import type { Log } from '../host/log.ts';
 import type { NodeConfiguration } from '../host/node-configuration.ts';
+import { readRemotePort } from '../host/remote-port.ts';
 import { PacemakerRemoted } from '../host/remoted/pacemaker-remoted.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { releaseMemory } from '../host/service/release-memory.ts';
@@ -42,29 +43,27 @@ export const tool: Tool<typeof definition.options> = {
   definition,
   formats: ['text', 'xml'],
   perform: ({ values }) => {
-    if (process.env.PCMK_remote_pid1 !== undefined) loadContainerSettings();
+    loadContainerSettings(process.env.PCMK_remote_pid1);
     if (values.logfile !== undefined) process.env.PCMK_logfile = values.logfile;
-    return runRemoted(parsePort(values.port ?? process.env.PCMK_remote_port));
+    if (values.port && parsePort(values.port) === undefined)
+      throw new ToolError('usage', `Invalid port: ${values.port}`);
+    if (values.port !== undefined) process.env.PCMK_remote_port = values.port;
+    return runRemoted();
   },
 };
 
 const CONTAINER_SETTINGS = '/etc/pacemaker/pcmk-init.env';
 
 /** A container has no init system that reads /etc/default/pacemaker. Variables that are set keep their values. */
-function loadContainerSettings(): void {
+function loadContainerSettings(mode: string | undefined): void {
+  if (mode !== 'full' && mode !== 'vars') return;
   const settings = existsSync(CONTAINER_SETTINGS) ? parseEnv(readFileSync(CONTAINER_SETTINGS, 'utf8')) : {};
   for (const [name, value] of Object.entries({ PCMK_logfile: '/var/log/pcmk-init.log', ...settings }))
     process.env[name] ??= value;
 }
 
-function parsePort(text: string | undefined): number {
-  if (!text) return REMOTE_PORT;
-  if (/^[1-9]\d{0,4}$/.test(text) && Number(text) <= 65_535) return Number(text);
-  throw new ToolError('usage', `Invalid port: ${text}`);
-}
-
 /** Does not resolve: the process ends after a signal. */
-async function runRemoted(port: number): Promise<never> {
+async function runRemoted(): Promise<never> {
   const folder = process.env[NODE_FOLDER_VARIABLE];
   const configuration: NodeConfiguration = {
     paths: pathsOf(folder),
@@ -73,6 +72,7 @@ async function runRemoted(port: number): Promise<never> {
     logLevel: 'info',
   };
   const { log, system } = await startService('pacemaker-remoted', configuration);
+  const port = readRemotePort(process.env, log);
   // `sbd` must find the parent by this name, and not this process: see packaging/remoted-parent.c.
   if (process.env.PCMK_remote_watched !== undefined) writeFileSync('/proc/self/comm', 'pacemaker-execd');
   const daemon = new PacemakerRemoted({

@@ -7,7 +7,7 @@ import type { RemoteDaemon, RemoteMessage, RemoteRequest, RemoteResult } from '.
 import { createAction, ExecutorBench } from './executor-fixture.ts';
 
 /** An action of the connection to the remote node `far`. */
-function createConnectionAction(
+export function createConnectionAction(
   call: number,
   operation: string,
   properties: Partial<ExecutorAction>,

@@ -8,7 +8,13 @@ export type LinkId = number;
 
 export type LinkEffect =
   /** The event `link-opened` follows after the TLS handshake, or `link-closed`, or none: the executor has the timeout. */
-  | { readonly kind: 'open-link'; readonly link: LinkId; readonly host: string; readonly port: number }
+  | {
+      readonly kind: 'open-link';
+      readonly link: LinkId;
+      readonly node: string;
+      readonly host: string;
+      readonly port: number;
+    }
   | { readonly kind: 'send-on-link'; readonly link: LinkId; readonly request: RemoteRequest }
   /**
    * Later events of the link are ignored. Requests that were sent before are still transmitted for a second, but not with

@@ -1,10 +1,12 @@
 /**
  * The cluster on one page: plain data for the web page and the HTTP API. The rows of resources have a cell for each node.
  */
+
 import { formatVersion } from '../cib/version.ts';
 import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { formatNodeState } from '../report/status/node-text.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
+import { isShownOnline } from '../status/node-state.ts';
 import { findProblems, type Problem } from './problems.ts';
 import { listRows, type ResourceRow, type Viewpoint } from './rows.ts';
 
@@ -85,7 +87,7 @@ function describeGuest({ connection }: NodeStatus): Pick<NodeSummary, 'host' | '
 function getNodeState(node: NodeStatus): NodeState {
   if (node.unclean) return 'lost';
   if (node.pending) return 'pending';
-  if (!node.online) return 'offline';
+  if (!isShownOnline(node)) return 'offline';
   if (node.shutdown) return 'leaving';
   if (node.standby || node.failStandby) return 'standby';
   return node.maintenance ? 'maintenance' : 'online';

@@ -4,6 +4,7 @@ import { formatDuration } from '../base/duration-text.ts';
 import { type Instant, milliseconds } from '../base/time.ts';
 import { wasNeverSeen } from '../cib/node-state.ts';
 import { sectionOf } from '../cib/sections.ts';
+import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.ts';
 import { formatDate } from '../model/iso8601.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
@@ -12,6 +13,7 @@ import type { FencingEvent } from '../report/status/fencing-history.ts';
 import { formatOutcome, getChangeTime } from '../report/status/operation-text.ts';
 import { getDisplayId } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, FailedOperation, NodeStatus } from '../status/cluster-status.ts';
+import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
@@ -28,6 +30,7 @@ export const PROBLEM_KINDS = [
   'node-unreachable',
   'node-never-joined',
   'node-storage',
+  'node-certificate',
   'node-unfenceable',
   'no-fence-device',
   'fencing-disabled',
@@ -67,6 +70,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findInactiveResources(input),
     ...findIncompleteClones(input),
     ...findNodeProblems(input),
+    ...findExpiringCertificates(input),
     ...findFailures(input),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
@@ -191,9 +195,26 @@ function judgeNode(node: NodeStatus, { status, fencing }: ProblemInput): Finding
     return { kind: 'node-storage', severity: 'failed', text, details: `${storage}.` };
   }
   // A guest node is offline because its resource is stopped, and the resource is judged.
-  if (node.online || node.pending || node.kind === 'guest') return undefined;
+  if (isShownOnline(node) || node.pending || node.kind === 'guest') return undefined;
   return { kind: 'node-offline', severity: 'attention', text: `${name} is offline` };
 }
+
+const findExpiringCertificates = ({ status }: ProblemInput): readonly Finding[] =>
+  status.nodes.flatMap(({ name, kind, online, attributes }): readonly Finding[] => {
+    const expiry = attributes.get(CERTIFICATE_EXPIRY) ?? '';
+    const description = online ? describeExpiry(expiry, status.now) : undefined;
+    if (description === undefined) return [];
+    const advice = kind === 'cluster' ? '' : ' Then move the connection: it keeps the old certificate.';
+    return [
+      {
+        kind: 'node-certificate',
+        severity: Date.parse(expiry) <= status.now ? 'failed' : 'attention',
+        subject: name,
+        text: `The certificate of ${name} ${description}`,
+        details: `Without it no connection to a remote node opens, and that node is fenced at its next move or failover. Renew it.${advice}`,
+      },
+    ];
+  });
 
 /** The newest event about a node: pending, failed with the reason, or none. */
 function describeFencing(events: readonly FencingEvent[], target: string): string {

@@ -35,7 +35,16 @@ export type ConnectionRequest =
   /** Dropped if the channel has ended. */
   | { readonly kind: 'channel'; readonly node: string; readonly message: ChannelOutput };
 
+export interface CertificateExpiry {
+  /** The remote node that has connected with the certificate. Absent for this host. */
+  readonly node?: string;
+  /** ISO 8601 */
+  readonly expiry: string;
+}
+
 export type ConnectionReply =
+  /** Sent each minute, if the host uses certificates. */
+  | { readonly kind: 'certificates'; readonly expiries: readonly CertificateExpiry[] }
   | { readonly kind: 'connection'; readonly node: string; readonly change: ConnectionChange }
   /**
    * Each channel starts with `new`. It ends with `destroy` from either side, also when the connection to the remote node

@@ -8,6 +8,12 @@ import type { XmlElement } from '../xml/element.ts';
 
 export const REMOTE_PORT = 3121;
 
+/** `undefined` if the text is no number from 1 to 65535. */
+export function parsePort(text: string): number | undefined {
+  const port = Number(/^\s*\d+\s*$/.exec(text)?.[0]);
+  return port > 0 && port < 65_536 ? port : undefined;
+}
+
 export interface RemoteAgent {
   readonly standard: string;
   readonly provider?: string;

@@ -198,5 +198,14 @@ function hasLostConnection(
 export const hasOwnStatus = ({ nodeState }: Pick<NodeStatus, 'nodeState'>): boolean =>
   nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
 
+/**
+ * For the scheduler a remote node is online as soon as the start of its connection is pending, so that its services are
+ * ordered after that start. But the host may be off.
+ */
+export function isShownOnline({ online, connection, holder }: NodeStatus): boolean {
+  const host = connection?.flags.startPending === true ? connection.pendingNode : undefined;
+  return online && (host === undefined || holder !== undefined || !hasOwnStatus(host));
+}
+
 export const isExpectedRemote = ({ kind, nodeState }: Pick<NodeStatus, 'kind' | 'nodeState'>): boolean =>
   kind !== 'cluster' && nodeState !== undefined && readRemoteState(nodeState).isExpectedUp;

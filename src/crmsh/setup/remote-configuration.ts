@@ -32,6 +32,12 @@ const GUEST_OPTIONS = [
   'remote-allow-migrate',
 ];
 
+/**
+ * While a start tries to reach a host that is off, whatever could run there waits. So its timeout does not follow
+ * `op_defaults`, and is only long enough for a second attempt.
+ */
+const OPERATIONS = 'op monitor interval=10s timeout=30s op start timeout=15s op migrate_from timeout=15s';
+
 export function addRemoteNode(cib: XmlElement, node: RemoteNode): ChangeResult {
   const problem = findObstacle(cib, node);
   if (problem !== undefined) return { problem };
@@ -44,7 +50,7 @@ export function addRemoteNode(cib: XmlElement, node: RemoteNode): ChangeResult {
   const parameters = `server=${quote(address)} ${port === undefined ? '' : `port=${port}`} reconnect_interval=60s`;
   const draft = new Draft(cib);
   const [error] = draft.load(
-    `primitive ${name} ocf:pacemaker:remote params ${parameters} op monitor interval=10s timeout=30s`,
+    `primitive ${name} ocf:pacemaker:remote params ${parameters} ${OPERATIONS}`,
     'create',
   );
   return error === undefined ? { cib: addNodeEntries(draft.cib, [name]) } : { problem: error.message };

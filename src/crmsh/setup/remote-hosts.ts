@@ -1,10 +1,13 @@
 /** `crm node add-remote` and `remove-remote`: a host runs services without being a member of the cluster. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
+import { REMOTE_PORT } from '../../core/messages/remote.ts';
 import { formatOutcome } from '../../core/report/status/operation-text.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { isShownOnline } from '../../core/status/node-state.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -23,10 +26,11 @@ import {
   setStandby,
 } from './remote-configuration.ts';
 import { CERTIFICATE, FIND_KEY, readKey, shareKey, writeKey } from './remote-key.ts';
+import { copySecrets } from './secrets.ts';
 import { ensureAccess } from './ssh-access.ts';
 
 const UNIT = 'pacemaker_remote';
-const DEFAULT_PORT = '3121';
+const DEFAULT_PORT = String(REMOTE_PORT);
 /** The daemon computes its parameters for TLS before it listens. */
 const LISTEN_SECONDS = 30;
 const CONNECT_SECONDS = 90;
@@ -61,10 +65,12 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
     return false;
   const inspected = await inspectHost(session, cib, options);
   if (inspected === undefined) return false;
-  const { node, isActive } = inspected;
+  const { isActive } = inspected;
+  const node = { ...inspected.node, port: inspected.node.port ?? (await findDefaultPort(session, members)) };
   const host = { name: node.name, host: options.host };
   const key = await shareKey(session, members);
   if (key === undefined || !(await installKey(session, host, { key, isActive }))) return false;
+  if (members[0] !== undefined) await copySecrets(session, { from: members[0], to: host });
   const started = await runOnHost(session, host, { script: formatStart(node.port ?? DEFAULT_PORT) });
   if (started.status !== 0)
     return session.error(`${node.name}: cannot start ${UNIT}: ${describeFailure(started)}`);
@@ -74,6 +80,15 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
     return options.isStandby && 'cib' in result ? { cib: setStandby(result.cib, node.name) } : result;
   });
   return isAdded && awaitConnection(session, node);
+}
+
+/** A host without `PCMK_remote_port` needs the parameter `port` if a member has that setting. */
+async function findDefaultPort(
+  session: Session,
+  members: readonly ClusterHost[],
+): Promise<string | undefined> {
+  const results = await runOnHosts(session, members, { script: `${FIND_KEY}\nsetting PCMK_remote_port` });
+  return results.some(({ output }) => output.trim() !== '') ? DEFAULT_PORT : undefined;
 }
 
 /** Prints the obstacles to using the host as a node. */
@@ -159,7 +174,8 @@ async function waitForStatus(
 
 async function awaitConnection(session: Session, { name, container }: RemoteNode): Promise<boolean> {
   const findFailure = ({ failures }: ClusterStatus) => failures.find(({ resource }) => resource === name);
-  const isOnline = ({ nodeByName }: ClusterStatus) => nodeByName.get(name)?.online === true;
+  const isOnline = ({ nodes }: ClusterStatus) =>
+    nodes.some(node => node.name === name && isShownOnline(node));
   const status = await waitForStatus(
     session,
     CONNECT_SECONDS,

@@ -26,7 +26,7 @@ test('a remote node gets a monitored connection, a guest its options; a name in 
     describe(addRemoteNode(CIB, { name, address: '::1', port: '3122', container }));
   assert.equal(
     add('near'),
-    'node near:remote; primitive near ocf:pacemaker:remote params server="::1" port=3122 reconnect_interval=60s op monitor interval=10s timeout=30s',
+    'node near:remote; primitive near ocf:pacemaker:remote params server="::1" port=3122 reconnect_interval=60s op monitor interval=10s timeout=30s op start timeout=15s interval=0 op migrate_from timeout=15s interval=0',
   );
   assert.match(
     add('near', 'vm2'),

@@ -1,8 +1,10 @@
 /** Performs the executor's effects for links to remote nodes. */
 import { Socket } from 'node:net';
 import type { LinkEffect, LinkEvent, LinkId } from '../../core/daemons/remote-link.ts';
+import type { CertificateExpiry } from '../../core/messages/executor-remote.ts';
 import { decodeRemoteMessage } from '../../core/messages/remote-message-codec.ts';
 import { encodeRequest } from '../../core/messages/remote-request-codec.ts';
+import { formatExpiry } from '../tls/certificate-watch.ts';
 import { FrameLink } from '../tls/frame-link.ts';
 import { TlsSetupError } from '../tls/gnutls.ts';
 import { readTlsSettings } from '../tls/tls-settings.ts';
@@ -12,6 +14,7 @@ type Of<Kind> = Extract<LinkEffect, { readonly kind: Kind }>;
 
 export class RemoteLinks {
   readonly #links = new Map<LinkId, FrameLink>();
+  readonly #expiries = new Map<LinkId, CertificateExpiry>();
   readonly #environment: NodeJS.ProcessEnv;
   readonly #post: (event: LinkEvent) => void;
 
@@ -20,10 +23,18 @@ export class RemoteLinks {
     this.#post = post;
   }
 
-  open({ link, host, port }: Of<'open-link'>): void {
+  /** Of the daemons that are connected with a certificate. */
+  listExpiries(): readonly CertificateExpiry[] {
+    return [...this.#expiries.values()];
+  }
+
+  open({ link, node, host, port }: Of<'open-link'>): void {
     const socket = new Socket();
     const handlers = {
-      opened: () => this.#post({ kind: 'link-opened', link }),
+      opened: (expiry: Date | undefined) => {
+        if (expiry !== undefined) this.#expiries.set(link, { node, expiry: formatExpiry(expiry) });
+        this.#post({ kind: 'link-opened', link });
+      },
       frame: (text: string) => this.#handleFrame(link, text),
       closed: (reason: string) => this.#reportEnd(link, reason),
     };
@@ -46,6 +57,7 @@ export class RemoteLinks {
     if (dropsUnsent) this.#links.get(link)?.abort();
     else this.#links.get(link)?.close();
     this.#links.delete(link);
+    this.#expiries.delete(link);
   }
 
   closeAll(): void {

@@ -9,6 +9,8 @@ import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { encodeFrame } from '../../core/messages/remote-frame.ts';
+import { RemoteLinks } from '../executor/remote-links.ts';
+import { CertificateWatch } from './certificate-watch.ts';
 import { FrameLink } from './frame-link.ts';
 import { TlsSession } from './tls-session.ts';
 import { readTlsSettings } from './tls-settings.ts';
@@ -130,13 +132,13 @@ const openssl = (command: string) =>
   execFileSync('openssl', command.split(' '), { cwd: folder, stdio: 'pipe' });
 
 /** Without `authority`, the certificate is one. */
-function createCertificate(name: string, authority?: string) {
+function createCertificate(name: string, authority?: string, days = 100) {
   const signer =
     authority === undefined
       ? ''
       : ` -CA ${authority}.pem -CAkey ${authority}.key -addext basicConstraints=CA:FALSE`;
   openssl(
-    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${signer}`,
+    `req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days ${days} -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${signer}`,
   );
   return {
     PCMK_ca_file: join(folder, 'authority.pem'),
@@ -177,4 +179,44 @@ test('X.509 needs a valid certificate of the authority at both ends', async t =>
     new TlsSession('client', readTlsSettings({ ...holder, ...change }), () => {});
   assert.throws(open({ PCMK_key_file: remote.PCMK_key_file }), /cannot use \S+holder.pem with \S+remote.key/);
   assert.throws(open({ PCMK_ca_file: join(folder, 'ca.conf') }), /cannot use \S+ca.conf/);
+});
+
+test('the end of a certificate is logged daily from 30 days before, also that of a connected peer', async t => {
+  createCertificate('authority', undefined, 400);
+  const environment = createCertificate('own', 'authority', 100);
+  const { port } = await startEcho(t, createCertificate('peer', 'authority', 10));
+  const opened = Promise.withResolvers();
+  const links = new RemoteLinks(environment, opened.resolve);
+  t.after(() => links.closeAll());
+  links.open({ kind: 'open-link', link: 1, node: 'far', host: '127.0.0.1', port });
+  assert.deepEqual(await opened.promise, { kind: 'link-opened', link: 1 });
+
+  const start = Date.now();
+  const DAY_MS = 24 * 3600 * 1000;
+  const lines: string[] = [];
+  let reported: string[] = [];
+  const watch = new CertificateWatch({
+    environment,
+    log: { write: (_level, text) => void lines.push(text.replace(`${folder}/`, '').replace(/,? at .*/, '')) },
+    listPeers: () => links.listExpiries(),
+    report: expiries => {
+      reported = expiries.map(
+        ({ node = 'own', expiry }) => `${node} ${Math.round((Date.parse(expiry) - start) / DAY_MS)}`,
+      );
+    },
+  });
+  const checkAfter = (days: number) => {
+    watch.check(start + days * DAY_MS);
+    return lines.splice(0);
+  };
+  assert.deepEqual(checkAfter(0), ['the certificate of the node far expires within 30 days']);
+  assert.deepEqual(reported, ['own 100', 'far 10']);
+  assert.deepEqual(checkAfter(0.5), []);
+  assert.equal(checkAfter(1).length, 1);
+  links.closeAll();
+  assert.deepEqual(checkAfter(69), []);
+  assert.deepEqual(checkAfter(71), ['the certificate own.pem expires within 30 days']);
+  createCertificate('own', 'authority', 900);
+  assert.deepEqual(checkAfter(73), []);
+  assert.deepEqual(checkAfter(401), ['the certificate authority.pem has expired']);
 });

@@ -14,8 +14,8 @@ const MAX_UNSENT_BYTES = 4 * MAX_FRAME_BYTES;
 
 /** No handler is called from the constructor, from `send` or `close`, or after `close` or `abort`. */
 export interface FrameHandlers {
-  /** The handshake has ended. */
-  readonly opened: () => void;
+  /** The handshake has ended. With certificates, the argument is the end of the peer's. */
+  readonly opened: (peerExpiry: Date | undefined) => void;
   readonly frame: (text: string) => void;
   readonly closed: (reason: string) => void;
 }
@@ -88,7 +88,9 @@ export class FrameLink {
     const { records, end } = this.#session.receive(bytes);
     if (!wasEstablished && this.#session.isEstablished) {
       clearTimeout(this.#timer);
-      this.#handlers?.opened();
+      this.#handlers?.opened(
+        this.#settings.kind === 'certificate' ? this.#session.readPeerExpiry() : undefined,
+      );
     }
     for (const record of records) {
       const { texts, problem } = this.#reader.read(record);

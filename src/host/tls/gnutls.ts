@@ -9,19 +9,21 @@ export class TlsSetupError extends Error {}
 
 const FILE = 'libgnutls.so.30';
 
-function load() {
-  const library = koffi.load(FILE);
-  const libc = koffi.load('libc.so.6');
-  const datum = koffi.struct('gnutls_datum', { data: 'void *', size: 'unsigned int' });
-  const types = {
-    datum,
+function declareTypes() {
+  return {
+    datum: koffi.struct('gnutls_datum', { data: 'void *', size: 'unsigned int' }),
     transfer: koffi.proto('intptr_t gnutls_transfer(intptr_t transport, void *bytes, size_t size)'),
     isReadable: koffi.proto('int gnutls_is_readable(intptr_t transport, unsigned int timeout)'),
     findKey: koffi.proto('int gnutls_find_key(void *session, const char *user, void *key)'),
   };
+}
+
+function load() {
+  const library = koffi.load(FILE);
+  const libc = koffi.load('libc.so.6');
   const bind = (declaration: string) => library.func(declaration);
   return {
-    types,
+    types: declareTypes(),
     allocate: libc.func('void *malloc(size_t size)'),
     copyFromBuffer: libc.func('void *memcpy(void *target, const uint8_t *source, size_t size)'),
     copyToBuffer: libc.func('void *memcpy(_Out_ uint8_t *target, const void *source, size_t size)'),
@@ -76,6 +78,7 @@ function load() {
     verifyPeer: bind(
       'void gnutls_session_set_verify_cert(void *session, const char *name, unsigned int flags)',
     ),
+    getPeerExpiry: bind('long gnutls_certificate_expiration_time_peers(void *session)'),
     getVerification: bind('unsigned int gnutls_session_get_verify_cert_status(void *session)'),
   };
 }

@@ -99,6 +99,12 @@ export class TlsSession {
     return this.#isEstablished;
   }
 
+  /** When the peer's certificate expires. Only after a handshake with certificates. */
+  readPeerExpiry(): Date | undefined {
+    const seconds = Number(gnutls().getPeerExpiry(this.#transport.session));
+    return seconds > 0 ? new Date(seconds * 1000) : undefined;
+  }
+
   /** Continues the handshake and decrypts. A client starts its handshake with no bytes. */
   receive(bytes: Buffer): Received {
     const library = gnutls();

@@ -23,10 +23,16 @@ export type TlsSettings = { readonly priorities: string } & (
     }
 );
 
+export const usesCertificates = (
+  environment: NodeJS.ProcessEnv,
+): environment is NodeJS.ProcessEnv & Record<`PCMK_${'ca' | 'cert' | 'key'}_file`, string> =>
+  Boolean(environment.PCMK_ca_file && environment.PCMK_cert_file && environment.PCMK_key_file);
+
 /** Reads the files again, so that a new key needs no restart. Throws a `TlsSetupError` that names the file. */
 export function readTlsSettings(environment: NodeJS.ProcessEnv): TlsSettings {
-  const { PCMK_ca_file, PCMK_cert_file, PCMK_key_file, PCMK_crl_file, PCMK_tls_priorities } = environment;
-  if (PCMK_ca_file && PCMK_cert_file && PCMK_key_file) {
+  const { PCMK_crl_file, PCMK_tls_priorities } = environment;
+  if (usesCertificates(environment)) {
+    const { PCMK_ca_file, PCMK_cert_file, PCMK_key_file } = environment;
     const read = (path: string, subject: string) => readSecretFile(path, subject, MAX_CERTIFICATE_BYTES);
     return {
       kind: 'certificate',

@@ -336,6 +336,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
       handleMetadata(turn, reply);
       return;
     case 'connection':
+    case 'certificates':
     case 'channel':
       return;
     default:

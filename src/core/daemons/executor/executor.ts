@@ -16,6 +16,7 @@
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
+import { REMOTE_PORT } from '../../messages/remote.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../contract.ts';
 import { finishAlert, hasAlerts, reportAlert, startAlerts, submitAlert } from './alerts.ts';
 import { checkClient, endClientCheck, handlePing } from './client-check.ts';
@@ -43,6 +44,8 @@ export interface Env {
   readonly now: Instant;
   /** See `HostProperties.clockOffset`. */
   readonly clockOffset?: number;
+  /** `PCMK_remote_port`: for a connection without the parameter `port`. */
+  readonly remotePort?: number;
 }
 
 export const initial: State = INITIAL_STATE;
@@ -53,9 +56,9 @@ const MAX_EXIT_DELAY = seconds(30);
 export function step(
   state: State,
   event: Event,
-  { now, clockOffset = 0 }: Env,
+  { now, clockOffset = 0, remotePort = REMOTE_PORT }: Env,
 ): readonly [State, readonly Effect[]] {
-  const turn: Turn = { state, effects: [], env: { now, clockOffset } };
+  const turn: Turn = { state, effects: [], env: { now, clockOffset, remotePort } };
   handleEvent(turn, event);
   for (const name of turn.state.queues.keys()) startNextAction(turn, name);
   continueConnections(turn, state.runs);

@@ -130,7 +130,7 @@ export const INITIAL_STATE: ExecutorState = {
 export type Turn = MachineTurn<
   ExecutorState,
   ExecutorEffect,
-  { readonly now: Instant; readonly clockOffset: number }
+  { readonly now: Instant; readonly clockOffset: number; readonly remotePort: number }
 >;
 
 const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };

@@ -238,6 +238,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'forgotten':
     case 'pong':
     case 'connection':
+    case 'certificates':
     case 'channel':
       return;
     default:

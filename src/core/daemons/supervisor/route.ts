@@ -120,6 +120,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'forgotten':
     case 'pong':
     case 'connection':
+    case 'certificates':
       return [{ to: 'controller', event }];
     case 'channel':
       return [];

@@ -1,4 +1,5 @@
 import type { ClusterStatus, NodeStatus } from '../../status/cluster-status.ts';
+import { isShownOnline } from '../../status/node-state.ts';
 import { nameList, type Outline, section } from '../outline.ts';
 import { briefLines } from './brief.ts';
 import {
@@ -31,7 +32,7 @@ function nodeOutline(status: ClusterStatus, view: View): readonly Outline[] {
   const hasOwnLine = (node: NodeStatus) => view.detail || hasSpecialState(node, status);
   const ordinary = nodes.filter(node => !hasOwnLine(node));
   const namesOf = (kind: NodeStatus['kind'], online: boolean) =>
-    ordinary.filter(node => node.kind === kind && node.online === online).map(({ name }) => name);
+    ordinary.filter(node => node.kind === kind && isShownOnline(node) === online).map(({ name }) => name);
   return [
     ...nodes.filter(hasOwnLine).map(node => nodeLine(status, node, view)),
     ...nameList('Online', namesOf('cluster', true)),

@@ -1,6 +1,7 @@
 import { parseScore } from '../../model/score.ts';
 import { STORAGE_PROBLEM } from '../../model/storage-attributes.ts';
 import type { ClusterStatus, HealthOptions, NodeStatus } from '../../status/cluster-status.ts';
+import { isShownOnline } from '../../status/node-state.ts';
 
 export type Health = 'green' | 'yellow' | 'red';
 
@@ -42,14 +43,14 @@ export function formatNodeState(node: NodeStatus, status: ClusterStatus): string
 
 /** The state of a node for HTML pages: `online (in standby)`. */
 export function formatStateInWords(node: NodeStatus, status: ClusterStatus): string {
-  const { online, standby, failStandby, maintenance, activeResources } = node;
+  const { standby, failStandby, maintenance, activeResources } = node;
   const health = getNodeHealth(node, status.options);
   const standbyParts = [
     ...(failStandby ? ['in standby due to on-fail'] : standby ? ['in standby'] : []),
     ...((failStandby || standby) && activeResources.length > 0 ? ['with active resources'] : []),
   ];
   return [
-    online ? 'online' : 'OFFLINE',
+    isShownOnline(node) ? 'online' : 'OFFLINE',
     ...(standbyParts.length === 0 ? [] : [`(${standbyParts.join(', ')})`]),
     ...(maintenance ? ['(in maintenance mode)'] : []),
     ...(health === 'green' ? [] : [`(health is ${health.toUpperCase()})`]),
@@ -60,7 +61,8 @@ const getStorageProblem = ({ online, attributes }: NodeStatus): string | undefin
   online ? attributes.get(STORAGE_PROBLEM) : undefined;
 
 function formatBasicState(node: NodeStatus): string {
-  const { online, pending } = node;
+  const { pending } = node;
+  const online = isShownOnline(node);
   if (node.unclean) return `UNCLEAN (${online ? 'online' : pending ? 'pending' : 'offline'})`;
   if (pending) return 'pending';
   if (node.failStandby && online) return 'standby (on-fail)';

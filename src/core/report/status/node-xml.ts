@@ -1,4 +1,5 @@
 import type { ClusterStatus, NodeStatus } from '../../status/cluster-status.ts';
+import { isShownOnline } from '../../status/node-state.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { getNodeHealth } from './node-text.ts';
 
@@ -21,7 +22,7 @@ export function nodeElement(
     {
       name: node.name,
       id: node.id,
-      online: node.online,
+      online: isShownOnline(node),
       standby: node.standby,
       standby_onfail: node.failStandby,
       maintenance: node.maintenance,

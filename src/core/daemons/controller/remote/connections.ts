@@ -17,6 +17,7 @@ import { writeResourceHistory } from '../node/history-writes.ts';
 import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';
 import type { Connection } from '../state.ts';
 import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { writeCertificateExpiries } from './certificates.ts';
 import { endsConnection } from './conditions.ts';
 import { getServedNode, onServedNode, updateServedNode } from './served-node.ts';
 import { stopServing } from './takeover.ts';
@@ -29,6 +30,7 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
     handleChange(turn, nodeName(reply.node), reply.change);
     return;
   }
+  if (reply.kind === 'certificates') writeCertificateExpiries(turn, reply.expiries);
   const node = findNode(reply);
   if (node === undefined) {
     if (reply.kind === 'listed') handleListings(turn, reply.connections);

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ConnectionBench, openConnection } from '../../../../testing/connection-fixture.ts';
-import { milliseconds } from '../../../base/time.ts';
+import {
+  ConnectionBench,
+  createConnectionAction,
+  openConnection,
+} from '../../../../testing/connection-fixture.ts';
+import { instant, milliseconds } from '../../../base/time.ts';
+import * as executor from '../executor.ts';
 import { canBeTakenOver } from '../takeover.ts';
 
 const EVERY_SECOND = { interval: milliseconds(1000) };
@@ -222,4 +227,16 @@ test('the monitor fails if the new executor cannot connect', () => {
   const { successor } = upgrade();
   successor.advanceTo(5000);
   assert.deepEqual(successor.takeResults(), [`result 2 monitor 2/1 ${LOST}: no answer within 5 s`]);
+});
+
+test('a connection without a port uses that of PCMK_remote_port', () => {
+  const findPort = (parameters: Record<string, string>) => {
+    const action = createConnectionAction(1, 'start', { parameters });
+    const request = { kind: 'request', request: { kind: 'execute', action } } as const;
+    const [, effects] = executor.step(executor.initial, request, { now: instant(0), remotePort: 3200 });
+    return effects.find(effect => effect.kind === 'open-link')?.port;
+  };
+  assert.equal(findPort({}), 3200);
+  assert.equal(findPort({ port: '0' }), 3200);
+  assert.equal(findPort({ port: '3121' }), 3121);
 });

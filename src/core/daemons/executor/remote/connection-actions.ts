@@ -78,7 +78,7 @@ function close(turn: Turn, connection: Connection): void {
 
 function continueStart(turn: Turn, connection: Connection, run: ActionRun): ConnectionOutcome | undefined {
   if (connection.openingRun !== run.effect) {
-    if (readAddress(run.action) === undefined)
+    if (readAddress(turn, run.action) === undefined)
       return createError(
         `The parameter port is no number from 1 to 65535: ${run.action.parameters.port}`,
         OCF.notConfigured,
@@ -89,7 +89,7 @@ function continueStart(turn: Turn, connection: Connection, run: ActionRun): Conn
   const { phase, daemon, attempts, problem } = connection;
   if (phase === 'open' && daemon !== undefined) return { ...OK, daemon };
   if (attempts !== undefined) return undefined;
-  const reason = `Could not connect to ${formatAddress(connection)}: ${problem?.reason}`;
+  const reason = `Could not connect to ${formatAddress(turn, connection)}: ${problem?.reason}`;
   close(turn, connection);
   // With this exit status the cluster tries another node.
   return createError(reason, problem?.lasts === 'here' ? OCF.invalidParameter : OCF.unknownError);
@@ -117,19 +117,21 @@ function probe(turn: Turn, connection: Connection): Outcome {
   return OK;
 }
 
-const describeLoss = (connection: Connection): string =>
-  `Lost the connection to ${formatAddress(connection)}: ${connection.problem?.reason}`;
+const describeLoss = (turn: Turn, connection: Connection): string =>
+  `Lost the connection to ${formatAddress(turn, connection)}: ${connection.problem?.reason}`;
 
 function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Outcome | undefined {
   if (connection.phase === 'lost') {
     // The daemon of Pacemaker 2.1.5 exits before the answer to its request. In maintenance mode a stop follows, and no failure.
     const mayBeStopped = connection.shutdown === 'requested' || connection.shutdown === 'refused';
-    return mayBeStopped && run.deadline > turn.env.now ? undefined : createError(describeLoss(connection));
+    return mayBeStopped && run.deadline > turn.env.now
+      ? undefined
+      : createError(describeLoss(turn, connection));
   }
   if (!isUp(connection)) return NOT_RUNNING;
   if (run.deadline <= turn.env.now) {
     loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);
-    return { ...createError(describeLoss(connection)), status: EXECUTION.timeout };
+    return { ...createError(describeLoss(turn, connection)), status: EXECUTION.timeout };
   }
   const isSent = [...(connection.link?.pending.values() ?? [])].some(
     purpose => purpose.kind === 'poke' && purpose.run === run.effect,
@@ -157,7 +159,7 @@ function continueLeaving(turn: Turn, connection: Connection, run: ActionRun): Ou
   // The next holder would not notice that the services may have ended.
   if (!isUp(connection))
     return createError(
-      connection.phase === 'lost' ? describeLoss(connection) : 'This node has no connection',
+      connection.phase === 'lost' ? describeLoss(turn, connection) : 'This node has no connection',
     );
   connection.phase = 'leaving';
   connection.successor ??= 'expected';

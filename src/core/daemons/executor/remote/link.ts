@@ -1,7 +1,7 @@
 /** Opens the link of a connection, registers on it, and handles its end. */
 import { addDuration, type Duration, earliest, seconds } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
-import { REMOTE_PORT, type RemoteReply } from '../../../messages/remote.ts';
+import { parsePort, type RemoteReply } from '../../../messages/remote.ts';
 import { enqueueDueActions } from '../queue.ts';
 import { getQueue, setRecurring, type Turn } from '../state.ts';
 import { reportEndOfChannels } from './channels.ts';
@@ -21,14 +21,17 @@ interface Address {
 }
 
 /** `undefined` if the parameter `port` is no port. */
-export function readAddress({ resource, parameters }: ExecutorAction): Address | undefined {
-  const port = parameters.port ? Number(/^\s*\d+\s*$/.exec(parameters.port)?.[0]) : REMOTE_PORT;
+export function readAddress({ env }: Turn, { resource, parameters }: ExecutorAction): Address | undefined {
+  const port = parameters.port && parameters.port !== '0' ? parsePort(parameters.port) : env.remotePort;
   const host = (parameters.addr || parameters.server || '').trim() || resource;
-  return port > 0 && port < 65_536 ? { host, port } : undefined;
+  return port === undefined ? undefined : { host, port };
 }
 
-export function formatAddress({ openedBy, node }: Connection): string {
-  const { host, port } = (openedBy && readAddress(openedBy)) ?? { host: node, port: REMOTE_PORT };
+export function formatAddress(turn: Turn, { openedBy, node }: Connection): string {
+  const { host, port } = (openedBy && readAddress(turn, openedBy)) ?? {
+    host: node,
+    port: turn.env.remotePort,
+  };
   return `${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
@@ -39,7 +42,7 @@ export function startAttempts({ env: { now } }: Turn, connection: Connection, ti
 /** Starts the next attempt to connect, or gives up the present one. */
 export function continueAttempts(turn: Turn, connection: Connection): void {
   const { attempts, link, openedBy } = connection;
-  const address = openedBy && readAddress(openedBy);
+  const address = openedBy && readAddress(turn, openedBy);
   if (attempts === undefined || attempts.nextAt > turn.env.now || address === undefined) return;
   if (link !== undefined || attempts.until <= turn.env.now) {
     // An attempt that was cut short has less to report than the one before it.
@@ -51,7 +54,7 @@ export function continueAttempts(turn: Turn, connection: Connection): void {
   turn.state = { ...turn.state, nextEffect: id + 1 };
   connection.link = { id, nextRequest: 1, pending: new Map(), resources: new Map() };
   connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_TIMEOUT, attempts) };
-  turn.effects.push({ kind: 'open-link', link: id, ...address });
+  turn.effects.push({ kind: 'open-link', link: id, node: connection.node, ...address });
 }
 
 const limitTime = ({ env: { now } }: Turn, delay: Duration, { until }: NonNullable<Connection['attempts']>) =>
@@ -71,7 +74,7 @@ function failAttempt(turn: Turn, connection: Connection, problem: Problem): void
         turn,
         connection,
         'notice',
-        `cannot connect to ${formatAddress(connection)} yet: ${problem.reason}`,
+        `cannot connect to ${formatAddress(turn, connection)} yet: ${problem.reason}`,
       );
     connection.attempts = { ...attempts, nextAt: limitTime(turn, ATTEMPT_PAUSE, attempts) };
   } else if (isUp(connection)) {
@@ -107,7 +110,7 @@ export function finishRegistration(turn: Turn, connection: Connection, reply: Re
     turn,
     connection,
     'notice',
-    `connected to ${formatAddress(connection)}${phase === 'connecting' ? '' : ' again'}`,
+    `connected to ${formatAddress(turn, connection)}${phase === 'connecting' ? '' : ' again'}`,
   );
   connection.link = { ...link, registeredAt: turn.env.now };
   connection.attempts = undefined;
@@ -139,7 +142,7 @@ function resume(turn: Turn, connection: Connection, reason: string): void {
     turn,
     connection,
     'warning',
-    `the link to ${formatAddress(connection)} broke, connecting again: ${reason}`,
+    `the link to ${formatAddress(turn, connection)} broke, connecting again: ${reason}`,
   );
   closeLink(turn, connection);
   connection.calls = new Map([...connection.calls].filter(([, { number }]) => number !== undefined));
@@ -169,7 +172,7 @@ export function loseConnection(turn: Turn, connection: Connection, reason: strin
   connection.attempts = undefined;
   connection.silenceDeadline = undefined;
   connection.problem = { reason };
-  log(turn, connection, 'warning', `lost the connection to ${formatAddress(connection)}: ${reason}`);
+  log(turn, connection, 'warning', `lost the connection to ${formatAddress(turn, connection)}: ${reason}`);
   sendReply(turn, { kind: 'connection', node, change: { kind: 'lost', reason } });
   for (const [key, recurring] of getQueue(turn.state, node).recurring) {
     if (recurring.nextAt !== undefined) setRecurring(turn, node, key, { ...recurring, nextAt: turn.env.now });

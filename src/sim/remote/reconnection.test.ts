@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { instant } from '../../core/base/time.ts';
+import { createOverview } from '../../core/health/overview.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { RemoteCluster, SERVICE } from '../../testing/remote-cluster.ts';
+import { readCibOfDc, setConnectionRole } from './faults.ts';
+
+const ON_MEMBERS =
+  '<rule id="r" score="-INFINITY"><expression id="e" attribute="#kind" operation="eq" value="cluster"/></rule>';
+
+function readOverview({ world }: RemoteCluster, now = world.node(0).clock()) {
+  const cib = readCibOfDc(world) ?? assert.fail('no DC');
+  return createOverview(readClusterStatus({ cib, now: instant(now) }));
+}
+
+for (const subject of [`rsc="${SERVICE}"`, 'rsc-pattern="^resident"']) {
+  test(`a new connection probes a service whose discovery a rule ends only on other nodes: ${subject}`, () => {
+    const cluster = new RemoteCluster();
+    cluster.configure(
+      'constraints',
+      `<rsc_location id="l" ${subject} resource-discovery="never">${ON_MEMBERS}</rsc_location>`,
+    );
+    cluster.run(2);
+    cluster.holder().endExecutor();
+    assert.deepEqual(
+      cluster.run(30).filter(event => event.includes(SERVICE)),
+      [`probe ${SERVICE} r1`],
+    );
+  });
+}
+
+test('a host that is off is shown as offline while its connection starts', () => {
+  const cluster = new RemoteCluster();
+  cluster.request(setConnectionRole('r1', 'Stopped'));
+  cluster.run(22);
+  cluster.host().powerOff();
+  cluster.request(setConnectionRole('r1', 'Started'));
+  cluster.run(5);
+  const { nodes, resources, problems } = readOverview(cluster);
+  assert.equal(resources.find(({ id }) => id === 'r1')?.remark, 'starting');
+  assert.equal(nodes.find(({ name }) => name === 'r1')?.state, 'offline');
+  assert.ok(problems.some(({ text }) => text === 'r1 is offline'));
+  cluster.host().powerOn();
+  cluster.run(20);
+  assert.equal(readOverview(cluster).nodes.find(({ name }) => name === 'r1')?.state, 'online');
+});
+
+test('the health names the certificates of a member and of its remote node from 30 days before their end', () => {
+  const cluster = new RemoteCluster();
+  const holder = cluster.holder();
+  const expiries = [{ expiry: '2040-03-01T00:00:00Z' }, { node: 'r1', expiry: '2040-02-01T00:00:00Z' }];
+  holder.supervisor?.handle({ kind: 'executor-reply', reply: { kind: 'certificates', expiries } });
+  cluster.run(2);
+  const listAt = (date: string) =>
+    readOverview(cluster, instant(Date.parse(date)))
+      .problems.filter(({ kind }) => kind === 'node-certificate')
+      .map(({ severity, text }) => `${severity}: ${text}`);
+  assert.deepEqual(listAt('2040-01-01'), []);
+  assert.deepEqual(listAt('2040-02-02'), [
+    'failed: The certificate of r1 has expired at 2040-02-01T00:00:00Z',
+    `attention: The certificate of ${holder.member.name} expires within 30 days, at 2040-03-01T00:00:00Z`,
+  ]);
+});

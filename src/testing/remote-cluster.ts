@@ -1,0 +1,192 @@
+import assert from 'node:assert/strict';
+import { readRemoteStates } from '../core/cib/remote-states.ts';
+import type { ClientRequest } from '../core/messages/client.ts';
+import { nodeName, resourceId } from '../core/model/names.ts';
+import { findHistoryElement } from '../core/operation-history/node-history.ts';
+import { readOperationRecords } from '../core/operation-history/operation-record.ts';
+import { attribute, child, walk } from '../core/xml/element.ts';
+import { parseXml } from '../core/xml/parse.ts';
+import type { Bug } from '../sim/bugs.ts';
+import { ExclusivityChecker } from '../sim/checkers/exclusivity.ts';
+import { Clients } from '../sim/clients.ts';
+import { copyLimitsOf } from '../sim/configuration.ts';
+import { findDc, readCibOfDc } from '../sim/remote/faults.ts';
+import { RemoteScenario } from '../sim/remote/scenario.ts';
+import type { RemoteSettings } from '../sim/remote/settings.ts';
+import { drawSettings, type Settings } from '../sim/settings.ts';
+import { NO_FAILURES } from '../sim/world/agents.ts';
+import { Checker } from '../sim/world/checker.ts';
+import { World } from '../sim/world/world.ts';
+
+export const R1 = nodeName('r1');
+export const SERVICE = resourceId('resident-r1');
+
+const REMOTES: RemoteSettings = {
+  ...{ remoteNodes: [R1], hasGuest: false, isGuestMigratable: false, replicas: 0, reconnectInterval: 0 },
+  ...{ release: '3.0', clockOffset: 0, isHarmless: false, faults: {} },
+};
+
+function createSettings(remotes: RemoteSettings): Settings {
+  const drawn = drawSettings(1, 3);
+  return {
+    ...drawn,
+    ...{
+      remotes,
+      resources: [],
+      constraints: [],
+      faults: {},
+      clients: {},
+      diskDelay: 3,
+      encodeMessages: true,
+    },
+    ...{
+      watchdogs: false,
+      unfencing: false,
+      fenceDevices: 'one',
+      fencingAction: 'reboot',
+      noQuorumPolicy: 'stop',
+    },
+    quorum: { votes: [1, 1, 1], option: 'none' },
+    times: { ...drawn.times, jitter: 1, slowShare: 0, detectionTime: 1000 },
+    agents: { ...NO_FAILURES, monitor: 40, start: 1000, stop: 200 },
+    fencing: { duration: 2000, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 },
+    features: {
+      ...{
+        failureTimeout: 0,
+        startDelay: 0,
+        shutdownLock: false,
+        needsBothDevices: false,
+        clonesGroup: false,
+      },
+      ...{
+        onFail: 'default',
+        placement: 'default',
+        avoidsLoad: false,
+        ticketLossPolicy: 'none',
+        isCloneUnique: false,
+      },
+    },
+  };
+}
+
+/** Three cluster nodes and the remote node r1, after their start. Each scenario also fails if a service runs twice. */
+export class RemoteCluster {
+  readonly world: World;
+  /** Since the start has ended: runs of agents without recurring monitors, and fencings. */
+  events: string[] = [];
+  readonly alerts: string[] = [];
+
+  constructor(change: Partial<RemoteSettings> = {}, bug?: Bug) {
+    const remotes = { ...REMOTES, ...change };
+    const world = new World({ settings: createSettings(remotes), ...(bug && { bug }) });
+    this.world = world;
+    const observer = new Checker();
+    observer.actionStarted = ({ node, service, action, parameters }) => {
+      if (action === 'meta-data' || (parameters.CRM_meta_interval ?? '0') !== '0') return;
+      this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
+    };
+    observer.messageSent = (_from, { to, body }) => {
+      if (to === 'fencer' && body.kind === 'result' && body.entry.ok)
+        this.events.push(`fenced ${body.entry.target}`);
+    };
+    observer.executorRequested = (index, request) => {
+      const { CRM_alert_node: node, CRM_alert_desc: text } =
+        request.kind === 'alert' ? request.alert.environment : {};
+      if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
+    };
+    world.addChecker(observer);
+    world.addChecker(
+      new RemoteScenario(
+        world,
+        remotes,
+        new Clients(world, world.node(0).random, { acknowledged: () => {} }),
+      ),
+    );
+    world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
+    for (const node of world.nodes) node.powerOn();
+    this.run(70);
+  }
+
+  /** Returns the events of this time. */
+  run(seconds: number): readonly string[] {
+    this.world.queue.runFor(seconds * 1000);
+    return this.events.splice(0);
+  }
+
+  runUntil(event: string): void {
+    this.world.queue.runFor(60_000, () => this.events.includes(event));
+    assert.ok(this.events.splice(0).includes(event), event);
+  }
+
+  state(name: string = R1) {
+    const state = readRemoteStates(readCibOfDc(this.world)).get(name);
+    assert.ok(state !== undefined);
+    return state;
+  }
+
+  holder(name: string = R1) {
+    const node = this.world.findNode(this.state(name).holder ?? '');
+    assert.ok(node !== undefined, `${name} has a holder`);
+    return node;
+  }
+
+  /** A node that is not the holder. */
+  get other() {
+    return this.world.node((this.holder().index + 1) % 3);
+  }
+
+  host(name: string = R1) {
+    const host = this.world.findRemoteHost(name);
+    assert.ok(host !== undefined);
+    return host;
+  }
+
+  get records() {
+    const history = child(findHistoryElement(this.state().xml) ?? this.state().xml, 'lrm_resource', SERVICE);
+    return history === undefined ? [] : readOperationRecords(history);
+  }
+
+  get attributes() {
+    const pairs = [...walk(this.state().xml)].filter(({ name }) => name === 'nvpair');
+    return pairs.map(pair => attribute(pair, 'name'));
+  }
+
+  locate(service: string = SERVICE) {
+    return [...this.world.truth.activeOn(service).keys()];
+  }
+
+  request(request: ClientRequest, node = findDc(this.world)) {
+    const replies: unknown[] = [];
+    node?.supervisor?.request(request, 'test', reply =>
+      replies.push(reply !== 'lost' && (reply.ok || reply.message)),
+    );
+    this.world.queue.runFor(30_000, () => replies.length > 0);
+    return replies[0];
+  }
+
+  configure(section: string, content: string): void {
+    const parsed = parseXml(`<${section}>${content}</${section}>`);
+    assert.ok(parsed.ok);
+    const modify = { kind: 'cib', operation: 'modify', allowCreate: true } as const;
+    assert.equal(this.request({ ...modify, section, input: parsed.root }), true);
+  }
+
+  prefer(resource: string, node: string, score = 'INFINITY'): void {
+    this.configure(
+      'constraints',
+      `<rsc_location id="prefer-${resource}" rsc="${resource}" node="${node}" score="${score}"/>`,
+    );
+  }
+
+  setMaintenance(value: boolean): void {
+    const pair = `<nvpair id="maintenance" name="maintenance-mode" value="${value}"/>`;
+    this.configure(
+      'crm_config',
+      `<cluster_property_set id="cib-bootstrap-options">${pair}</cluster_property_set>`,
+    );
+  }
+
+  setAttribute(): void {
+    this.request({ kind: 'attribute', operation: 'update', node: R1, name: 'color', value: 'red' });
+  }
+}
