@@ -174,6 +174,7 @@ const COMMANDS_WITH_INPUT: ReadonlySet<string> = new Set(['create', 'modify', 'p
 
 export const tool: Tool<typeof definition.options> = {
   definition,
+  printsSecrets: true,
   perform: ({ values, givenOptions, operands }, report, invocation) => {
     if (operands.length > 0) throw new ToolError('usage', `non-option ARGV-elements: ${operands.join(' ')}`);
     const command = findLastOption(givenOptions, COMMANDS);

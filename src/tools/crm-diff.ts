@@ -95,6 +95,7 @@ type Options = typeof definition.options;
 
 export const tool: Tool<Options> = {
   definition,
+  printsSecrets: true,
   perform: (commandLine, report, invocation) => {
     const { values, givenOptions } = commandLine;
     if (values['no-version'] && values.cib && values.patch === undefined)

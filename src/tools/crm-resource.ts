@@ -106,6 +106,7 @@ const isHostCommand = (option: string): option is keyof typeof HOST_COMMANDS => 
 
 export const tool: Tool<Options> = {
   definition,
+  printsSecrets: true,
   formats: ['text', 'xml', 'json', 'none'],
   perform: async (commandLine, report, invocation) => {
     try {

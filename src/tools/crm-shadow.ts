@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { refusalExitCode, refusalMessage } from '../client/refusal.ts';
 import { findShadowFile } from '../client/shadow-file.ts';
@@ -12,6 +12,7 @@ import { formatPatchsetText } from '../core/report/patchset-text.ts';
 import { attribute, child, element, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { readXmlFile } from '../system/input-file.ts';
+import { writePrivateFile } from '../system/private-file.ts';
 import { definition } from './crm-shadow-definition.ts';
 import { findLastOption, type OptionValues } from './shared/command-line.ts';
 import { type Session, withCib } from './shared/session.ts';
@@ -98,7 +99,7 @@ function readShadow(shadow: Shadow): XmlElement {
 function writeShadow({ name, file, invocation }: Shadow, cib: XmlElement): void {
   try {
     if (invocation.environment.CIB_shadow_dir === undefined) mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, formatXml(cib, { pretty: true }), { mode: 0o600 });
+    writePrivateFile(file, formatXml(cib, { pretty: true }));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     throw new ToolError(

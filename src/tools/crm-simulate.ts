@@ -157,11 +157,14 @@ function saveFiles(
   const format = (element: XmlElement): string => formatXml(element, { pretty: true });
   if (inputPath !== undefined) writeOutputFile(inputPath, format(cib));
   if (graphPath !== undefined && schedule !== undefined) {
-    writeOutputFile(graphPath, formatGraph(schedule.graph), 'io-error');
+    writeOutputFile(graphPath, formatGraph(schedule.graph), { exit: 'io-error' });
   }
   if (dotPath !== undefined && schedule !== undefined) {
     const options = { allActions: values['all-actions'], numbers: values.verbose > 0 };
-    writeOutputFile(dotPath, formatDot(drawGraph(schedule.cluster, options)), 'io-error');
+    writeOutputFile(dotPath, formatDot(drawGraph(schedule.cluster, options)), {
+      exit: 'io-error',
+      isPublic: true,
+    });
   }
   if (outputPath !== undefined) {
     writeOutputFile(outputPath, format(updateVersion(before, execution?.cib ?? cib)));

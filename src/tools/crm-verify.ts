@@ -1,4 +1,3 @@
-import { writeFileSync } from 'node:fs';
 import type { Problem } from '../core/cib/call.ts';
 import { NEWEST_SCHEMA } from '../core/cib/schema/versions.ts';
 import { translateToNewestSchema } from '../core/cib/upgrade/upgrade.ts';
@@ -10,6 +9,7 @@ import { schedule } from '../core/scheduler/schedule.ts';
 import { attribute, child, withAttribute, type XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { hostTime } from '../system/clock.ts';
+import { writePrivateFile } from '../system/private-file.ts';
 import { describeSchemaProblems } from '../system/schema/libxml2-validator.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand, type OptionValues } from './shared/command-line.ts';
@@ -83,7 +83,7 @@ export const tool: Tool<typeof definition.options> = {
   perform: async ({ values }, report, invocation) => {
     const checked = await readCheckedCib(values, invocation);
     const path = values['save-xml'];
-    if (path !== undefined) writeFileSync(path, formatXml(checked.cib, { pretty: true }), { mode: 0o600 });
+    if (path !== undefined) writePrivateFile(path, formatXml(checked.cib, { pretty: true }));
     return verifyCib(checked, report, values);
   },
 };

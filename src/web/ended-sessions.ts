@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { COUNT, list, record, TEXT, type TypeOf } from '../core/base/shape.ts';
 import { decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
-import { writePrivateFile } from './private-file.ts';
+import { replacePrivateFile } from './private-file.ts';
 import type { EndedSessionStore } from './sessions.ts';
 
 const CONTENT = record({ sessions: list(record({ id: TEXT, endsAt: COUNT })) }, { isOpen: true });
@@ -13,7 +13,7 @@ export function openEndedSessions(file: string): EndedSessionStore {
     initial: existsSync(file) ? readSessions(file) : [],
     save: sessions => {
       try {
-        writePrivateFile(file, encodeVersioned('ended sessions', { sessions }));
+        replacePrivateFile(file, encodeVersioned('ended sessions', { sessions }));
       } catch (error) {
         process.stderr.write(`Cannot save the logouts: ${(error as Error).message}\n`);
       }

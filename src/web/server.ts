@@ -21,7 +21,7 @@ import { openEndedSessions } from './ended-sessions.ts';
 import { History } from './history.ts';
 import { checkPasswordAt } from './login.ts';
 import { Peers } from './peers.ts';
-import { writePrivateFile } from './private-file.ts';
+import { replacePrivateFile } from './private-file.ts';
 import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
@@ -68,7 +68,7 @@ export async function startServer(options: ServerOptions): Promise<Services> {
   const { peers, key, cluster } = services;
   peers.origin =
     options.proxy?.origin ?? `${isPlain ? 'http' : 'https'}://${isIPv6(name) ? `[${name}]` : name}:${port}`;
-  writePrivateFile(paths.webAddressFile, `${peers.origin}/?key=${key}\n`);
+  replacePrivateFile(paths.webAddressFile, `${peers.origin}/?key=${key}\n`);
   cluster.once('update', () => void peers.exchange());
   setInterval(() => void peers.exchange(), PEER_INTERVAL_MS).unref();
   return services;
@@ -92,7 +92,7 @@ function createServices({ services, paths }: ServerOptions, secret: Buffer): Ser
 /** Without a secret of the cluster, the node creates its own: sessions and the authority are then valid only there. */
 function readSecret({ webSecretFile, webFolder }: NodePaths): Buffer {
   const file = existsSync(webSecretFile) ? webSecretFile : join(webFolder, 'secret');
-  if (!existsSync(file)) writePrivateFile(file, randomBytes(32).toString('hex'));
+  if (!existsSync(file)) replacePrivateFile(file, randomBytes(32).toString('hex'));
   const secret = readFileSync(file);
   if (secret.length < 32) throw new Error(`${file} has less than 32 bytes`);
   return secret;
@@ -106,7 +106,7 @@ async function createTlsServer(
   const source = certificate ?? issueCertificates(secret, () => [name, ...listHostNames()]);
   const first = await source();
   if (first.authority !== undefined)
-    writePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority);
+    replacePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority);
   const server = createSecureServer(first);
   renewCertificate(server, { source, first, reportProblem: text => process.stderr.write(`${text}\n`) });
   return server;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, unlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, unlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import { findShadowFile, findShadowFolder } from '../../client/shadow-file.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
@@ -7,6 +7,7 @@ import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { child, element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { readXmlFile } from '../../system/input-file.ts';
+import { writePrivateFile } from '../../system/private-file.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -59,7 +60,7 @@ function readShadow(session: Session, name: string): XmlElement | undefined {
 /** Writes a shadow CIB and selects it. */
 function saveShadow(session: Session, name: string, cib: XmlElement): Promise<boolean> {
   mkdirSync(getShadowFolder(session), { recursive: true });
-  writeFileSync(getShadowFile(session, name), formatXml(cib, { pretty: true }), { mode: 0o600 });
+  writePrivateFile(getShadowFile(session, name), formatXml(cib, { pretty: true }));
   return selectShadow(session, name);
 }
 

@@ -34,7 +34,8 @@ ${RESET_SCRIPT}
 set -e
 umask 077
 mkdir -p -m 755 /etc/corosync
-echo "$configuration" | base64 -d >${COROSYNC_CONF}; chmod 644 ${COROSYNC_CONF}
+echo "$configuration" | base64 -d >${COROSYNC_CONF}
+grep -Eq '^[[:space:]]*key[[:space:]]*:' ${COROSYNC_CONF} || chmod 644 ${COROSYNC_CONF}
 [ -z "$authkey" ] || { echo "$authkey" | base64 -d >${AUTHKEY}; chmod 400 ${AUTHKEY}; }
 if command -v firewall-cmd && firewall-cmd --state; then
   firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload

@@ -1,11 +1,13 @@
 /** The options of the shell that a user can change, and the files that keep them. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+
+import { mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { COLORS, DISPLAYS } from '../../core/crm-language/format/style.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
+import { writePrivateFile } from '../../system/private-file.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './session.ts';
 
 export interface Setting {
@@ -119,7 +121,7 @@ export function readUserFile(path: string): string | undefined {
 export function writeUserFile(path: string, text: string): string | undefined {
   try {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text, { mode: 0o600 });
+    writePrivateFile(path, text);
     return undefined;
   } catch (error) {
     return `cannot write ${path}: ${(error as Error).message}`;

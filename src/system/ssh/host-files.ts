@@ -12,15 +12,10 @@ const optionalHost = (host: string | undefined) => (host === undefined ? {} : { 
 export const readHostFile = (runCommand: CommandRunner, { host, path }: HostFile): Promise<HostResult> =>
   runCommand({ ...optionalHost(host), script: `cat -- ${quoteForShell(path)}` });
 
-/** Replaces a file, so that no reader sees a part of it. Creates its folder if necessary. */
+/** Replaces a file, so that no reader sees a part of it. Creates its folder if necessary. Without `mode`, the file keeps its permissions. */
 export function writeHostFile(
   runCommand: CommandRunner,
-  {
-    host,
-    path,
-    content,
-    mode = '644',
-  }: HostFile & { readonly content: string | Uint8Array; readonly mode?: string },
+  { host, path, content, mode }: HostFile & { readonly content: string | Uint8Array; readonly mode?: string },
 ): Promise<HostResult> {
   // `readHostFile` returns U+FFFD for a byte that is not UTF-8, which must not replace that byte in the file.
   const line =
@@ -31,8 +26,9 @@ export function writeHostFile(
       output: '',
       errors: `line ${line} is not valid UTF-8; save the file as UTF-8`,
     });
+  const newMode = mode ?? '"$(stat -L -c %a "$file" 2>/dev/null || echo 644)"';
   const script = `file=${quoteForShell(path)}
 umask 077
-mkdir -p -m 755 "\${file%/*}" && cat > "$file.new" && chmod ${mode} "$file.new" && mv "$file.new" "$file"`;
+mkdir -p -m 755 "\${file%/*}" && cat > "$file.new" && chmod ${newMode} "$file.new" && mv "$file.new" "$file"`;
   return runCommand({ ...optionalHost(host), script, input: content });
 }

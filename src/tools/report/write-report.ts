@@ -1,6 +1,8 @@
 /** Puts the archives of all nodes into one folder, compares them, and packs the folder. */
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { writePrivateFile } from '../../system/private-file.ts';
 import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
 
@@ -26,8 +28,8 @@ export async function summarizeReport(folder: string): Promise<void> {
       .filter(path => existsSync(path))
       .map(path => readFileSync(path, 'utf8'))
       .join('');
-  writeFileSync(join(folder, 'analysis.txt'), `${lines.join('\n')}\n\n${joined('analysis.txt')}`);
-  writeFileSync(join(folder, 'events.txt'), sortLog(joined('events.txt')));
+  writePrivateFile(join(folder, 'analysis.txt'), `${lines.join('\n')}\n\n${joined('analysis.txt')}`);
+  writePrivateFile(join(folder, 'events.txt'), sortLog(joined('events.txt')));
 }
 
 const listNodes = (folder: string): readonly string[] =>
@@ -76,7 +78,7 @@ export async function packReport(
   folder: string,
 ): Promise<{ readonly path: string } | { readonly error: string }> {
   const [parent, name] = [dirname(folder), basename(folder)].map(quoteForShell);
-  const script = `cd ${parent} || exit
+  const script = `umask 077; cd ${parent} || exit
 if command -v bzip2 >/dev/null; then type=j; archive=${name}.tar.bz2; else type=z; archive=${name}.tar.gz; fi
 tar -c"$type"f "$archive" ${name} && echo "$archive"`;
   const result = await runCommand({ script, timeoutSeconds: 600 });

@@ -1,4 +1,5 @@
 /** The common part of all command-line tools: `--help`, `--version`, output formats, error messages and exit codes. */
+
 import { writeFileSync, writeSync } from 'node:fs';
 import type { Connection } from '../../client/connection.ts';
 import { type ExitCode, exitMessage, exitNumber } from '../../core/model/exit-code.ts';
@@ -6,6 +7,7 @@ import { formatVersion } from '../../core/model/version.ts';
 import { formatResult } from '../../core/report/result.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { checkArgumentBytes } from '../../system/input-file.ts';
+import { writePrivateFile } from '../../system/private-file.ts';
 import {
   type CommandDefinition,
   type CommandLine,
@@ -169,6 +171,8 @@ export interface Tool<Options extends OptionDefinitions> {
   readonly formats?: readonly OutputFormat[];
   /** The tool refuses `--output-as` and `--output-to`. */
   readonly lacksOutputOptions?: true;
+  /** The output can have passwords, so only its owner may read the file of `--output-to`. */
+  readonly printsSecrets?: true;
   readonly perform: (
     commandLine: CommandLine<Options>,
     report: Report,
@@ -222,7 +226,7 @@ export async function executeTool<Options extends CommonOptions & OptionDefiniti
   // No output: a crm_mon in the background writes the file.
   if (!isFile || fileContent.length === 0) return exit;
   try {
-    writeFileSync(path, fileContent.join(''));
+    (tool.printsSecrets ? writePrivateFile : writeFileSync)(path, fileContent.join(''));
     return exit;
   } catch (error) {
     writeError(`${definition.name}: ${(error as Error).message}\n`);

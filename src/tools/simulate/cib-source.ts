@@ -1,4 +1,5 @@
 /** Reads the CIB for `crm_simulate` from the cluster, a file or standard input, and writes the output files. */
+
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { lookUp } from '../../core/base/table.ts';
@@ -16,6 +17,7 @@ import {
   STANDARD_INPUT,
   writeCibFile,
 } from '../../system/input-file.ts';
+import { openPrivateFile } from '../../system/private-file.ts';
 import { type CommandLine, findLastOption } from '../shared/command-line.ts';
 import { withCib } from '../shared/session.ts';
 import { type Invocation, ToolError } from '../shared/tool.ts';
@@ -143,13 +145,21 @@ function requireCib(parsed: InputXml, sourceName: string): XmlElement {
   return parsed.root;
 }
 
-/**
- * Writes a file, or standard output if the path is `-`. The text can have several parts. A failure ends the tool with
- * `exit`, if given.
- */
-export function writeOutputFile(path: string, text: string | Iterable<string>, exit?: ExitCode): void {
+interface OutputOptions {
+  /** A failure ends the tool with it. */
+  readonly exit?: ExitCode;
+  /** The text has no parameter of a resource, so other users may read the file. */
+  readonly isPublic?: boolean;
+}
+
+/** Writes a file, or standard output if the path is `-`. The text can have several parts. */
+export function writeOutputFile(
+  path: string,
+  text: string | Iterable<string>,
+  { exit, isPublic = false }: OutputOptions = {},
+): void {
   try {
-    const file = path === '-' ? STANDARD_OUTPUT : openSync(path, 'w');
+    const file = path === '-' ? STANDARD_OUTPUT : isPublic ? openSync(path, 'w') : openPrivateFile(path);
     for (const batch of typeof text === 'string' ? [text] : joinParts(text)) writeFileSync(file, batch);
     if (file !== STANDARD_OUTPUT) closeSync(file);
   } catch (error) {

@@ -1,5 +1,4 @@
 import { writeFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getAttributeValue } from '../../../core/crm-language/edit/attribute-values.ts';
 import { formatConfiguration } from '../../../core/crm-language/format/format-configuration.ts';
@@ -17,6 +16,7 @@ import {
 import { isTrue } from '../../../core/model/boolean.ts';
 import { child, element, withChildren, type XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
+import { writePrivateFile } from '../../../system/private-file.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import type { Command } from '../../shell/command.ts';
 import { writePaged } from '../../shell/programs.ts';
@@ -65,7 +65,7 @@ export const SHOW_COMMANDS: Readonly<Record<string, Command>> = {
       if (type !== 'dot' || rest.length > 0) return session.error('usage: graph [dot [FILE]]');
       const draft = await openDraft(session);
       if (draft === undefined) return false;
-      return saveText(session, file ?? '-', formatGraph(draft.cib));
+      return saveText(session, file ?? '-', formatGraph(draft.cib), writeFileSync);
     },
   },
   'get-property': {
@@ -104,13 +104,13 @@ async function saveObjects(session: Session, words: readonly string[]): Promise<
   if (file === undefined || file === 'xml') return session.error('usage: save [xml] [ID …] FILE');
   const selectionWords = words.slice(0, -1);
   const text = await formatSelection(session, selectionWords, { style: PLAIN_STYLE, hidesSecrets: false });
-  return text !== undefined && saveText(session, file, text);
+  return text !== undefined && saveText(session, file, text, writePrivateFile);
 }
 
-async function saveText(session: Session, file: string, text: string): Promise<boolean> {
+function saveText(session: Session, file: string, text: string, write: typeof writePrivateFile): boolean {
   try {
     if (file === '-') session.write(text);
-    else await writeFile(file, text);
+    else write(file, text);
     return true;
   } catch (error) {
     return session.error(`${file}: ${(error as Error).message}`);
