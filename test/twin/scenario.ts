@@ -1,0 +1,138 @@
+/** The format of scenarios. docs/twin-runs.md explains it. */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+export interface Scenario {
+  /** Unique among all topics: lower-case words with hyphens. */
+  readonly name: string;
+  /** The number of members of the cluster: node1, node2, …. Default: 2. */
+  readonly nodes?: number;
+  /** The number of further hosts, on which `pacemaker-remoted` runs. */
+  readonly remotes?: number;
+  /** The number of hosts after those, which are off until a resource with the parameter `machine=HOST` starts. */
+  readonly guests?: number;
+  /** Further stand-ins by name, each with the text of its metadata or a real agent: `{ Old: 'ocf:heartbeat:Dummy' }`. */
+  readonly agents?: Readonly<Record<string, string>>;
+  /** Lines for /etc/default/pacemaker, each for all hosts or with `HOST: ` before it. */
+  readonly settings?: string;
+  /** Further lines for the section `quorum` of corosync.conf. */
+  readonly quorum?: string;
+  /** Files whose content is observed on each host. */
+  readonly files?: readonly string[];
+  /** Root can log in from each host to the others. */
+  readonly hasSsh?: true;
+  /** No member runs at the beginning, and the configuration is on their disks. Otherwise, applying it is the first step. */
+  readonly isStopped?: true;
+  /** Statements of the crm shell. */
+  readonly configuration: string;
+  /** One step a line. A line that begins with `+` continues a step, and one with `#` is a comment. */
+  readonly steps: string;
+}
+
+/** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
+export interface AcceptedDifference {
+  /** The first cell of a row in docs/differences.md. */
+  readonly row: string;
+  /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
+  readonly step?: RegExp;
+  readonly fact: RegExp;
+  readonly pacemaker?: RegExp;
+  readonly ours?: RegExp;
+}
+
+/** The exports of a file in `scenarios/`. */
+export interface Topic {
+  readonly scenarios: readonly Scenario[];
+  readonly accepted?: readonly AcceptedDifference[];
+}
+
+/** The number of words that each verb needs. */
+const VERBS = {
+  configure: 1,
+  delete: 1,
+  rename: 2,
+  fail: 4,
+  repair: 0,
+  crash: 2,
+  activate: 2,
+  start: 1,
+  stop: 1,
+  'power-off': 1,
+  'power-on': 1,
+  isolate: 1,
+  heal: 0,
+  wait: 1,
+  until: 1,
+  shell: 1,
+  look: 1,
+} as const;
+
+/** One line of a step. A line without `@` has the verb `tool`. */
+export interface Instruction {
+  readonly verb: keyof typeof VERBS | 'tool';
+  readonly host: string | undefined;
+  readonly text: string;
+  readonly words: readonly string[];
+}
+
+export interface Step {
+  readonly title: string;
+  readonly instructions: readonly Instruction[];
+}
+
+export const listLines = (text: string): readonly string[] =>
+  text
+    .split('\n')
+    .map(line => line.trim())
+    .filter(line => line !== '' && !line.startsWith('#'));
+
+/** Step 0 applies the configuration. */
+export function listSteps({ name, configuration, steps, isStopped }: Scenario): readonly Step[] {
+  const text = listLines(configuration).join('\n');
+  const first: Instruction = { verb: 'configure', host: undefined, text, words: [] };
+  const result = [{ title: 'configuration', instructions: isStopped || text === '' ? [] : [first] }];
+  for (const line of listLines(steps)) {
+    const instruction = parseInstruction(line.replace(/^\+\s*/, ''), name);
+    const step = line.startsWith('+') ? result.pop() : undefined;
+    result.push({
+      title: step === undefined ? line : `${step.title} ${line}`,
+      instructions: [...(step?.instructions ?? []), instruction],
+    });
+  }
+  return result;
+}
+
+function parseInstruction(line: string, scenario: string): Instruction {
+  const [, host, verb, text = ''] = /^(?:(node\d+): +)?(?:@(\S+) *)?(.*)$/.exec(line) ?? [];
+  const words = text.split(/ +/).filter(word => word !== '');
+  if (verb === undefined) return { verb: 'tool', host, text, words };
+  if (!Object.hasOwn(VERBS, verb)) throw new Error(`scenario ${scenario}: unknown verb in "${line}"`);
+  const known = verb as keyof typeof VERBS;
+  if (words.length < VERBS[known]) throw new Error(`scenario ${scenario}: too few words in "${line}"`);
+  return { verb: known, host, text, words };
+}
+
+export function listHosts({ nodes = 2, remotes = 0, guests = 0 }: Scenario) {
+  const all = Array.from({ length: nodes + remotes + guests }, (_, index) => `node${index + 1}`);
+  return {
+    all,
+    members: all.slice(0, nodes),
+    remotes: all.slice(nodes, nodes + remotes),
+    guests: all.slice(nodes + remotes),
+  };
+}
+
+/** The lines of /etc/default/pacemaker on a host. */
+export const listSettings = ({ settings = '' }: Scenario, host: string): readonly string[] =>
+  listLines(settings)
+    .map(line => line.replace(`${host}: `, ''))
+    .filter(line => !/^node\d+: /.test(line));
+
+/** The files of `scenarios/`, by their names without the extension. */
+export async function loadTopics(): Promise<ReadonlyMap<string, Topic>> {
+  const folder = join(import.meta.dirname, 'scenarios');
+  const topics = new Map<string, Topic>();
+  for (const file of readdirSync(folder).sort())
+    if (file.endsWith('.ts')) topics.set(file.replace(/\.ts$/, ''), await import(join(folder, file)));
+  return topics;
+}

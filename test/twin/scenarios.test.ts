@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { ACCEPTED } from './accepted.ts';
+import { loadTopics } from './scenario.ts';
+
+const topics = [...(await loadTopics()).values()];
+const scenarios = topics.flatMap(topic => topic.scenarios);
+
+test('each accepted difference has a row with its reason in the manual', () => {
+  const manual = readFileSync(new URL('../../docs/differences.md', import.meta.url), 'utf8');
+  const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);
+  assert.deepEqual(
+    rows.filter(row => !manual.includes(`\n| ${row} |`)),
+    [],
+  );
+});
+
+test('each scenario has a name of its own', () => {
+  const names = scenarios.map(({ name }) => name);
+  assert.deepEqual(
+    names.filter((name, index) => names.indexOf(name) !== index || !/^[a-z\d-]+$/.test(name)),
+    [],
+  );
+});
