@@ -39,5 +39,8 @@ export interface Cluster {
   /** Differs between any two runs of the node's operating system. */
   readonly boot: string;
   readonly infrastructure: HostProperties['clusterInfrastructure'];
+  readonly name?: HostProperties['clusterName'];
+  /** Ends the membership of this host: its vote no longer counts for the quorum, and DLM no longer waits for it. */
+  readonly endMembership?: () => void;
   readonly join: (handlers: NodeHandlers) => ClusterLayer;
 }

@@ -11,13 +11,8 @@ import type { NodeConfiguration } from './node-configuration.ts';
 
 const RETRY_MS = 200;
 
-interface FoundCluster extends Cluster {
-  /** Ends the membership of this host: its vote no longer counts for the quorum, and DLM no longer waits for it. */
-  readonly endMembership?: () => void;
-}
-
 /** Resolves when Corosync or the hub of the local bus can be used. */
-export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<FoundCluster> {
+export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<Cluster> {
   const boot = readBootId(paths.bootIdFile);
   if (localBus !== undefined)
     return { ...(await waitForLocalBus(localBus, (level, text) => log.write(level, text))), boot };
@@ -34,7 +29,8 @@ export async function findCluster({ localBus, paths }: NodeConfiguration, log: L
     try {
       const configuration = readCorosyncConfiguration();
       const join: Cluster['join'] = handlers => new CorosyncLayer({ configuration, boot, handlers, log });
-      return { node: configuration.self, boot, infrastructure: 'corosync', join, endMembership };
+      const { self, clusterName } = configuration;
+      return { node: self, name: clusterName, boot, infrastructure: 'corosync', join, endMembership };
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       if (attempt === 0) log.write('notice', `waiting for Corosync: ${reason}`);

@@ -45,6 +45,8 @@ export interface SupervisorEnv extends PeerProtocols {
 /** The host of this node: its settings and its measured load. */
 export interface HostProperties {
   readonly clusterInfrastructure: 'corosync' | 'local-bus';
+  /** `totem.cluster_name` of Corosync. */
+  readonly clusterName?: string | undefined;
   /** This run of `pacemakerd`, see `incarnations.ts`. */
   readonly incarnation: string;
   readonly processors: number;

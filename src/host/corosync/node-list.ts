@@ -14,6 +14,7 @@ import { CS_OK, cmap } from './libraries.ts';
 
 export interface CorosyncConfiguration {
   readonly self: Node;
+  readonly clusterName: string | undefined;
   /** All configured nodes. Those without a name in corosync.conf have a placeholder. */
   readonly nodes: readonly (Node & ConfiguredNode)[];
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
@@ -46,7 +47,8 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
     const nodes = [...entries.values()].filter(node => node !== undefined);
     const token = getNumber('runtime.config.totem.token') ?? DEFAULT_TOKEN_TIMEOUT_MS;
     const consensus = getNumber('runtime.config.totem.consensus') ?? token * CONSENSUS_FACTOR;
-    return { self, nodes, detectionTime: token + consensus };
+    const clusterName = readText(handle[0], 'totem.cluster_name');
+    return { self, clusterName, nodes, detectionTime: token + consensus };
   } finally {
     cmap().finalize(handle[0]);
   }

@@ -1,7 +1,15 @@
-/** The DC writes properties of the whole cluster: its DC, its quorum and versions. */
+/** The DC writes properties of the whole cluster: its DC, its quorum, its name and versions. */
+import { BOOTSTRAP_SET } from '../../../cib/cluster-options.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { BUILD, PACEMAKER_VERSION } from '../../../model/version.ts';
-import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
+import {
+  attribute,
+  childrenNamed,
+  element,
+  idOf,
+  withAttribute,
+  type XmlElement,
+} from '../../../xml/element.ts';
 import { type Turn, writeClusterState } from '../turn.ts';
 
 /** Returns whether anything had to be written. */
@@ -18,26 +26,42 @@ function writeRootAttributes(turn: Turn, cib: XmlElement): boolean {
   return true;
 }
 
-const PROPERTY_SET_ID = 'cib-bootstrap-options';
-
+/** A property is corrected in each set that has it, and is otherwise added to the set of the tools. */
 function writeProperties(turn: Turn, cib: XmlElement): boolean {
-  const section = sectionOf(cib, 'crm_config');
-  const set = section === undefined ? undefined : child(section, 'cluster_property_set', PROPERTY_SET_ID);
-  const currentPairs = set === undefined ? [] : childrenNamed(set, 'nvpair');
-  const properties = {
-    'have-watchdog': String(turn.env.host.watchdogTimeout !== undefined),
-    'dc-version': `${PACEMAKER_VERSION} (${BUILD})`,
-    'cluster-infrastructure': turn.env.host.clusterInfrastructure,
-  };
-  const changed = Object.entries(properties).filter(([name, value]) => {
-    const pair = currentPairs.find(pair => attribute(pair, 'name') === name);
-    return pair === undefined || attribute(pair, 'value') !== value;
-  });
-  if (changed.length === 0) return false;
-  const pairs = changed.map(([name, value]) =>
-    element('nvpair', { id: `${PROPERTY_SET_ID}-${name}`, name, value }),
-  );
-  const input = element('crm_config', {}, [element('cluster_property_set', { id: PROPERTY_SET_ID }, pairs)]);
+  const sets = childrenNamed(sectionOf(cib, 'crm_config') ?? element('crm_config'), 'cluster_property_set');
+  const names = new Set(sets.flatMap(listPairs).map(pair => attribute(pair, 'name')));
+  const { watchdogTimeout, clusterInfrastructure, clusterName } = turn.env.host;
+  const properties = new Map([
+    ['have-watchdog', String(watchdogTimeout !== undefined)],
+    ['dc-version', `${PACEMAKER_VERSION} (${BUILD})`],
+    ['cluster-infrastructure', clusterInfrastructure],
+  ]);
+  // An administrator can give the cluster another name than Corosync has.
+  if (clusterName !== undefined && !names.has('cluster-name')) properties.set('cluster-name', clusterName);
+  const added = [...properties]
+    .filter(([name]) => !names.has(name))
+    .map(([name, value]) => element('nvpair', { id: `${BOOTSTRAP_SET}-${name}`, name, value }));
+  const changedSets = [
+    ...sets.map(set => createSet(idOf(set), listCorrections(set, properties))),
+    createSet(BOOTSTRAP_SET, added),
+  ].filter(({ children }) => children.length > 0);
+  // One set at a time, since the set of the tools can be in the list twice.
+  const [changed] = changedSets;
+  if (changed === undefined) return false;
+  const input = element('crm_config', {}, [changed]);
   writeClusterState(turn, { operation: 'modify', section: 'crm_config', input, allowCreate: true });
   return true;
 }
+
+const listPairs = (set: XmlElement): readonly XmlElement[] => childrenNamed(set, 'nvpair');
+
+const createSet = (id: string | undefined, pairs: readonly XmlElement[]): XmlElement =>
+  element('cluster_property_set', { id }, pairs);
+
+const listCorrections = (set: XmlElement, properties: ReadonlyMap<string, string>): readonly XmlElement[] =>
+  listPairs(set).flatMap(pair => {
+    const value = properties.get(attribute(pair, 'name') ?? '');
+    return value === undefined || value === attribute(pair, 'value')
+      ? []
+      : withAttribute(pair, 'value', value);
+  });
