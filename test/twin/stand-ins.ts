@@ -49,6 +49,9 @@ const BUILT_IN: Metadata = {
 
 const METADATA_CACHE = join(import.meta.dirname, '../../node_modules/.cache/twin/metadata');
 
+/** Options of `unshare`. Agents for clouds query their cloud even for their metadata. */
+const WITHOUT_NETWORK = ['--user', '--map-root-user', '--net'];
+
 function findProgram(agent: string): string {
   const [standard, ...path] = agent.split(':');
   return standard === 'stonith' ? `/usr/sbin/${path[0]}` : `/usr/lib/ocf/resource.d/${path.join('/')}`;
@@ -58,8 +61,15 @@ function findProgram(agent: string): string {
 const listRealAgents = ({ agents = {} }: Scenario): readonly string[] =>
   Object.values(agents).filter(agent => !agent.startsWith('<'));
 
-export const findMissingAgent = (scenario: Scenario): string | undefined =>
-  listRealAgents(scenario).find(agent => !existsSync(findProgram(agent)));
+/** Why this machine cannot give the stand-ins their metadata, if it cannot. */
+export function findMetadataObstacle(scenario: Scenario): string | undefined {
+  const agents = listRealAgents(scenario);
+  const missing = agents.find(agent => !existsSync(findProgram(agent)));
+  if (missing !== undefined) return `the agent ${missing} is not installed`;
+  return agents.length === 0 || spawnSync('unshare', [...WITHOUT_NETWORK, 'true']).status === 0
+    ? undefined
+    : 'this machine cannot run an agent without a network (unshare)';
+}
 
 /** Runs an installed agent, unless its answer is in the cache. The descriptions are dropped: no daemon reads them. */
 export function readRealMetadata(agent: string): string {
@@ -68,7 +78,9 @@ export function readRealMetadata(agent: string): string {
   if (existsSync(file)) return readFileSync(file, 'utf8');
   const words = agent.startsWith('stonith:') ? ['-o', 'metadata'] : ['meta-data'];
   const env = { PATH: '/usr/sbin:/usr/bin:/sbin:/bin', OCF_ROOT: '/usr/lib/ocf' };
-  const root = parseDocument(spawnSync(program, words, { env, encoding: 'utf8' }).stdout);
+  const root = parseDocument(
+    spawnSync('unshare', [...WITHOUT_NETWORK, program, ...words], { env, encoding: 'utf8' }).stdout ?? '',
+  );
   if (root === undefined) throw new Error(`the metadata of ${agent} are no XML`);
   const text = formatXml(dropDescriptions(root));
   mkdirSync(METADATA_CACHE, { recursive: true });
