@@ -146,7 +146,7 @@ async function printStatus(
   return 'ok';
 }
 
-function getStatusOptions({ cib, fencing, isLive }: Snapshot, settings: Settings): StatusOptions {
+function getStatusOptions({ cib, fencing, daemonState }: Snapshot, settings: Settings): StatusOptions {
   const time = hostTime();
   return {
     status: readClusterStatus({ cib, ...time }),
@@ -155,7 +155,7 @@ function getStatusOptions({ cib, fencing, isLive }: Snapshot, settings: Settings
     now: time.now,
     isFullFencingHistory: settings.isFullFencingHistory,
     fencing: settings.isFullFencingHistory ? fencing : reduceFencingHistory(fencing),
-    ...(isLive ? { daemonState: 'Pacemaker is running' } : {}),
+    daemonState,
   };
 }
 

@@ -4,7 +4,10 @@ import { sectionOf } from '../core/cib/sections.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { nodeName } from '../core/model/names.ts';
+import { DAEMON_STATES, readDaemonState } from '../core/report/status/daemon-state.ts';
+import { formatDateTime } from '../core/report/status/operation-text.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
+import { hostTime } from '../system/clock.ts';
 import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
 import { type Session, withCib, withCluster } from './shared/session.ts';
 import {
@@ -192,13 +195,11 @@ async function printControllerState(session: Session, report: Report, values: Va
 }
 
 async function printPacemakerdState(session: Session, report: Report, { quiet }: Values): Promise<ExitCode> {
-  const reply = await session.requestOutput({ kind: 'controller', operation: 'ping' });
-  const isShuttingDown = reply !== undefined && attribute(reply, 'shutting-down') === 'true';
-  const [state, text] = isShuttingDown
-    ? ['shutting_down', 'Pacemaker daemons are shutting down']
-    : ['running', 'Pacemaker is running'];
-  report.line(quiet ? state : `Status of pacemakerd: '${text}'`);
-  report.xml(element('pacemakerd', { sys_from: 'pacemakerd', state }));
+  const state = readDaemonState(await session.requestOutput({ kind: 'controller', operation: 'ping' }));
+  const { now, timeZone } = hostTime();
+  const updated = formatDateTime(now, timeZone);
+  report.line(quiet ? state : `Status of pacemakerd: '${DAEMON_STATES[state]}' (last updated ${updated})`);
+  report.xml(element('pacemakerd', { sys_from: 'pacemakerd', state, last_updated: updated }));
   return 'ok';
 }
 

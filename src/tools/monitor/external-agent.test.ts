@@ -39,7 +39,7 @@ test('the program is run for each new result, with the expected exit status', ()
       call.CRM_notify_desc,
     ]),
     [
-      ['start', '0', '0', 'ok'],
+      ['start', '0', '0', 'OK'],
       ['monitor', '7', '0', 'not running'],
     ],
   );

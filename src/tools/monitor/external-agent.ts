@@ -74,12 +74,14 @@ export class ExternalAgent {
     const expectedExitStatus = Math.max(record.expectedExitStatus, OCF.ok);
     const isDone = executionStatus === EXECUTION.done;
     if (executionStatus < EXECUTION.done) return;
-    if (isDone && exitStatus === expectedExitStatus && exitStatus === OCF.notRunning) return;
+    const isExpected = isDone && exitStatus === expectedExitStatus;
+    if (isExpected && exitStatus === OCF.notRunning) return;
+    const outcome = isDone ? formatExitStatus(exitStatus) : formatExecutionStatus(executionStatus);
     this.#startProgram({
       CRM_notify_node: node,
       CRM_notify_rsc: resource,
       CRM_notify_task: operation,
-      CRM_notify_desc: isDone ? formatExitStatus(exitStatus) : formatExecutionStatus(executionStatus),
+      CRM_notify_desc: isExpected ? 'OK' : outcome,
       CRM_notify_rc: String(exitStatus),
       CRM_notify_target_rc: String(expectedExitStatus),
       CRM_notify_status: String(executionStatus),

@@ -71,7 +71,8 @@ export function applySectionList(
     if (name === 'all' && include && format === 'text')
       sections = removeSections(new Set(SECTIONS), ['options']);
     else if (name === 'none') sections = include ? new Set() : new Set(SECTIONS);
-    else if (name === 'default' && include) sections = addSections(sections, [...getDefaultSections(format)]);
+    else if (/^defaults?$/.test(name) && include)
+      sections = addSections(sections, [...getDefaultSections(format)]);
     else if (name === 'bans') {
       if (include && prefix !== undefined) banPrefix = prefix;
       sections = changeSections(sections, ['bans']);

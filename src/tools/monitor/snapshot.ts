@@ -3,6 +3,7 @@
 import { openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
+import { type DaemonState, readDaemonState } from '../../core/report/status/daemon-state.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { readXmlFile } from '../../system/input-file.ts';
@@ -13,6 +14,7 @@ export interface Snapshot {
   readonly fencing: readonly FencingEvent[];
   /** Whether the data is from a running cluster, not from a CIB file. */
   readonly isLive: boolean;
+  readonly daemonState?: DaemonState | undefined;
 }
 
 export interface SnapshotSource {
@@ -38,11 +40,15 @@ export async function openSnapshotSource({ environment }: Invocation): Promise<S
   };
   return {
     read: async () => {
-      const [cib, history] = await Promise.all([
+      const [cib, history, controller] = await Promise.all([
         requestOutput({ kind: 'cib', operation: 'query', local: true }),
         isLive ? requestOutput({ kind: 'fencer', operation: 'history' }) : undefined,
+        isLive ? requestOutput({ kind: 'controller', operation: 'who-am-i' }) : undefined,
       ]);
-      return cib === undefined ? undefined : { cib, fencing: readFencingHistory(history), isLive };
+      const daemonState = isLive ? readDaemonState(controller) : undefined;
+      return cib === undefined
+        ? undefined
+        : { cib, fencing: readFencingHistory(history), isLive, daemonState };
     },
     onChange: listener => {
       connection.onNotification(listener);

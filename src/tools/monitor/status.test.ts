@@ -185,3 +185,14 @@ test('an infinite fail count is printed as a number, which monitoring checks can
     / fail-count="1000000"/,
   );
 });
+
+test('with --node, only the fencings of that node are shown', () => {
+  const format = (onlyNode: string) => formatStatusText(createOptions(['fencing-failed'], { onlyNode }));
+  assert.match(format('N3'), /reboot of n3 failed/);
+  assert.equal(format('n1'), '');
+});
+
+test('the summary shows that pacemakerd is shutting down', () => {
+  const text = formatStatusText({ ...createOptions(['stack']), daemonState: 'shutting_down' });
+  assert.match(text, /Stack: unknown \(Pacemaker daemons are shutting down\)/);
+});

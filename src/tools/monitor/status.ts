@@ -1,6 +1,8 @@
 /** Formats the selected sections of the cluster status as text, HTML or XML. */
+
 import type { Instant } from '../../core/base/time.ts';
 import { createOverview } from '../../core/health/overview.ts';
+import { isSameNodeName } from '../../core/model/names.ts';
 import { formatOutline, type Outline, section } from '../../core/report/outline.ts';
 import { formatHtmlPage, type PageOptions } from '../../core/report/outline-html.ts';
 import { banOutline, bansElement } from '../../core/report/status/bans.ts';
@@ -44,7 +46,7 @@ export interface StatusOptions {
   readonly fencing: readonly FencingEvent[];
   /** Whether `fencing` contains all events, not only the latest of equal ones. */
   readonly isFullFencingHistory: boolean;
-  readonly daemonState?: string | undefined;
+  readonly daemonState?: SummaryOptions['daemonState'];
 }
 
 const SUMMARY_PARTS: readonly SummaryPart[] = ['stack', 'dc', 'times', 'counts', 'options'];
@@ -84,7 +86,8 @@ export function formatStatusPage(options: StatusOptions, pageOptions: PageOption
 }
 
 function getStatusOutlines(options: StatusOptions): readonly Outline[] {
-  const { status, view, sections, fencing } = options;
+  const { status, view, sections } = options;
+  const fencing = selectFencingEvents(options);
   const ifSelected = (name: Section, outline: () => readonly Outline[]) =>
     sections.has(name) ? outline() : [];
   const states = getFencingStates(sections);
@@ -113,6 +116,12 @@ function healthOutline({ status, fencing }: StatusOptions): readonly Outline[] {
   return [section('Health', lines.length === 0 ? ['No problems'] : lines)];
 }
 
+function selectFencingEvents({ status, view, fencing }: StatusOptions): readonly FencingEvent[] {
+  if (view.onlyNode === undefined) return fencing;
+  const names = [view.onlyNode, ...getShownNodes(status, view).map(({ name }) => name)];
+  return fencing.filter(({ target }) => names.some(name => isSameNodeName(name, target)));
+}
+
 function getFencingStates(sections: ReadonlySet<Section>): ReadonlySet<FencingState> {
   const states = new Set<FencingState>();
   if (sections.has('fencing-failed')) states.add('failed');
@@ -122,7 +131,8 @@ function getFencingStates(sections: ReadonlySet<Section>): ReadonlySet<FencingSt
 }
 
 export function statusElements(options: StatusOptions): readonly XmlElement[] {
-  const { status, view, sections, fencing } = options;
+  const { status, view, sections } = options;
+  const fencing = selectFencingEvents(options);
   const ifSelected = (name: Section, elements: () => readonly XmlElement[]) =>
     sections.has(name) ? elements() : [];
   const states = getFencingStates(sections);

@@ -3,6 +3,7 @@ import { parseInterval } from '../../model/interval.ts';
 import { readClusterOption } from '../../model/options/registry.ts';
 import type { ClusterStatus } from '../../status/cluster-status.ts';
 import { attribute, element, type XmlElement } from '../../xml/element.ts';
+import { DAEMON_STATES, type DaemonState } from './daemon-state.ts';
 import { formatNodeName } from './node-text.ts';
 import { getFeatureSet } from './node-xml.ts';
 import { formatTime } from './operation-text.ts';
@@ -16,7 +17,7 @@ export interface SummaryOptions {
   readonly detail: boolean;
   readonly quiet: boolean;
   /** State of pacemakerd, if the status comes from a running cluster. */
-  readonly daemonState?: string | undefined;
+  readonly daemonState?: DaemonState | undefined;
 }
 
 const getClusterStack = (status: ClusterStatus): string =>
@@ -47,7 +48,7 @@ export function summaryLines(status: ClusterStatus, options: SummaryOptions): re
 }
 
 const stackLine = (status: ClusterStatus, { daemonState }: SummaryOptions): string =>
-  `Stack: ${getClusterStack(status)}${daemonState === undefined ? '' : ` (${daemonState})`}`;
+  `Stack: ${getClusterStack(status)}${daemonState === undefined ? '' : ` (${DAEMON_STATES[daemonState]})`}`;
 
 function dcLine(status: ClusterStatus, { detail }: SummaryOptions): string {
   const { dc, quorate } = status;
@@ -142,7 +143,7 @@ export function summaryElements(status: ClusterStatus, options: SummaryOptions):
     children.push(
       element('stack', {
         type: getClusterStack(status),
-        'pacemakerd-state': options.daemonState && 'running',
+        'pacemakerd-state': options.daemonState,
       }),
     );
   }
