@@ -17,7 +17,7 @@ const DEPENDENCIES = [
   ...Object.values(LIBRARIES),
   // The files that our PAM rules include.
   'libpam-runtime',
-  // /bin/kill, for `systemctl reload`.
+  // ps, pidof and pgrep, which agents and the shell call.
   'procps',
   // The accounts, the folders, the settings in /etc/default, and the schemas that crmsh and pcs read.
   'pacemaker-common',

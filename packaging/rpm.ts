@@ -1,9 +1,9 @@
 /** Builds one package for RHEL, SUSE and their relatives. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
-import { documentFolderOf, listFiles } from './file-list.ts';
+import { documentFolderOf, listFiles, PROGRAM_FOLDER } from './file-list.ts';
 import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
 import { ROLES, type Role } from './roles.ts';
 import { type PackageOptions, stageFiles } from './staging.ts';
@@ -15,7 +15,7 @@ const REQUIREMENTS = [
   `glibc >= ${MINIMUM_VERSIONS.glibc}`,
   '(dbus or dbus-1 or dbus-broker)',
   ...Object.keys(LIBRARIES).map(name => `${name}()(64bit)`),
-  '/usr/bin/kill',
+  '/usr/bin/setsid',
   'logrotate',
   // pcs and crmsh read the schemas.
   'pacemaker-schemas',
@@ -48,15 +48,19 @@ const DATA_FOLDERS = {
   '/var/log/pacemaker': '770,hacluster,haclient',
 };
 
-const CREATE_ACCOUNT = `%pre
-# The numbers are those of Pacemaker's packages, so that they are the same on all nodes.
+const CREATE_ACCOUNT = `# The numbers are those of Pacemaker's packages, so that they are the same on all nodes.
 getent group haclient >/dev/null || groupadd -r -g 189 haclient || groupadd -r haclient
 account='-r -g haclient -d /var/lib/pacemaker -s /sbin/nologin hacluster'
 getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $account`;
 
 const RELOAD_UNITS = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi';
 
-const CLUSTER_SCRIPTS = `${CREATE_ACCOUNT}
+/** In a subshell, because the script exits. */
+const CHECK_RUNNING_RELEASE = `(\n${readFileSync(join(import.meta.dirname, 'deb/preinst'), 'utf8')}) || exit 1`;
+
+const CLUSTER_SCRIPTS = `%pre
+${CHECK_RUNNING_RELEASE}
+${CREATE_ACCOUNT}
 # The removal of Pacemaker's package, later in the same transaction, disables the unit.
 if [ -L /etc/systemd/system/multi-user.target.wants/pacemaker.service ]; then touch /run/pacemaker-was-enabled; fi
 
@@ -68,7 +72,7 @@ fi
 if [ -d /run/systemd/system ]; then
   systemctl daemon-reload || :
   # After an upgrade, the new programs take over from the running ones. Services are not touched.
-  if [ $1 -gt 1 ] && systemctl --quiet is-active pacemaker.service; then systemctl reload pacemaker.service || :; fi
+  if [ $1 -gt 1 ]; then ${PROGRAM_FOLDER}/scripts/service-control upgraded || :; fi
   systemctl try-restart pacemaker-web.service || :
 fi
 
@@ -89,7 +93,8 @@ fi
 ${RELOAD_UNITS}`;
 
 /** A restart would stop the resources of the node. So the running daemon continues after an upgrade. */
-const REMOTE_SCRIPTS = `${CREATE_ACCOUNT}
+const REMOTE_SCRIPTS = `%pre
+${CREATE_ACCOUNT}
 
 %post
 ${RELOAD_UNITS}

@@ -64,6 +64,9 @@ interface CibDisk {
 
 const SEED_COUNT = 2 ** 32;
 const CLOCK_CHECK_INTERVAL_MS = 1000;
+/** How long a hand-over waits until a new executor has the state of the replaced one. */
+const TAKEOVER_TIMEOUT_MS = 20_000;
+const TAKEOVER_POLL_MS = 50;
 
 export class Pacemakerd {
   readonly #options: PacemakerdOptions;
@@ -84,7 +87,7 @@ export class Pacemakerd {
   #isSbdOverdue = false;
   #isShuttingDown = false;
   #isStoring = false;
-  #isHandingOver = false;
+  #handOverRequestedAt: number | undefined;
 
   constructor(options: PacemakerdOptions) {
     this.#options = options;
@@ -211,10 +214,18 @@ export class Pacemakerd {
     else this.#loop.post({ kind: 'shut-down' });
   }
 
-  /** Ends only this process, for an upgrade. Services keep running, and the next `pacemakerd` takes over. */
+  /**
+   * Ends only this process, for an upgrade. Services keep running, and the next `pacemakerd` takes over. A shutdown prevails,
+   * whether it was requested before or meanwhile: the next `pacemakerd` would not continue it.
+   */
   handOver(): void {
-    this.#isHandingOver = true;
-    if (!this.#isStoring) this.#exit('restart', 'another pacemakerd process takes over');
+    this.#executor?.keepExecutor();
+    this.#handOverRequestedAt ??= performance.now();
+    if (this.#isStoring || this.#isShuttingDown || this.#loop.state.controller.shutdown !== undefined) return;
+    const isOverdue = performance.now() - this.#handOverRequestedAt > TAKEOVER_TIMEOUT_MS;
+    if (this.#executor?.isTakeoverPending() && !isOverdue)
+      setTimeout(() => this.handOver(), TAKEOVER_POLL_MS);
+    else this.#exit('restart', 'another pacemakerd process takes over');
   }
 
   #runCommand(command: Command): Promise<CommandResult> | undefined {
@@ -278,11 +289,11 @@ export class Pacemakerd {
       }
     }
     this.#isStoring = false;
-    if (this.#isHandingOver) this.handOver();
+    if (this.#handOverRequestedAt !== undefined) this.handOver();
   }
 
   #exit(outcome: ExitOutcome, reason: string): void {
-    const isPlanned = outcome === 'stopped' || this.#isHandingOver;
+    const isPlanned = outcome === 'stopped' || this.#handOverRequestedAt !== undefined;
     this.#options.log.write(isPlanned ? 'notice' : 'err', `exiting: ${reason}`);
     this.#loop.stop();
     // The attributes and the status of a node end when it leaves the cluster.

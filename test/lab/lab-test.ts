@@ -11,7 +11,7 @@ export function testOnHosts(
   count: number,
   body: (hosts: Hosts, context: TestContext) => Promise<void>,
 ): void {
-  test(title, { skip: findObstacle() ?? false, timeout: 1_200_000 }, async context => {
+  test(title, { skip: findObstacle() ?? false, timeout: 2_400_000 }, async context => {
     const hosts = await Hosts.start(count);
     try {
       await body(hosts, context);

@@ -14,7 +14,7 @@ import { buildRelease, RELEASES } from './releases.ts';
 
 const PRESENT = join(import.meta.dirname, '..', '..');
 const FIRST = buildRelease(RELEASES.first);
-const PREVIOUS = buildRelease(RELEASES.previous);
+const PREVIOUS = buildRelease(RELEASES['0.1.0']);
 const RESOURCE = `<primitive id="db" class="ocf" provider="pacemaker" type="Dummy">
   <operations><op id="db-monitor" name="monitor" interval="1s"/></operations></primitive>`;
 

@@ -41,10 +41,9 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
       const readProcess = () => hosts.execute(host, 'systemctl show -P MainPID pacemaker');
       const oldProcess = await readProcess();
       await hosts.execute(host, `dpkg -i ${newPackage}`);
-      await waitUntil(
-        `a new pacemakerd runs on ${host}`,
-        async () => !['0\n', oldProcess].includes(await readProcess()),
-      );
+      assert.ok(!['0\n', oldProcess].includes(await readProcess()));
+      // The installation returns when the new pacemakerd serves. Checkmk looks for this socket.
+      await hosts.execute(host, 'cibadmin --query --local >/dev/null && test -S /var/run/crm/cib_ro');
       await cluster.waitUntilOnline();
     }
     const { requests, failures } = await stopClient();
@@ -64,6 +63,14 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
     });
     await cluster.waitUntilOnline();
     assert.equal(await startedAt(), before, 'the service was not restarted');
+  });
+
+  await step('a node stops its services although its executor ends at that moment', async () => {
+    const node = (await cluster.findNodeOf('web')) as string;
+    await hosts.execute(node, 'kill -9 $(pidof pacemaker-execd); systemctl stop pacemaker');
+    assert.ok(!(await hosts.succeeds(node, 'systemctl is-active web || test -S /var/run/crm/cib_ro')));
+    await hosts.execute(node, 'systemctl start pacemaker');
+    await cluster.waitUntilOnline();
   });
 
   await step('a restart of Corosync moves the services, and no node is fenced', async () => {

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
 
-/** The first has only the local bus. The second is the package 0.1.0. */
-export const RELEASES = { first: 'f0cb519', previous: '97dc9e3' } as const;
+/** The first has only the local bus. A running cluster of 0.2.0 can be upgraded. */
+export const RELEASES = { first: 'f0cb519', '0.1.0': '97dc9e3', '0.2.0': '19510635' } as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
 export function buildRelease(commit: string): string {
@@ -23,13 +23,11 @@ export function buildRelease(commit: string): string {
   return folder;
 }
 
-/** Returns the path of the Debian package 0.1.0. */
-export function buildPreviousPackage(): string {
-  const folder = buildRelease(RELEASES.previous);
-  const path = join(
-    folder,
-    `packages/pacemaker-ts_0.1.0_${process.arch === 'x64' ? 'amd64' : process.arch}.deb`,
-  );
+/** Returns the path of the Debian package. */
+export function buildReleasedPackage(version: '0.1.0' | '0.2.0'): string {
+  const folder = buildRelease(RELEASES[version]);
+  const processor = process.arch === 'x64' ? 'amd64' : process.arch;
+  const path = join(folder, `packages/pacemaker-ts_${version}_${processor}.deb`);
   if (!existsSync(path)) execFileSync(process.execPath, ['packaging/package.ts', '--fast'], { cwd: folder });
   return path;
 }

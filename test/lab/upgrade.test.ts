@@ -1,15 +1,15 @@
-/** Upgrades from the package 0.1.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package 0.2.0, which is built from git, to the package of this tree. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
-import { buildPreviousPackage } from './releases.ts';
+import { buildReleasedPackage } from './releases.ts';
 import { ScriptedServices } from './scripted-services.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 /** The web server runs on node1, `db` on node2. */
 async function startOldCluster(hosts: Hosts) {
-  const oldPackage = sharePackage(hosts, buildPreviousPackage());
+  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.2.0'));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -114,7 +114,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.1.0, which saves no status, and then from this release.
+  // From 0.2.0, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');
@@ -126,3 +126,17 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   assert.equal(services.findHost('db'), 'node1');
   assert.deepEqual(hosts.readFencedHosts(), []);
 });
+
+testOnHosts(
+  'the installation over a running 0.1.0 is refused, and succeeds after its stop',
+  2,
+  async hosts => {
+    const newPackage = buildPresentPackage(hosts);
+    const cluster = new Cluster(hosts);
+    await cluster.start(sharePackage(hosts, buildReleasedPackage('0.1.0')));
+    await assert.rejects(hosts.execute('node1', `dpkg -i ${newPackage}`), /Install 0.2.0 on all nodes first/);
+    assert.match(await hosts.execute('node1', 'dpkg -l pacemaker-ts'), /^ii +pacemaker-ts +0\.1\.0 /m);
+    await cluster.waitUntilOnline();
+    await hosts.executeOnAll(`systemctl stop pacemaker && dpkg -i ${newPackage}`);
+  },
+);

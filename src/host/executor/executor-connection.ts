@@ -70,6 +70,11 @@ export class ExecutorConnection {
     this.#replacement?.cancel();
   }
 
+  /** Whether only this process has the state of a replaced executor. */
+  isTakeoverPending(): boolean {
+    return this.#lastListing !== undefined;
+  }
+
   close(): void {
     this.#isClosed = true;
     this.keepExecutor();

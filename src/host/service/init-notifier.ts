@@ -1,6 +1,6 @@
 /**
- * Reports the state of a daemon to systemd: when it is ready, that its event loop is alive, and a text for `systemctl
- * status`. Does nothing under other init systems.
+ * Reports the state of a daemon to systemd: when it is ready, and that its event loop is alive. Does nothing under other init
+ * systems.
  */
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
@@ -13,25 +13,20 @@ const VARIABLES = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG_PID'] as const;
 
 export class InitNotifier {
   readonly #descriptor: number | undefined;
-  readonly #watchdogInterval: number | undefined;
 
   constructor(environment: NodeJS.ProcessEnv) {
     const { NOTIFY_SOCKET: path, WATCHDOG_USEC: microseconds } = environment;
     for (const name of VARIABLES) delete environment[name];
     if (path === undefined) return;
     this.#descriptor = connectSocket(path);
-    if (microseconds !== undefined) this.#watchdogInterval = Number(microseconds) / 1000;
+    // Not only when the daemon is ready: during a reload, the watchdog also runs while a new `pacemakerd` starts.
+    if (microseconds !== undefined)
+      setInterval(() => this.#send('WATCHDOG=1'), (Number(microseconds) / 1000) * WATCHDOG_FRACTION).unref();
   }
 
-  /** Ends `systemctl start`, and starts the signs of life. */
+  /** Ends `systemctl start`. The text ends `systemctl reload`: packaging/service-control waits for it. */
   ready(): void {
-    this.#send('READY=1');
-    if (this.#watchdogInterval === undefined) return;
-    setInterval(() => this.#send('WATCHDOG=1'), this.#watchdogInterval * WATCHDOG_FRACTION).unref();
-  }
-
-  status(text: string): void {
-    this.#send(`STATUS=${text}`);
+    this.#send(`READY=1\nSTATUS=process ${process.pid} is ready`);
   }
 
   #send(text: string): void {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { b, createDcTurn } from '../../../../testing/dc-turn.ts';
+import { a, b, createDcTurn } from '../../../../testing/dc-turn.ts';
 import { updateState } from '../../../base/turn.ts';
 import { OperationRecord } from '../../../operation-history/operation-record.ts';
 import { element } from '../../../xml/element.ts';
@@ -32,6 +32,20 @@ test('without a DC, a node exits only when no resource is active', () => {
     continueShutdown(turn);
     assert.equal(turn.state.stopped, isStopped);
   }
+});
+
+test('a node that its peers expect waits for a DC, even without an active resource', () => {
+  const turn = createDcTurn();
+  const nodeState = element('node_state', { id: 1, uname: 'a', expected: 'member' });
+  const cib = element('cib', {}, [element('status', {}, [nodeState])]);
+  updateState(turn, { dc: undefined, dcState: undefined, cib });
+  updateLocal(turn, { history: createHistory('stop') });
+  startShutdown(turn);
+  continueShutdown(turn);
+  assert.equal(turn.state.stopped, false);
+  updateState(turn, { view: { ...turn.state.view, peers: new Set([a]) } });
+  continueShutdown(turn);
+  assert.equal(turn.state.stopped, true);
 });
 
 test('the request is repeated after each join, also if the DC is the same node', () => {

@@ -1,6 +1,6 @@
 /**
  * Orderly shutdown of a node: it asks the DC, the next transition stops its resources, and the DC orders it to exit.
- * If it has no DC, or the DC does not expect it, it exits as soon as no resource is active. It exits in any case when
+ * If it has no DC and no peer expects it, it exits as soon as no resource is active. It exits in any case when
  * `shutdown-escalation` is over, and is fenced then.
  */
 
@@ -44,7 +44,7 @@ export function continueShutdown(turn: Turn): void {
     if (shutdown.requestedFrom === dc) return;
     updateState(turn, { shutdown: { deadline: shutdown.deadline, requestedFrom: dc } });
     send(turn, dc, { kind: 'req_shutdown' });
-  } else if (dc === undefined && election.kind === 'none' && !isAnyResourceActive(turn)) {
+  } else if (dc === undefined && election.kind === 'none' && canLeaveUnannounced(turn)) {
     stopController(turn, 'no active resources and no DC');
   } else if (isUnexpectedWithoutExecutor(turn)) {
     stopController(turn, 'this node has no executor and has not joined');
@@ -54,12 +54,19 @@ export function continueShutdown(turn: Turn): void {
   }
 }
 
+/** After a reload, the peers expect the node although its new `pacemakerd` has not joined. They would fence it. */
+const canLeaveUnannounced = (turn: Turn): boolean =>
+  !isAnyResourceActive(turn) && (turn.state.view.peers.size <= 1 || !isExpected(turn));
+
 const isUnexpectedWithoutExecutor = (turn: Turn): boolean => {
-  const { cib, cibAgreed, local } = turn.state;
-  const nodeState = cib && nodeStateOf(cib, turn.env.node.id);
-  const isExpected = nodeState !== undefined && attribute(nodeState, 'expected') === 'member';
-  return cibAgreed && !isExpected && local.history === undefined && !isAnyResourceActive(turn);
+  const { cibAgreed, local } = turn.state;
+  return cibAgreed && !isExpected(turn) && local.history === undefined && !isAnyResourceActive(turn);
 };
+
+function isExpected({ state, env }: Turn): boolean {
+  const nodeState = state.cib && nodeStateOf(state.cib, env.node.id);
+  return nodeState !== undefined && attribute(nodeState, 'expected') === 'member';
+}
 
 /** Without an agreed CIB, the executor's list is not turned into a history. */
 function isIdle(turn: Turn): boolean {

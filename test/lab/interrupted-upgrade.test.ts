@@ -1,0 +1,129 @@
+/**
+ * A host is stopped or rebooted at random moments of an upgrade. It must stop its service and leave without being fenced.
+ * `SEED` repeats a choice of moments, and `ROUNDS` changes their number.
+ */
+import assert from 'node:assert/strict';
+import { randomInt } from 'node:crypto';
+import type { TestContext } from 'node:test';
+import { Random } from '../../src/core/base/random.ts';
+import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
+import { buildReleasedPackage } from './releases.ts';
+import { ScriptedServices } from './scripted-services.ts';
+
+const SEED = Number(process.env.SEED ?? randomInt(1_000_000));
+const ROUNDS = Number(process.env.ROUNDS ?? 20);
+const POLL_MS = 50;
+
+/**
+ * Most of an upgrade's time goes into unpacking. So a moment is an event, after which the shell condition holds, and a delay
+ * of at most so many milliseconds.
+ */
+const EVENTS = [
+  { name: 'dpkg has started', condition: 'true', maxDelay: 3000 },
+  { name: 'the reload has begun', condition: '[ "$(show ActiveState pacemaker)" != active ]', maxDelay: 50 },
+  { name: 'pacemakerd has ended', condition: '! kill -0 $daemon', maxDelay: 100 },
+  { name: 'pacemakerd has ended', condition: '! kill -0 $daemon', maxDelay: 1000 },
+  { name: 'dpkg has ended', condition: '[ -e /run/dpkg-has-ended ]', maxDelay: 1500 },
+  { name: 'the executor has ended', condition: '! kill -0 $executor', maxDelay: 100 },
+  { name: 'the executor has ended', condition: '! kill -0 $executor', maxDelay: 600 },
+];
+
+const INTERRUPTIONS = [
+  'systemctl stop pacemaker',
+  'systemctl reboot',
+  // As a second upgrade does.
+  'systemctl reload --no-block pacemaker; systemctl stop pacemaker',
+];
+
+/** Each host has the service of its own name, whenever it is online. */
+async function startCluster(hosts: Hosts, packageFile: string) {
+  await hosts.executeOnAll(`dpkg -i ${packageFile} && systemctl disable pacemaker`);
+  // The installations load the machine, on which all hosts run.
+  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 5000');
+  await hosts.writeFile('/etc/corosync/corosync.conf', `${configuration}system {\n  sched_rr: no\n}\n`);
+  await hosts.executeOnAll('systemctl restart corosync pacemaker');
+  const cluster = new Cluster(hosts);
+  await cluster.waitUntilOnline();
+  await cluster.enableFencing();
+  const services = await ScriptedServices.install(hosts);
+  for (const host of hosts.names) await services.add(host, { host });
+  return { cluster, services };
+}
+
+function formatScript(
+  packageFile: string,
+  { condition, delay, interruption }: { condition: string; delay: number; interruption: string },
+): string {
+  return `show() { systemctl show -P "$@"; }
+    daemon=$(show MainPID pacemaker) executor=$(show MainPID pacemaker-execd)
+    rm -f /run/dpkg-has-ended
+    (dpkg -i ${packageFile}; touch /run/dpkg-has-ended) >/var/log/upgrade.log 2>&1 &
+    until ${condition} 2>/dev/null; do sleep 0.02; done
+    sleep ${delay / 1000}
+    ${interruption}`;
+}
+
+async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage: string): Promise<void> {
+  const newPackage = buildPresentPackage(hosts);
+  const { cluster, services } = await startCluster(hosts, oldPackage);
+  const random = new Random(SEED);
+  const events = random.shuffle(EVENTS);
+  context.diagnostic(`SEED=${SEED}`);
+  for (let round = 0; round < ROUNDS; round += 1) {
+    const [host, peer] = random.shuffle(hosts.names);
+    const { name, condition, maxDelay } = events[round % events.length];
+    const [delay, interruption] = [random.below(maxDelay), random.pick(INTERRUPTIONS)];
+    const moment = `${host}, ${delay} ms after ${name}: ${interruption}`;
+    context.diagnostic(moment);
+    for (const node of hosts.names) await services.waitUntilActive(node, { on: node });
+    await hosts.execute(peer, 'crm_resource --wait --timeout 120s');
+    const earlierCount = services.readOperations().length;
+    const peerHosts = new Set<string | undefined>();
+    const poller = setInterval(() => peerHosts.add(services.findHost(peer)), POLL_MS).unref();
+
+    const script = formatScript(newPackage, { condition, delay, interruption });
+    if (interruption.endsWith('reboot')) await runAndReboot(hosts, host, script);
+    else {
+      await hosts.execute(host, script);
+      assert.notEqual(services.findHost(host), host, `the service runs on a stopped node (${moment})`);
+      await waitUntil('dpkg has ended', () => hosts.succeeds(host, 'test -e /run/dpkg-has-ended'));
+    }
+    await services.waitUntilActive(host, { on: peer });
+    await hosts.execute(peer, 'crm_resource --wait --timeout 120s');
+    clearInterval(poller);
+    assert.deepEqual(hosts.readFencedHosts(), [], moment);
+    assert.deepEqual([...peerHosts], [peer], moment);
+    const operations = services.readOperations().slice(earlierCount);
+    assert.deepEqual(
+      operations.filter(line => !line.includes(' monitor ')),
+      [`${host} stop ${host}`, `${host} start ${peer}`],
+      moment,
+    );
+
+    await hosts.execute(
+      host,
+      `dpkg -i ${oldPackage} && systemctl stop pacemaker-execd && systemctl start pacemaker`,
+    );
+    await cluster.waitUntilOnline();
+  }
+  const counts = await hosts.executeOnAll("journalctl | grep -c 'pacemaker-execd for the shutdown' || true");
+  context.diagnostic(`stops that had to start an executor: ${counts.map(Number).join(' and ')}`);
+}
+
+async function runAndReboot(hosts: Hosts, host: string, script: string): Promise<void> {
+  await hosts.execute(host, 'touch /run/not-rebooted');
+  // The reboot can end the command.
+  await hosts.succeeds(host, script);
+  const hasBooted = () => hosts.succeeds(host, '! test -e /run/not-rebooted && systemctl start dbus');
+  await waitUntil(`${host} has booted`, hasBooted, 240_000);
+}
+
+testOnHosts(`a host is stopped at ${ROUNDS} moments of an upgrade from 0.2.0`, 2, (hosts, context) =>
+  interruptUpgrades(hosts, context, sharePackage(hosts, buildReleasedPackage('0.2.0'))),
+);
+
+testOnHosts(`a host is stopped at ${ROUNDS} moments of a reinstallation`, 2, (hosts, context) =>
+  interruptUpgrades(hosts, context, buildPresentPackage(hosts)),
+);
