@@ -1,6 +1,6 @@
 /** A daemon that the init system has started: log, notifications, and permissions. */
-import { writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
 import { allowGroup } from '../corosync/access.ts';
@@ -33,6 +33,7 @@ export class SystemService {
     this.account = process.getuid?.() === 0 ? findClusterAccount() : undefined;
     if (this.account !== undefined) {
       prepareFolders([dirname(paths.clientSocket)], this.account);
+      if (daemon === 'pacemakerd') linkOldSocketName(paths.clientSocket);
       try {
         prepareFolders([paths.logFolder], this.account);
       } catch {
@@ -68,5 +69,14 @@ export class SystemService {
       const reason = error instanceof Error ? error.message : String(error);
       this.log.write('err', `cannot prepare ${folder}: ${reason}`);
     }
+  }
+}
+
+/** The agent of Checkmk reports on the cluster only while a socket has this name. After a stop, the link has no target. */
+function linkOldSocketName(clientSocket: string): void {
+  try {
+    symlinkSync(basename(clientSocket), join(dirname(clientSocket), 'cib_ro'));
+  } catch {
+    // An earlier pacemakerd has created it.
   }
 }
