@@ -16,7 +16,8 @@ export function buildRelease(commit: string): string {
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const archive = execFileSync('git', ['archive', commit], { cwd: PROJECT, maxBuffer: 1024 ** 3 });
-  execFileSync('tar', ['-x'], { cwd: folder, input: archive });
+  // Biome refuses to check a project that contains a second configuration.
+  execFileSync('tar', ['-x', '--exclude=biome.json'], { cwd: folder, input: archive });
   symlinkSync(join(PROJECT, 'node_modules'), join(folder, 'node_modules'));
   execFileSync('sh', ['scripts/build'], { cwd: folder });
   writeFileSync(stamp, '');
