@@ -246,3 +246,21 @@ test('a pending migrate_from does not expire after the source has stopped the re
   const b = history(record('monitor', 7), PENDING_ARRIVAL);
   assert.deepEqual(activeOn(readStatus({ resources: EXPIRING, a, b }), 'r'), ['b']);
 });
+
+test('after a second migration, the source is not active while its stop has no result', () => {
+  const migration = (operation: string, call: number, source: string, target: string) =>
+    record(operation, 0, call).replace('/>', ` migrate_source="${source}" migrate_target="${target}"/>`);
+  const pendingStop = record('stop', 193, -1).replace('op-status="0"', 'op-status="-1"');
+  const a = history(
+    migration('migrate_to', 1, 'a', 'b'),
+    record('stop', 0, 2),
+    migration('migrate_from', 3, 'b', 'a'),
+  );
+  const b = history(
+    migration('migrate_from', 1, 'a', 'b'),
+    migration('migrate_to', 2, 'b', 'a'),
+    pendingStop,
+  );
+  for (const stateOfB of [ONLINE, LOST])
+    assert.deepEqual(activeOn(readStatus({ resources: PRIMITIVE, a, b, stateOfB }), 'r'), ['a']);
+});

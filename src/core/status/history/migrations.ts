@@ -116,6 +116,8 @@ export function migratedAway(result: EvaluatedResult): void {
   if (migration === undefined) return;
   const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
   const from = findMigrateFrom(draft, resource.id, migration);
+  // An earlier arrival on this node is still recorded, and the final stop may have no result yet.
+  if (from !== undefined && hasResult(from, OCF.ok)) resource.role = 'Stopped';
   if (hasSourceChanged && (from !== undefined || wasResolvedOn(result, migration.target))) return;
   const exitStatus = from?.exitStatus ?? OCF.ok;
   const executionStatus = from?.executionStatus ?? EXECUTION.pending;
@@ -123,7 +125,6 @@ export function migratedAway(result: EvaluatedResult): void {
   if (hasSourceChanged && hasTargetChanged) return;
   if (exitStatus === OCF.ok && executionStatus === EXECUTION.done) {
     // The source has not been stopped yet.
-    resource.role = 'Stopped';
     resource.danglingMigrations.unshift(node);
     return;
   }
