@@ -15,8 +15,7 @@ const getConfiguration = ({ status }) => sectionOf(status.cib, 'configuration');
 /** `start slow n2`, or `off n2`, `on n2`, `do_shutdown n2`. */
 function parseAction(text: string) {
   const [operation, resource, node, routerNode] = text.split(' ');
-  if (node !== undefined)
-    return { ...createPendingAction({ operation, resource, node, type: 'Dummy' }), routerNode };
+  if (node !== undefined) return { ...createPendingAction({ operation, resource, node }), routerNode };
   return {
     kind: 'crm_event',
     id: 0,
@@ -85,9 +84,9 @@ test('a deleted constraint holds until the action that was planned with it has e
   assert.deepEqual(split({ running: BASE, event: CRASH }, 'stop slow n1', { earlierConfigurations }), HELD);
 });
 
-test('a new resource waits for a deleted one with the same agent, but a recovery does not', () => {
+test('an action of a deleted resource holds all probes, but no recovery', () => {
   const scenario = { running: BASE, change: `${dummies('renamed')}; primitive mail Stateful`, event: CRASH };
-  assert.deepEqual(split(scenario, 'stop deleted n2'), { proceeds: 'mail web', held: 'renamed' });
+  assert.deepEqual(split(scenario, 'start deleted n2'), { proceeds: 'web', held: 'mail renamed' });
 });
 
 test('instances of a clone and parts of a bundle hold each other', () => {
@@ -146,33 +145,17 @@ test('a fencing in flight is not repeated, and holds the starts that follow it',
   assert.deepEqual(split(scenario, 'off n2'), { proceeds: '', held: 'other stonith' });
 });
 
-test('the instances of a held clone are notified of a fencing', () => {
-  const { graph, status } = runScenario({
-    running: `${BASE}; clone copies slow meta notify=true`,
-    event: { nodesFailed: ['n2'] },
-  });
-  const inFlight = [parseAction('start slow n1')];
-  const held = findHeldActions(graph.synapses, { inFlight, configuration: getConfiguration({ status }) });
-  const sent = listActions(graph.synapses).filter(
-    ({ id, resource }) => resource?.id === 'slow' && !held.has(id),
+const edit = (xml: string) =>
+  xml.replace(
+    /<node_state[^>]*uname="n2"[^>]*>/,
+    '$&<transient_attributes id="2"><instance_attributes id="s"><nvpair id="s2" name="shutdown" value="1"/></instance_attributes></transient_attributes>',
   );
-  assert.deepEqual(
-    sent.map(({ operationKey }) => operationKey),
-    ['slow_pre_notify_stop_0', 'slow_post_notify_stop_0'],
-  );
-});
 
 test('a node is evacuated during a long action, and shuts down after its own', () => {
-  const edit = (xml: string) =>
-    xml.replace(
-      /<node_state[^>]*uname="n2"[^>]*>/,
-      '$&<transient_attributes id="2"><instance_attributes id="s"><nvpair id="s2" name="shutdown" value="1"/></instance_attributes></transient_attributes>',
-    );
   const scenario = { running: PLACED, edit };
   const waits = { proceeds: 'other', held: 'do_shutdown' };
   assert.deepEqual(split(scenario, 'start slow n1'), { proceeds: 'do_shutdown other', held: '' });
   assert.deepEqual(split(scenario, 'start slow n2'), waits);
-  assert.deepEqual(split(scenario, 'start slow n1', { dc: 'n2' }), waits);
   const attributes = [['CRM_meta_migrate_target', 'n2']];
   assert.deepEqual(split(scenario, { ...parseAction('migrate_to slow n1'), attributes }), waits);
 });
@@ -188,4 +171,28 @@ test('a node is not unfenced during one of its actions', () => {
   const scenario = { running: BASE, change: 'primitive disk stonith:fence_scsi meta provides=unfencing' };
   const count = (action: string) => split(scenario, action).held.includes('stonith');
   assert.deepEqual([count('start slow n1'), count('start absent n3')], [true, false]);
+});
+
+test('a held unfencing holds the new actions on its node', () => {
+  const running = BASE.replace('stickiness=1000', '$& requires=fencing');
+  const scenario = {
+    running,
+    change: 'primitive disk stonith:fence_scsi meta provides=unfencing',
+    event: CRASH,
+  };
+  assert.match(split(scenario, 'start slow n1').held, /web/);
+  assert.match(split(scenario, 'start slow n2').proceeds, /web/);
+});
+
+test('a held shutdown holds an agent that would hold the stops on its node again', () => {
+  const agents = 'primitive net ocf:pacemaker:ping; location n net 100: n1';
+  const scenario = {
+    running: `${PLACED.replace('web Dummy', 'web ocf:pacemaker:ping')}; ${agents}; location r other rule 5: defined pingd`,
+    event: CRASH,
+  };
+  assert.deepEqual(split(scenario, 'start net n1'), PROCEEDS);
+  assert.deepEqual(split({ ...scenario, edit }, 'start net n1'), {
+    proceeds: '',
+    held: 'do_shutdown other web',
+  });
 });

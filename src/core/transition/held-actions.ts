@@ -2,22 +2,21 @@
  * Which actions of a new graph are held back by actions in flight. The scheduler has only a pending record of those, or
  * none, so its plan for everything that depends on them is provisional. Invariants:
  *
- * 1. No action of a family starts while one of that family is in flight or held (`families.ts`). So a family follows a
- *    graph entirely or not at all, and gets its next plan after its last result. The exception are the notifications
- *    about a fenced instance: the fencing deletes its history, so no later graph has them.
- * 2. An action is held if one of its inputs is.
- * 3. The actions on a remote or guest node and those of the family of its connection hold each other.
- * 4. A fencing, an unfencing or a shutdown in flight holds all actions on its node.
- * 5. A node is not unfenced during one of its actions. It does not shut down before its actions in flight and its held
- *    ones, and the DC not before all.
- * 6. No resource takes capacity that an action in flight frees, or takes without the graph counting it.
- * 7. A family is held while an agent runs that may set an attribute of its rules (`node-links.ts`).
- * 8. No stopped resource starts during an action of a deleted one with the same agent: it may be that service with a new name.
- * 9. Fencing is held only by invariants 2 and 4, and by a held fencing that the graph orders after it.
+ * 1. No action of a family starts while one of that family is in flight or held (`families.ts`), or before a held input. So a
+ *    family follows a graph entirely or not at all, and gets its next plan after its last result.
+ * 2. The actions on a remote or guest node and those of the family of its connection hold each other.
+ * 3. A fencing, an unfencing or a shutdown in flight holds all actions on its node. A node is not unfenced during one of its
+ *    actions, and does not shut down before its held ones.
+ * 4. No resource takes capacity that an action in flight frees, or takes without the graph counting it.
+ * 5. A family is held while an agent runs that may set an attribute of its rules (`node-links.ts`).
+ * 6. An action of a deleted resource holds all probes: its service may have a new name, and a probe would miss it.
+ * 7. A held fencing, unfencing or shutdown holds the new actions that would hold it in turn. Otherwise two services that
+ *    restart alternately could delay it for ever.
  */
+import { expectDefined } from '../base/assert.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { XmlElement } from '../xml/element.ts';
-import { getActionAttribute, getFencingAction } from './active-transition.ts';
+import { getActionAttribute, getFencingAction, isProbe } from './active-transition.ts';
 import { Families } from './families.ts';
 import type { GraphAction, Synapse } from './graph.ts';
 import { NodeLinks } from './node-links.ts';
@@ -29,7 +28,6 @@ export interface Situation {
   readonly configuration: XmlElement;
   /** Those for which the actions in flight were planned. A deleted constraint still holds for these actions. */
   readonly earlierConfigurations?: readonly XmlElement[];
-  readonly dc?: string | undefined;
 }
 
 /** Returns the ids of the held actions, each with an action in flight that it waits for. */
@@ -37,41 +35,85 @@ export function findHeldActions(
   synapses: readonly Synapse[],
   situation: Situation,
 ): ReadonlyMap<number, GraphAction> {
-  const held = new Map<number, GraphAction>();
-  if (situation.inFlight.length === 0) return held;
+  if (situation.inFlight.length === 0) return new Map();
   const locks = new Locks(synapses, situation);
-  const waiting = Map.groupBy(
-    synapses.flatMap(synapse => locks.listNeeded(synapse).map(lock => ({ lock, synapse }))),
-    ({ lock }) => lock,
-  );
-  const taken = situation.inFlight.flatMap(cause =>
-    locks.listTakenInFlight(cause).map(lock => ({ lock, cause })),
-  );
-  // The loop also visits the locks that it adds.
-  for (const { lock, cause } of taken) {
-    for (const { synapse } of waiting.get(lock) ?? []) {
-      if (synapse.actions.some(({ id }) => held.has(id))) continue;
-      for (const { id } of synapse.actions) held.set(id, cause);
-      for (const lock of locks.listTakenByHeld(synapse)) taken.push({ lock, cause });
+  const waiting = groupByLock(synapses, synapse => locks.listNeeded(synapse));
+  /** The taken locks, each with the action in flight that has caused it. */
+  const taken = new Map<string, GraphAction>();
+  const held = new Map<Synapse, GraphAction>();
+  const take = (names: readonly string[], cause: GraphAction): void => {
+    for (const name of names) if (!taken.has(name)) taken.set(name, cause);
+  };
+  const hold = (candidates: readonly Synapse[] | undefined, cause: GraphAction): void => {
+    for (const synapse of candidates ?? []) {
+      if (held.has(synapse)) continue;
+      held.set(synapse, cause);
+      take(locks.listTakenByHeld(synapse), cause);
     }
-    waiting.delete(lock);
-  }
-  return held;
+  };
+  // These loops also visit the locks that they add.
+  const holdWaiting = (): void => {
+    for (const [lock, cause] of taken) hold(waiting.get(lock), cause);
+  };
+  for (const cause of situation.inFlight) take(locks.listTakenInFlight(cause), cause);
+  holdWaiting();
+  for (const [lock, rivals] of findRivals(synapses, { locks, held, taken }))
+    hold(rivals, expectDefined(taken.get(lock), `the cause of ${lock}`));
+  holdWaiting();
+  return new Map([...held].flatMap(([{ actions }, cause]) => actions.map(({ id }) => [id, cause] as const)));
 }
+
+function groupByLock(
+  synapses: readonly Synapse[],
+  listLocks: (synapse: Synapse) => readonly string[],
+): ReadonlyMap<string, readonly Synapse[]> {
+  const pairs = synapses.flatMap(synapse => listLocks(synapse).map(lock => ({ lock, synapse })));
+  const groups = [...Map.groupBy(pairs, ({ lock }) => lock)];
+  return new Map(groups.map(([lock, group]) => [lock, group.map(({ synapse }) => synapse)]));
+}
+
+interface Holds {
+  readonly locks: Locks;
+  readonly held: ReadonlyMap<Synapse, GraphAction>;
+  readonly taken: ReadonlyMap<string, GraphAction>;
+}
+
+/** Invariant 7: the locks that a held action of a node waits for, also through others, with the synapses that would take them. */
+function findRivals(
+  synapses: readonly Synapse[],
+  { locks, held, taken }: Holds,
+): readonly (readonly [lock: string, rivals: readonly Synapse[] | undefined])[] {
+  const listAwaited = (synapse: Synapse) => locks.listNeeded(synapse).filter(lock => taken.has(lock));
+  const awaited = new Set(
+    [...held.keys()].filter(({ actions }) => actions.some(isNodeAction)).flatMap(listAwaited),
+  );
+  if (awaited.size === 0) return [];
+  const takers = groupByLock([...held.keys()], synapse => locks.listTakenByHeld(synapse));
+  // The loop also visits the locks that it adds.
+  for (const lock of awaited)
+    for (const next of takers.get(lock)?.flatMap(listAwaited) ?? []) awaited.add(next);
+  const rivals = groupByLock(synapses, ({ actions }) =>
+    actions.flatMap(action => locks.listTakenInFlight(action)),
+  );
+  // The new actions on a node that shuts down empty it. They must not wait, and they cannot continue for ever.
+  return [...awaited].filter(lock => !lock.startsWith('resources on ')).map(lock => [lock, rivals.get(lock)]);
+}
+
+const isNodeAction = ({ kind, resource }: GraphAction): boolean =>
+  kind === 'crm_event' && resource === undefined;
 
 /** An action in flight of which only the pending record is known. */
 export const createPendingAction = ({
   operation,
   node,
   resource,
-  type,
-}: Readonly<Record<'operation' | 'node' | 'resource' | 'type', string>>): GraphAction => ({
+}: Readonly<Record<'operation' | 'node' | 'resource', string>>): GraphAction => ({
   kind: 'rsc_op',
   id: 0,
   operation,
   operationKey: `${resource}_${operation}_0`,
   node: { name: node, uuid: '' },
-  resource: { id: resource, class: '', type },
+  resource: { id: resource, class: '', type: '' },
   attributes: [],
 });
 
@@ -82,29 +124,14 @@ class Locks {
   readonly #families: Families;
   readonly #presentFamilies: Families;
   readonly #links: NodeLinks;
-  readonly #dc: string | undefined;
   readonly #planned: ReadonlySet<string>;
-  /** The resources that the graph stops. They have run under their present names. */
-  readonly #stopped: ReadonlySet<string | undefined>;
-  /** The cloned primitives that are notified of a fencing. */
-  readonly #fencedClones: ReadonlySet<string>;
 
-  constructor(synapses: readonly Synapse[], { configuration, earlierConfigurations = [], dc }: Situation) {
+  constructor(synapses: readonly Synapse[], { configuration, earlierConfigurations = [] }: Situation) {
     const configurations = [...new Set([configuration, ...earlierConfigurations])];
     this.#families = new Families(configurations);
     this.#presentFamilies = configurations.length === 1 ? this.#families : new Families([configuration]);
     this.#links = new NodeLinks(configurations, this.#families);
-    this.#dc = dc;
-    const actions = synapses.flatMap(({ actions }) => actions);
-    this.#planned = new Set(actions.map(identifyAction));
-    this.#fencedClones = new Set(
-      actions
-        .filter(action => getActionAttribute(action, 'CRM_meta_notify_key_operation') === 'stonith')
-        .map(({ resource }) => stripInstanceNumber(resource?.id ?? '')),
-    );
-    this.#stopped = new Set(
-      actions.filter(({ operation }) => operation === 'stop').map(({ resource }) => resource?.id),
-    );
+    this.#planned = new Set(synapses.flatMap(({ actions }) => actions.map(identifyAction)));
   }
 
   listNeeded({ actions, inputs }: Synapse): readonly string[] {
@@ -118,18 +145,17 @@ class Locks {
     const { kind, resource, operation } = action;
     const nodes = listNodes(action);
     if (kind === 'pseudo_event') return [];
-    if (resource === undefined) return ['cluster', ...nodes.map(node => `node ${node}`)];
+    if (resource === undefined) return nodes.map(node => `node ${node}`);
     const isCounted = operation === 'start' && this.#planned.has(identifyAction(action));
     const changesCapacity =
       (ARRIVALS.has(operation) || operation === 'stop') &&
       this.#links.usesCapacity(this.#families.of(resource.id));
     return [
-      'cluster',
       ...this.#listTakenBy(action),
       ...nodes.map(node => `agents on ${node}`),
       ...(changesCapacity && !isCounted ? nodes.map(node => `capacity of ${node}`) : []),
       ...this.#links.listWrittenAttributes(stripInstanceNumber(resource.id)).map(name => `attribute ${name}`),
-      ...(this.#presentFamilies.has(resource.id) ? [] : [`agent ${resource.type}`]),
+      ...(this.#presentFamilies.has(resource.id) ? [] : ['probes']),
     ];
   }
 
@@ -157,37 +183,31 @@ class Locks {
     if (kind === 'pseudo_event') return [];
     const nodes = listNodes(action);
     const locks = nodes.map(node => `node ${node}`);
-    if (resource === undefined) return [...locks, ...this.#listNeededByNodeAction(action)];
+    if (resource === undefined) return [...locks, findAwaitedByNodeAction(action)];
     const family = this.#families.of(resource.id);
-    const notified = getActionAttribute(action, 'CRM_meta_notify_operation');
-    if (
-      this.#fencedClones.has(stripInstanceNumber(resource.id)) &&
-      (notified === 'stop' || notified === 'demote')
-    )
-      return locks;
     const takesCapacity = ARRIVALS.has(operation) && this.#links.usesCapacity(family);
     return [
       ...locks,
       `family ${family}`,
-      `remote nodes of ${family}`,
+      // The start or the monitor of a connection ends no action on its node.
+      ...(operation === 'start' || operation === 'monitor' ? [] : [`remote nodes of ${family}`]),
       ...this.#listConnections(action).map(connection => `connections of ${connection}`),
       ...(takesCapacity ? nodes.map(node => `capacity of ${node}`) : []),
       ...this.#links.listReadAttributes(family).map(name => `attribute ${name}`),
-      ...(operation === 'start' && !this.#stopped.has(resource.id) ? [`agent ${resource.type}`] : []),
+      ...(isProbe(action) ? ['probes'] : []),
     ];
-  }
-
-  #listNeededByNodeAction(action: GraphAction): readonly string[] {
-    const node = action.node?.name;
-    if (isFencing(action)) return [`fencing ${action.id}`];
-    if (action.operation === 'stonith') return [`agents on ${node}`];
-    return [action.operation === 'do_shutdown' && node !== this.#dc ? `resources on ${node}` : 'cluster'];
   }
 
   /** The family of the connection to the remote node of the action. A connection has the name of its node. */
   #listConnections({ node, routerNode }: GraphAction): readonly string[] {
     return node === undefined || routerNode === undefined ? [] : [this.#families.of(node.name)];
   }
+}
+
+/** A fencing waits only for a held fencing that the graph orders after it, such as that of the DC. */
+function findAwaitedByNodeAction(action: GraphAction): string {
+  if (isFencing(action)) return `fencing ${action.id}`;
+  return `${action.operation === 'stonith' ? 'agents' : 'resources'} on ${action.node?.name}`;
 }
 
 export const isFencing = (action: GraphAction): boolean =>

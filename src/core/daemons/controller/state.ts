@@ -1,6 +1,7 @@
 /** State of the controller; its invariants are in `controller.ts`. */
 
 import type { Instant } from '../../base/time.ts';
+import type { FencedInstance } from '../../cib/fenced-instances.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
 import { EMPTY_VIEW, type View } from '../../cluster/view.ts';
@@ -294,6 +295,8 @@ export interface DcState {
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
   /** Failed fencing attempts in a row. */
   readonly fencingFailures: ReadonlyMap<NodeName, number>;
+  /** See `dc/fenced-instances.ts`. */
+  readonly fencedInstances: readonly FencedInstance[];
   readonly recheckAt: Instant | undefined;
   /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
   readonly lastInputs:
@@ -426,6 +429,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),
+  fencedInstances: [],
   awaitedFailCount: undefined,
   retryWriteAt: undefined,
   computing: undefined,

@@ -1,4 +1,6 @@
 import { compareText } from '../../base/text.ts';
+import { readFencedInstances } from '../../cib/fenced-instances.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
 import type { Action } from '../model/action.ts';
 import { findNewestAction, formatNotifyKey } from '../model/action-index.ts';
 import { blockAction, is, requireAction, setFlag } from '../model/action-state.ts';
@@ -150,6 +152,7 @@ export function scheduleNotifications(clone: Resource): void {
   ]) {
     if (notification === undefined) continue;
     collectInstances(clone, notification, { withActions: true });
+    collectFencedInstances(clone, notification);
     setVariables(clone, notification);
     scheduleInstanceNotifications(clone, notification);
   }
@@ -199,6 +202,25 @@ function collectInstances(
       break;
   }
   if (withActions) for (const action of resource.actions) collectAction(resource, action, notification);
+}
+
+/** An instance on a node that was fenced earlier counts as stopping. It gets the id of an inactive instance. */
+function collectFencedInstances(clone: Resource, notification: Notification): void {
+  const inactive = new Set(notification.lists.get('inactive')?.map(({ resource }) => resource));
+  for (const fenced of readFencedInstances(clone.cluster.status.cib)) {
+    const node = clone.cluster.nodeByName.get(fenced.node);
+    const instance = [...inactive].find(
+      ({ id, flags }) => (flags.unique ? id : stripInstanceNumber(id)) === fenced.resource,
+    );
+    if (instance === undefined || node === undefined) continue;
+    inactive.delete(instance);
+    addToList(notification, 'stop', instance, node);
+    if (!fenced.isPromoted) continue;
+    // Without a demotion of any instance, the clone's pseudo-actions for it count as blocked.
+    if (notification.action === 'demote' && !notification.lists.has('demote'))
+      for (const action of listPseudoActions(notification)) setFlag(action, ACTION.runnable);
+    addToList(notification, 'demote', instance, node);
+  }
 }
 
 const isNotified = (task: string): task is NotifiedTask =>
@@ -271,11 +293,11 @@ function setVariables(clone: Resource, notification: Notification): void {
   }
   variables.push(['notify_all_uname', nodes.map(node => node.name).join(' ') || EMPTY_LIST]);
   notification.variables = variables;
-  if (!isRequired) return;
-  for (const action of [notification.pre, notification.preDone, notification.post, notification.postDone]) {
-    if (action !== undefined) requireAction(action, 'notification');
-  }
+  if (isRequired) for (const action of listPseudoActions(notification)) requireAction(action, 'notification');
 }
+
+const listPseudoActions = ({ pre, preDone, post, postDone }: Notification): readonly Action[] =>
+  [pre, preDone, post, postDone].filter(action => action !== undefined);
 
 function getHostName(node: Node): string {
   const launcher = isGuestNode(node) ? node.connection?.launcher : undefined;

@@ -13,7 +13,6 @@ import { isChange } from './waits.ts';
 export interface PendingOperation {
   /** The id in the history. */
   readonly resource: string;
-  readonly type: string;
   readonly node: string;
   readonly record: OperationRecord;
 }
@@ -21,12 +20,9 @@ export interface PendingOperation {
 /** On online nodes. The first run of a recurring operation counts, too. */
 const listPendingOperations = memoize(({ nodes, status }: Cluster): readonly PendingOperation[] =>
   nodes.flatMap(({ name: node, online }) =>
-    ((online && status.nodeHistories.get(node)?.resources) || []).flatMap(({ id, records }) => {
-      const known = status.resourceById.get(id) ?? status.resourceByHistoryId.get(id);
-      return records
-        .filter(isPending)
-        .map(record => ({ resource: id, type: known?.agent?.type ?? '', node, record }));
-    }),
+    ((online && status.nodeHistories.get(node)?.resources) || []).flatMap(({ id, records }) =>
+      records.filter(isPending).map(record => ({ resource: id, node, record })),
+    ),
   ),
 );
 

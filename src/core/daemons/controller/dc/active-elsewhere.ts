@@ -42,7 +42,7 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
       return options.startupFencing || !isLost;
     if (attribute(nodeState, 'expected') !== 'member') return false;
     const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
-    return histories.length === 0 || histories.some(entries => mayHaveRole(role, latestOperations(entries)));
+    return histories.length === 0 || histories.some(entries => mayHaveRole(role, entries));
   });
 }
 
@@ -106,8 +106,8 @@ function latestOperations(records: readonly OperationRecord[]): readonly Operati
   );
 }
 
-const mayHaveRole = (role: 'active' | 'promoted', records: readonly OperationRecord[]): boolean =>
-  records.some(record => {
+export const mayHaveRole = (role: 'active' | 'promoted', records: readonly OperationRecord[]): boolean =>
+  latestOperations(records).some(record => {
     const { operation, exitStatus } = record;
     if (role === 'promoted') {
       if (operation === 'demote') return exitStatus !== OCF.ok;

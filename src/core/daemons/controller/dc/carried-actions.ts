@@ -96,7 +96,6 @@ export function carryActions(
     inFlight,
     configuration,
     earlierConfigurations,
-    dc: turn.env.node.name,
   });
   const waiting = groupByCause(listActions(graph.synapses), held, inFlight);
   const isAwaited = (id: number) => previous.abortPriority > 0 || findOrigin(id).isAwaited || waiting.has(id);

@@ -27,6 +27,7 @@ import { isSameBoot, readIncarnation } from '../../incarnations.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import type { ControllerState } from '../state.ts';
 import { log, type Turn, updateDcState, writeNodeAttribute } from '../turn.ts';
+import { addFencedNode } from './fenced-instances.ts';
 import { completeAction } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
 
@@ -162,7 +163,8 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const isRequested = [...(dcState?.fencingRequests.values() ?? [])].some(
     request => request.target === target,
   );
-  if (!isRequested && !isRecordedAsFenced(findNodeState(turn.state.cib, target)))
+  if (isRequested) addFencedNode(turn, target);
+  else if (!isRecordedAsFenced(findNodeState(turn.state.cib, target)))
     requestTransition(turn, `${target} was fenced`);
 }
 

@@ -31,6 +31,7 @@ import { deleteShutdownAttribute } from '../node/shutdown.ts';
 import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
 import { log, sendAlerts, type Turn, updateDcState, writeCib, writeClusterState } from '../turn.ts';
+import { addFencedNode } from './fenced-instances.ts';
 import { requestTransition } from './transition-requests.ts';
 
 /** Returns whether anything had to be written. */
@@ -117,6 +118,7 @@ function applyPseudoAction(turn: Turn, { operation, downed = [], maintenance = [
   for (const name of operation === 'stonith' ? downed.map(nodeName) : []) {
     if (!isRemoteNode(cib, name)) continue;
     log(turn, 'notice', `the guest node ${name} counts as fenced: its container has ended`);
+    addFencedNode(turn, name);
     const fencing = { incarnation: readIncarnation(cib, name), isManual: false };
     updateState(turn, { unrecordedFencings: new Map(turn.state.unrecordedFencings).set(name, fencing) });
   }

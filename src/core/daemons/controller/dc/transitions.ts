@@ -11,6 +11,7 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
+import { addFencedInstances } from '../../../cib/fenced-instances.ts';
 import {
   type ActiveTransition,
   beginTransition,
@@ -30,6 +31,7 @@ import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchActions } from './dispatch.ts';
+import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
 import { continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
@@ -115,6 +117,7 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
   dispatchActions(turn, selection.actions);
   if (selection.actions.length > 0) {
     recordDispatch(turn, selection.actions);
+    dropAnnouncedInstances(turn, selection.actions);
     return true;
   }
   if (selection.verdict !== 'active') finishTransition(turn, selection.activeTransition, selection.verdict);
@@ -224,7 +227,7 @@ function runScheduler(turn: Turn): void {
   turn.effects.push({
     kind: 'compute-transition',
     effect: nextEffect,
-    cib: addQuorumLoss(turn.state, cib),
+    cib: addFencedInstances(addQuorumLoss(turn.state, cib), dcState.fencedInstances),
     now: hostNow(turn.env),
     transition,
   });
@@ -264,8 +267,10 @@ export function startTransition(turn: Turn, effect: number, { graph }: ComputedT
     recheckAt: recheckAt !== undefined && recheckAt > turn.env.now ? recheckAt : undefined,
   });
   publishTransition(turn, transition, 'active');
-  // A held stop has not happened yet.
-  completeRestarts(turn, [...listActions(graph.synapses), ...activeTransition.index.actions]);
+  // Held actions have not happened yet.
+  const planned = [...listActions(graph.synapses), ...activeTransition.index.actions];
+  completeRestarts(turn, planned);
+  keepPlannedInstances(turn, planned);
 }
 
 function beginAlone(graph: TransitionGraph): Continuation {

@@ -22,7 +22,7 @@ import {
   identifyAction,
   isFencing,
 } from '../../../transition/held-actions.ts';
-import { attribute, idOf } from '../../../xml/element.ts';
+import { idOf } from '../../../xml/element.ts';
 import { nodeStateOf } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
 import { getConfiguration } from './carried-actions.ts';
@@ -88,7 +88,6 @@ function listRunningOperations({ cib, view }: ControllerState): readonly GraphAc
             operation,
             node,
             resource: idOf(history) ?? '',
-            type: attribute(history, 'type') ?? '',
           }),
         ),
     );
