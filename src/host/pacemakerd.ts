@@ -110,6 +110,7 @@ export class Pacemakerd {
           ...properties,
           incarnation,
           clusterInfrastructure: infrastructure,
+          clusterName: cluster.name,
           watchdogTimeout,
           zoneOffset,
           clockOffset: this.#measureClockOffset(),

@@ -1,7 +1,7 @@
 /** The DC writes properties of the whole cluster: its DC, its quorum, its name and versions. */
 import { BOOTSTRAP_SET } from '../../../cib/cluster-options.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { BUILD, PACEMAKER_VERSION } from '../../../model/version.ts';
+import { BUILD, FEATURE_SET, PACEMAKER_VERSION } from '../../../model/version.ts';
 import {
   attribute,
   childrenNamed,
@@ -20,7 +20,12 @@ export function writeClusterProperties(turn: Turn): boolean {
 }
 
 function writeRootAttributes(turn: Turn, cib: XmlElement): boolean {
-  const attributes = { 'have-quorum': turn.state.view.quorate ? '1' : '0', 'dc-uuid': turn.env.node.id };
+  const attributes = {
+    'have-quorum': turn.state.view.quorate ? '1' : '0',
+    'dc-uuid': turn.env.node.id,
+    // An older Pacemaker refuses a CIB with a higher feature set, and an adopted cluster must be able to go back.
+    crm_feature_set: attribute(cib, 'crm_feature_set') ?? FEATURE_SET,
+  };
   if (Object.entries(attributes).every(([name, value]) => attribute(cib, name) === value)) return false;
   writeClusterState(turn, { operation: 'modify', input: element('cib', attributes) });
   return true;
