@@ -1,9 +1,15 @@
 /** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
 import { formatElapsed } from '../core/base/duration-text.ts';
-import { listAbsences, type RecordedAbsence } from '../core/events/absences.ts';
+import { listAbsences, type Precision, type RecordedAbsence } from '../core/events/absences.ts';
 import { type ClusterEvent, type Decision, type EventOfKind, listSubjects } from '../core/events/event.ts';
 import { isCause } from '../core/events/incidents.ts';
-import { describeDecision, describeEvent, describeLossCause, isProblem } from '../core/events/sentences.ts';
+import {
+  describeDecision,
+  describeEvent,
+  describeLossCause,
+  formatPrecision,
+  isProblem,
+} from '../core/events/sentences.ts';
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatOutcome } from '../core/report/status/operation-text.ts';
 import { formatNames } from './names.ts';
@@ -28,7 +34,11 @@ export interface JournalEntry {
   /** The decisions of a transition with their reasons, or the output of a failed agent. */
   readonly lines: readonly string[];
   /** The services that a transition has brought back, and how long they were away. */
-  readonly absences: readonly { readonly resource: string; readonly durationMs: number }[];
+  readonly absences: readonly {
+    readonly resource: string;
+    readonly durationMs: number;
+    readonly precision: Precision;
+  }[];
 }
 
 type Result = EventOfKind<'result'>;
@@ -170,7 +180,11 @@ function describeTransition(
     const absence = ended.get(result);
     return absence === undefined || absence.hasUnknownBegin
       ? []
-      : { resource: result.resource, durationMs: result.time - absence.from };
+      : {
+          resource: result.resource,
+          durationMs: result.time - absence.from,
+          precision: absence.precision ?? 'exact',
+        };
   });
   const actions = results.map(result => {
     const { resource, operation, node, durationMs, time, outcome } = result;
@@ -189,7 +203,10 @@ function describeTransition(
   });
   const lines = [...new Set(decisions.map(describeDecision))];
   const away = formatNames(
-    absences.map(({ resource, durationMs }) => `${resource} ${formatElapsed(durationMs)}`),
+    absences.map(
+      ({ resource, durationMs, precision }) =>
+        `${resource} ${formatElapsed(durationMs)}${formatPrecision(precision)}`,
+    ),
   );
   const origin = first.kind === 'decision' ? [`began with transition ${first.transition}`] : [];
   return {

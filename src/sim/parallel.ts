@@ -43,7 +43,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   const startedAt = Date.now();
   const totals: Totals = { seeds: 0, duration: 0, lines: 0 };
   const verdicts: VerdictCounts = {};
-  let failure: Outcome | undefined;
+  const failures: Outcome[] = [];
   const workers = [...Array(jobs).keys()].map(index => {
     const workerSeeds: WorkerSeeds = {
       ...range,
@@ -63,7 +63,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
           addVerdicts(verdicts, outcome.verdicts);
           if (totals.seeds % 100 === 0) print(formatProgress(totals, startedAt));
           if (outcome.violation === undefined) return;
-          if (failure === undefined || outcome.seed < failure.seed) failure = outcome;
+          failures.push(outcome);
           if (range.keepsGoing) print(formatFailure(outcome));
           else for (const otherWorker of workers) void otherWorker.terminate();
         });
@@ -74,13 +74,21 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   await Promise.all(exits);
   for (const line of formatVerdicts(verdicts)) print(line);
   print(formatProgress(totals, startedAt));
+  const [failure] = failures.sort((left, right) => left.seed - right.seed);
   if (failure === undefined) return true;
+  if (range.keepsGoing) for (const line of formatFailedCheckers(failures)) print(line);
   print(formatFailure(failure));
   print(
     `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''} --verbose`,
   );
   return false;
 }
+
+const formatFailedCheckers = (failures: readonly Outcome[]): readonly string[] =>
+  [...Map.groupBy(failures, ({ violation }) => violation?.checker)].map(
+    ([checker, outcomes]) =>
+      `${checker}: ${outcomes.length} failed: ${outcomes.map(({ seed }) => seed).join(' ')}`,
+  );
 
 const formatFailure = ({ seed, violation }: Outcome): string =>
   `FAILED seed ${seed}: ${violation?.checker}: ${violation?.text}`;

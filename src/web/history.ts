@@ -144,6 +144,6 @@ const completeEntry = (entry: JournalEntry): JournalEntry => ({
   ...entry,
   lines: [],
   absences: listInterruptions(entry.actions).flatMap(({ resource, durationMs }) =>
-    durationMs === null ? [] : { resource, durationMs },
+    durationMs === null ? [] : { resource, durationMs, precision: 'estimate' as const },
   ),
 });

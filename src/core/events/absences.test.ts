@@ -54,3 +54,17 @@ test('a clone that a probe finds on another node was not away', () => {
     ]).length;
   assert.deepEqual([countAbsences('start', 'ok'), countAbsences('probe', 'active')], [1, 0]);
 });
+
+for (const [situation, cause, precision] of [
+  ['a stop', result(3000, 'a', 'stop', { awaySince: 2900, author: 'b' }), 'exact'],
+  [
+    'a failed monitor',
+    result(3000, 'a', 'monitor', { awaySince: 1000, outcome: 'failed', author: 'b' }),
+    'upper-limit',
+  ],
+  ['a fencing', { ...FENCING, services: [{ resource: 'db', since: 4000 }] }, 'estimate'],
+])
+  test(`after ${situation}, the precision of the absence is ${precision}`, () => {
+    const [absence] = listAbsences([cause, result(6000, 'b', 'start', { isAvailable: true, author: 'b' })]);
+    assert.equal(absence.precision, precision);
+  });

@@ -7,11 +7,19 @@ import { memoize } from '../base/memoize.ts';
 import { type Instant, instant } from '../base/time.ts';
 import type { ClusterEvent, EventOfKind } from './event.ts';
 
+/**
+ * How well the record has the begin of an absence. `upper-limit`: a monitor has found the failure, and the service has ended at some
+ * time since the monitor before. `estimate`: the node was lost or fenced, and has not reported the end.
+ */
+export type Precision = 'exact' | 'upper-limit' | 'estimate';
+
 export interface Absence {
   readonly resource: string;
   readonly from: Instant;
   /** Absent if the service has not returned. */
   readonly to?: Instant;
+  /** Present if the record has both the begin and the end. */
+  readonly precision?: Precision;
   /** The node of the service is lost and not fenced: the service may still run there. */
   readonly isUncertain?: boolean;
   /** The record has no end of the service, as after a power failure of all nodes. `from` is its previous start. */
@@ -46,6 +54,11 @@ const endsSeparation = (
   loss !== undefined &&
   (loss.node === node ||
     (loss.observers.some(name => name === node) && !loss.observers.some(name => name === author)));
+
+function judgePrecision(cause: ClusterEvent): Precision {
+  if (cause.kind === 'lost' || cause.kind === 'fencing') return 'estimate';
+  return cause.kind === 'result' && /^(?:monitor|probe)$/.test(cause.operation) ? 'upper-limit' : 'exact';
+}
 
 class AbsenceReader {
   readonly #ended: RecordedAbsence[] = [];
@@ -117,6 +130,7 @@ class AbsenceReader {
         resource,
         from: instant(Math.min(open.from, time)),
         to: time,
+        precision: judgePrecision(open.cause),
         cause: open.cause,
         end,
       });

@@ -4,7 +4,7 @@ import { unreachable } from '../base/assert.ts';
 import { formatElapsed } from '../base/duration-text.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
-import type { Absence } from './absences.ts';
+import type { Absence, Precision } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
 
 const MAX_NAMES = 8;
@@ -187,12 +187,21 @@ function describeResult(event: EventOfKind<'result'>): string {
   return `${resource} ${verb} ${node} (${formatElapsed(durationMs)})`;
 }
 
+const PRECISION_NOTES: Readonly<Record<Precision, string>> = {
+  exact: '',
+  'upper-limit': ' (at most)',
+  estimate: ' (estimated)',
+};
+
+/** Follows the length of an absence. */
+export const formatPrecision = (precision: Precision = 'exact'): string => PRECISION_NOTES[precision];
+
 function describeReturn(absence: Absence | undefined): string {
   if (absence?.to === undefined) return '';
   if (absence.hasUnknownBegin) return '; it was away since an unknown time';
   return absence.isMigration
     ? '; it was not away'
-    : `; it was away for ${formatElapsed(absence.to - absence.from)}`;
+    : `; it was away for ${formatElapsed(absence.to - absence.from)}${formatPrecision(absence.precision)}`;
 }
 
 function describeDelay(event: EventOfKind<'slow'>): string {

@@ -1,5 +1,6 @@
 import type { Instant } from '../../core/base/time.ts';
 import type { Absence } from '../../core/events/absences.ts';
+import { formatPrecision } from '../../core/events/sentences.ts';
 import { formatLocalTime } from './local-time.ts';
 import type { Incident } from './story.ts';
 
@@ -7,10 +8,18 @@ const formatDay = (time: Instant): string => formatLocalTime(time).slice(0, 19);
 const formatClock = (time: Instant): string => formatLocalTime(time).slice(11, 19);
 const formatLength = (from: Instant, to: Instant): string => `${((to - from) / 1000).toFixed(1)} s`;
 
-function formatAbsence({ resource, from, to, isUncertain, hasUnknownBegin, isMigration }: Absence): string {
+function formatAbsence({
+  resource,
+  from,
+  to,
+  isUncertain,
+  hasUnknownBegin,
+  isMigration,
+  precision,
+}: Absence): string {
   if (to === undefined) return `${resource}: ${isUncertain ? 'possibly ' : ''}since ${formatClock(from)}`;
   if (hasUnknownBegin) return `${resource}: since an unknown time, until ${formatClock(to)}`;
-  return `${resource}: ${formatLength(from, to)}, ${isMigration ? 'live migration' : `until ${formatClock(to)}`}`;
+  return `${resource}: ${formatLength(from, to)}, ${isMigration ? 'live migration' : `until ${formatClock(to)}`}${formatPrecision(precision)}`;
 }
 
 const MAX_CAUSES = 5;
@@ -63,13 +72,16 @@ export function toJson(incidents: readonly Incident[]): string {
         ok,
         text,
       })),
-    absences: absences.map(({ resource, from, to, isUncertain = false, hasUnknownBegin = false }) => ({
-      resource,
-      uncertain: isUncertain || hasUnknownBegin,
-      from: formatTime(from),
-      to: formatTime(to),
-      seconds: to === undefined || hasUnknownBegin ? null : (to - from) / 1000,
-    })),
+    absences: absences.map(
+      ({ resource, from, to, isUncertain = false, hasUnknownBegin = false, precision }) => ({
+        resource,
+        uncertain: isUncertain || hasUnknownBegin,
+        from: formatTime(from),
+        to: formatTime(to),
+        seconds: to === undefined || hasUnknownBegin ? null : (to - from) / 1000,
+        precision: precision ?? null,
+      }),
+    ),
     inputs,
   }));
   return `${JSON.stringify(data, null, 2)}\n`;

@@ -75,10 +75,13 @@ export function TimeLine({ lanes, spanMs }: TimeLineProps): ReactNode {
   );
 }
 
-const describeCost = ({ absences }: JournalEntry): string =>
-  absences.length === 0
-    ? ''
-    : `${formatSpan(Math.max(...absences.map(({ durationMs }) => durationMs)))} away`;
+const PRECISION_SIGNS = { exact: '', 'upper-limit': '≤ ', estimate: '≈ ' } as const;
+
+function describeCost({ absences }: JournalEntry): string {
+  const [longest] = absences.toSorted((left, right) => right.durationMs - left.durationMs);
+  if (longest === undefined) return '';
+  return `${PRECISION_SIGNS[longest.precision]}${formatSpan(longest.durationMs)} away`;
+}
 
 /** The newest first. */
 export const EventList = ({

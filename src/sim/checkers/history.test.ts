@@ -5,7 +5,7 @@ import { createCib } from '../../playground/example.ts';
 import { SteeredCluster } from '../steered-cluster.ts';
 import { HistoryChecker } from './history.ts';
 
-test('the checker accepts a true record, and finds a false result, a late begin and a missing return', () => {
+test('the checker accepts a true record, and finds a false result and a missing return', () => {
   const cluster = new SteeredCluster(
     1,
     createCib('node 1: n1\nprimitive web Dummy op monitor interval=20\nproperty stonith-enabled=false'),
@@ -31,11 +31,25 @@ test('the checker accepts a true record, and finds a false result, a late begin 
     /this has not happened/,
   );
   assert.match(
-    falsify(event => ('awaySince' in event ? { awaySince: event.time } : {})),
-    /web was unavailable from 30000/,
-  );
-  assert.match(
     falsify(() => ({ isAvailable: false })),
     /but is available/,
   );
+});
+
+test('the checker finds the absence of a service that has never ended', () => {
+  const cluster = new SteeredCluster(
+    1,
+    createCib('node 1: n1\nprimitive web Dummy op monitor interval=20\nproperty stonith-enabled=false'),
+  );
+  const checker = new HistoryChecker(cluster.world, new Map());
+  cluster.world.addChecker(checker);
+  cluster.run(30_000);
+  // The checker is shown a service that continues.
+  checker.serviceChanged = () => {};
+  cluster.world.truth.set('web', cluster.world.node(0).member.name, undefined);
+  cluster.run(40_000);
+  assert.deepEqual(checker.findProblems(), []);
+  const record = cluster.world.node(0).supervisor?.process.state.recorder.record;
+  Object.assign(record, { events: record.events.filter(event => event.outcome !== 'failed') });
+  assert.match(checker.findProblems().join(), /web is recorded as away \(web stopped .* but was available/);
 });

@@ -3,9 +3,11 @@
  *
  * 1. In the end, all nodes have the same record, and no recorder has failed.
  * 2. Each result is one that an executor has reported, and a fenced node has lost its power or its storage.
- * 3. A service that was away has really been unavailable, or an agent has reported that.
- * 4. An outage that a recorded start or promotion ends lies within an absence.
+ * 3. No absence is invented: the service has been unavailable since its last start, or an agent has reported a failure.
+ * 4. No absence is lost: a recorded start or promotion that ends an outage also ends an absence.
  * 5. A service that is available in the end is not away.
+ *
+ * The times in the record are not checked. They come from several clocks, and the record marks those that are not exact.
  */
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
@@ -13,16 +15,12 @@ import { listAbsences, type RecordedAbsence } from '../../core/events/absences.t
 import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
-import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
-import type { FaultKind } from '../settings.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
 import { QuorumLosses } from './quorum-losses.ts';
 
-/** Between the end of an agent and the arrival of its result in the CIB, unless a fault delays it. */
-const TOLERANCE_MS = 2000;
 /** How long a fault can hold messages back. */
 const MAX_FAULT_MS = 60_000;
 
@@ -32,17 +30,15 @@ interface Outage {
   end?: number;
 }
 
-/** An outage or an absence in virtual time, with the event for its begin. */
-interface Span {
-  readonly begin: number;
-  readonly end: number;
-  readonly cause: ClusterEvent;
-}
-
 interface ReportedResult {
   readonly time: number;
   readonly node: string;
   readonly result: ExecutorResult;
+}
+
+/** In virtual time. */
+function findBegin({ time, result }: ReportedResult): number {
+  return time - (result.endedAt - result.startedAt);
 }
 
 export class HistoryChecker extends Checker {
@@ -50,14 +46,11 @@ export class HistoryChecker extends Checker {
   readonly #limits: ReadonlyMap<string, CopyLimit>;
   readonly #outages = new Map<string, Outage[]>();
   readonly #results = new Map<string, ReportedResult[]>();
-  readonly #faults: { readonly kind: FaultKind; readonly time: number }[] = [];
+  readonly #faultTimes: number[] = [];
   readonly #stoppedNodes = new Set<string>();
   /** When each node first had an active service. */
   readonly #firstUses = new Map<string, number>();
-  readonly #departures: number[] = [];
   readonly #quorumLosses = new QuorumLosses();
-  readonly #switchTimes = new Map<string, number>();
-  readonly #unreportedCuts = new Set<number | undefined>();
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
   readonly #offsets = new Map<string, number>();
 
@@ -81,8 +74,8 @@ export class HistoryChecker extends Checker {
     } else if (!isAvailable) outages.push({ begin: this.#world.now });
   }
 
-  override faultInjected(kind: FaultKind): void {
-    this.#faults.push({ kind, time: this.#world.now });
+  override faultInjected(): void {
+    this.#faultTimes.push(this.#world.now);
   }
 
   override hostChanged(): void {
@@ -94,20 +87,11 @@ export class HistoryChecker extends Checker {
   }
 
   override nodeLeft(node: NodeName): void {
-    this.#departures.push(this.#world.now);
     this.#stoppedNodes.add(node);
   }
 
   override powerSwitchedOff(node: NodeName): void {
     this.#stoppedNodes.add(node);
-    this.#switchTimes.set(node, this.#world.now);
-  }
-
-  /** A request for a node that is cut off already shows that the success of the agent has not arrived. */
-  override messageSent(_from: NodeName, { to, body }: PeerMessage): void {
-    if (to !== 'fencer' || body.kind !== 'request' || body.action === 'on') return;
-    if (this.#world.findNode(body.target)?.isCutOff)
-      this.#unreportedCuts.add(this.#switchTimes.get(body.target));
   }
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
@@ -143,12 +127,8 @@ export class HistoryChecker extends Checker {
       ),
       ...absences.flatMap(absence => this.#checkAbsence(absence)),
       ...events.flatMap((event, i) =>
-        event.kind === 'result' && event.isAvailable
-          ? this.#checkOutage(
-              event,
-              events.slice(0, i),
-              absences.find(({ end }) => end === event),
-            )
+        event.kind === 'result' && !absences.some(({ end }) => end === event)
+          ? this.#checkReturn(event, events.slice(0, i))
           : [],
       ),
     ];
@@ -169,24 +149,23 @@ export class HistoryChecker extends Checker {
     return time - (offset ?? Number.NaN);
   }
 
-  #findResult(event: EventOfKind<'result'>): ReportedResult | undefined {
+  /** The reports of executors that the event can stand for. */
+  #findResults(event: EventOfKind<'result'>): readonly ReportedResult[] {
     const operation = event.operation === 'probe' ? 'monitor' : event.operation;
-    return this.#results
-      .get(event.resource)
-      ?.find(
-        ({ node, result: { action, status, exitStatus, startedAt, endedAt } }) =>
-          node === event.node &&
-          (action.operation === operation || action.operation.startsWith('reload')) &&
-          status === event.executionStatus &&
-          exitStatus === event.exitStatus &&
-          endedAt - startedAt === event.durationMs,
-      );
+    return (this.#results.get(event.resource) ?? []).filter(
+      ({ node, result: { action, status, exitStatus, startedAt, endedAt } }) =>
+        node === event.node &&
+        (action.operation === operation || action.operation.startsWith('reload')) &&
+        status === event.executionStatus &&
+        exitStatus === event.exitStatus &&
+        endedAt - startedAt === event.durationMs,
+    );
   }
 
   #isTrue(event: ClusterEvent): boolean {
     if (event.kind !== 'result' && event.kind !== 'fencing') return true;
     this.#world.verdicts.judge('history');
-    if (event.kind === 'result') return this.#findResult(event) !== undefined;
+    if (event.kind === 'result') return this.#findResults(event).length > 0;
     if (event.failure !== undefined || event.action === 'on' || event.isManual === true) return true;
     return (
       this.#stoppedNodes.has(event.node) || (event.delegate === event.node && this.#isTimeoutTrue(event))
@@ -207,97 +186,56 @@ export class HistoryChecker extends Checker {
     return isExcused;
   }
 
-  #checkAbsence({
-    resource,
-    from,
-    to,
-    cause,
-    end,
-    isMigration,
-    hasUnknownBegin,
-  }: RecordedAbsence): readonly string[] {
-    if (isMigration) return [];
+  #checkAbsence({ resource, cause, end, isMigration, hasUnknownBegin }: RecordedAbsence): readonly string[] {
+    if (isMigration || hasUnknownBegin) return [];
     this.#world.verdicts.judge('history');
-    const outages = this.#listOutages(resource);
-    const begin = hasUnknownBegin ? 0 : this.#toVirtualTime(from, cause);
-    const text = `${resource} is recorded as away since ${begin} (${describeEvent(cause)})`;
-    if (to === undefined || end === undefined)
-      return outages.at(-1)?.end === undefined ? [] : [`${text}, but is available`];
-    const last = this.#toVirtualTime(to, end);
-    const isReal = outages.some(
-      outage => outage.begin <= last + TOLERANCE_MS && (outage.end ?? last) >= begin - TOLERANCE_MS,
-    );
-    const isReported = cause.kind === 'slow' || (cause.kind === 'result' && cause.outcome === 'failed');
-    if (isReal || isReported || this.#excuse({ begin, end: last, cause })) return [];
-    if (!this.#hasIncompleteMigration(cause, begin)) return [`${text} until ${last}, but was available`];
-    this.#world.verdicts.revoke('incomplete-migration');
+    const text = `${resource} is recorded as away (${describeEvent(cause)})`;
+    if (end?.kind !== 'result')
+      return this.#listOutages(resource).at(-1)?.end === undefined ? [] : [`${text}, but is available`];
+    // The record of a lost node or of a failure is true, also if the service has continued.
+    if (cause.kind !== 'result' || cause.outcome === 'failed') return [];
+    const results = [...this.#findResults(cause), ...this.#findResults(end)];
+    const from = Math.min(...results.map(findBegin));
+    const to = Math.max(...results.map(({ time }) => time));
+    if (this.#listOutages(resource).some(outage => outage.begin <= to && (outage.end ?? to) >= from))
+      return [];
+    if (this.#hasIncompleteMigration(cause)) this.#world.verdicts.revoke('incomplete-migration');
+    else if (this.#faultTimes.some(time => time >= from - MAX_FAULT_MS && time <= to))
+      this.#world.verdicts.revoke('delayed-report');
+    else return [`${text} until "${describeEvent(end)}", but was available`];
     return [];
   }
 
   /** The event is the stop on the source of a migration for which no `migrate_from` has run. */
-  #hasIncompleteMigration(event: ClusterEvent, time: number): boolean {
-    if (event.kind !== 'result' || event.operation !== 'stop') return false;
-    const last = this.#results
-      .get(event.resource)
-      ?.findLast(other => other.time <= time && /^(?:start|migrate_)/.test(other.result.action.operation));
-    return last?.node === event.node && last.result.action.operation === 'migrate_to';
+  #hasIncompleteMigration(event: EventOfKind<'result'>): boolean {
+    const results = this.#results.get(event.resource) ?? [];
+    return this.#findResults(event).some(stop => {
+      const last = results.findLast(
+        other => other.time <= findBegin(stop) && /^(?:start|migrate_)/.test(other.result.action.operation),
+      );
+      return (
+        event.operation === 'stop' &&
+        last?.node === event.node &&
+        last.result.action.operation === 'migrate_to'
+      );
+    });
   }
 
-  /** A start ends an outage of a service that the record has had as available. */
-  #checkOutage(
-    result: EventOfKind<'result'>,
-    earlier: readonly ClusterEvent[],
-    absence: RecordedAbsence | undefined,
-  ): readonly string[] {
-    const { resource, durationMs, outcome } = result;
-    const time = this.#toVirtualTime(result.time, result);
-    const outage = this.#listOutages(resource).find(
-      ({ begin, end = -1 }) => begin > 0 && end <= time && end >= time - durationMs,
+  /** For a result that ends no absence. Of instances that start together, only the first has to. */
+  #checkReturn(event: EventOfKind<'result'>, earlier: readonly ClusterEvent[]): readonly string[] {
+    const { resource, outcome, isAvailable, isAlone } = event;
+    const wasAvailable = earlier.some(
+      other => other.kind === 'result' && other.resource === resource && other.isAvailable,
     );
-    if (outage?.end === undefined || outcome !== 'ok' || absence?.hasUnknownBegin) return [];
-    const { begin, end } = outage;
-    // Of instances that start together, the first result ends the absence.
-    const lastReturn = earlier.findLast(
-      event => event.kind === 'result' && event.resource === resource && event.isAvailable,
-    );
-    if (lastReturn === undefined || (absence === undefined && !result.isAlone)) return [];
+    if (!isAvailable || !isAlone || outcome !== 'ok' || !wasAvailable) return [];
     this.#world.verdicts.judge('history');
-    const from = absence === undefined ? time : this.#toVirtualTime(absence.from, absence.cause);
-    if (from <= begin + TOLERANCE_MS || this.#excuse({ begin, end, cause: absence?.cause ?? result }))
-      return [];
-    return [`${resource} was unavailable from ${begin} to ${end}, but is recorded as away since ${from}`];
-  }
-
-  /** Whether an agent has later reported the success of a start that was running at this time. */
-  #wasStarting(resource: string, time: number): boolean {
-    return (this.#results.get(resource) ?? []).some(
-      ({ time: end, result: { action, exitStatus, startedAt, endedAt } }) =>
-        action.operation === 'start' &&
-        exitStatus === 0 &&
-        end >= time &&
-        end - (endedAt - startedAt) <= time,
+    const hasEndedOutage = this.#findResults(event).every(start =>
+      this.#listOutages(resource).some(
+        ({ begin, end = -1 }) => begin > 0 && end >= findBegin(start) && end <= start.time,
+      ),
     );
-  }
-
-  /** Returns whether a fault has kept the true times from the cluster. */
-  #excuse({ begin, end, cause }: Span): boolean {
-    const faults = this.#faults.filter(({ time }) => time >= begin - MAX_FAULT_MS && time <= end);
-    const hasEndedUnnoticed =
-      this.#unreportedCuts.has(begin) ||
-      (faults.some(({ kind, time }) => kind === 'end-service' && time === begin) &&
-        (!(cause.kind === 'result' && cause.operation === 'monitor') ||
-          this.#wasStarting(cause.resource, begin)));
-    const hasTwoClocks = new Set(this.#offsets.values()).size > 1;
-    // The loss of another node while the ring is formed starts that again.
-    const isRingDelayed =
-      cause.kind === 'lost' &&
-      this.#departures.some(time => time > begin && time <= begin + this.#world.settings.times.detectionTime);
-    const isDisturbed =
-      isRingDelayed || faults.some(({ kind, time }) => kind !== 'end-service' && time !== begin);
-    if (!hasEndedUnnoticed && !hasTwoClocks && !isDisturbed) return false;
-    this.#world.verdicts.revoke(
-      hasEndedUnnoticed ? 'unnoticed-end' : hasTwoClocks ? 'two-clocks' : 'delayed-report',
-    );
-    return true;
+    return hasEndedOutage
+      ? [`${resource} was unavailable until "${describeEvent(event)}", but is not recorded as away`]
+      : [];
   }
 }

@@ -151,6 +151,12 @@ export const ENTRY = z.strictObject({
     .array(z.string())
     .describe('The decisions of a transition with their reasons, or the output of a failed agent'),
   absences: z
-    .array(z.strictObject({ resource: z.string(), durationMs: z.number() }))
+    .array(
+      z.strictObject({
+        resource: z.string(),
+        durationMs: z.number(),
+        precision: z.enum(['exact', 'upper-limit', 'estimate']),
+      }),
+    )
     .describe('The services that a transition has brought back'),
 });
