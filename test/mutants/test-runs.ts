@@ -8,24 +8,34 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Mutant } from './mutants.ts';
 
-/** Processor time, so that a busy machine does not look like an endless loop. */
-const MAX_SECONDS = 40;
+const MAX_SECONDS = 300;
+
+/** Processor time of the ended children. Unlike the clock, it does not make a busy machine look like an endless loop. */
+function readChildSeconds(): number {
+  const fields = readFileSync('/proc/self/stat', 'utf8').replace(/.*\) /, '').split(' ');
+  return (Number(fields[13]) + Number(fields[14])) / 100;
+}
 
 export interface TestFile {
   readonly path: string;
-  readonly durationMs: number;
+  /** Processor time without a mutant. */
+  readonly seconds: number;
   /** The blocks of each loaded source file, by its URL, with the number of their executions. */
   readonly blocks: ReadonlyMap<string, readonly Profiler.CoverageRange[]>;
 }
 
 /** Stops at the first failed test. */
-async function passes(words: readonly string[], variables: Record<string, string>): Promise<boolean> {
+async function passes(
+  words: readonly string[],
+  variables: Record<string, string>,
+  maxSeconds: number,
+): Promise<boolean> {
   const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
   const child = spawn(
     'sh',
     [
       '-c',
-      `ulimit -c 0; ulimit -t ${MAX_SECONDS}; exec "$@"`,
+      `ulimit -c 0; ulimit -t ${Math.ceil(maxSeconds)}; exec "$@"`,
       'sh',
       process.execPath,
       '--test-reporter=tap',
@@ -43,8 +53,8 @@ async function passes(words: readonly string[], variables: Record<string, string
 export async function measureTestFile(path: string): Promise<TestFile> {
   const folder = mkdtempSync(join(tmpdir(), 'coverage-'));
   try {
-    const startedAt = performance.now();
-    if (!(await passes([path], { NODE_V8_COVERAGE: folder })))
+    const before = readChildSeconds();
+    if (!(await passes([path], { NODE_V8_COVERAGE: folder }, MAX_SECONDS)))
       throw new Error(`${path} fails without a mutant`);
     const scripts = readdirSync(folder).flatMap(
       (name): Profiler.ScriptCoverage[] => JSON.parse(readFileSync(join(folder, name), 'utf8')).result,
@@ -52,7 +62,7 @@ export async function measureTestFile(path: string): Promise<TestFile> {
     const blocks = new Map(
       scripts.map(({ url, functions }) => [url, functions.flatMap(({ ranges }) => ranges)]),
     );
-    return { path, durationMs: performance.now() - startedAt, blocks };
+    return { path, seconds: readChildSeconds() - before, blocks };
   } finally {
     rmSync(folder, { recursive: true });
   }
@@ -68,13 +78,14 @@ function reaches({ blocks }: TestFile, { file, start }: Mutant): boolean {
 export type Verdict = 'noticed' | 'survived' | 'not reached';
 
 export async function judgeMutant(mutant: Mutant, testFiles: readonly TestFile[]): Promise<Verdict> {
-  const rank = ({ path, durationMs }: TestFile): number =>
-    path === mutant.file.replace(/\.ts$/, '.test.ts') ? 0 : durationMs;
+  const rank = ({ path, seconds }: TestFile): number =>
+    path === mutant.file.replace(/\.ts$/, '.test.ts') ? 0 : seconds;
   const reaching = testFiles
     .filter(file => reaches(file, mutant))
     .sort((left, right) => rank(left) - rank(right));
   const hook = ['--import', join(import.meta.dirname, 'apply.ts')];
-  for (const { path } of reaching)
-    if (!(await passes([...hook, path], { MUTANT: JSON.stringify(mutant) }))) return 'noticed';
+  for (const { path, seconds } of reaching)
+    if (!(await passes([...hook, path], { MUTANT: JSON.stringify(mutant) }, 2 * seconds + 2)))
+      return 'noticed';
   return reaching.length === 0 ? 'not reached' : 'survived';
 }
