@@ -7,8 +7,8 @@ type Answer = (host: string, command: HostCommand) => string | HostResult | unde
 const fail = (errors: string): HostResult => ({ status: 1, output: '', errors });
 
 export class SimulatedHosts {
-  /** The content of each file, by `HOST:PATH`. */
-  readonly files = new Map<string, string>();
+  /** The content of each file, by `HOST:PATH`. The shells on several hosts can share one map. */
+  files = new Map<string, string>();
   /** The commands that are neither reads nor writes of files, as `HOST: SCRIPT`. */
   readonly commands: string[] = [];
   readonly #localHost: string;

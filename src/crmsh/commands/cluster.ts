@@ -31,6 +31,7 @@ export const CLUSTER_LEVEL: Level = {
 -I, --ipv6                 use IPv6 addresses
 -A, --admin-ip ADDRESS     also create an address that always belongs to a running node
 -y, --yes                  replace an existing cluster without a confirmation
+-u, --no-overwrite-sshkey  accepted for scripts: the links always use unicast, and ssh keys are always kept
 
 --qnetd-hostname HOST      a quorum device: this host votes, too, but runs no services. It needs the package corosync-qnetd,
                            and the nodes corosync-qdevice. "init qdevice" adds it to an existing cluster.
@@ -57,7 +58,9 @@ cluster. At the end, it prints the steps that are still missing.`,
       hasPlan: false,
       help: `-c, --cluster-node HOST    a node of the cluster
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
--y, --yes                  leave an existing cluster without a confirmation`,
+-y, --yes                  leave an existing cluster without a confirmation
+
+Several hosts can run this command at the same time. They join one after the other.`,
       run: async (session, { words }) => {
         const { runJoin } = await import('../setup/arguments.ts');
         return runJoin(session, words.slice(1));

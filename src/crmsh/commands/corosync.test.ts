@@ -107,3 +107,118 @@ test('push copies the file to the other nodes, and reports those that fail', asy
   assert.ok(!(await crm('push', 'node9')));
   assert.match(takeErrors(), /no node "node9"/);
 });
+
+/** Each host has an address in three networks. `down`: the links that connect nothing. */
+function createLinkBench({ down = [], isRunning = true, unreachable = '' } = {}) {
+  const bench = createBench((host, { script }) => {
+    if (host === unreachable) return { status: 255, output: '', errors: 'No route to host' };
+    if (!script.startsWith('ip -o addr')) return undefined;
+    const id = host === 'node2' ? 2 : 1;
+    const addresses = [0, 1, 2].map(link => `2: eth${link}    inet 10.0.${link}.${id}/24 scope global\n`);
+    const links = [0, 1].map(
+      link =>
+        `LINK ID ${link} udp\n\tstatus:\n\t\tnodeid:  ${id}:\tlocalhost\n\t\tnodeid:  ${3 - id}:\t${down.includes(link) ? 'dis' : ''}connected\n`,
+    );
+    return [...addresses, `3: eth3    inet6 fd00::${id}/64 scope global\n`, ...(isRunning ? links : [])].join(
+      '',
+    );
+  });
+  return {
+    ...bench,
+    link: line => bench.crm('link', ...line.split(' ')),
+    countReloads: () => bench.hosts.commands.filter(command => command.endsWith('cfgtool -R')).length,
+  };
+}
+
+test('a link is added on all nodes, shown, and removed again', async () => {
+  const { link, read, countReloads, takeOutput, takeErrors } = createLinkBench();
+  assert.ok(
+    await link('add node1=10.0.2.1 node2.example=10.0.2.2 options knet_link_priority=9'),
+    takeErrors(),
+  );
+  assert.match(
+    read('10.0.0.1'),
+    /interface \{\n {4}linknumber: 2\n {4}knet_link_priority: 9\n {2}\}.*ring2_addr: 10.0.2.1/s,
+  );
+  assert.ok(await link('show'));
+  assert.match(
+    takeOutput(),
+    /Link 2:\n {2}Node addresses:\n {4}Node 1: node1\t10.0.2.1\n.*10.0.2.2\n\n {2}Options:\n {4}knet_link_priority:\t9\n/,
+  );
+  assert.ok(await link('remove 2'), takeErrors());
+  assert.deepEqual([read('10.0.0.1'), read('node2'), countReloads()], [TEXT, TEXT, 2]);
+});
+
+test('an option of a link changes at once, and an address only with a restart', async () => {
+  const { link, read, countReloads, takeErrors } = createLinkBench();
+  assert.ok(await link('update 1 options knet_pong_count=4'));
+  assert.match(read('10.0.0.1'), /linknumber: 1\n {4}knet_pong_count: 4/);
+  assert.ok(await link('update 1 options knet_pong_count='));
+  assert.deepEqual([read('10.0.0.1'), countReloads(), takeErrors()], [TEXT, 2, '']);
+  assert.ok(await link('update 1 node1=fd00:0::1 node2.example=fd00::2'));
+  assert.match(read('10.0.0.1'), /ring1_addr: fd00::2/);
+  assert.match(takeErrors(), /needs "crm cluster restart --all"/);
+  assert.equal(countReloads(), 2);
+});
+
+test('a link of a stopped cluster changes without a reload, and the last one stays', async () => {
+  const { link, read, countReloads, takeErrors } = createLinkBench({ isRunning: false });
+  assert.ok(await link('remove 0'), takeErrors());
+  assert.doesNotMatch(read('10.0.0.1'), /ring0|linknumber: 0/);
+  assert.ok(!(await link('remove 1')));
+  assert.match(takeErrors(), /link 1 is the last one/);
+  assert.equal(countReloads(), 0);
+});
+
+test('a wrong or dangerous change of a link changes no file', async () => {
+  for (const [line, message, options] of [
+    ['remove 1', /only link 1 connects node1 with node2.example/, { down: [0] }],
+    ['remove 1', /node1: cannot lock corosync.conf: No route to host/, { unreachable: '10.0.0.1' }],
+    ['remove 5', /there is no link "5", only: 0, 1/],
+    ['remove 1 0', /usage/],
+    ['add node1=10.0.2.1', /also of: node2.example/],
+    ['add node1=10.0.2.2 node2.example=10.0.2.1', /node1 has no interface with the address 10.0.2.2/],
+    ['add node1=10.0.1.1 node2.example=10.0.2.2', /link 1 already uses/],
+    ['add node1=fd00::1 node2.example=10.0.2.2', /both IPv4 and IPv6/],
+    ['add node9=10.0.2.1', /no node node9/],
+    ['add node1=eth2', /"eth2" is not an IP address/],
+    ['add node1', /"node1" is not NODE=ADDRESS/],
+    ['update 1', /needs NODE=ADDRESS/],
+    ['update 1 options', /needs NAME=VALUE/],
+    ['update 1 options speed=1', /no option speed/],
+    ['update 1 options knet_link_priority=256', /from 0 to 255/],
+    ['update 1 options knet_ping_interval=100', /together/],
+  ]) {
+    const { link, hosts, takeErrors } = createLinkBench(options);
+    assert.ok(!(await link(line)), line);
+    assert.match(takeErrors(), message);
+    assert.deepEqual([...hosts.files.values()], [TEXT], line);
+  }
+});
+
+test('link 0 stays while it identifies a node', async () => {
+  const { link, hosts, takeErrors } = createLinkBench();
+  hosts.files.set(`node2:${PATH}`, TEXT.replace('    nodeid: 1\n', ''));
+  assert.ok(!(await link('remove 0')));
+  assert.match(takeErrors(), /first give each node a name and a nodeid/);
+});
+
+test('status qnetd asks the quorum device about this cluster', async () => {
+  let answer = 'Cluster "shop":\n';
+  const { crm, hosts, takeOutput, takeErrors } = createBench((_, { script }) =>
+    script.includes('qnetd-tool') ? answer : '',
+  );
+  assert.ok(!(await crm('status', 'qnetd')));
+  assert.match(takeErrors(), /no quorum device/);
+  const device = 'device {\nmodel: net\nnet {\nhost: witness\n}\n}';
+  hosts.files.set(
+    `node2:${PATH}`,
+    TEXT.replace('version: 2', 'cluster_name: shop').replace('two_node: 1', device),
+  );
+  assert.ok(await crm('status', 'qnetd'));
+  assert.equal(hosts.commands.at(-1), "witness: corosync-qnetd-tool -lv -c 'shop'");
+  assert.equal(takeOutput(), answer);
+  answer = '';
+  assert.ok(!(await crm('status', 'qnetd')));
+  assert.match(takeErrors(), /no node of the cluster shop is connected to witness/);
+});

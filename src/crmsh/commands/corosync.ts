@@ -23,6 +23,7 @@ import { getCorosyncPath, readCorosyncConfiguration, selectHosts } from '../host
 import type { Level } from '../shell/command.ts';
 import { getEditor, getPager } from '../shell/programs.ts';
 import type { Session } from '../shell/session.ts';
+import { LINK_COMMAND } from './corosync-link.ts';
 import { compareFile, copyFile } from './files-on-hosts.ts';
 
 const STATUS_COMMANDS: Readonly<Record<string, string>> = {
@@ -31,6 +32,8 @@ const STATUS_COMMANDS: Readonly<Record<string, string>> = {
   qdevice: 'corosync-qdevice-tool -sv',
   cpg: 'corosync-cpgtool -e',
 };
+
+const STATUS_TOPICS = [...Object.keys(STATUS_COMMANDS), 'qnetd'];
 
 /** Sections that `set` creates if they are missing. Any other name is probably misspelled. */
 const KNOWN_SECTIONS = ['totem', 'logging', 'quorum', 'nodelist', 'system', 'resources', 'nozzle'];
@@ -52,12 +55,14 @@ export const COROSYNC_LEVEL: Level = {
       },
     },
     status: {
-      usage: `[${Object.keys(STATUS_COMMANDS).join(' | ')}]`,
-      summary: 'show the links (default), the quorum, the quorum device or the process groups',
+      usage: `[${STATUS_TOPICS.join(' | ')}]`,
+      summary:
+        'show the links (default), the quorum, the quorum device, the process groups, or the server of the quorum device',
       hasPlan: false,
       run: (session, { words }) => printStatus(session, words[1] ?? 'ring'),
-      complete: () => Object.keys(STATUS_COMMANDS),
+      complete: () => STATUS_TOPICS,
     },
+    link: LINK_COMMAND,
     get: {
       usage: 'PATH',
       summary: 'print all values of a setting, for example of nodelist.node.ring0_addr',
@@ -158,11 +163,10 @@ async function printCommand(
 }
 
 async function printStatus(session: Session, topic: string): Promise<boolean> {
+  if (topic === 'qnetd') return (await import('../setup/quorum-device.ts')).printQuorumServer(session);
   const script = lookUp(STATUS_COMMANDS, topic);
   if (script === undefined) {
-    return session.error(
-      `status: unknown word "${topic}"; valid: ${Object.keys(STATUS_COMMANDS).join(', ')}`,
-    );
+    return session.error(`status: unknown word "${topic}"; valid: ${STATUS_TOPICS.join(', ')}`);
   }
   return printCommand(session, script);
 }

@@ -20,7 +20,7 @@ export const SBD_LEVEL: Level = {
     },
     configure: {
       usage: 'show [disk_metadata|sysconfig|property] | NAME=VALUE …',
-      summary: 'show or change the timeouts and the watchdog',
+      summary: 'show or change the timeouts, the watchdog and the start delay',
       hasPlan: false,
       help: `watchdog-device=DEVICE              a device, or the name of a driver
 watchdog-timeout=SECONDS            an unhealthy node is reset after this time
@@ -28,6 +28,8 @@ msgwait-timeout=SECONDS             with disks: a node counts as fenced this lon
                                     (default: twice the watchdog timeout)
 allocate-timeout=, loop-timeout=    with disks: time to reserve a slot, and between two reads
 crashdump-watchdog-timeout=SECONDS  a node writes a crash dump with kdump instead of restarting, within this time
+delay-start=SECONDS|auto|yes|no     SBD_DELAY_START: after a boot, a node waits before it joins. auto: as long as a fencing
+                                    takes; yes: msgwait, or twice the watchdog timeout. This alone needs no restart.
 
 The timeouts of the cluster are adjusted. ${RESTART}`,
       run: (session, { words: [, ...words] }) => {
@@ -36,7 +38,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
         return changeSbd(session, setup => configureSetup(setup, words));
       },
       complete: (_, words) =>
-        words[1] === 'show' ? CONFIGURATION_PARTS : ['show', ...SETTINGS, 'watchdog-device='],
+        words[1] === 'show' ? CONFIGURATION_PARTS : ['show', ...SETTINGS, 'watchdog-device=', 'delay-start='],
     },
     device: {
       usage: 'add|remove DISK …',

@@ -254,3 +254,63 @@ test('a change of the settings keeps comments and other variables, and replaces 
   );
   assert.deepEqual(parseVariables(changed), { SBD_DEVICE: 'c;d', SBD_OPTS: '-v', SBD_PACEMAKER: 'yes' });
 });
+
+const listStartTimeouts = hosts =>
+  hosts.commands.flatMap(
+    command => /^(\w+): .*(TimeoutStartSec=\d+|rm \S+delay_start)/.exec(command)?.slice(1).join(' ') ?? [],
+  );
+
+test('a start delay is set on all nodes without a restart, and systemd waits longer than it', async () => {
+  const { crm, hosts, listChanges, readVariables } = createBench({ settings: 'SBD_DELAY_START=no\n' });
+  assert.ok(await crm('sbd configure delay-start=100'));
+  assert.deepEqual(readVariables('node3'), { SBD_DELAY_START: '100' });
+  assert.deepEqual(
+    listStartTimeouts(hosts),
+    [1, 2, 3].map(i => `node${i} TimeoutStartSec=130`),
+  );
+  assert.ok(await crm('sbd configure delay-start=no'));
+  assert.deepEqual(readVariables('node3'), { SBD_DELAY_START: 'no' });
+  assert.match(listStartTimeouts(hosts).at(-1), /^node3 rm /);
+  assert.deepEqual(listChanges(), []);
+  for (const value of ['1', '-5', '', 'soon', '10s'])
+    assert.ok(!(await crm(`sbd configure delay-start=${value}`)), value);
+});
+
+test('the automatic start delay is token, consensus, the delay of the device and msgwait', async () => {
+  const resources = DISK_DEVICE.replace('/>', '><nvpair name="pcmk_delay_max" value="20s"/></primitive>');
+  const { crm, readVariables } = createBench({ count: 2, settings: 'SBD_DEVICE=/dev/a\n', resources });
+  assert.ok(await crm('sbd configure delay-start=auto'));
+  assert.equal(readVariables().SBD_DELAY_START, String(Math.ceil(3 + 3.6) + 20 + 25));
+});
+
+test('a start delay that outlasts a fencing grows with the timeouts, and another one stays', async () => {
+  for (const [before, after] of [
+    ['19', '109'],
+    ['18', '18'],
+    ['200', '200'],
+    ['true', 'true'],
+  ]) {
+    const { crm, hosts, readVariables } = createBench({
+      settings: `SBD_WATCHDOG_TIMEOUT=5\nSBD_DELAY_START=${before}\n`,
+    });
+    assert.ok(await crm('sbd configure watchdog-timeout=50'));
+    assert.equal(readVariables().SBD_DELAY_START, after);
+    if (before === 'true') assert.equal(listStartTimeouts(hosts)[0], 'node1 TimeoutStartSec=130');
+  }
+});
+
+test('a start by a command skips the start delay, and a new node gets its timeout', async () => {
+  const { crm, hosts, session } = createBench({ settings: 'SBD_DELAY_START=100\n' });
+  const listSteps = () =>
+    hosts.commands
+      .splice(0)
+      .flatMap(command => /^node3: .*(Unset|TimeoutStartSec=130|start corosync p)/s.exec(command)?.[1] ?? []);
+  assert.ok(await crm('cluster start --all'));
+  assert.deepEqual(listSteps(), ['Unset', 'start corosync p']);
+  assert.ok(await crm('sbd configure watchdog-timeout=20'));
+  assert.deepEqual(listSteps(), ['TimeoutStartSec=130', 'Unset', 'start corosync p']);
+  assert.ok(
+    await copySbdSettings(session, { from: { name: 'node1' }, to: { name: 'node3', host: 'node3' } }),
+  );
+  assert.deepEqual(listSteps(), ['TimeoutStartSec=130', 'Unset']);
+});

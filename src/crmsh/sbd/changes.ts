@@ -1,4 +1,6 @@
 /** `crm cluster init sbd`, and the commands of the level `sbd` that change something. */
+import { isDeepStrictEqual } from 'node:util';
+import { lookUp } from '../../core/base/table.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
@@ -13,19 +15,25 @@ import {
   getWatchdog,
   readDiskHeader,
   runEverywhere,
+  type SbdHost,
   writeSettings,
+  writeStartTimeout,
 } from './hosts.ts';
 import { confirmRestart, restartCluster } from './restart.ts';
 import { setVariables } from './settings-file.ts';
 import {
   createCibCommands,
+  createDelayVariable,
   createDeletionCommands,
   createVariables,
   findProblem,
   getDefaultTimeouts,
+  getDelaySeconds,
+  getFullDelay,
   readCrashdumpTimeout,
   type SbdSetup,
 } from './setup.ts';
+import { parseStartDelay, type StartDelay } from './start-delay.ts';
 
 export interface SbdOptions {
   readonly disks: readonly string[];
@@ -45,6 +53,7 @@ export async function initializeSbd(session: Session, { disks, watchdog }: SbdOp
     disks,
     timeouts: getDefaultTimeouts(cluster, disks),
     crashdumpTimeout: 0,
+    startDelay: parseStartDelay(cluster.hosts[0].variables.SBD_DELAY_START),
   });
 }
 
@@ -93,6 +102,7 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
       (await writeSettings(session, hosts, ({ text, variables }) =>
         setVariables(text, createVariables(setup, variables)),
       )) &&
+      (await writeStartTimeout(session, hosts, getDelaySeconds(setup))) &&
       runEverywhere(session, hosts, 'systemctl --quiet enable sbd', 'enable sbd'),
     commands: createCibCommands(cluster, setup),
   });
@@ -101,10 +111,13 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   return isDone;
 }
 
+/** The delay `auto` follows from the other values. */
+type SbdRequest = Omit<SbdSetup, 'startDelay'> & { readonly startDelay: StartDelay | 'auto' };
+
 /** Applies what `change` makes of the present setup. It returns a text for an error. */
 export async function changeSbd(
   session: Session,
-  change: (setup: SbdSetup) => SbdSetup | string,
+  change: (setup: SbdSetup) => SbdRequest | string,
 ): Promise<boolean> {
   const cluster = await readSbdCluster(session);
   if (cluster === undefined) return false;
@@ -124,34 +137,76 @@ export async function changeSbd(
       msgwait: watchdogTimeout / 500,
     },
     crashdumpTimeout: readCrashdumpTimeout(host.variables),
+    startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
   };
-  const setup = change(present);
-  if (typeof setup === 'string') return session.error(setup);
+  const request = change(present);
+  if (typeof request === 'string') return session.error(request);
+  const setup = resolveDelay(cluster, present, request);
   // After an interrupted change the cluster is in maintenance mode, and the command has to be repeated.
   if (
-    JSON.stringify(setup) === JSON.stringify(present) &&
+    isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present) &&
     !isTrue(cluster.properties.get('maintenance-mode'))
-  ) {
-    session.info('no change in the configuration of sbd');
-    return true;
-  }
+  )
+    return applyDelay(session, cluster, setup);
   const watchdog = await prepareWatchdog(session, cluster, setup.watchdog);
   return watchdog !== undefined && applySetup(session, cluster, { ...setup, watchdog });
 }
 
+/** A delay that has outlasted a fencing grows with the timeouts. */
+function resolveDelay(cluster: SbdCluster, present: SbdSetup, request: SbdRequest): SbdSetup {
+  const fullDelay = getFullDelay(cluster, { ...request, startDelay: 0 });
+  const { startDelay } = request;
+  if (startDelay === 'auto') return { ...request, startDelay: fullDelay };
+  const grows =
+    startDelay === present.startDelay && startDelay !== 'yes' && startDelay >= getFullDelay(cluster, present);
+  return { ...request, startDelay: grows ? Math.max(startDelay, fullDelay) : startDelay };
+}
+
+/** The delay matters only at the next boot, so the cluster does not restart. */
+async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSetup): Promise<boolean> {
+  const { startDelay } = setup;
+  const seconds = getDelaySeconds(setup);
+  if (!(await writeStartTimeout(session, hosts, seconds))) return false;
+  const differing = hosts.filter(
+    ({ variables }) => parseStartDelay(variables.SBD_DELAY_START) !== startDelay,
+  );
+  if (differing.length === 0) {
+    session.info('no change in the configuration of sbd');
+    return true;
+  }
+  const getText = ({ text, variables }: SbdHost): string =>
+    setVariables(text, createDelayVariable(startDelay, variables));
+  if (!(await writeSettings(session, differing, getText))) return false;
+  session.writeLine(
+    `After a boot, a node joins the cluster ${seconds === 0 ? 'without a delay' : `with a delay of ${seconds} s`}.`,
+  );
+  return true;
+}
+
+const DELAY_KEYWORDS = { auto: 'auto', yes: 'yes', no: 0 } as const;
+
+/** `sbd` would read 1 as yes. */
+const parseDelayWord = (text: string): SbdRequest['startDelay'] | undefined =>
+  lookUp(DELAY_KEYWORDS, text) ?? (/^\d{1,5}$/.test(text) && Number(text) !== 1 ? Number(text) : undefined);
+
 /** Parses the words of `sbd configure`. If only one of the timeouts `watchdog` and `msgwait` is given, the other follows. */
-export function configureSetup(present: SbdSetup, words: readonly string[]): SbdSetup | string {
+export function configureSetup(present: SbdSetup, words: readonly string[]): SbdRequest | string {
   const names = [
     'crashdump-watchdog',
     ...(present.disks.length > 0 ? DISK_TIMEOUTS.map(([name]) => name) : ['watchdog']),
   ];
   const given = new Map<string, number>();
   let { watchdog } = present;
+  let startDelay: SbdRequest['startDelay'] = present.startDelay;
   for (const word of words) {
     const [, name = '', value = ''] = /^(.*)-timeout=(.*)$/.exec(word) ?? [];
     if (word.startsWith('watchdog-device=')) watchdog = word.slice(word.indexOf('=') + 1);
-    else if (!names.includes(name))
-      return `unknown argument "${word}"; use watchdog-device=DEVICE, ${names.map(key => `${key}-timeout=SECONDS`).join(', ')}`;
+    else if (word.startsWith('delay-start=')) {
+      const delay = parseDelayWord(word.slice(word.indexOf('=') + 1));
+      if (delay === undefined) return `"${word}": use auto, yes, no, or a number of seconds from 2 on`;
+      startDelay = delay;
+    } else if (!names.includes(name))
+      return `unknown argument "${word}"; use watchdog-device=DEVICE, delay-start=SECONDS, ${names.map(key => `${key}-timeout=SECONDS`).join(', ')}`;
     else if (!/^[1-9]\d{0,4}$/.test(value))
       return `${name}-timeout must be a number of seconds, not "${value}"`;
     else given.set(name, Number(value));
@@ -170,6 +225,7 @@ export function configureSetup(present: SbdSetup, words: readonly string[]): Sbd
     disks: present.disks,
     timeouts: { watchdog: timeout, allocate, loop, msgwait },
     crashdumpTimeout,
+    startDelay,
   };
 }
 
@@ -212,7 +268,7 @@ export async function purgeSbd(session: Session): Promise<boolean> {
         const script = `systemctl --quiet disable sbd && { [ ! -e ${path} ] || mv ${path} ${path}.bak; }`;
         if (!(await runEverywhere(session, [host], script, 'disable sbd'))) return false;
       }
-      return true;
+      return writeStartTimeout(session, hosts, 0);
     },
     commands: [
       ...createDeletionCommands(cluster),

@@ -14,6 +14,8 @@ export interface SbdCluster {
   readonly hosts: readonly [SbdHost, ...SbdHost[]];
   /** Seconds for which the quorum can be undecided while the quorum device is queried. 0 without such a device. */
   readonly quorumDeviceTimeout: number;
+  /** Seconds until Corosync has formed a membership without a lost node. */
+  readonly detectionTime: number;
   readonly properties: ReadonlyMap<string, string>;
   readonly primitives: readonly XmlElement[];
 }
@@ -40,9 +42,11 @@ export async function readSbdCluster(session: Session): Promise<SbdCluster | und
       .flat()
       .flatMap(root => [...walk(root)])
       .filter(element => element.name === name);
+  const times = readCorosyncTimes(document);
   return {
     hosts: [first, ...others],
-    quorumDeviceTimeout: Math.ceil(readCorosyncTimes(document).quorumDeviceMs / 1000),
+    quorumDeviceTimeout: Math.ceil(times.quorumDeviceMs / 1000),
+    detectionTime: Math.ceil((times.tokenMs + times.consensusMs) / 1000),
     properties: new Map(
       findAll('crm_config', 'nvpair').map(pair => [
         attribute(pair, 'name') ?? '',

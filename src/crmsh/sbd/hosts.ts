@@ -6,6 +6,7 @@ import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { parseVariables, type Variables } from './settings-file.ts';
+import { createTimeoutScript, parseStartDelay, SKIP_DELAY_SCRIPT } from './start-delay.ts';
 
 export interface SbdHost extends ClusterHost {
   /** Of the file with the settings; it depends on the distribution. Empty if `sbd` is not installed. */
@@ -80,6 +81,16 @@ export async function writeSettings(
   );
   return reportFailures(session, hosts, await Promise.all(writes), 'write the settings of sbd');
 }
+
+export const writeStartTimeout = (
+  session: Session,
+  hosts: readonly ClusterHost[],
+  delaySeconds: number,
+): Promise<boolean> =>
+  runEverywhere(session, hosts, createTimeoutScript(delaySeconds), 'set the start timeout of sbd');
+
+export const skipStartDelay = (session: Session, hosts: readonly ClusterHost[]): Promise<boolean> =>
+  runEverywhere(session, hosts, SKIP_DELAY_SCRIPT, 'skip the start delay of sbd');
 
 const requireThat = (test: string, problem: string): string =>
   `${test} || { echo ${quoteForShell(problem)} >&2; exit 1; }`;
@@ -201,8 +212,18 @@ export async function copySbdSettings(
     (await checkDevices(session, [node], getWatchdog(member), disks)) &&
     (await checkSharedDisks(session, [member, node], disks)) &&
     (await writeSettings(session, [node], () => member.text)) &&
+    (await writeStartTimeout(session, [node], await readDelaySeconds(session, member))) &&
+    (await skipStartDelay(session, [node])) &&
     runEverywhere(session, [node], 'systemctl --quiet enable sbd', 'enable sbd')
   );
+}
+
+async function readDelaySeconds(session: Session, host: SbdHost): Promise<number> {
+  const delay = parseStartDelay(host.variables.SBD_DELAY_START);
+  if (delay !== 'yes') return delay;
+  const [disk] = host.settings.disks;
+  const header = disk === undefined ? undefined : await readDiskHeader(session, host, disk);
+  return header?.timeouts.msgwait ?? (2 * host.settings.watchdogTimeout) / 1000;
 }
 
 export const getWatchdog = ({ variables }: SbdHost): string => variables.SBD_WATCHDOG_DEV || '/dev/watchdog';

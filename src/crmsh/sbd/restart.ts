@@ -7,7 +7,7 @@ import { attribute } from '../../core/xml/element.ts';
 import { waitForNodes } from '../setup/cluster-state.ts';
 import type { Session } from '../shell/session.ts';
 import { formatOptionCommand, type SbdCluster } from './cluster.ts';
-import { runEverywhere } from './hosts.ts';
+import { runEverywhere, skipStartDelay } from './hosts.ts';
 
 const START_TIMEOUT_SECONDS = 180;
 
@@ -73,6 +73,7 @@ export async function restartCluster(
     (await runEverywhere(session, hosts, 'systemctl stop pacemaker', 'stop Pacemaker')) &&
     (await runEverywhere(session, hosts, 'systemctl stop corosync', 'stop Corosync')) &&
     (await changeHosts()) &&
+    (await skipStartDelay(session, hosts)) &&
     (await runEverywhere(session, hosts, START_SCRIPT, 'start the cluster')) &&
     (await waitForStart(session, cluster)) &&
     (await changeCib([

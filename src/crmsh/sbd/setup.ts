@@ -1,5 +1,6 @@
 /** A complete setup of `sbd`, and everything that follows from it: variables, timeouts of the cluster, the fence device. */
 import { parseInterval } from '../../core/model/interval.ts';
+import { attribute, walk } from '../../core/xml/element.ts';
 import {
   formatOptionCommand,
   formatParameterCommand,
@@ -9,6 +10,7 @@ import {
 } from './cluster.ts';
 import type { DiskTimeouts } from './hosts.ts';
 import type { Variables } from './settings-file.ts';
+import { parseStartDelay, type StartDelay } from './start-delay.ts';
 
 /** All times are seconds. */
 export interface SbdSetup {
@@ -19,12 +21,14 @@ export interface SbdSetup {
   readonly timeouts: DiskTimeouts;
   /** Above 0: a node writes a crash dump instead of restarting at once, and has this time for it. */
   readonly crashdumpTimeout: number;
+  readonly startDelay: StartDelay;
 }
 
 const MAX_DISKS = 3;
 const DEFAULT_WATCHDOG_TIMEOUT = 15;
 const QUORUM_DEVICE_MARGIN = 5;
 const DEFAULT_FENCING_TIMEOUT = 60;
+const TWO_NODE_DELAY = 30;
 const CRASHDUMP_OPTIONS = /(?<!\S)-C\s*(\d+)(?:\s+-Z)?/;
 
 /** Without disks, a node must not reset itself while it waits for the vote of the quorum device. */
@@ -78,7 +82,7 @@ export function findProblem(
 
 /** The variables to set on a host that has `present`. */
 export function createVariables(
-  { watchdog, disks, timeouts, crashdumpTimeout }: SbdSetup,
+  { watchdog, disks, timeouts, crashdumpTimeout, startDelay }: SbdSetup,
   present: Variables,
 ): Variables {
   const otherOptions = (present.SBD_OPTS ?? '').replace(CRASHDUMP_OPTIONS, '').trim();
@@ -95,13 +99,39 @@ export function createVariables(
     SBD_WATCHDOG_DEV: watchdog,
     SBD_WATCHDOG_TIMEOUT: String(timeouts.watchdog),
     ...(crashdumpTimeout > 0 || readCrashdumpTimeout(present) > 0 ? crashdump : {}),
+    ...createDelayVariable(startDelay, present),
   };
+}
+
+/** Keeps another spelling of the same value. */
+export const createDelayVariable = (startDelay: StartDelay, present: Variables): Variables =>
+  parseStartDelay(present.SBD_DELAY_START) === startDelay
+    ? {}
+    : { SBD_DELAY_START: String(startDelay || 'no') };
+
+/** The time for which the other nodes wait until a node counts as fenced. */
+const getFencingDuration = ({ disks, timeouts, crashdumpTimeout }: SbdSetup): number =>
+  disks.length > 0 ? timeouts.msgwait : 2 * timeouts.watchdog + crashdumpTimeout;
+
+/** At least as long as the delay that `sbd` chooses. */
+export const getDelaySeconds = (setup: SbdSetup): number =>
+  setup.startDelay === 'yes' ? getFencingDuration(setup) : setup.startDelay;
+
+/** From the failure of a node to the end of its fencing. A node with this delay returns only afterwards. */
+export function getFullDelay(cluster: SbdCluster, setup: SbdSetup): number {
+  const devices = cluster.primitives.filter(primitive => attribute(primitive, 'type') === 'fence_sbd');
+  const delays = devices
+    .flatMap(device => [...walk(device)])
+    .filter(pair => /^pcmk_delay_(?:max|base)$/.test(attribute(pair, 'name') ?? ''))
+    .map(pair => Math.ceil((parseInterval(attribute(pair, 'value') ?? '') ?? 0) / 1000));
+  const deviceDelay = Math.max(devices.length === 0 && hasTwoVotes(cluster) ? TWO_NODE_DELAY : 0, ...delays);
+  return cluster.detectionTime + (setup.disks.length > 0 ? deviceDelay : 0) + getFencingDuration(setup);
 }
 
 /** The commands that make the cluster fence with `sbd`. */
 export function createCibCommands(cluster: SbdCluster, setup: SbdSetup): readonly string[] {
-  const { disks, timeouts, crashdumpTimeout } = setup;
-  const duration = disks.length > 0 ? timeouts.msgwait : 2 * timeouts.watchdog + crashdumpTimeout;
+  const { disks } = setup;
+  const duration = getFencingDuration(setup);
   const timeoutName = getOptionName(cluster, 'timeout');
   const present =
     (parseInterval(cluster.properties.get(timeoutName) ?? '') ?? DEFAULT_FENCING_TIMEOUT * 1000) / 1000;
@@ -125,7 +155,9 @@ function createDeviceCommands(cluster: SbdCluster, { disks, crashdumpTimeout }: 
   const creation = [
     `cibadmin --create --scope resources --xml-text '<primitive id="${DEVICE_ID}" class="stonith" type="fence_sbd"/>'`,
     // Otherwise two nodes that lose their connection would reset each other.
-    ...(hasTwoVotes(cluster) ? [formatParameterCommand(DEVICE_ID, 'pcmk_delay_max', '30s')] : []),
+    ...(hasTwoVotes(cluster)
+      ? [formatParameterCommand(DEVICE_ID, 'pcmk_delay_max', `${TWO_NODE_DELAY}s`)]
+      : []),
   ];
   const parameters = (existing.length > 0 ? existing : [DEVICE_ID]).flatMap(id => [
     formatParameterCommand(id, 'devices', disks.join(',')),

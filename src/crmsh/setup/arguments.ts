@@ -15,6 +15,10 @@ const INIT_OPTIONS = {
   ipv6: { type: 'boolean', short: 'I' },
   'admin-ip': { type: 'string', short: 'A' },
   transport: { type: 'string', short: 't' },
+  // Options of crmsh 4. knet always uses unicast, and an existing ssh key is always kept.
+  unicast: { type: 'boolean', short: 'u' },
+  multicast: { type: 'boolean', short: 'U' },
+  'no-overwrite-sshkey': { type: 'boolean' },
   'multi-heartbeats': { type: 'boolean', short: 'M' },
   'qnetd-hostname': { type: 'string' },
   'qdevice-port': { type: 'string' },
@@ -93,10 +97,9 @@ export async function runInit(session: Session, words: readonly string[]): Promi
     const { addQuorumDevice } = await import('./quorum-device.ts');
     return runWithAnswers(session, values.yes, () => addQuorumDevice(session, device));
   }
-  if (!['knet', undefined].includes(values.transport)) {
-    return session.error(
-      `the transport ${values.transport} has neither encryption nor several links; use knet`,
-    );
+  const transport = values.multicast === true ? 'udp (multicast)' : (values.transport ?? 'knet');
+  if (transport !== 'knet') {
+    return session.error(`the transport ${transport} has neither encryption nor several links; use knet`);
   }
   const { initializeCluster } = await import('./init.ts');
   return runWithAnswers(session, values.yes, () =>

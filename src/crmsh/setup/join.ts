@@ -22,6 +22,7 @@ import {
   inspectHosts,
   waitForCluster,
 } from './candidates.ts';
+import { withConfigurationLock } from './configuration-lock.ts';
 import { installNode, readClusterFiles } from './install-node.ts';
 import { isInNetwork } from './links.ts';
 import { distributeConfiguration } from './reconfigure.ts';
@@ -42,20 +43,27 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   const [own, memberHost] = hosts ?? [];
   if (hosts === undefined || own === undefined || memberHost === undefined) return false;
   if (!checkHosts(session, hosts) || !(await confirmReplacement(session, [own]))) return false;
-  const files = await readClusterFiles(session, memberHost);
-  if (files === undefined) return false;
-  const { document } = parseDocument(files.configuration);
-  const node = createNode(document, own, {
-    interfaces,
-    ownClientAddress: memberHost.facts.connection?.client,
-  });
-  if (typeof node === 'string') return session.error(node);
-  if (!(await copySbdSettings(session, { from: memberHost, to: own }))) return false;
-  if (!(await copyKey(session, { from: memberHost, to: own }))) return false;
-  await copySecrets(session, { from: memberHost, to: own });
+  const parties = { own, member, memberHost };
+  const cluster = await reachCluster(session, parties);
+  return (
+    cluster !== undefined &&
+    withConfigurationLock(session, cluster.members, () => addOwnNode(session, parties, interfaces))
+  );
+}
 
-  const nodes = readNodes(document);
-  const memberNodes = nodes.filter(entry => !isEntryOf(entry, own));
+interface Parties {
+  readonly own: CandidateHost;
+  /** The name or address that the administrator has given, and that host. */
+  readonly member: string;
+  readonly memberHost: CandidateHost;
+}
+
+/** Reads the files of the cluster, and gets access to all its nodes. Prints the errors. */
+async function reachCluster(session: Session, { own, member, memberHost }: Parties) {
+  const files = await readClusterFiles(session, memberHost);
+  if (files === undefined) return undefined;
+  const { document } = parseDocument(files.configuration);
+  const memberNodes = readNodes(document).filter(entry => !isEntryOf(entry, own));
   const members = (await findClusterHosts(session, memberNodes, { member: memberHost })).map(
     (host, index) => ({
       ...host,
@@ -66,15 +74,38 @@ export async function joinCluster(session: Session, { member, interfaces }: Join
   for (const { host } of members) {
     if (host === undefined || host === member) continue;
     await authorizeThrough(session, { member, host });
-    if (!(await ensureAccess(session, host))) return false;
+    if (!(await ensureAccess(session, host))) return undefined;
   }
+  return { files, document, members };
+}
+
+/** Ends when this node is online: the votes of several nodes that have not started yet could cost the cluster its quorum. */
+async function addOwnNode(
+  session: Session,
+  parties: Parties,
+  interfaces: readonly string[],
+): Promise<boolean> {
+  const { own, memberHost } = parties;
+  // Other hosts may have joined during the wait for the lock.
+  const cluster = await reachCluster(session, parties);
+  if (cluster === undefined) return false;
+  const { files, document, members } = cluster;
+  const node = createNode(document, own, {
+    interfaces,
+    ownClientAddress: memberHost.facts.connection?.client,
+  });
+  if (typeof node === 'string') return session.error(node);
+  if (!(await copySbdSettings(session, { from: memberHost, to: own }))) return false;
+  if (!(await copyKey(session, { from: memberHost, to: own }))) return false;
+  await copySecrets(session, { from: memberHost, to: own });
+
   const ownHost = { name: own.name, addresses: [...node.addresses.values()] };
   if (!(await exchangeKeys(session, [ownHost, ...members]))) return false;
 
   const changed = addNode(
     removeNode(
       document,
-      nodes.findIndex(entry => isEntryOf(entry, own)),
+      readNodes(document).findIndex(entry => isEntryOf(entry, own)),
     ),
     node,
   );

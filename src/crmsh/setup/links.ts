@@ -1,5 +1,6 @@
 /** Selects the networks that connect the nodes, and the address of each node in them. */
 import { BlockList, isIPv6 } from 'node:net';
+import { MAX_LINKS } from '../../core/corosync/links.ts';
 import type { HostFacts, InterfaceAddress } from './host-facts.ts';
 
 /** The address of each host in one network, in the order of the hosts. */
@@ -10,9 +11,6 @@ export interface LinkOptions {
   readonly interfaces: readonly string[];
   readonly usesIpv6: boolean;
 }
-
-/** Corosync supports eight. */
-const MAX_LINKS = 8;
 
 /** Interfaces for containers and virtual machines: other hosts cannot be reached through them. */
 const INTERNAL_DEVICES = /^(?:docker|br-|virbr|veth|vnet|cni|flannel|cali|podman|lxc|lxd|tun|tap)/;

@@ -71,6 +71,26 @@ async function createCertificates(session: Session, document: Section, server: s
   return result.status === 0 || session.error(`cannot create the certificates: ${describeFailure(result)}`);
 }
 
+/** `crm corosync status qnetd`: the nodes of this cluster and their votes, as the quorum device has them. */
+export async function printQuorumServer(session: Session): Promise<boolean> {
+  const document = await readCorosyncConfiguration(session);
+  if (document === undefined) return false;
+  const host = findQuorumDeviceHost(document);
+  if (host === undefined) return session.error('the cluster has no quorum device');
+  const name = findValue(document, 'totem.cluster_name');
+  if (name === undefined) return session.error('corosync.conf has no totem.cluster_name');
+  if (!(await ensureAccess(session, host))) return false;
+  const result = await session.io.runCommand({
+    host,
+    script: `corosync-qnetd-tool -lv -c ${quoteForShell(name)}`,
+  });
+  if (result.status !== 0) return session.error(`${host}: ${describeFailure(result)}`);
+  if (result.output.trim() === '')
+    return session.error(`no node of the cluster ${name} is connected to ${host}`);
+  session.write(result.output);
+  return true;
+}
+
 export async function deleteQuorumDevice(session: Session): Promise<boolean> {
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;

@@ -1,15 +1,21 @@
 /** `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { SKIP_DELAY_SCRIPT } from '../sbd/start-delay.ts';
 import type { Session } from '../shell/session.ts';
 
 interface Step {
   readonly script: string;
+  /** Completes "cannot …". Default: the script. */
+  readonly purpose?: string;
   /** Printed for each node afterwards. */
   readonly result?: string;
 }
 
-const START: readonly Step[] = [{ script: 'systemctl start corosync pacemaker', result: 'started' }];
+const START: readonly Step[] = [
+  { script: SKIP_DELAY_SCRIPT, purpose: 'skip the start delay of sbd' },
+  { script: 'systemctl start corosync pacemaker', result: 'started' },
+];
 
 /** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
 const STOP: readonly Step[] = [
@@ -50,9 +56,9 @@ export async function controlServices(
     !(await confirmQuorumLoss(session, hosts))
   )
     return false;
-  for (const { script, result } of ACTIONS[action] as readonly Step[]) {
+  for (const { script, purpose = `execute "${script}"`, result } of ACTIONS[action] as readonly Step[]) {
     const results = await runOnHosts(session, hosts, { script, timeoutSeconds: TIMEOUT_SECONDS });
-    if (!reportFailures(session, hosts, results, `execute "${script}"`)) return false;
+    if (!reportFailures(session, hosts, results, purpose)) return false;
     if (result !== undefined) for (const { name } of hosts) session.info(`${name}: the cluster ${result}`);
   }
   return true;

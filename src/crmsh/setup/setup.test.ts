@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument } from '../../core/corosync/document.ts';
 import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
+import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
@@ -13,12 +16,24 @@ const refuse = (errors: string): HostResult => ({ status: 255, output: '', error
 /** Three hosts with two networks. All commands of the set-up succeed, and nodes with a corosync.conf are online. */
 function createBench(
   localHost: string,
-  { unreachable = [] as readonly string[], refusing = [] as string[] } = {},
+  {
+    unreachable = [] as readonly string[],
+    refusing = [] as string[],
+    files = new Map(),
+    lockFolder = '',
+  } = {},
 ) {
   const answer = (host: string, { script, input = '' }: HostCommand): string | HostResult | undefined => {
     const path = `${host}:${COROSYNC_CONF}`;
     const number = host.slice('node'.length);
     if (unreachable.includes(host)) return refuse('No route to host');
+    if (script.startsWith('# lock') && lockFolder !== '') {
+      const { status, stdout, stderr } = spawnSync('sh', [
+        '-c',
+        script.replace('/run/', `${lockFolder}/${host}-`),
+      ]);
+      return { status, output: String(stdout), errors: String(stderr) };
+    }
     if (script.includes('corosync -t') && refusing.includes(host))
       return { status: 3, output: 'parse error', errors: '' };
     if (script.startsWith('echo "name')) {
@@ -33,13 +48,16 @@ function createBench(
     if (script.startsWith('{ base64')) return `a2V5\n${hosts.files.get(path) ?? ''}`;
     if (script.startsWith('systemctl stop')) hosts.files.delete(path);
     if (script.startsWith('crm_mon')) {
-      const nodes = ['node1', 'node2', 'node3'].filter(name => hosts.files.has(`${name}:${COROSYNC_CONF}`));
+      const nodes = ['node1', 'node2', 'node3', 'node4'].filter(name =>
+        hosts.files.has(`${name}:${COROSYNC_CONF}`),
+      );
       const elements = nodes.map(name => `<node name="${name}" online="true" pending="false"/>`);
       return `<r><current_dc present="true" with_quorum="true"/><nodes>${elements.join('')}</nodes></r>`;
     }
     return undefined;
   };
   const hosts = new SimulatedHosts(localHost, answer, { canResolveNames: true });
+  hosts.files = files;
   const { session, takeOutput, takeErrors } = createTestSession(hosts.runCommand);
   return {
     hosts,
@@ -138,4 +156,39 @@ test('no host gets a corosync.conf that Corosync refuses on one of them', async 
   assert.ok(!(await crm('remove', '-y', 'NODE2')));
   assert.match(takeErrors(), /refuses the new text/);
   assert.deepEqual(hosts.files, files);
+});
+
+test('hosts that join at the same time, through different members, each get an entry with its own id', () =>
+  withTemporaryFolder(async lockFolder => {
+    const files = new Map();
+    const [first, third, fourth] = ['node1', 'node3', 'node4'].map(host =>
+      createBench(host, { files, lockFolder }),
+    );
+    assert.ok(await first.crm('init', '-N', 'node2'));
+    const results = await Promise.all([third.crm('join', '-c', 'node1'), fourth.crm('join', '-c', 'node2')]);
+    assert.deepEqual(results, [true, true]);
+    for (const host of ['node1', 'node2', 'node3', 'node4'])
+      assert.deepEqual(first.readNodesOn(host), ['1 node1', '2 node2', '3 node3', '4 node4']);
+    assert.match(fourth.takeErrors() + fourth.takeOutput(), /waiting for a command on /);
+  }));
+
+test('the lock of a killed join expires, and a failed join releases its lock', () =>
+  withTemporaryFolder(async lockFolder => {
+    const files = new Map();
+    assert.ok(await createBench('node1', { files }).crm('init'));
+    const path = `${lockFolder}/node1-crm-corosync.lock`;
+    writeFileSync(path, 'node9 1\n');
+    utimesSync(path, 0, Date.now() / 1000 - 61);
+    const { crm, takeErrors } = createBench('node2', { files, lockFolder });
+    assert.ok(!(await crm('join', '-c', 'node1', '-i', 'eth7')));
+    assert.match(takeErrors(), /^ERROR: node2 has no interface or address eth7/);
+    assert.equal(readFileSync(path, 'utf8'), '');
+  }));
+
+test('init accepts the options of crmsh 4 for unicast and ssh keys, and refuses multicast', async () => {
+  const { crm, hosts, takeErrors } = createBench('node1');
+  assert.ok(!(await crm('init', '-U')));
+  assert.match(takeErrors(), /multicast.*use knet/);
+  assert.ok(await crm('init', '-y', '-u', '--no-overwrite-sshkey'), takeErrors());
+  assert.equal(findValue(read(hosts, 'node1'), 'totem.transport'), 'knet');
 });

@@ -4,10 +4,12 @@ import { describeFailure, type HostResult, quoteForShell } from '../../system/ss
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
-/** Creates a key pair unless the host has one, and prints the public key. */
+/** Sets `key` to a key pair of root, and creates one if there is none. It never replaces a private key. */
 const PUBLIC_KEY_SCRIPT = `umask 077; mkdir -p ~/.ssh
 for key in ~/.ssh/id_ed25519 ~/.ssh/id_ecdsa ~/.ssh/id_rsa; do [ ! -f $key.pub ] || break; done
-[ -f $key.pub ] || { key=~/.ssh/id_ed25519; ssh-keygen -q -t ed25519 -N '' -f $key; }`;
+[ -f $key.pub ] || key=~/.ssh/id_ed25519
+if [ ! -f $key.pub ] && [ -f $key ]; then public=$(ssh-keygen -y -P '' -f $key) && echo "$public" >$key.pub
+elif [ ! -f $key.pub ]; then ssh-keygen -q -t ed25519 -N '' -f $key; fi`;
 
 /** Prints what the other hosts need: the public key of root, and the keys that identify the host. */
 const KEYS_SCRIPT = `${PUBLIC_KEY_SCRIPT}

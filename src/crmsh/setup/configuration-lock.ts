@@ -1,0 +1,79 @@
+/**
+ * Lets one command at a time change corosync.conf. Suppose node3 and node4 join at the same time: both would read the same
+ * file, take the same node id, and overwrite each other's entry.
+ *
+ * A command locks all nodes, in the order of their names. It renews its locks while it runs, so those of a killed command expire.
+ */
+import { randomUUID } from 'node:crypto';
+import { hostname } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { compareText } from '../../core/base/text.ts';
+import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+
+const LOCK_FILE = '/run/crm-corosync.lock';
+const EXPIRY_SECONDS = 60;
+const RENEWAL_MS = 10_000;
+const RETRY_MS = 1000;
+/** For one command that has the lock. A queue of commands can take longer. */
+const MAX_WAIT_SECONDS = 900;
+const STATUS_BUSY = 75;
+
+/** The file has the name of the owner. `flock` protects only the few lines that read and write it. */
+const createScript = (owner: string, action: string): string => `# lock corosync.conf
+lock=${LOCK_FILE} owner=${quoteForShell(owner)}
+umask 077; exec 9>>"$lock" && flock 9 || exit 1
+present=$(cat "$lock")
+${action}`;
+
+const TAKE = `age=$(($(date +%s) - $(stat -c %Y "$lock")))
+if [ "\${present:-$owner}" != "$owner" ] && [ "\${age#-}" -lt ${EXPIRY_SECONDS} ]; then echo "$present"; exit ${STATUS_BUSY}; fi
+echo "$owner" >"$lock"`;
+const RENEW = '[ "$present" != "$owner" ] || touch "$lock"';
+const RELEASE = '[ "$present" != "$owner" ] || : >"$lock"';
+
+/** `change` must read corosync.conf itself: another command may have changed it during the wait. Prints the errors. */
+export async function withConfigurationLock(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  change: () => Promise<boolean>,
+): Promise<boolean> {
+  const owner = `${hostname()} ${randomUUID()}`;
+  const locked: ClusterHost[] = [];
+  const runOnLocked = (action: string) =>
+    runOnHosts(session, locked, { script: createScript(owner, action), timeoutSeconds: 30 });
+  const renewal = setInterval(() => void runOnLocked(RENEW), RENEWAL_MS);
+  try {
+    for (const host of hosts.toSorted((left, right) => compareText(left.name, right.name))) {
+      if (!(await takeLock(session, host, owner))) return false;
+      locked.push(host);
+    }
+    return await change();
+  } finally {
+    clearInterval(renewal);
+    await runOnLocked(RELEASE);
+  }
+}
+
+async function takeLock(session: Session, host: ClusterHost, owner: string): Promise<boolean> {
+  let other = { owner: '', since: 0 };
+  for (;;) {
+    const result = await runOnHost(session, host, { script: createScript(owner, TAKE), timeoutSeconds: 30 });
+    if (result.status === 0) return true;
+    if (result.status !== STATUS_BUSY)
+      return session.error(
+        `${host.name}: cannot lock corosync.conf: ${describeFailure(result)}; nothing was changed`,
+      );
+    const [name] = result.output.split(' ');
+    if (result.output !== other.owner) {
+      other = { owner: result.output, since: performance.now() };
+      session.info(`waiting for a command on ${name} that changes corosync.conf`);
+    } else if (performance.now() - other.since > MAX_WAIT_SECONDS * 1000)
+      return session.error(
+        `the command on ${name} has not ended within ${MAX_WAIT_SECONDS} s; nothing was changed`,
+      );
+    await sleep(RETRY_MS);
+  }
+}
