@@ -2,7 +2,7 @@
  * The file with the record of events: one line of JSON for each. New events are appended together, at most once a second.
  * When the file has twice the size of a full record, the record replaces it.
  */
-import { appendFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { appendFile, mkdir, rename, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
@@ -54,6 +54,20 @@ export class EventStore {
         `skipped ${damagedLines.length} damaged lines of ${this.#path}; the first is line ${damagedLines[0]}`,
       );
     return events;
+  }
+
+  /**
+   * For a node without a CIB, instead of `read`. Its events can be those of a destroyed cluster, since pcs and crmsh delete only
+   * the CIB. If its cluster still exists, the peers have them. `crm history` recognizes the line in the log.
+   */
+  beginAgain(): readonly ClusterEvent[] {
+    try {
+      renameSync(this.#path, `${this.#path}.old`);
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') this.#refuse(describeError(error));
+    }
+    this.#log('info', 'this node has no CIB, so its history begins again');
+    return [];
   }
 
   save(added: readonly ClusterEvent[], all: readonly ClusterEvent[]): void {

@@ -8,9 +8,10 @@ import { element, withChildren, type XmlElement } from '../../core/xml/element.t
 import { parseReportTime } from '../../tools/report/report-time.ts';
 import { ToolError } from '../../tools/shared/tool.ts';
 import { readCibFile } from '../../tools/simulate/cib-source.ts';
+import { createChronicle, type JoinedChronicle } from '../history/chronicle.ts';
 import { listEvents } from '../history/events.ts';
 import { formatLocalTime } from '../history/local-time.ts';
-import { describeRecord, queryRecord, readReportRecord } from '../history/record.ts';
+import { queryRecord, readReportRecord } from '../history/record.ts';
 import {
   collectHistory,
   createLastHour,
@@ -61,29 +62,38 @@ async function loadHistory(session: Session): Promise<History | undefined> {
   return state.history;
 }
 
-/** The events of a running cluster come from the local node. Prints errors. */
-async function loadChronicle(session: Session): Promise<Chronicle | undefined> {
+/** The record of a running cluster comes from the local node. Prints errors. */
+async function loadChronicle(session: Session): Promise<JoinedChronicle | undefined> {
   const { source, period } = getState(session);
   if (source === undefined) {
     const events = await queryRecord(session);
-    return events && describeRecord(events, period ?? createLastHour());
+    const readLogs = async (gaps: Period) =>
+      (await collectHistory(session, gaps, { omitsInputs: true }))?.lines ?? [];
+    return events && createChronicle(events, period ?? createLastHour(), readLogs);
   }
   const history = await loadHistory(session);
   if (history === undefined) return undefined;
   const events = readReportRecord(session, history.folder);
-  return events.length > 0
-    ? describeRecord(events, period ?? { from: instant(0) })
-    : describeLogs(listEvents(history.lines));
+  const chronicle =
+    events.length > 0
+      ? await createChronicle(events, period ?? { from: instant(0) }, async () => history.lines)
+      : describeLogs(listEvents(history.lines));
+  // A report has only the period that was collected.
+  return {
+    ...chronicle,
+    notes: chronicle.incidents.length > 0 ? [] : ['the report has no incident in this period'],
+  };
 }
 
 const createEventCommand = (
   description: Omit<Command, 'run' | 'hasPlan'>,
-  run: (session: Session, chronicle: Chronicle, operands: readonly string[]) => boolean,
+  run: (session: Session, chronicle: JoinedChronicle, operands: readonly string[]) => boolean,
 ): Command => ({
   ...description,
   hasPlan: false,
   run: async (session, { words: [, ...operands] }) => {
     const chronicle = await loadChronicle(session);
+    for (const note of chronicle?.notes ?? []) session.info(note);
     return chronicle !== undefined && run(session, chronicle, operands);
   },
 });
@@ -219,7 +229,15 @@ function readPeriod(session: Session, words: readonly string[]): Period | undefi
     session.error('usage: limit FROM [TO], with times such as "2026-12-17 13:05" or 13:05');
     return undefined;
   }
-  return { from, ...(to === undefined ? {} : { to }) };
+  if (to === undefined) return { from };
+  // A time without a date is the last such time. For an end that is still ahead, that is yesterday's.
+  const end =
+    to < from && /^\d+:[\d:]+$/.test(words[1] ?? '')
+      ? instant(new Date(to).setDate(new Date(to).getDate() + 1))
+      : to;
+  if (end >= from) return { from, to: end };
+  session.error(`the period ends before it begins: ${formatLocalTime(from)} - ${formatLocalTime(end)}`);
+  return undefined;
 }
 
 /** Discards the history, so that the next command reads it again. */
@@ -289,10 +307,10 @@ export const HISTORY_LEVEL: Level = {
         aliases: ['incidents'],
         complete: () => ['json'],
       },
-      (session, { incidents }, [format]) => {
+      (session, { incidents, notes }, [format]) => {
         if (format === 'json') session.write(toJson(incidents));
-        else if (incidents.length === 0) session.info('nothing has happened in this period');
-        else session.write(incidents.map(formatIncident).join('\n'));
+        else if (incidents.length > 0) session.write(incidents.map(formatIncident).join('\n'));
+        else if (notes.length === 0) session.info('nothing has happened in this period');
         return true;
       },
     ),

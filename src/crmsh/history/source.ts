@@ -30,7 +30,11 @@ export interface History {
 }
 
 /** Collects the history of the running cluster. Prints errors. */
-export async function collectHistory(session: Session, period: Period): Promise<History | undefined> {
+export async function collectHistory(
+  session: Session,
+  period: Period,
+  { omitsInputs = false } = {},
+): Promise<History | undefined> {
   const { environment, writeOutput, writeError } = session.io;
   const folder = createTemporaryFolder();
   try {
@@ -46,6 +50,7 @@ export async function collectHistory(session: Session, period: Period): Promise<
       maskedNames: ['passw.*'],
       logPatterns: [],
       isHistory: true,
+      omitsInputs,
     });
     for (const [node, reason] of missing) session.warn(`no history from ${node}: ${reason}`);
   } catch (error) {

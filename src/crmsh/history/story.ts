@@ -1,7 +1,7 @@
 /**
  * The story of a cluster: a sequence of incidents. An incident begins with an event that disturbs the cluster, and ends when a
  * transition is complete. It says what happened, what the cluster did, and how long each service was away.
- * This file reads it from the logs in a report without a record of events.
+ * This file reads it from the logs, for a period without a record of events.
  */
 import type { Instant } from '../../core/base/time.ts';
 import type { Absence } from '../../core/events/absences.ts';

@@ -16,7 +16,7 @@ export interface ClusterFiles {
 }
 
 /**
- * Stops the cluster's services and moves the files of an earlier cluster away: the packages of some distributions start a
+ * Stops the cluster's services and moves the files and the history of an earlier cluster away: the packages of some distributions start a
  * cluster of one node. Prints the new folder of the files.
  */
 const RESET_SCRIPT = `systemctl stop pacemaker corosync 2>/dev/null
@@ -26,6 +26,12 @@ for file in /var/lib/pacemaker/cib/* ${COROSYNC_CONF} ${AUTHKEY}; do
   mkdir -p -m 750 "$old" && mv "$file" "$old" || exit 1
   moved=$old
 done
+for folder in /var/lib/pacemaker/events /var/lib/pacemaker/pengine /var/lib/pacemaker-web/history; do
+  [ -n "$(ls -A "$folder" 2>/dev/null)" ] || continue
+  mkdir -p -m 750 "$old" "$old/\${folder##*/}" && find "$folder" -mindepth 1 -maxdepth 1 -exec mv -t "$old/\${folder##*/}" {} + || exit 1
+  moved=$old
+done
+systemctl try-restart pacemaker-web 2>/dev/null
 echo "$moved"`;
 
 /** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */

@@ -19,6 +19,8 @@ export interface CollectOptions {
   readonly logPatterns: readonly string[];
   /** Collect only what the history of the cluster needs: logs and scheduler inputs. */
   readonly isHistory?: boolean;
+  /** Masking the scheduler inputs of a long period takes minutes. */
+  readonly omitsInputs?: boolean;
 }
 
 const toSeconds = (time: Instant): string => String(Math.floor(time / 1000));
@@ -31,6 +33,7 @@ export function createCollectScript(options: CollectOptions): string {
     from: toSeconds(from),
     to: toSeconds(to),
     is_history: isHistory ? 'yes' : '',
+    omits_inputs: options.omitsInputs === true ? 'yes' : '',
     cib_folder: paths.cibFolder,
     event_folder: paths.eventFolder,
     input_folder: paths.schedulerInputFolder,
@@ -120,6 +123,8 @@ collect_host() {
 
 # Logs: the lines from $from to $to. A line without a time belongs to the one before.
 begin=$(date -d "@$from" +%m%d%H%M%S); end=$(date -d "@$to" +%m%d%H%M%S)
+# The lines have no year.
+if [ $((to - from)) -ge $((365 * 86400)) ]; then begin=0101000000; end=1231235960; fi
 select_lines() {
   awk -v begin="$begin" -v end="$end" '
     BEGIN { split("Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec", names, " "); for (i in names) month[names[i]] = i }
@@ -133,7 +138,7 @@ collect_logs() {
   for log in "$@"; do
     if [ ! -f "$log" ] || [ "$(stat -c %Y "$log")" -lt "$from" ]; then continue; fi
     name=$(basename "$log" .gz).extract.txt
-    case $log in *.gz) gzip -dc "$log" ;; *) cat "$log" ;; esac | select_lines >"$name"
+    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines >"$name"
     if [ ! -s "$name" ]; then rm "$name"; continue; fi
     if [ ! -e cluster-log.txt ]; then
       case $name in pacemaker.log* | pacemakerd.log*) ln -s "$name" cluster-log.txt ;; esac
@@ -147,7 +152,7 @@ collect_logs() {
   cat ./*.extract.txt 2>/dev/null | grep -E "$analysis" >analysis.txt
 }
 
-collect_inputs
+if [ -z "$omits_inputs" ]; then collect_inputs; fi
 collect_events
 if [ -z "$is_history" ]; then collect_status; collect_host; fi
 collect_logs
