@@ -2,7 +2,7 @@
 import { type Duration, milliseconds } from '../base/time.ts';
 import { isTrue } from '../model/boolean.ts';
 import { parseInterval } from '../model/interval.ts';
-import { type ClusterOptionName, readOption } from '../model/options/registry.ts';
+import { type ClusterOptionName, findOption, readOption } from '../model/options/registry.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { unpackNvpairs } from './nvpairs.ts';
 import type { RuleContext } from './rules/context.ts';
@@ -13,6 +13,7 @@ export const BOOTSTRAP_SET = 'cib-bootstrap-options';
 
 /** A missing or invalid value reads as the default. */
 export interface ClusterOptionReader {
+  /** A choice is in lower case. */
   readonly text: (name: ClusterOptionName) => string | undefined;
   readonly flag: (name: ClusterOptionName) => boolean;
   readonly duration: (name: ClusterOptionName) => Duration;
@@ -21,7 +22,10 @@ export interface ClusterOptionReader {
 }
 
 export function createOptionReader(values: ReadonlyMap<string, string>): ClusterOptionReader {
-  const text = (name: ClusterOptionName): string | undefined => readOption('cluster', name, values).value;
+  const text = (name: ClusterOptionName): string | undefined => {
+    const { value } = readOption('cluster', name, values);
+    return findOption('cluster', name)?.type === 'choice' ? value?.toLowerCase() : value;
+  };
   return {
     text,
     flag: name => isTrue(text(name)),

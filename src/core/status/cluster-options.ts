@@ -58,7 +58,7 @@ function parseQuorumPolicy(
   text: string | undefined,
   { fencingEnabled, mayPanic }: { readonly fencingEnabled: boolean; readonly mayPanic: boolean },
 ): QuorumPolicy {
-  switch (text?.toLowerCase()) {
+  switch (text) {
     case 'ignore':
       return 'ignore';
     case 'freeze':
@@ -74,15 +74,14 @@ function parseQuorumPolicy(
 }
 
 function parsePlacementStrategy(text: string | undefined): PlacementStrategy {
-  const lower = text?.toLowerCase();
-  return lower === 'utilization' || lower === 'minimal' || lower === 'balanced' ? lower : 'default';
+  return text === 'utilization' || text === 'minimal' || text === 'balanced' ? text : 'default';
 }
 
 function readHealthOptions(text: ClusterOptionReader['text']): HealthOptions {
   const score = (name: ClusterOptionName): Score => parseHealthScore(text(name) ?? '');
   const minusInfinity = parseHealthScore('-INFINITY');
   const base = score('node-health-base');
-  switch (text('node-health-strategy')?.toLowerCase()) {
+  switch (text('node-health-strategy')) {
     case 'migrate-on-red':
       return { strategy: 'migrate-on-red', base: ZERO, green: ZERO, yellow: ZERO, red: minusInfinity };
     case 'only-green':
@@ -90,7 +89,7 @@ function readHealthOptions(text: ClusterOptionReader['text']): HealthOptions {
     case 'progressive':
     case 'custom':
       return {
-        strategy: text('node-health-strategy')?.toLowerCase() === 'custom' ? 'custom' : 'progressive',
+        strategy: text('node-health-strategy') === 'custom' ? 'custom' : 'progressive',
         base,
         green: score('node-health-green'),
         yellow: score('node-health-yellow'),

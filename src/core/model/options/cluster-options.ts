@@ -51,7 +51,7 @@ export const CLUSTER_OPTIONS = [
     default: '2min',
     category: 'advanced',
     summary: 'Maximum duration of a DC election',
-    help: 'After this time, the node that called the election becomes the DC.',
+    help: 'After this time, the node that called the election becomes the DC. 0: the default.',
   },
   {
     name: 'shutdown-escalation',
@@ -59,7 +59,7 @@ export const CLUSTER_OPTIONS = [
     default: '20min',
     category: 'advanced',
     summary: 'Maximum duration of a graceful shutdown of a node',
-    help: 'After this time, the node leaves the cluster even if its resources are still active.',
+    help: 'After this time, the node leaves the cluster even if its resources are still active. 0: the default.',
   },
   {
     name: 'join-integration-timeout',
@@ -109,7 +109,7 @@ export const CLUSTER_OPTIONS = [
     type: 'percentage',
     default: '80%',
     summary: 'CPU load of a node above which the cluster runs fewer actions on it',
-    help: 'It is compared with the load average of the last minute, divided by the number of processors. Above 1.2 times this value, a node gets half of its actions at the same time, above 1.6 times a quarter, and above twice the value only one. 0% ignores the load average.',
+    help: 'It is compared with the load average of the last minute, divided by the number of processors, or by 0.6 if there is only one. Above 1.2 times this value, a node gets half of its actions at the same time, above 1.6 times a quarter, and above twice the value only one. 0% ignores the load average. A node also gets fewer actions while its pacemakerd is busy.',
   },
   {
     name: 'node-action-limit',

@@ -6,7 +6,7 @@ const TARGET_OPTIONS = [
     type: 'text',
     category: 'advanced',
     summary: 'Parameter of the fence agent for the name of the target',
-    help: 'Default: port if the agent has this parameter, otherwise plug. none: the target is not passed.',
+    help: 'Default: plug if the agent has that parameter and lacks port, otherwise port; nodename for agents of Linux-HA. none: the target is not passed.',
   },
   {
     name: 'pcmk_host_map',
@@ -32,7 +32,7 @@ const TARGET_OPTIONS = [
     type: 'duration',
     default: '0s',
     summary: 'Maximum random delay before the actions off and reboot',
-    help: 'It prevents two nodes from fencing each other at the same time. The delay is at least pcmk_delay_base.',
+    help: 'It prevents two nodes from fencing each other at the same time. The delay is between pcmk_delay_base and this value, which also limits pcmk_delay_base. 0: exactly pcmk_delay_base.',
   },
   {
     name: 'pcmk_delay_base',
@@ -65,7 +65,12 @@ const optionsOfAction = (action: string): readonly OptionDefinition[] => [
     type: 'timeout',
     default: '60s',
     category: 'advanced',
-    summary: `Maximum duration of ${action}, instead of fencing-timeout`,
+    summary: `Maximum duration of ${action} with this device`,
+    help: `Only a value that is set counts. Otherwise the limit is ${
+      ['reboot', 'off', 'on'].includes(action)
+        ? 'the cluster option fencing-timeout'
+        : 'that of the operation or request that needs the action'
+    }.`,
   },
   {
     name: `pcmk_${action}_retries`,
@@ -85,6 +90,7 @@ export const FENCE_DEVICE_OPTIONS: readonly OptionDefinition[] = [
     type: 'timeout',
     default: '60s',
     category: 'advanced',
-    summary: 'Timeout that is passed to fence agents of Linux-HA',
+    summary: 'Timeout of the device in old versions of Pacemaker',
+    help: 'Accepted for compatibility. This parameter has no effect: use pcmk_reboot_timeout and pcmk_off_timeout.',
   },
 ];

@@ -21,7 +21,7 @@ export const OPERATION_OPTIONS = [
     type: 'choice',
     values: ['ignore', 'block', 'stop', 'restart', 'demote', 'fence', 'standby', 'restart-container'],
     summary: 'Reaction to a failure of the operation',
-    help: 'ignore: no reaction. block: run no more operations on the resource. stop: stop the resource and keep it stopped. restart: stop the resource and start it again, possibly on another node. demote: demote the resource without stopping it. fence: fence the node. standby: move all resources away from the node. restart-container: restart the container of the resource. Default for stop: fence if fencing is enabled, otherwise block. Default for other operations: restart.',
+    help: 'ignore: no reaction. block: run no more operations on the resource. stop: stop the resource and keep it stopped. restart: stop the resource and start it again, possibly on another node. demote: demote the resource without stopping it. fence: fence the node; like stop if fencing is disabled. standby: move all resources away from the node. restart-container: restart the container of the resource. Default for stop: fence if fencing is enabled, otherwise block. Default for demote: the value of the monitor for the role Promoted, if it has one. Default for a resource with a container, such as the connection to a guest node: restart-container. After a failed monitor or stop of a remote connection, the remote node is fenced. Default for other operations: restart.',
   },
   { name: 'enabled', type: 'boolean', default: 'true', summary: 'Whether this operation definition is used' },
   {
@@ -42,6 +42,7 @@ export const OPERATION_OPTIONS = [
     default: 'true',
     category: 'deprecated',
     summary: 'Whether a running operation is recorded, so that the cluster status shows it as pending',
+    help: 'Accepted for compatibility. Running operations are always recorded, because the recovery from the loss of a node needs them.',
   },
   {
     name: 'role',

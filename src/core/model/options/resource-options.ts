@@ -49,7 +49,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'choice',
     values: ['nothing', 'quorum', 'fencing', 'unfencing'],
     summary: 'Conditions for starting the resource',
-    help: 'nothing: no condition. quorum: the partition has quorum. fencing: the partition has quorum, and all lost nodes are fenced. unfencing: like fencing, and the node is unfenced. Default: unfencing if a fence device provides it; quorum for fence devices, remote connections, or if fencing is disabled; otherwise fencing.',
+    help: 'nothing: no condition. quorum: the partition has quorum. fencing: the partition has quorum, and all lost nodes are fenced. unfencing: like fencing, and the node is unfenced. Default: quorum for fence devices and remote connections. For other resources: unfencing if a fence device provides it, otherwise fencing; if fencing is disabled, quorum, or nothing with no-quorum-policy=ignore.',
   },
   {
     name: 'migration-threshold',
@@ -148,7 +148,7 @@ export const CLONE_OPTIONS = [
     type: 'nonnegative-integer',
     default: '0',
     summary: 'Number of instances that must be active before dependent resources can start',
-    help: '0: all instances that are to be started.',
+    help: '0: the ordering waits for all instances that are to be started.',
   },
   {
     name: 'globally-unique',
@@ -161,6 +161,7 @@ export const CLONE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether instances start one after another',
+    help: 'For the members of a group, the default is true.',
   },
   {
     name: 'interleave',

@@ -8,7 +8,7 @@ export const SCHEDULER_OPTIONS = [
     values: ['stop', 'freeze', 'ignore', 'demote', 'fence', 'suicide'],
     default: 'stop',
     summary: 'Reaction of a partition without quorum',
-    help: 'stop: stop all resources. freeze: keep active resources running, but do not recover resources from nodes outside the partition. demote: demote promotable clones and stop all other resources. fence: fence all nodes of the partition (old name: suicide). ignore: continue to manage all resources as if the partition had quorum.',
+    help: 'stop: stop all resources. freeze: keep active resources running, but do not recover resources from nodes outside the partition. demote: demote promotable clones and stop all other resources. fence: fence all nodes of the partition (old name: suicide); like stop if fencing is disabled, or if the partition has never had quorum. ignore: continue to manage all resources as if the partition had quorum.',
   },
   {
     name: 'shutdown-lock',
@@ -112,7 +112,7 @@ export const SCHEDULER_OPTIONS = [
     type: 'duration',
     default: '0',
     summary: 'Time after which a cluster member is fenced if it has not joined',
-    help: '0: no limit.',
+    help: 'For a member of Corosync on which pacemakerd has not started; with a running pacemakerd, join-integration-timeout applies. 0: no limit.',
   },
   {
     name: 'cluster-delay',
@@ -126,14 +126,14 @@ export const SCHEDULER_OPTIONS = [
     type: 'integer',
     default: '0',
     summary: 'Maximum number of actions that run in the whole cluster at the same time',
-    help: '0: no limit, unless a node has a high load. A negative number: no limit.',
+    help: 'A high load of a node lowers the limit. 0: no other limit. A negative number: no limit, whatever the load.',
   },
   {
     name: 'migration-limit',
     type: 'integer',
     default: '-1',
     summary: 'Maximum number of live migrations that run on a node at the same time',
-    help: 'A negative number: no limit.',
+    help: '0 or a negative number: no limit.',
   },
   {
     name: 'fence-remote-without-quorum',
@@ -147,7 +147,7 @@ export const SCHEDULER_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether all resources are stopped',
-    help: 'Fence devices stay active.',
+    help: 'This includes fence devices and the connections to remote nodes.',
   },
   {
     name: 'stop-removed-resources',

@@ -38,6 +38,8 @@ test('the DC waits for a result as long as the action may take, its start delay 
   assert.equal(timeoutOf(dispatch(withAttributes([['CRM_meta_timeout', '5000']]))), 65_000);
   assert.equal(timeoutOf(dispatch(withAttributes([['CRM_meta_start_delay', '7000']]))), 87_000);
   assert.equal(timeoutOf(dispatch(withAttributes([]), { clusterDelay: '500ms' })), 20_500);
+  for (const clusterDelay of ['2min', 'PT2M', '120'])
+    assert.equal(timeoutOf(dispatch(withAttributes([]), { clusterDelay })), 140_000);
 });
 
 test('the shutdown of a node that has left is complete at once', () => {

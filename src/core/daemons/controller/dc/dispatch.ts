@@ -9,6 +9,7 @@ import {
   type QueuedOrder,
   type ResourceOrder,
 } from '../../../messages/controller.ts';
+import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { formatTransitionKey, parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import {
@@ -174,9 +175,8 @@ function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
 /** The result has to arrive within the action's timeout plus `cluster-delay`, and the time in its node's queue. */
 function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
   const { dcState } = turn.state;
-  const setting = /^(\d+)(ms)?/.exec(dcState?.activeTransition?.graph.settings['cluster-delay'] ?? '');
-  const clusterDelay =
-    setting === null ? DEFAULT_CLUSTER_DELAY : Number(setting[1]) * (setting[2] === 'ms' ? 1 : 1000);
+  const setting = dcState?.activeTransition?.graph.settings['cluster-delay'];
+  const clusterDelay = parseInterval(setting ?? '') ?? DEFAULT_CLUSTER_DELAY;
   const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? DEFAULT_TIMEOUT);
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay') ?? 0);
   const start = addDuration(turn.env.now, milliseconds(queueTime));
