@@ -29,7 +29,9 @@ const CONSTANTS = {
   'bytes of a request to the HTTP API': 'web/api/route.ts MAX_BODY_BYTES',
   'event streams of `pacemaker-web`': 'web/events.ts MAX_STREAMS',
   'event streams of one user': 'web/events.ts MAX_STREAMS_OF_USER',
-  'links between two hosts': 'crmsh/setup/links.ts MAX_LINKS',
+  'links between two hosts': 'core/corosync/links.ts MAX_LINKS',
+  'seconds of waiting for one other `crm cluster join` or `crm corosync link`':
+    'crmsh/setup/configuration-lock.ts MAX_WAIT_SECONDS',
   'disks of `sbd`': 'crmsh/sbd/setup.ts MAX_DISKS',
 };
 
