@@ -1,4 +1,5 @@
 /** One run of an agent, from its start to its end, timeout or cancellation. */
+import { assert } from '../../base/assert.ts';
 import { addDuration, type Duration, durationBetween, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import {
@@ -51,6 +52,7 @@ const getTimeout = (action: ExecutorAction): Duration =>
   DEFAULT_TIMEOUT;
 
 export function startRun(turn: Turn, queue: string, { action, queuedAt }: QueuedAction): void {
+  assert(getQueue(turn.state, queue).running === undefined, 'one action of a resource runs at a time');
   recordActionStart(turn, action);
   const deadline = addDuration(turn.env.now, getTimeout(action));
   spawnAgent(turn, { kind: 'action', queue, action, queuedAt, startedAt: turn.env.now, deadline });
@@ -218,6 +220,7 @@ export function enforceTimeouts(turn: Turn): void {
  * and the next action of the resource starts, so that the cluster can stop the resource or fence the node.
  */
 function abandonRun(turn: Turn, run: Run): void {
+  assert(run.ending?.signal === 'KILL', 'an agent is abandoned only after KILL');
   turn.effects.push({
     kind: 'log',
     level: 'err',

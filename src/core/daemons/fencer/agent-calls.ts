@@ -7,6 +7,7 @@
  * 3. Each call ends once, also if its device is removed, or the executor is lost or does not answer.
  */
 
+import { assert } from '../../base/assert.ts';
 import {
   addDuration,
   type Duration,
@@ -92,6 +93,7 @@ function startIfReady(turn: Turn, call: AgentCall): void {
 
 function startAgent(turn: Turn, call: AgentCall, device: Device): void {
   const { action, target, purpose, endBy } = call;
+  assert(call.phase.kind !== 'running', 'a call runs one attempt at a time');
   const { now } = turn.env;
   const timeLeft = Math.min(call.timeout - call.elapsed, (endBy ?? Number.POSITIVE_INFINITY) - now);
   // For the executor, 0 would mean its default.
@@ -153,7 +155,9 @@ function interpretResult({ action }: AgentCall, { status, exitStatus, exitReason
 }
 
 function endCall(turn: Turn, call: AgentCall, outcome: Outcome, output = ''): EndedCall {
-  updateState(turn, { agentCalls: turn.state.agentCalls.filter(({ id }) => id !== call.id) });
+  const agentCalls = turn.state.agentCalls.filter(({ id }) => id !== call.id);
+  assert(agentCalls.length === turn.state.agentCalls.length - 1, 'a call of a fence agent ends once');
+  updateState(turn, { agentCalls });
   return { call, outcome, output };
 }
 

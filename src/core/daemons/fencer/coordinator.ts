@@ -1,5 +1,6 @@
 /** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
 
+import { assert } from '../../base/assert.ts';
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
@@ -52,26 +53,24 @@ export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: Fe
 }
 
 export function advanceFencings(turn: Turn): void {
-  for (const { id } of turn.state.coordinated.values()) {
+  for (const [id, coordinated] of turn.state.coordinated) {
     const operation = turn.state.operations.get(id);
-    const fencing = dropOverdueOffers(turn, id);
-    if (operation === undefined || fencing === undefined)
-      updateState(turn, { coordinated: withoutKey(turn.state.coordinated, id) });
+    const fencing = dropOverdueOffers(turn, coordinated);
+    if (operation === undefined) updateState(turn, { coordinated: withoutKey(turn.state.coordinated, id) });
     else if (fencing.plan === undefined) planFencing(turn, fencing, operation);
     else continueFencing(turn, { ...fencing, plan: fencing.plan }, operation);
   }
 }
 
-function dropOverdueOffers(turn: Turn, id: string): CoordinatedFencing | undefined {
-  const { coordinated, peers } = turn.state;
-  const fencing = coordinated.get(id);
-  if (fencing === undefined) return undefined;
+function dropOverdueOffers(turn: Turn, fencing: CoordinatedFencing): CoordinatedFencing {
+  const { peers } = turn.state;
   const awaited = [...fencing.awaitedOffers].filter(
     ([peer, until]) => until > turn.env.now && peers.includes(peer),
   );
-  if (awaited.length < fencing.awaitedOffers.size)
-    setFencing(turn, { ...fencing, awaitedOffers: new Map(awaited) });
-  return turn.state.coordinated.get(id);
+  if (awaited.length === fencing.awaitedOffers.size) return fencing;
+  const updated = { ...fencing, awaitedOffers: new Map(awaited) };
+  setFencing(turn, updated);
+  return updated;
 }
 
 /** An unfencing needs all offers: any of them can have a device that unfences automatically. */
@@ -170,11 +169,12 @@ function continueSelfFencing(
   } else if (!isOver) {
     if (isTargetPeer !== selfFencing.isTargetPeer)
       setFencing(turn, { ...fencing, selfFencing: { ...selfFencing, isTargetPeer } });
-  } else if (planning.getCurrentStep(fencing.plan) === undefined) {
-    multicastResult(turn, { ...fencing, delegate: target }, operation, undefined);
   } else {
-    const plan = planning.completeStep(fencing.plan);
-    continueFencing(turn, { ...fencing, delegate: target, plan }, operation);
+    assert(!isTargetPeer, 'a watchdog has reset only an absent node');
+    const reset = { ...fencing, delegate: target };
+    if (planning.getCurrentStep(fencing.plan) === undefined)
+      multicastResult(turn, reset, operation, undefined);
+    else continueFencing(turn, { ...reset, plan: planning.completeStep(fencing.plan) }, operation);
   }
 }
 
@@ -197,7 +197,11 @@ function orderRun(
   const { plan, runCount } = fencing;
   const step = planning.getCurrentStep(plan);
   const request = turn.state.pendingRequests.get(id);
-  if (step === undefined) return;
+  assert(step !== undefined, 'a run is ordered for a step of the attempt');
+  assert(
+    fencing.currentRun === undefined && fencing.selfFencing === undefined,
+    'a fencing has one run at a time',
+  );
   const timeout = offered.timeouts[step.action] || request?.timeout || getDefaultTimeout(turn);
   const maxWait = timeout;
   const requestedDelay = request?.delay ?? 0;
@@ -233,6 +237,11 @@ function multicastResult(
   operation: FencingOperation,
   failure: Failure | undefined,
 ): void {
+  assert(turn.state.coordinated.has(operation.id), 'a coordinator sends one result');
+  assert(
+    failure !== undefined || delegate !== undefined,
+    'a fencing succeeds only by an agent or a watchdog',
+  );
   updateState(turn, { coordinated: withoutKey(turn.state.coordinated, operation.id) });
   const { id, target, action, origin, client } = operation;
   const entry = {
