@@ -78,6 +78,8 @@ function reaches({ blocks }: TestFile, { file, start }: Mutant): boolean {
 export type Verdict = 'noticed' | 'survived' | 'not reached';
 
 export async function judgeMutant(mutant: Mutant, testFiles: readonly TestFile[]): Promise<Verdict> {
+  if (!readFileSync(mutant.file, 'utf8').startsWith(mutant.original, mutant.start))
+    throw new Error(`${mutant.file} has changed during the run`);
   const rank = ({ path, seconds }: TestFile): number =>
     path === mutant.file.replace(/\.ts$/, '.test.ts') ? 0 : seconds;
   const reaching = testFiles
