@@ -1,4 +1,5 @@
 /** The command `npm run twin`: see docs/twin-runs.md. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { findObstacle } from '../lab/hosts.ts';
@@ -9,6 +10,7 @@ import { readFacts } from './facts.ts';
 import { type Product, selectOurs, selectPacemaker } from './lab/products.ts';
 import { runOnLabs } from './lab/run-on-labs.ts';
 import { CACHE_FOLDER, loadRecording, RELEASES, type Source, saveRecording } from './recordings.ts';
+import { findReplayObstacle, listUnobserved, replayScenario } from './replay/replay.ts';
 import { listSteps, loadTopics, type Scenario } from './scenario.ts';
 import { digestRealMetadata } from './stand-ins.ts';
 
@@ -65,7 +67,8 @@ function fail(scenario: Scenario, text: string): void {
 }
 
 function printComparison(scenario: Scenario, observations: readonly Observation[]): void {
-  const differences = compareRuns(scenario, observations, accepted);
+  const unobserved = observations[0]?.hosts === undefined ? listUnobserved(scenario) : [];
+  const differences = compareRuns(scenario, observations, [...accepted, ...unobserved]);
   if (differences.length === 0) console.log(`agrees   ${scenario.name}`);
   else fail(scenario, formatDifferences(scenario, differences, options.all ? Infinity : undefined));
 }
@@ -113,6 +116,17 @@ async function record(scenarios: readonly Scenario[]): Promise<void> {
   }
 }
 
+async function replay(scenario: Scenario): Promise<void> {
+  const obstacle = findReplayObstacle(scenario);
+  if (obstacle !== undefined) return console.log(`skipped  ${scenario.name}: ${obstacle}`);
+  const { observations, log } = await replayScenario(scenario);
+  saveRecording(scenario, 'replay', { metadataDigest: '', observations });
+  const folder = join(CACHE_FOLDER, 'logs', 'replay');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(join(folder, `${scenario.name}.log`), `${log.join('\n')}\n`);
+  printComparison(scenario, observations);
+}
+
 function show(scenario: Scenario): void {
   const source = (options.source ?? '2.1') as Source;
   const observations = loadRecording(scenario, source)?.observations ?? [];
@@ -140,6 +154,10 @@ async function main(): Promise<void> {
       return record(scenarios);
     case 'lab':
       return runOnHosts(scenarios, 'lab', folder => selectOurs(options.packages, folder), printComparison);
+    case 'replay':
+      for (const scenario of scenarios)
+        await replay(scenario).catch((error: Error) => fail(scenario, `${error.stack}`));
+      return;
     case 'compare':
       for (const scenario of scenarios) {
         const run = loadRecording(scenario, (options.source ?? 'lab') as Source);

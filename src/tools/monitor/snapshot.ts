@@ -1,6 +1,6 @@
 /** Reads the data for one display of `crm_mon`: the CIB and the fencing history. */
 
-import { openConnection } from '../../client/open.ts';
+import { type OpenResult, openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type DaemonState, readDaemonState } from '../../core/report/status/daemon-state.ts';
@@ -25,12 +25,15 @@ export interface SnapshotSource {
 }
 
 /** Connects to the cluster, or opens the file in `CIB_file`. Returns an error message on failure. */
-export async function openSnapshotSource({ environment }: Invocation): Promise<SnapshotSource | string> {
-  const opened = await openConnection({
-    environment,
-    name: 'crm_mon',
-    loadWriteContext: async () => ({ validate: () => [] }),
-  });
+export async function openSnapshotSource(invocation: Invocation): Promise<SnapshotSource | string> {
+  const opened: OpenResult =
+    invocation.connection === undefined
+      ? await openConnection({
+          environment: invocation.environment,
+          name: 'crm_mon',
+          loadWriteContext: async () => ({ validate: () => [] }),
+        })
+      : { ok: true, connection: invocation.connection, target: 'cluster' };
   if (!opened.ok) return opened.message;
   const { connection, target } = opened;
   const isLive = target === 'cluster';

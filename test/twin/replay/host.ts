@@ -1,0 +1,131 @@
+/** A simulated host of a scenario. Like a lab host, it starts no cluster software by itself, unless it is a guest. */
+import { join } from 'node:path';
+import type { Machine, Member, SupervisorEvent } from '../../../src/core/daemons/contract.ts';
+import { nodeId, nodeName } from '../../../src/core/model/names.ts';
+import type { ScheduledEvent } from '../../../src/sim/world/event-queue.ts';
+import { Process } from '../../../src/sim/world/process.ts';
+import type { CommandResult } from '../cluster.ts';
+import { createFirstCib } from '../configuration.ts';
+import { listHosts, listSettings, type Scenario } from '../scenario.ts';
+import { Pacemakerd } from './pacemakerd.ts';
+import { Remoted } from './remoted.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+import { runTool } from './tools.ts';
+
+const REBOOT_MS = 3000;
+const GUEST_START_MS = 1500;
+
+export class Host {
+  readonly world: SimulatedCluster;
+  readonly name: string;
+  readonly index: number;
+  readonly member: Member;
+  /** The environment of its daemons. */
+  readonly settings: Readonly<Record<string, string>>;
+  readonly services = new Map<string, 'started' | 'promoted'>();
+  readonly #role: 'member' | 'remote' | 'guest';
+  disk: Pick<Extract<SupervisorEvent, { kind: 'started' }>, 'cib' | 'lineage' | 'events'>;
+  boots = 0;
+  isOn: boolean;
+  isIsolated = false;
+  daemon: Pacemakerd | Remoted | undefined;
+
+  constructor(world: SimulatedCluster, scenario: Scenario, name: string) {
+    const { all, members, guests } = listHosts(scenario);
+    this.world = world;
+    this.name = name;
+    this.index = all.indexOf(name);
+    this.member = { id: nodeId(String(this.index + 1)), name: nodeName(name) };
+    this.#role = members.includes(name) ? 'member' : guests.includes(name) ? 'guest' : 'remote';
+    this.isOn = this.#role !== 'guest';
+    this.disk = { cib: createFirstCib(scenario) };
+    const pairs = listSettings(scenario, name).map(line => line.replace(/="(.*)"$/, '=$1').split(/=(.*)/, 2));
+    this.settings = Object.fromEntries(pairs);
+  }
+
+  get remoted(): Remoted | undefined {
+    return this.daemon instanceof Remoted ? this.daemon : undefined;
+  }
+
+  /** The function is dropped at a loss of power. */
+  schedule(delay: number, run: () => void): ScheduledEvent {
+    const { boots } = this;
+    return this.world.time.queue.schedule(delay, () => this.boots === boots && run());
+  }
+
+  log(text: string): void {
+    this.world.log.push(`${(this.world.now() / 1000).toFixed(3)} ${this.name} ${text}`);
+  }
+
+  createProcess<State, Event, Effect, Env>(
+    machine: Machine<State, Event, Effect, Env>,
+    createEnv: () => Omit<Env, 'now'>,
+    perform: (effect: Effect) => void,
+  ): Process<State, Event, Effect, Env> {
+    return new Process(machine, {
+      env: () => ({ ...createEnv(), now: this.world.time.now() }),
+      tick: { kind: 'tick' },
+      perform,
+      schedule: (delay, run) => this.schedule(delay, run),
+      note: () => undefined,
+      describeEvent: () => undefined,
+      describeEffect: () => undefined,
+      fail: message => {
+        throw new Error(`${this.name}: ${message}`);
+      },
+    });
+  }
+
+  /** Without a daemon, the tool looks for its socket in a folder that does not exist. */
+  runTool(
+    words: readonly string[],
+    environment: Readonly<Record<string, string>>,
+    report: (result: CommandResult) => void,
+  ): void {
+    const { folder, time } = this.world;
+    const places = {
+      PCMK_node_folder: join(folder, 'none'),
+      PCMK_schema_directory: folder,
+      OCF_ROOT: folder,
+    };
+    const connection = this.daemon?.clients.connect(words[0] ?? '');
+    void time.track(runTool(words, { ...environment, ...places }, connection).then(report));
+  }
+
+  startCorosync(): void {
+    if (this.#role === 'member') this.world.network.startCorosync(this.index);
+  }
+
+  startDaemons(): void {
+    this.startCorosync();
+    this.daemon ??= this.#role === 'member' ? new Pacemakerd(this) : new Remoted(this);
+  }
+
+  endDaemon(): void {
+    this.daemon?.end();
+    this.daemon = undefined;
+  }
+
+  endCorosync(end: 'stopped' | 'killed'): void {
+    if (this.#role === 'member') this.world.network.endCorosync(this.index, end);
+  }
+
+  powerOn(): void {
+    if (this.isOn) return;
+    this.isOn = true;
+    if (this.#role === 'guest') this.schedule(GUEST_START_MS, () => this.startDaemons());
+  }
+
+  powerOff(): void {
+    this.isOn = false;
+    this.boots += 1;
+    this.services.clear();
+    this.endDaemon();
+    this.endCorosync('killed');
+  }
+
+  reboot(): void {
+    this.powerOff();
+    this.schedule(REBOOT_MS, () => this.powerOn());
+  }
+}

@@ -1,0 +1,90 @@
+/** `pacemaker-remoted` on a simulated host. */
+import * as remoted from '../../../src/core/daemons/remoted/remoted.ts';
+import type { RemoteRequest } from '../../../src/core/messages/remote.ts';
+import { readHostProperties } from '../../../src/host/host-properties.ts';
+import { readRemotePort } from '../../../src/host/remote-port.ts';
+import type { Process } from '../../../src/sim/world/process.ts';
+import { Clients } from './clients.ts';
+import { Executor } from './executor.ts';
+import type { Host } from './host.ts';
+import type { Link } from './link.ts';
+
+export class Remoted {
+  readonly clients: Clients;
+  readonly port: number;
+  readonly #host: Host;
+  readonly #process: Process<remoted.State, remoted.Event, remoted.Effect, remoted.Env>;
+  readonly #executor: Executor;
+  /** The place of a link is its number. */
+  readonly #links: Link[] = [];
+
+  constructor(host: Host) {
+    this.#host = host;
+    this.port = readRemotePort(host.settings, { write: () => undefined });
+    const env = {
+      incarnation: `${host.name}-${host.world.countEvent()}`,
+      startState: readHostProperties(host.settings).startState,
+      readWatchdogTimeout: () => undefined,
+    };
+    this.#process = host.createProcess(
+      remoted,
+      () => env,
+      effect => this.#perform(effect),
+    );
+    this.clients = new Clients(host.world.time, event => this.#process.handle(event));
+    this.#process.handle({ kind: 'started' });
+    this.#executor = new Executor(host, reply => this.#process.handle({ kind: 'executor-reply', reply }));
+  }
+
+  accept(link: Link): void {
+    this.#links.push(link);
+  }
+
+  receive(link: Link, request: RemoteRequest): void {
+    this.#process.handle({ kind: 'request', link: this.#links.indexOf(link), request });
+  }
+
+  remove(link: Link): void {
+    this.#process.handle({ kind: 'link-closed', link: this.#links.indexOf(link) });
+  }
+
+  shutDown(): void {
+    this.#process.handle({ kind: 'shut-down' });
+  }
+
+  #perform(effect: remoted.Effect): void {
+    switch (effect.kind) {
+      case 'send':
+        this.#links[effect.link]?.sendMessage(effect.message);
+        break;
+      case 'close-link':
+        this.#links[effect.link]?.closeAtRemote();
+        break;
+      case 'send-to-executor':
+        this.#executor.process.handle({ kind: 'request', request: effect.request });
+        break;
+      case 'reply':
+        this.clients.reply(effect);
+        break;
+      case 'notify':
+        this.clients.notify(effect);
+        break;
+      case 'disconnect-client':
+        this.clients.disconnect(effect.client);
+        break;
+      case 'log':
+        this.#host.log(effect.text);
+        break;
+      case 'exit':
+        for (const link of this.#links) link.closeAtRemote();
+        this.#host.endDaemon();
+        break;
+    }
+  }
+
+  end(): void {
+    this.#process.end();
+    this.#executor.end();
+    this.clients.close();
+  }
+}

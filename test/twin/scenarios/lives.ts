@@ -1,0 +1,131 @@
+/** The same events in the life of a primitive, a group, a clone and a promotable clone. */
+import type { Scenario } from '../scenario.ts';
+
+const PARAMETERS = 'params setting=1 live=1 password=one';
+
+/** Each kind has the primitive `a`, which runs on node1; `top` is the resource as a whole. */
+const KINDS = {
+  primitive: { top: 'a', promoted: '', rest: '' },
+  group: {
+    top: 'g',
+    promoted: '',
+    rest: `primitive first ocf:twin:Service op monitor interval=1h
+      primitive last ocf:twin:Service op monitor interval=1h
+      group g first a last`,
+  },
+  clone: { top: 'c', promoted: '', rest: 'clone c a' },
+  promotable: {
+    top: 'c',
+    promoted: 'role=Promoted op monitor interval=2h',
+    rest: 'clone c a meta promotable=true',
+  },
+};
+
+function listLives(kind: string, { top, promoted, rest }: (typeof KINDS)['clone']): readonly Scenario[] {
+  const define = (monitor: string, more = '') =>
+    `primitive a ocf:twin:Service ${PARAMETERS} ${more} op monitor ${monitor} ${promoted}`;
+  const life = (event: string, steps: string, definition = define('interval=1h')): Scenario => ({
+    name: `${kind}-${event}`,
+    configuration: `${definition}\n${rest}`,
+    steps,
+  });
+  const set = (options: string) => `crm_resource --resource a --set-parameter ${options}`;
+  const setMeta = (name: string, value: string, id = top) =>
+    `crm_resource --resource ${id} --meta --set-parameter ${name} --parameter-value ${value}`;
+  const role = promoted === '' ? '' : '--promoted';
+  return [
+    life(
+      'changes-parameters',
+      `${set('live --parameter-value 2')}
+      ${set('setting --parameter-value 2')}
+      ${set('password --parameter-value two')}
+      crm_resource --resource a --delete-parameter live
+      ${set('unknown --parameter-value 1')}`,
+    ),
+    life(
+      'changes-operations',
+      `@configure ${define('interval=1h timeout=30s')}
+      @configure ${define('interval=30m timeout=30s')}
+      @configure ${define('interval=30m timeout=30s OCF_CHECK_LEVEL=10')}
+      @configure ${define('interval=30m timeout=30s enabled=false')}
+      @configure ${define('interval=1h', 'op start interval=0 timeout=40s')}`,
+    ),
+    life(
+      'is-disabled',
+      `${setMeta('target-role', 'Stopped')}
+      crm_resource --resource ${top} --locate
+      + ${set('setting --parameter-value 2')}
+      ${setMeta('target-role', 'Started')}
+      ${setMeta('target-role', 'Stopped', 'a')}
+      crm_resource --resource a --meta --delete-parameter target-role`,
+    ),
+    life(
+      'is-unmanaged',
+      `${setMeta('is-managed', 'false')}
+      ${set('setting --parameter-value 2')}
+      @crash node1 a
+      ${setMeta('is-managed', 'true')}`,
+      define('interval=2s'),
+    ),
+    life(
+      'is-in-maintenance',
+      `${setMeta('maintenance', 'true')}
+      @crash node1 a unnoticed
+      + @wait 4
+      crm_resource --resource ${top} --meta --delete-parameter maintenance`,
+      define('interval=2s'),
+    ),
+    life(
+      'crashes',
+      `@crash node1 a
+      crm_failcount --query --resource a --node node1
+      + @fail node1 a monitor 1
+      crm_resource --cleanup --resource a`,
+      define('interval=2s', 'meta migration-threshold=2'),
+    ),
+    life(
+      'fails-to-start',
+      `@fail node1 a start 1
+      + ${set('setting --parameter-value 2')}
+      crm_resource --cleanup --resource ${top} --node node1`,
+    ),
+    life(
+      'fails-to-stop',
+      `@fail node1 a stop 1
+      + ${setMeta('target-role', 'Stopped')}
+      crm_resource --cleanup --resource a
+      ${setMeta('target-role', 'Started')}`,
+    ),
+    life(
+      'is-refreshed',
+      `crm_resource --refresh --resource ${top}
+      @crash node1 a unnoticed
+      + crm_resource --refresh --resource a --node node1
+      @activate node2 a
+      + crm_resource --refresh --resource a --node node2`,
+    ),
+    life(
+      'moves',
+      `crm_resource --move --resource ${top} --node node2 ${role}
+      crm_resource --clear --resource ${top}
+      crm_resource --ban --resource ${top} --node node1
+      crm_resource --ban --resource ${top} --node node2
+      crm_resource --clear --resource ${top}`,
+    ),
+    life(
+      'is-restarted',
+      `crm_resource --restart --resource ${top}
+      crm_resource --fail --resource a --node node1`,
+    ),
+    life(
+      'is-renamed-and-deleted',
+      `@rename a b
+      @delete ${top === 'a' ? '' : top} b ${kind === 'group' ? 'first last' : ''}
+      @configure ${define('interval=1h')}`,
+    ),
+  ];
+}
+
+export const scenarios: readonly Scenario[] = Object.entries(KINDS).flatMap(([name, kind]) =>
+  listLives(name, kind),
+);
