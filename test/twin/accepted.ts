@@ -1,23 +1,41 @@
 /** The differences from Pacemaker that most scenarios show. A file in `scenarios/` exports those of its topic. */
 import type { AcceptedDifference } from './scenario.ts';
 
+const ABSENT = /^\(absent\)$/;
+
 export const ACCEPTED: readonly AcceptedDifference[] = [
   {
     row: 'environment of agents',
     fact: /^call .* (?:HA_RSCTMP|HA_SBIN_DIR|PWD)$/,
-    pacemaker: /^\(absent\)$/,
+    pacemaker: ABSENT,
   },
   { row: 'environment of agents', fact: /^call .* PATH$/, ours: /^\/usr\/lib\/pacemaker-ts\/bin:/ },
-  { row: 'environment of agents', fact: /^call .* HA_LOGFILE$/, pacemaker: /^\(absent\)$/ },
-  { row: 'environment of agents', fact: /^call .* NOTIFY_SOCKET$/, ours: /^\(absent\)$/ },
+  { row: 'environment of agents', fact: /^call .* HA_LOGFILE$/, pacemaker: ABSENT },
+  { row: 'environment of agents', fact: /^call .* NOTIFY_SOCKET$/, ours: ABSENT },
   {
     row: 'environment of agents',
     fact: /^call \S+ \S+ (?:on|off|reboot|status|list|validate-all|monitor=|resource|node|fencing|attribute).* OCF_OUTPUT_FORMAT$/,
-    ours: /^\(absent\)$/,
+    ours: ABSENT,
   },
   {
     row: '`node_state` of a member',
     fact: /node_state\[\w+\] (?:incarnation|features)$/,
-    pacemaker: /^\(absent\)$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    fact: /outdated lrm_rsc_op\[\S+_monitor_\d+ monitor\]$/,
+    ours: ABSENT,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    fact: /outdated operation_history\[monitor \w+ [078]\](?:#2)?$/,
+    ours: ABSENT,
+  },
+  { row: 'record of a cancelled monitor', fact: /^text Operations\/.* outdated$/ },
+  {
+    row: 'record of a stop',
+    fact: /lrm_rsc_op\[\S+ stop\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,
+    ours: ABSENT,
   },
 ];

@@ -3,7 +3,7 @@ import { applyStatements } from '../../src/core/crm-language/edit/apply-statemen
 import { removeObjects } from '../../src/core/crm-language/edit/remove-objects.ts';
 import { renameObject } from '../../src/core/crm-language/edit/rename-object.ts';
 import { parseConfiguration } from '../../src/core/crm-language/parse/parse-configuration.ts';
-import type { XmlElement } from '../../src/core/xml/element.ts';
+import { attribute, withChildren, type XmlElement } from '../../src/core/xml/element.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { type Instruction, listHosts, listLines, type Scenario } from './scenario.ts';
 
@@ -30,11 +30,25 @@ export function createFirstCib(scenario: Scenario): XmlElement {
 }
 
 function configure(cib: XmlElement, text: string, nodes: readonly string[]): XmlElement {
+  if (text.startsWith('<')) return replaceSections(cib, parseDocument(text)?.children ?? []);
   const parsed = parseConfiguration(text, { nodes });
   const applied = applyStatements(cib, parsed.statements, 'update');
   const [problem] = [...parsed.problems, ...applied.problems];
   if (problem !== undefined) throw new Error(`${JSON.stringify(problem)} in: ${text}`);
   return applied.cib;
+}
+
+/** The cluster options are added to those that exist. */
+function replaceSections(cib: XmlElement, sections: readonly XmlElement[]): XmlElement {
+  const [configuration, ...rest] = cib.children;
+  const [existing, added] = [configuration.children[0], sections[0]].map(section => section.children[0]);
+  const names = added.children.map(pair => attribute(pair, 'name'));
+  const kept = existing.children.filter(pair => !names.includes(attribute(pair, 'name')));
+  const children = [
+    withChildren(sections[0], [withChildren(existing, [...kept, ...added.children])]),
+    ...sections.slice(1),
+  ];
+  return withChildren(cib, [withChildren(configuration, children), ...rest]);
 }
 
 /** Performs `@configure`, `@delete` or `@rename`. */

@@ -39,7 +39,21 @@ const KEYS = ['id', 'name', 'op_key', 'node', 'task', 'interval', 'rc', 'action'
 /** Their ids say everything. */
 const CONTAINERS = /^(?:lrm|lrm_resources|transient_attributes|configuration|pacemaker-result)$/;
 
+/** Whether a monitor began before the last other action of its resource, which has cancelled it. */
+function isOutdated(record: XmlElement, siblings: readonly XmlElement[]): boolean {
+  const isRecurring = (element: XmlElement) => Number.parseInt(attribute(element, 'interval') ?? '0', 10) > 0;
+  const readCall = (element: XmlElement) =>
+    Number(attribute(element, 'call-id') ?? attribute(element, 'call'));
+  return (
+    isRecurring(record) &&
+    /^(?:lrm_rsc_op|operation_history)$/.test(record.name) &&
+    siblings.some(other => !isRecurring(other) && readCall(other) > readCall(record))
+  );
+}
+
 function nameElement(element: XmlElement): string {
+  if (element.name === 'lrm_rsc_op')
+    return `lrm_rsc_op[${attribute(element, 'id')} ${attribute(element, 'operation')}]`;
   const id = attribute(element, element.name === 'node_state' ? 'uname' : 'id');
   const keys =
     id !== undefined && !/^(?:node|operation)$/.test(element.name)
@@ -74,7 +88,12 @@ function addElement(
   if (!isContainer) facts.set(path, fields);
   const prefix = isContainer ? parentPath : `${path}/`.replace(/^cib cib\/$/, 'cib ');
   for (const child of element.children)
-    addElement(facts, prefix, child, isStatus || element.name === 'status');
+    addElement(
+      facts,
+      isOutdated(child, element.children) ? `${prefix}outdated ` : prefix,
+      child,
+      isStatus || element.name === 'status',
+    );
 }
 
 /** Sections of `crm_mon` whose lines are in the order in which things happened. */
@@ -93,6 +112,16 @@ function readStatusText(text: string): Readonly<Record<string, string>> {
     const levels = labels[0] === 'Cluster Summary' ? 2 : labels[0] === 'Operations' ? 3 : 1;
     const key = labels.slice(0, levels).join('/');
     groups.set(key, [...(groups.get(key) ?? []), line]);
+  }
+  // The operations of a resource are in the order of their calls.
+  for (const [key, lines] of [...groups].filter(([name]) => /^Operations\/.*\//.test(name))) {
+    const last = lines.findLastIndex(line => line.includes('(CALL)') && !line.includes('interval='));
+    const isOld = (line: string, index: number) => index < last && line.includes('interval=');
+    groups.set(
+      key,
+      lines.filter((line, index) => !isOld(line, index)),
+    );
+    if (lines.some(isOld)) groups.set(`${key} outdated`, lines.filter(isOld));
   }
   return Object.fromEntries(
     [...groups].map(([key, lines]) => [

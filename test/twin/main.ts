@@ -6,6 +6,7 @@ import { findObstacle } from '../lab/hosts.ts';
 import { ACCEPTED } from './accepted.ts';
 import type { Observation } from './cluster.ts';
 import { compareRuns, formatDifferences } from './compare.ts';
+import { drawScenarios } from './draw.ts';
 import { readFacts } from './facts.ts';
 import { type Product, selectOurs, selectPacemaker } from './lab/products.ts';
 import { runOnLabs } from './lab/run-on-labs.ts';
@@ -14,7 +15,7 @@ import { findReplayObstacle, listUnobserved, replayScenario } from './replay/rep
 import { listSteps, loadTopics, type Scenario } from './scenario.ts';
 import { digestRealMetadata } from './stand-ins.ts';
 
-const USAGE = `Usage: npm run twin -- COMMAND [OPTIONS] [TOPIC | SCENARIO | PREFIX*]...
+const USAGE = `Usage: npm run twin -- COMMAND [OPTIONS] [TOPIC | SCENARIO | PREFIX* | drawn-SEED[..SEED]]...
 
   list      the scenarios and their recordings
   record    run Debian's Pacemaker on lab hosts, for the scenarios without a recording
@@ -51,6 +52,8 @@ function selectScenarios(): readonly Scenario[] {
   const written = [...topics.values()].flatMap(topic => topic.scenarios);
   if (selectors.length === 0) return written;
   return selectors.flatMap(selector => {
+    const [, first, last = first] = /^drawn-(\d+)(?:\.\.(\d+))?$/.exec(selector) ?? [];
+    if (first !== undefined) return drawScenarios(Number(first), Number(last));
     const selected =
       topics.get(selector)?.scenarios ??
       written.filter(({ name }) =>

@@ -5,9 +5,9 @@ import type { Call, Cluster, CommandResult, Observation } from './cluster.ts';
 import { editCib, parseDocument } from './configuration.ts';
 import { type Instruction, listHosts, listSteps, type Scenario, type Step } from './scenario.ts';
 
-const POLL_MS = 500;
+const POLL_MS = 700;
 /** At rest, the CIB and the calls have not changed for so long, and the DC is idle. */
-const QUIET_MS = 1500;
+const QUIET_MS = 1200;
 const TIMEOUT_MS = 120_000;
 /** A monitor that is to notice a fault needs an interval of 2 s. */
 const MONITOR_TIMEOUT_MS = 12_000;
@@ -217,27 +217,28 @@ class Run {
     this.#monitors = [...new Set(monitors)].sort();
   }
 
-  /** Returns the CIB. */
+  /** Returns the CIB. Reading the calls costs nothing, so the CIB is queried only while no agent is called. */
   async #waitForRest(): Promise<string> {
     const cluster = this.#cluster;
-    let cib = '';
-    let state = '';
-    let changedAt = cluster.now();
-    const hasChanged = async () => {
-      cib = await this.#queryCib();
-      const before = state;
-      state = `${this.#listNewsworthyCalls().map(call => call.result)}${cib}`;
-      if (state !== before) changedAt = cluster.now();
-      return state !== before;
-    };
+    const readResults = () =>
+      this.#listNewsworthyCalls()
+        .slice(this.#reportedCalls)
+        .map(call => call.result ?? 'running')
+        .join();
+    let cib: string | undefined;
+    let results = '';
+    let calledAt = cluster.now();
     await this.#waitUntil('rest', async () => {
-      if (await hasChanged()) return false;
-      const calls = this.#listNewsworthyCalls().slice(this.#reportedCalls);
-      const isCalling = calls.some(call => call.result === undefined);
-      if (cluster.now() - changedAt < (isCalling ? CALL_TIMEOUT_MS : QUIET_MS)) return false;
-      return cib === '' || ((await this.#isIdle(cib)) && !(await hasChanged()));
+      if (readResults() !== results) [results, calledAt, cib] = [readResults(), cluster.now(), undefined];
+      if (cluster.now() - calledAt < (results.includes('running') ? CALL_TIMEOUT_MS : POLL_MS)) return false;
+      const before = cib ?? (await this.#queryCib());
+      await cluster.pause(QUIET_MS);
+      if (readResults() !== results) return false;
+      const isIdle = before === '' || (await this.#isIdle(before));
+      cib = await this.#queryCib();
+      return isIdle && cib === before && readResults() === results;
     });
-    return cib;
+    return cib ?? this.#queryCib();
   }
 
   async #isIdle(cib: string): Promise<boolean> {

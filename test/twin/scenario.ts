@@ -23,7 +23,7 @@ export interface Scenario {
   readonly hasSsh?: true;
   /** No member runs at the beginning, and the configuration is on their disks. Otherwise, applying it is the first step. */
   readonly isStopped?: true;
-  /** Statements of the crm shell. */
+  /** Statements of the crm shell, or an element `configuration` that begins with `crm_config`. */
   readonly configuration: string;
   /** One step a line. A line that begins with `+` continues a step, and one with `#` is a comment. */
   readonly steps: string;

@@ -12,19 +12,24 @@ import { DEFAULT_SCORES, type Metadata } from '../stand-ins.ts';
 import { Lab } from './lab.ts';
 import type { Product } from './products.ts';
 
-const UNITS = 'pacemaker pacemaker-execd pacemaker_remote corosync';
 const WAIT_FOR_SYSTEMD = 'until systemctl show -P Version >/dev/null 2>&1; do sleep 0.3; done';
 const CIB_FILE = '/var/lib/pacemaker/cib/cib.xml';
 
 /** `systemctl stop` alone would wait for the resources. */
-const END_DAEMONS = `for unit in ${UNITS}; do
-  systemctl --quiet is-active $unit || [ $unit = pacemaker ] || continue
-  systemctl stop --no-block $unit; systemctl kill --signal=KILL $unit
+const formatReset = ({ keepsCorosync }: { readonly keepsCorosync: boolean }): string => `
+for unit in pacemaker pacemaker-execd pacemaker_remote ${keepsCorosync ? '' : 'corosync'}; do
+  [ ! -L /run/systemd/units/invocation:$unit.service ] && [ $unit != pacemaker ] || units="$units $unit"
 done
-systemctl stop ${UNITS}; systemctl reset-failed
-rm -rf /var/lib/pacemaker/*/* /var/lib/corosync/* /var/log/pacemaker/* /run/crm/* /run/pacemaker* /run/twin/* /dev/shm/qb-* \\
-  /run/resource-agents/* /usr/lib/ocf/resource.d/twin/*
+systemctl stop --no-block $units; systemctl kill --signal=KILL $units; systemctl stop $units; systemctl reset-failed
+rm -rf /var/lib/pacemaker/*/* /var/log/pacemaker/* /run/crm/* /run/pacemaker* /run/twin/* /run/resource-agents/* \\
+  /usr/lib/ocf/resource.d/twin/* /dev/shm/qb-[0-9]* ${keepsCorosync ? '' : '/dev/shm/qb-* /var/lib/corosync/*'}
 find /var/lib/pacemaker -maxdepth 1 -type f -delete`;
+
+/** Whether a scenario begins and ends with all members in one usual ring of Corosync, unless one is fenced. */
+const leavesCorosyncAlone = (scenario: Scenario): boolean =>
+  !scenario.isStopped &&
+  scenario.quorum === undefined &&
+  !/@(?:st|power|isolate)|crm_node|crmadmin|^ *crm /m.test(scenario.steps);
 
 /** With a long token timeout and without real-time priority, because many hosts share the processors. */
 const formatCorosyncConfiguration = (members: readonly string[], quorum = ''): string => `totem {
@@ -77,9 +82,11 @@ export class LabCluster implements Cluster {
     const { all, members, remotes, guests } = this.#hosts;
     if (this.#scenario === undefined) await this.#install();
     else {
-      await lab.control('heal');
+      const hasFenced = this.readCalls().some(({ action }) => action === 'off' || action === 'reboot');
+      const keepsCorosync = [this.#scenario, scenario].every(leavesCorosyncAlone) && !hasFenced;
+      if (!keepsCorosync) await lab.control('heal');
       await this.control('power-on', all);
-      await Promise.all(all.map(host => lab.run(host, END_DAEMONS)));
+      await Promise.all(all.map(host => lab.run(host, formatReset({ keepsCorosync }))));
     }
     this.#scenario = scenario;
     this.#createSharedFiles(standIns);
@@ -163,9 +170,11 @@ export class LabCluster implements Cluster {
       Promise.all(hosts.map(host => lab.run(host, this.#hosts.members.includes(host) ? member : remote)));
     switch (action) {
       case 'power-on':
-        for (const host of hosts)
-          if ((await lab.run(host, ':')).status !== 0) await lab.control('boot', host);
-        await runOnEach(WAIT_FOR_SYSTEMD);
+        for (const host of hosts) {
+          if ((await lab.run(host, '[ -e /run/twin ]')).status === 0) continue;
+          await lab.control('boot', host);
+          await lab.run(host, `${WAIT_FOR_SYSTEMD}; mkdir -p /run/twin`);
+        }
         return;
       case 'start':
         await this.control('power-on', hosts);

@@ -1,0 +1,129 @@
+/** Scenarios from seeds: a configuration of `src/testing/random-cib`, and everyday steps. */
+
+import {
+  attribute,
+  element,
+  idOf,
+  walk,
+  withAttributes,
+  withChildren,
+  type XmlElement,
+} from '../../src/core/xml/element.ts';
+import { formatXml } from '../../src/core/xml/format.ts';
+import { generateConstraints } from '../../src/testing/random-cib/constraints.ts';
+import { generateDefaults, generateOptions } from '../../src/testing/random-cib/options.ts';
+import { RandomSource } from '../../src/testing/random-cib/random-source.ts';
+import { type GeneratedResource, generateResources } from '../../src/testing/random-cib/resources.ts';
+import type { Scenario } from './scenario.ts';
+
+const NODES = ['node1', 'node2'];
+const STEPS = 4;
+
+/**
+ * Settings that are left out: with them, the result depends on the speed of the hosts, needs a watchdog or the fencing of the DC
+ * by itself, or differs between the releases of Pacemaker.
+ */
+const OMITTED_SETTINGS =
+  /^(?:failure-timeout|shutdown-lock-limit|priority-fencing-delay|stonith-watchdog-timeout|have-watchdog|remove-after-stop|restart-type)$/;
+const PARAMETERS: Readonly<Record<string, string>> = { state: 'setting', fake: 'live' };
+/** Monitors must not run between the steps, except those that are to notice a fault. */
+const INTERVALS: Readonly<Record<string, string>> = {
+  '10s': '1h',
+  '11s': '2h',
+  '45s': '3h',
+  '60s': '1h',
+  '1h': '4h',
+};
+
+export const drawScenarios = (first: number, last: number): readonly Scenario[] =>
+  Array.from({ length: last - first + 1 }, (_, index) => drawScenario(first + index));
+
+function drawScenario(seed: number): Scenario {
+  const random = new RandomSource(seed);
+  const fencing = random.chance(0.3);
+  let generated = generateResources(random, { fencing });
+  // Bundles and remote nodes need hosts of their own.
+  while (generated.remotes.length > 0 || generated.elements.some(({ name }) => name === 'bundle'))
+    generated = generateResources(random, { fencing });
+  const { resources, elements } = generated;
+  const configuration = element('configuration', {}, [
+    generateOptions(random, { fencing }),
+    element(
+      'nodes',
+      {},
+      NODES.map((uname, index) => drawNode(random, index + 1, uname)),
+    ),
+    element('resources', {}, elements),
+    generateConstraints(random, { resources, nodes: NODES, tags: [] }),
+    ...generateDefaults(random),
+  ]);
+  const steps = Array.from({ length: STEPS }, () => drawStep(random, random.pick(resources), configuration));
+  return {
+    name: `drawn-${seed}`,
+    configuration: formatXml(adapt(configuration)),
+    steps: steps.join('\n'),
+  };
+}
+
+const drawNode = (random: RandomSource, id: number, uname: string): XmlElement =>
+  element('node', { id, uname }, [
+    ...random.attributeSet('instance_attributes', {
+      site: random.maybe(0.6, () => random.pick(['paris', 'rome'])),
+    }),
+    ...random.attributeSet('utilization', { cpu: random.maybe(0.6, () => random.pick(['2', '4'])) }),
+  ]);
+
+/** Puts stand-ins in the place of the agents, and removes what depends on the date. */
+function adapt(original: XmlElement): XmlElement {
+  const read = (name: string) => attribute(original, name) ?? '';
+  if (original.name === 'date_expression')
+    return element('expression', { id: idOf(original), attribute: '#uname', operation: 'defined' });
+  const isOmitted = (child: XmlElement) => OMITTED_SETTINGS.test(attribute(child, 'name') ?? '');
+  const changes = {
+    ...(read('provider') === 'pacemaker' && { provider: 'twin' }),
+    ...(/^(?:Dummy|Stateful)$/.test(read('type')) && { type: 'Service' }),
+    ...(read('type') === 'fence_dummy' && { type: 'fence_twin' }),
+    ...(read('name') in PARAMETERS && { name: PARAMETERS[read('name')] }),
+    ...(read('interval') in INTERVALS && {
+      interval: INTERVALS[read('interval')],
+      'interval-origin': undefined,
+    }),
+    ...(read('on-fail') === 'fence' && { 'on-fail': 'block' }),
+    ...(read('loss-policy') === 'fence' && { 'loss-policy': 'stop' }),
+  };
+  return withChildren(
+    withAttributes(original, changes),
+    original.children.filter(child => !isOmitted(child)).map(adapt),
+  );
+}
+
+function drawStep(random: RandomSource, resource: GeneratedResource, configuration: XmlElement): string {
+  const { id, primitives, promotable } = resource;
+  const primitive = random.pick(primitives);
+  const node = random.pick(NODES);
+  const setMeta = (name: string, ...values: readonly string[]) =>
+    `crm_resource --resource ${random.pick([id, primitive])} --meta --set-parameter ${name} --parameter-value ${random.pick(values)}`;
+  const setParameter = (name: string) =>
+    `crm_resource --resource ${primitive} --set-parameter ${name} --parameter-value ${random.below(1000)}`;
+  const tickets = [...walk(configuration)].flatMap(constraint => attribute(constraint, 'ticket') ?? []);
+  return random.pick([
+    setParameter('setting'),
+    setParameter('live'),
+    setMeta('target-role', 'Stopped', 'Started'),
+    setMeta('is-managed', 'true', 'false'),
+    setMeta('maintenance', 'true', 'false'),
+    `crm_resource --ban --resource ${id} --node ${node}`,
+    `crm_resource --move --resource ${id} --node ${node}`,
+    `crm_resource --refresh --resource ${id}`,
+    `crm_resource --fail --resource ${primitive} --node ${node}`,
+    `@fail ${node} ${primitive} start 1\n+ ${setParameter('setting')}\n@repair\n+ crm_resource --cleanup`,
+    `@crash ${node} ${primitive} unnoticed\n+ crm_resource --refresh --node ${node}`,
+    `crm_standby --node ${node} --update on\ncrm_standby --node ${node} --update off`,
+    `crm_attribute --node ${node} --name site --update ${random.pick(['paris', 'rome'])}`,
+    `attrd_updater --node ${node} --name pingd --update ${random.pick([0, 10, 100])}`,
+    '@stop node2\n@start node2',
+    `@delete ${id}`,
+    ...tickets.map(ticket => `crm_ticket --ticket ${ticket} --grant --force`),
+    ...(promotable ? [`crm_attribute --promotion=${primitive} --node node2 --update 60`] : []),
+  ]);
+}
