@@ -38,4 +38,19 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     fact: /lrm_rsc_op\[\S+ stop\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,
     ours: ABSENT,
   },
+  {
+    row: 'variables that 3.0 has dropped (2.1 only)',
+    fact: /^call .* (?:PCMK_watchdog|CRM_notify_\w+)$/,
+    ours: ABSENT,
+  },
+  {
+    row: '`crm_mon`: the state of `pacemakerd` (2.1 only)',
+    fact: /^xml pacemakerd$|^text Status of pacemakerd$/,
+    ours: ABSENT,
+  },
+  {
+    row: '`crm_mon`: the state of `pacemakerd` (2.1 only)',
+    fact: /^text Cluster Summary\/Stack$/,
+    ours: /^ {2}\* Stack: corosync \(Pacemaker is running\)$/,
+  },
 ];
