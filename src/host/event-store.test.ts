@@ -32,6 +32,17 @@ test('after a power failure, the incomplete line is reported, and costs no later
   assert.deepEqual(open().read(), [create(1), create(2)]);
 });
 
+test('a node without a CIB sets the events of its previous cluster aside', context => {
+  const { file, log, open } = prepare(context, formatEventFile([create(1)]));
+  const store = open();
+  assert.deepEqual(store.beginAgain(), []);
+  store.save([create(2)], [create(2)]);
+  store.close();
+  assert.deepEqual(open().read(), [create(2)]);
+  assert.equal(readFileSync(`${file}.old`, 'utf8'), formatEventFile([create(1)]));
+  assert.deepEqual(log, ['this node has no CIB, so its history begins again']);
+});
+
 test('the file of a newer release stays unchanged', context => {
   const { file, log, open } = prepare(context, '{"version":99}\n');
   const store = open();

@@ -144,12 +144,14 @@ export class Pacemakerd {
   async start(): Promise<void> {
     const { configuration, cluster, disk } = this.#options;
     const { paths } = configuration;
+    const loaded = loadCib(disk);
+    const isNewNode = loaded.cib === undefined && loaded.problems.length === 0;
     this.#loop.post({
       kind: 'started',
-      ...loadCib(disk),
+      ...loaded,
       attributes: this.#attributes.read(),
       status: this.#status.read(),
-      events: this.#events.read(),
+      events: isNewNode ? this.#events.beginAgain() : this.#events.read(),
     });
     this.#watchClock();
     await this.#clients.listen(paths.clientSocket);

@@ -1,5 +1,6 @@
 /** A client's copy of the record of events, as the entries of the API and the page. */
 import { formatVersion } from '../core/cib/version.ts';
+import { findCreationTime } from '../core/events/coverage.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { EMPTY_RECORD, mergeEvents } from '../core/events/record.ts';
 import type { Durations } from '../core/rehearsal/timeline.ts';
@@ -30,7 +31,11 @@ export class Journal {
 
   /** The oldest first. */
   get entries(): readonly JournalEntry[] {
-    this.#entries ??= [...this.#earlierEntries, ...listEntries(this.#record.events)].slice(-MAX_ENTRIES);
+    if (this.#entries !== undefined) return this.#entries;
+    const { events } = this.#record;
+    // Entries from before the creation of the cluster are those of a destroyed one.
+    const earlier = findCreationTime(events) === undefined ? this.#earlierEntries : [];
+    this.#entries = [...earlier, ...listEntries(events)].slice(-MAX_ENTRIES);
     return this.#entries;
   }
 
@@ -51,10 +56,13 @@ export class Journal {
     if (this.#recentCibs.size > MAX_RECENT_CIBS) this.#recentCibs.delete(oldest);
   }
 
-  /** Without `isLive`, the events can be from another run of the cluster, which has used the same versions. */
+  /**
+   * Without `isLive`, the events are the whole record, and replace this copy: the node may be in a new cluster. They can be
+   * from another run of the cluster, which has used the same versions.
+   */
   addEvents(events: readonly ClusterEvent[], { isLive } = { isLive: true }): void {
-    const { record, added } = mergeEvents(this.#record, events);
-    if (added.length === 0) return;
+    const { record, added } = mergeEvents(isLive ? this.#record : EMPTY_RECORD, events);
+    if (added.length === 0 && isLive) return;
     this.#record = record;
     this.#entries = undefined;
     this.revision += 1;

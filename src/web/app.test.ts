@@ -138,6 +138,13 @@ test('the history has the request, the change and the transition, whose replay h
   assert.deepEqual((await other.call('GET history')).body, (await call('GET history')).body);
 });
 
+test('an empty period of the history comes with the time at which the history begins', async context => {
+  const { call } = await startServer(context);
+  const [oldest] = (await call('GET history')).body;
+  const { body, headers } = await call('GET history?to=2001-01-01T00:00:00Z');
+  assert.deepEqual([body, headers.get('History-Begin')], [[], oldest.time]);
+});
+
 test('fencing appears in the history, in the list of the fencer and in the metrics', async context => {
   const { call, settle, app } = await startServer(context);
   assert.equal((await call('POST nodes/trug/fence')).status, 200);

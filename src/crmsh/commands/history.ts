@@ -3,6 +3,7 @@ import { instant } from '../../core/base/time.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { formatConfiguration } from '../../core/crm-language/format/format-configuration.ts';
+import type { Period } from '../../core/events/coverage.ts';
 import { formatPatchsetText } from '../../core/report/patchset-text.ts';
 import { element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { parseReportTime } from '../../tools/report/report-time.ts';
@@ -17,7 +18,6 @@ import {
   createLastHour,
   type History,
   openReport,
-  type Period,
   type SchedulerInput,
 } from '../history/source.ts';
 import { type Chronicle, describeLogs, type Step } from '../history/story.ts';

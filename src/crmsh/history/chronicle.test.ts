@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { findCreationTime } from '../../core/events/coverage.ts';
 import { RecordedCluster } from '../../testing/recorded-cluster.ts';
 import { createChronicle } from './chronicle.ts';
-import { findCreationTime } from './coverage.ts';
 import { parseLogLine } from './log-line.ts';
 
 const at = clock => new Date(`2025-12-17T${clock}`).getTime();

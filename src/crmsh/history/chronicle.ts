@@ -1,12 +1,11 @@
 /** The history of a period: from the record of events, and from the logs where the record has a gap. */
 import { type Instant, instant } from '../../core/base/time.ts';
+import { findCreationTime, type Gap, listGaps, type Period } from '../../core/events/coverage.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
-import { findCreationTime, type Gap, listGaps } from './coverage.ts';
 import { listEvents } from './events.ts';
 import { formatLocalTime } from './local-time.ts';
 import type { LogLine } from './log-line.ts';
 import { describeRecord } from './record.ts';
-import type { Period } from './source.ts';
 import { type Chronicle, describeLogs } from './story.ts';
 
 export interface JoinedChronicle extends Chronicle {

@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { listAbsences } from '../../core/events/absences.ts';
+import type { Period } from '../../core/events/coverage.ts';
 import { type ClusterEvent, listSubjects } from '../../core/events/event.ts';
 import {
   isCause,
@@ -14,7 +15,6 @@ import { describeEvent } from '../../core/events/sentences.ts';
 import { parseEventFile } from '../../core/messages/event-file.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { Session } from '../shell/session.ts';
-import type { Period } from './source.ts';
 import type { Chronicle, Incident, Step } from './story.ts';
 
 /** Prints errors. */

@@ -3,16 +3,12 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Instant, instant, seconds } from '../../core/base/time.ts';
+import type { Period } from '../../core/events/coverage.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { collectNodes, findReportNodes } from '../../tools/report/collect-nodes.ts';
 import { ToolError } from '../../tools/shared/tool.ts';
 import type { Session } from '../shell/session.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';
-
-export interface Period {
-  readonly from: Instant;
-  readonly to?: Instant;
-}
 
 export interface SchedulerInput {
   /** `NODE/FILE` */

@@ -114,6 +114,21 @@ export function useEntries(spanMs: number) {
   return { entries: answer?.filter(entry => Date.parse(entry.time) >= time - spanMs), error };
 }
 
+/** Says so if the history is shorter than the span that the page shows. */
+export function HistoryBegin({ spanMs }: { readonly spanMs: number }): ReactNode {
+  const [{ answer }, { time }] = [useHistory(), useLive()];
+  const begin = answer?.[0]?.time;
+  if (answer === undefined || (begin !== undefined && Date.parse(begin) <= time - spanMs)) return null;
+  return (
+    <footer>
+      <span>
+        This history has no record of the time before <Time value={begin ?? time} />. <code>crm history</code>{' '}
+        also reads the logs.
+      </span>
+    </footer>
+  );
+}
+
 const MAX_RECENT = 4;
 
 export function RecentEvents(): ReactNode {
@@ -136,6 +151,7 @@ export function RecentEvents(): ReactNode {
           <EventList entries={entries.filter(({ kind }) => kind !== 'request').slice(-MAX_RECENT)} />
         </>
       )}
+      <HistoryBegin spanMs={DAY_MS} />
     </Sheet>
   );
 }

@@ -15,7 +15,7 @@ import { DifferenceView } from '../parts/difference.tsx';
 import { Effects } from '../parts/effects.tsx';
 import { count, DAY_MS, Time } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
-import { EventList, TimeLine, useEntries } from './events.tsx';
+import { EventList, HistoryBegin, TimeLine, useEntries } from './events.tsx';
 
 const SPAN_TITLES = { '': 'All', week: 'Week', day: 'Day', hour: 'Hour' };
 const SPANS = new Map([
@@ -61,6 +61,7 @@ export function HistoryPage(): ReactNode {
           lanes={lanes}
           spanMs={SPANS.get(view) ?? Math.max(time - Date.parse(all[0]?.time ?? '') || 0, MIN_SPAN_MS)}
         />
+        <HistoryBegin spanMs={SPANS.get(view) ?? Number.POSITIVE_INFINITY} />
       </Sheet>
       <div className="columns">
         <Sheet

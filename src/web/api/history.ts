@@ -14,7 +14,8 @@ export const HISTORY_ROUTES = [
   defineRoute({
     method: 'get',
     path: '/history',
-    summary: 'The events of the cluster, the oldest first',
+    summary:
+      'The events of the cluster, the oldest first. Those before the time in the header History-Begin are unknown',
     parameters: z.strictObject({
       from: TIME,
       to: TIME,
@@ -22,7 +23,9 @@ export const HISTORY_ROUTES = [
     }),
     reply: z.array(ENTRY),
     handle: (caller, { from, to, of }) => {
-      return listEntries(caller).filter(
+      const entries = listEntries(caller);
+      caller.context.header('History-Begin', entries[0]?.time ?? new Date().toISOString());
+      return entries.filter(
         ({ time, subjects }) =>
           Date.parse(time) >= Date.parse(from ?? time) &&
           Date.parse(time) <= Date.parse(to ?? time) &&

@@ -1,7 +1,11 @@
 /** The periods about which the record of events says nothing. */
-import { type Instant, instant } from '../../core/base/time.ts';
-import type { ClusterEvent } from '../../core/events/event.ts';
-import type { Period } from './source.ts';
+import { type Instant, instant } from '../base/time.ts';
+import type { ClusterEvent } from './event.ts';
+
+export interface Period {
+  readonly from: Instant;
+  readonly to?: Instant;
+}
 
 export interface Gap {
   /** 0 for the time before the record. */
