@@ -136,6 +136,7 @@ function describeSingle(event: ClusterEvent): Description {
     }
     case 'configuration': {
       const { subjects, verb, user, client, node, differences } = event;
+      if (event.isDrop) return { kind: 'failure', text };
       return {
         kind: 'configuration',
         text: `${formatNames(subjects)} ${verb}`,

@@ -11,11 +11,8 @@ import type { SimNode } from './world/node.ts';
 import type { World } from './world/world.ts';
 
 export interface WriteAcknowledgement {
-  readonly quorate: boolean;
   /** Peers of the node that acknowledged the change. */
   readonly peers: readonly NodeName[];
-  /** The hosts in its ring, also those without `pacemakerd`. Default: the peers. */
-  readonly hosts?: readonly NodeName[];
 }
 
 export interface AcknowledgementListener {
@@ -113,17 +110,16 @@ export class Clients {
     this.#pendingCounters.add(counter);
     this.send(request, (reply, from) => {
       this.#pendingCounters.delete(counter);
-      if (reply === 'lost' || !reply.ok) return;
+      if (reply === 'lost' || !reply.ok || reply.provisional !== undefined) return;
       // A deletion also succeeds in a CIB without the counters, which clients have configured on an empty disk.
       if (counter === 'delete' && readCounter(from?.supervisor?.process.state.cib.cib, counter) === 0) {
         this.#world.verdicts.excuse('empty-cib');
         return;
       }
       // After a freeze, the newest membership can still be unread.
-      const { quorate, peers, members } =
-        from?.supervisor?.process.state.recorder.membership ?? NO_MEMBERSHIP;
-      this.#listener.acknowledged(counter, value, { quorate, peers, hosts: members.map(({ name }) => name) });
-      this.#world.note(`counter ${counter} = ${value} is acknowledged${quorate ? '' : ' without quorum'}`);
+      const { peers } = from?.supervisor?.process.state.recorder.membership ?? NO_MEMBERSHIP;
+      this.#listener.acknowledged(counter, value, { peers });
+      this.#world.note(`counter ${counter} = ${value} is acknowledged`);
     });
   }
 

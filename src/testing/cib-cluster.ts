@@ -5,6 +5,7 @@ import { instant } from '../core/base/time.ts';
 import { fingerprintOf } from '../core/cib/digest.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import type { Lineage } from '../core/cib/lineage.ts';
+import { PROTOCOL } from '../core/cluster/protocol.ts';
 import * as manager from '../core/daemons/cib-manager/cib-manager.ts';
 import type { CibBackup, SupervisorEnv } from '../core/daemons/contract.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
@@ -32,6 +33,8 @@ export interface Node {
   /** The disk refuses all writes. */
   hasFullDisk: boolean;
   disk: Disk;
+  /** The files under `/run`. */
+  saved: Map<string, XmlElement | undefined>;
   /** Replaced CIBs that the node has kept. */
   backups: CibBackup[];
   log: string[];
@@ -49,11 +52,13 @@ export class CibCluster {
   readonly random: Random;
   readonly nodes: readonly Node[];
   readonly replies = new Map<number, ClientReply>();
-  /** Requests that a node of a quorate partition answered with success. */
+  readonly daemonReplies = new Map<number, ClientReply>();
+  /** Requests that a node has answered with success, and not as provisional. */
   readonly confirmed = new Set<number>();
   partitions: (readonly NodeName[])[];
   now = 1_000_000;
   validate: SupervisorEnv['validate'] = () => [];
+  protocolOf = (_: NodeName) => PROTOCOL.version;
   /** All hosts are up, so that there is quorum, whether `pacemakerd` runs on them or not. */
   hostsHaveQuorum = false;
   /** Each partition has quorum, as with Corosync's `two_node`. */
@@ -69,6 +74,7 @@ export class CibCluster {
       isUp: false,
       hasFullDisk: false,
       disk: {},
+      saved: new Map(),
       backups: [],
       log: [],
       stores: [],
@@ -97,6 +103,7 @@ export class CibCluster {
       random: this.random,
       host: TEST_HOST,
       validate: this.validate,
+      protocolOf: this.protocolOf,
     };
     const [state, effects] = manager.step(node.state, event, env);
     node.state = state;
@@ -118,12 +125,16 @@ export class CibCluster {
         disk: { cib: effect.cib, lineage: effect.lineage },
         backup: effect.backup,
       });
+    } else if (effect.kind === 'save-status') {
+      node.saved.set(effect.name, effect.content);
+    } else if (effect.kind === 'send-write-result') {
+      this.daemonReplies.set(effect.body.request, effect.body.outcome);
     } else if (effect.kind === 'log') {
       node.log.push(effect.text);
     } else if (effect.kind === 'reply') {
       assert.ok(!this.replies.has(effect.request), 'a request is answered once');
       this.replies.set(effect.request, effect.reply);
-      if (effect.reply.ok && node.state.view.quorate) this.confirmed.add(effect.request);
+      if (effect.reply.ok && effect.reply.provisional === undefined) this.confirmed.add(effect.request);
     }
   }
 
@@ -186,13 +197,20 @@ export class CibCluster {
   start(node: Node): void {
     node.state = manager.initial;
     node.inbox = [];
-    this.step(node, { kind: 'started', ...node.disk, problems: [] });
+    const status = [...node.saved.values()].filter(part => part !== undefined);
+    this.step(node, { kind: 'started', ...node.disk, status, problems: [] });
     this.changeView(() => {
       node.isUp = true;
     });
   }
 
   stop(node: Node): void {
+    this.crash(node);
+    node.saved.clear();
+  }
+
+  /** Only `pacemakerd` ends: the files under `/run` stay. */
+  crash(node: Node): void {
     node.stores = [];
     node.inbox = [];
     this.changeView(() => {
@@ -202,6 +220,17 @@ export class CibCluster {
 
   request(node: Node, request: number, body: CibRequest): void {
     this.step(node, { kind: 'client-request', client: 1, request, identity: IDENTITY, body });
+  }
+
+  writeAsDaemon(node: Node, request: number, body: CibRequest): void {
+    this.step(node, { kind: 'cib-write', from: 'controller', request, body });
+  }
+
+  /** Advances the time, and delivers the messages that result. No store finishes. */
+  tick(durationMs: number): void {
+    this.now += durationMs;
+    for (const node of this.nodes) if (node.isUp) this.step(node, { kind: 'tick' });
+    this.settleMessages();
   }
 
   settleMessages(): void {

@@ -55,10 +55,11 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
     );
   // The record precedes the requests: fencing can end this server.
   await recordCommit(caller, { plan, steps, reason: options.reason });
+  const warnings: (string | undefined)[] = [];
   try {
     for (const request of [write, ...steps.map(step => createRequest(step, caller.cluster.clock().now))])
-      await send(caller, request);
-    for (const step of steps) if (step.verb === 'restart') await restart(caller, step, plan);
+      warnings.push(await send(caller, request));
+    for (const step of steps) if (step.verb === 'restart') warnings.push(await restart(caller, step, plan));
   } catch (error) {
     await caller.history.addRequest(caller.user, {
       text: '',
@@ -68,7 +69,8 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
     });
     throw error;
   }
-  return { isCommitted: true, plan };
+  const provisional = warnings.find(Boolean);
+  return { isCommitted: true, plan, ...(provisional && { provisional }) };
 }
 
 /** The write of a user who may not use secrets is computed without them. It must not replace them by asterisks. */
@@ -85,11 +87,17 @@ function checkWrite({ cluster, user, validate }: Caller, write: ClientRequest | 
   expectSuccess(performCall(cluster.cib, write, { validate }, writer));
 }
 
-async function send({ cluster, user }: Caller, request: ClientRequest | undefined): Promise<void> {
-  if (request === undefined) return;
-  expectSuccess(await cluster.request(request, user));
+/** Returns the warning if the change is provisional. */
+async function send(
+  { cluster, user }: Caller,
+  request: ClientRequest | undefined,
+): Promise<string | undefined> {
+  if (request === undefined) return undefined;
+  const reply = await cluster.request(request, user);
+  expectSuccess(reply);
   // The notification arrives on the server's own connection, before this reply: the next request sees the change.
   await cluster.readLocalNode();
+  return reply.ok ? reply.provisional : undefined;
 }
 
 interface CommitRecord {
@@ -117,7 +125,11 @@ async function recordCommit(
 const STOP_MARGIN_MS = 120_000;
 
 /** Ends when the resource has stopped. The cluster completes the restart without this server. */
-async function restart(caller: Caller, { subject: resource, node }: Step, plan: Plan): Promise<void> {
+async function restart(
+  caller: Caller,
+  { subject: resource, node }: Step,
+  plan: Plan,
+): Promise<string | undefined> {
   const readStatus = async () => readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() });
   const target = { resource, node };
   const status = await readStatus();
@@ -125,12 +137,13 @@ async function restart(caller: Caller, { subject: resource, node }: Step, plan: 
   const refusal = checkRestart(status, target);
   if (call === undefined || refusal !== undefined)
     throw new ApiError(409, 'not-running', refusal?.message ?? `${resource} does not exist`);
-  await send(caller, { kind: 'cib', ...call });
+  const warning = await send(caller, { kind: 'cib', ...call });
   const client = {
     readStatus,
-    send: (request: ClientRequest) => send(caller, request),
+    send: async (request: ClientRequest) => void (await send(caller, request)),
     deadline: performance.now() + Math.max(0, ...plan.actions.map(getEnd)) + STOP_MARGIN_MS,
   };
   if (!(await awaitRestartStop(client, target)))
     throw new ApiError(409, 'timeout', `${resource} did not stop in time`);
+  return warning;
 }

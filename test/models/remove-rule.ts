@@ -9,24 +9,24 @@ const RULES = {
   // The CIB of a minority can win by its version.
   'term-ignored': { file: 'winner.ts', from: '    leftRank.term - rightRank.term ||\n', to: '' },
   // A term counts before a majority has stored it.
-  'term-final-at-once': { file: 'term.ts', from: '  if (!isFinal) return;\n', to: '' },
+  'term-final-at-once': { file: 'term.ts', from: '  if (!isFinal) return false;\n', to: '' },
   // One disk is enough to confirm a change.
   'one-disk-confirms': {
-    file: 'holders.ts',
-    from: 'return hasMajority(holders, view.configuredNodes);',
-    to: 'return holders.length > 0;',
+    file: 'progress.ts',
+    from: 'return hasMajority(peers, view.configuredNodes);',
+    to: 'return peers.length > 0;',
   },
   // Survivors confirm changes without a term of their own.
   'survivor-without-term': {
     file: 'survivors.ts',
-    from: 'if (!view.quorate || view.hasMajority) return NO_NEED;',
-    to: 'return NO_NEED;',
+    from: '!view.quorate || view.hasMajority ||',
+    to: 'true ||',
   },
   // Both halves start a term before one has fenced the other.
   'term-before-fencing': {
     file: 'survivors.ts',
-    from: 'targets.length > 0 && canFence',
-    to: 'false && canFence',
+    from: 'uncertain.filter(isActive)',
+    to: '[]',
   },
   // The CIB of another cluster can win.
   'identity-ignored': { file: 'identity.ts', from: 'return cluster !== otherCluster;', to: 'return false;' },

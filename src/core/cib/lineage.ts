@@ -24,6 +24,8 @@ export const LINEAGE = record({
   changed: optional(MARK),
   /** The last such change that is known to have been on enough disks. */
   confirmed: optional(MARK),
+  /** Only on disk: the ids of the objects that clients of this node have changed without a majority. */
+  unshared: optional(list(TEXT)),
 });
 export type Lineage = TypeOf<typeof LINEAGE>;
 

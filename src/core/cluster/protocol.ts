@@ -11,6 +11,8 @@ export const PROTOCOL: Protocol = { version: 2, oldest: 1 };
 const ABILITIES = {
   /** A joining node reports its running actions, and queues every action request of the DC. */
   'owns-actions': 2,
+  /** A CIB manager whose disk fails saves the term under `/run`, and reports that. */
+  'saves-term': 2,
 } as const;
 
 export interface PeerProtocols {

@@ -79,7 +79,8 @@ export type CommonEffect = EffectOf<'multicast' | 'send' | 'reply' | 'log'> | Da
 
 /**
  * A CIB write of a daemon, without ACL restrictions. Like all writes it is applied in the cluster's total order. When
- * it is safe or refused, `from` gets a `cib-write-result` with the same request number.
+ * it is confirmed or refused, `from` gets a `cib-write-result` with the same request number. Peers without a term answer it when
+ * all of them have it, so that the DC can have the absent nodes fenced; it is `provisional` while such a node may be active.
  */
 export interface CibWrite {
   readonly kind: 'cib-write';
@@ -170,9 +171,14 @@ export type Announcement =
     }
   /**
    * Whether all peers have agreed on the node's CIB. Without an agreement it must not be used for decisions. `isRefused`:
-   * the peers have the CIBs of different clusters, which can last until an administrator acts.
+   * the peers have the CIBs of different clusters, which can last until an administrator acts. `hasTerm`: they have started a term.
    */
-  | { readonly kind: 'cib-agreed'; readonly agreed: boolean; readonly isRefused?: boolean }
+  | {
+      readonly kind: 'cib-agreed';
+      readonly agreed: boolean;
+      readonly isRefused?: boolean;
+      readonly hasTerm?: boolean;
+    }
   /** The disk of this node cannot store the CIB, or (without `problem`) it works again. */
   | { readonly kind: 'cib-storage'; readonly problem?: string }
   | FencingEnded;

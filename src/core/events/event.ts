@@ -86,6 +86,8 @@ const FACT = variants('kind', {
     isByCluster: FLAG,
     /** Only promotion scores have changed, which agents set. The summaries are sentences. */
     isScore: FLAG,
+    /** The change is the note of a node about its dropped changes. */
+    isDrop: FLAG,
   }),
   /** A transient attribute that the cluster acts on. Without a value, it was deleted. */
   attribute: open({ node: TEXT, name: TEXT, value: optional(TEXT) }),

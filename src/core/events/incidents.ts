@@ -88,7 +88,7 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
   const isBackground = (event: ClusterEvent): boolean =>
     isScore(event) ||
     event.kind === 'settled' ||
-    (event.kind === 'configuration' && event.isByCluster === true);
+    (event.kind === 'configuration' && event.isByCluster === true && event.isDrop !== true);
   return groups
     .filter(({ events }) => !events.every(isBackground))
     .map(({ events, phase }) => {

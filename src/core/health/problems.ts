@@ -5,6 +5,7 @@ import { type Instant, milliseconds } from '../base/time.ts';
 import { wasNeverSeen } from '../cib/node-state.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { CERTIFICATE_EXPIRY, describeExpiry } from '../model/certificate-expiry.ts';
+import { DROPPED_CHANGES } from '../model/dropped-changes.ts';
 import { formatDate } from '../model/iso8601.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { STORAGE_PROBLEM } from '../model/storage-attributes.ts';
@@ -30,6 +31,7 @@ export const PROBLEM_KINDS = [
   'node-unreachable',
   'node-never-joined',
   'node-storage',
+  'dropped-changes',
   'node-certificate',
   'node-unfenceable',
   'no-fence-device',
@@ -71,6 +73,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findIncompleteClones(input),
     ...findNodeProblems(input),
     ...findExpiringCertificates(input),
+    ...findDroppedChanges(input),
     ...findFailures(input),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
@@ -215,6 +218,18 @@ const findExpiringCertificates = ({ status }: ProblemInput): readonly Finding[] 
       },
     ];
   });
+
+const findDroppedChanges = ({ status }: ProblemInput): readonly Finding[] =>
+  status.nodes
+    .filter(({ attributes }) => attributes.has(DROPPED_CHANGES))
+    .map(({ name, attributes }) => ({
+      kind: 'dropped-changes',
+      severity: 'attention',
+      subject: name,
+      text: `Changes that were made on ${name} were dropped`,
+      details: `Other nodes had continued without it. Dropped: ${attributes.get(DROPPED_CHANGES)}. The file is beside cib.xml on ${name}. Repeat the changes that you need, then delete this note.`,
+      command: `crm node attribute ${name} delete ${DROPPED_CHANGES}`,
+    }));
 
 /** The newest event about a node: pending, failed with the reason, or none. */
 function describeFencing(events: readonly FencingEvent[], target: string): string {

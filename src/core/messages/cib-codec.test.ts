@@ -38,7 +38,14 @@ const deletion: CibWriteMessage = {
 const messages: readonly CibMessage[] = [
   { kind: 'writes', writes: [modification, deletion] },
   { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, hasTerm: true },
-  { kind: 'progress', round: 'a.1.2', applied: 3, durable: -1, problem: 'ENOSPC: no space left' },
+  {
+    kind: 'progress',
+    round: 'a.1.2',
+    applied: 3,
+    durable: -1,
+    isSaved: true,
+    problem: 'ENOSPC: no space left',
+  },
   { kind: 'progress-request', round: 'a.1.2' },
   { kind: 'round', round: 'a.1.2' },
   {

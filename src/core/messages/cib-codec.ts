@@ -29,13 +29,14 @@ export function encodeCibMessage(message: CibMessage): XmlElement {
     case 'writes':
       return element('cib_command', { t: 'cib', cib_op: 'cib_writes' }, message.writes.map(encodeWrite));
     case 'progress': {
-      const { round, applied, durable, hasTerm, problem } = message;
+      const { round, applied, durable, hasTerm, isSaved, problem } = message;
       const confirmed = formatMark(message.confirmed);
       return createCommand('cib_stored', {
         round,
         applied,
         durable,
         'has-term': hasTerm,
+        saved: isSaved,
         problem,
         confirmed,
       });
@@ -121,6 +122,7 @@ export function decodeCibMessage(xml: XmlElement): CibMessage | undefined {
         applied: number('applied'),
         durable: number('durable'),
         ...(attribute(xml, 'has-term') === 'true' ? { hasTerm: true } : {}),
+        ...(attribute(xml, 'saved') === 'true' ? { isSaved: true } : {}),
         ...(confirmed === undefined ? {} : { confirmed }),
       };
       return { kind: 'progress', round, ...progress, ...(problem === undefined ? {} : { problem }) };

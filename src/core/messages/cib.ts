@@ -42,8 +42,10 @@ const PROGRESS = record({
   applied: COUNT,
   /** All writes up to this one are on disk, apart from changes of status. -1: none. */
   durable: number({ minimum: -1 }),
-  /** The sender has stored the tentative term of the round. */
+  /** The sender has stored the tentative term of the round, or saved it under `/run` while its disk is late. */
   hasTerm: optional(BOOLEAN),
+  /** The disk is late, but the sender has saved all applied writes under `/run`, and its term is not tentative. */
+  isSaved: optional(BOOLEAN),
   /** Why the disk of the sender cannot store the CIB. */
   problem: optional(TEXT),
   /** This change is on enough disks. */

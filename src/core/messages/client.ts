@@ -183,7 +183,12 @@ export type Refusal =
   | 'unsupported';
 
 export type ClientReply =
-  | { readonly ok: true; readonly output?: XmlElement }
+  | {
+      readonly ok: true;
+      readonly output?: XmlElement;
+      /** A warning: the write is applied but not confirmed, so the CIB of other nodes can replace it. */
+      readonly provisional?: string;
+    }
   | {
       readonly ok: false;
       readonly refusal: Refusal;

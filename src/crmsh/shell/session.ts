@@ -124,7 +124,9 @@ export class Session {
   async request(request: ClientRequest): Promise<ClientReply> {
     try {
       this.#connection ??= this.io.connect(this.environment);
-      return await (await this.#connection).request(request);
+      const reply = await (await this.#connection).request(request);
+      if (reply.ok && reply.provisional !== undefined) this.warn(reply.provisional);
+      return reply;
     } catch (error) {
       this.#connection = undefined;
       const message = error instanceof Error ? error.message : String(error);

@@ -29,7 +29,11 @@ export interface Draft extends DraftText {
 export const draftStore = new Store<Draft | null>(null);
 
 /** The last commit of this page, with the id of the last event before it. */
-export const commitStore = new Store<{ readonly plan: Plan; readonly lastEvent: number } | null>(null);
+export const commitStore = new Store<{
+  readonly plan: Plan;
+  readonly lastEvent: number;
+  readonly provisional?: string | undefined;
+} | null>(null);
 
 const KEY = 'draft';
 
@@ -140,12 +144,12 @@ export const commitDraft = (
 ): Promise<void> =>
   enqueue(async () => {
     const events = await backend.request<readonly JournalEntry[]>('GET history').catch(() => []);
-    await backend.request('POST changes', {
+    const { provisional } = await backend.request<{ provisional?: string }>('POST changes', {
       query: { token: plan.token, reason },
       body: { text, steps },
       version,
     });
-    commitStore.set({ plan, lastEvent: events.at(-1)?.id ?? 0 });
+    commitStore.set({ plan, lastEvent: events.at(-1)?.id ?? 0, provisional });
     draftStore.set(null);
     if (postponed.length > 0) await addDifferences(postponed);
   });

@@ -135,9 +135,11 @@ function formatCommands({ draft, differences }: FooterProps): string {
 export function Committed({
   plan,
   lastEvent,
+  provisional,
 }: {
   readonly plan: Plan;
   readonly lastEvent: number;
+  readonly provisional?: string | undefined;
 }): ReactNode {
   const transitions = (useHistory().answer ?? []).filter(
     ({ id, kind }) => id > lastEvent && kind === 'transition',
@@ -158,9 +160,14 @@ export function Committed({
   return (
     <>
       <Sheet
-        title="Committed"
+        title={provisional === undefined ? 'Committed' : 'Applied provisionally'}
         hint={`${done.length - failed} of ${count(planned.length, 'action')} done${failed > 0 ? `, ${failed} failed` : ''}`}
       >
+        {provisional !== undefined && (
+          <p role="alert">
+            <StateSymbol name="failed" /> {provisional}.
+          </p>
+        )}
         {done.length > 0 ? <Waterfall actions={done} /> : <Effects effects={plan.effects} />}
         {plan.differences.length > 0 && (
           <footer>

@@ -122,7 +122,12 @@ function DangerDialog(step: Step): ReactNode {
       title={`${TITLES[verb]}: ${subject}`}
       action={TITLES[verb]}
       confirmation={subject}
-      onSubmit={() => backend.request('POST changes', { body: { steps: [step] } })}
+      onSubmit={async () => {
+        const { provisional = '' } = await backend.request<{ provisional?: string }>('POST changes', {
+          body: { steps: [step] },
+        });
+        notice.set(provisional);
+      }}
     >
       <p>{DANGERS[verb]?.(subject)}</p>
       {plan === undefined ? <Pending error={error} /> : <Effects effects={plan.effects} />}

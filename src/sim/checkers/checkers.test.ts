@@ -167,8 +167,7 @@ test('a change acknowledged with quorum must not be lost unless a majority has l
   const world = createWorld();
   const checker = new DurabilityChecker(world);
   const counters = new Map(COUNTERS.map(counter => [counter, 5]));
-  checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n2] });
-  checker.acknowledged('modify', 4, { quorate: false, peers: [n3] });
+  checker.acknowledged('modify', 3, { peers: [n1, n2] });
   assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, 1);
   assert.deepEqual(checker.findWrongCounters(cibWithCounter(3), counters), []);
   assert.equal(checker.findWrongCounters(cibWithCounter(6), counters).length, 1);
@@ -193,7 +192,7 @@ test('a change may be lost with a disk that had stored it before the reply', () 
     }
     checker.diskLost(1);
     world.node(1).disk.replace(undefined);
-    checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n2, n3] });
+    checker.acknowledged('modify', 3, { peers: [n1, n2, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, 3 - valueOnLostDisk);
   }
 });
@@ -204,9 +203,9 @@ test('with changed clocks, a change may be lost if its majority needed a node wi
     const checker = new DurabilityChecker(createWorld());
     if (!clocksAgree) checker.faultInjected('step-clock');
     checker.diskLost(2);
-    checker.acknowledged('modify', 3, { quorate: true, peers: [n1, n3] });
+    checker.acknowledged('modify', 3, { peers: [n1, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(2), counters).length, clocksAgree ? 1 : 0);
-    checker.acknowledged('modify', 4, { quorate: true, peers: [n1, n2, n3] });
+    checker.acknowledged('modify', 4, { peers: [n1, n2, n3] });
     assert.equal(checker.findWrongCounters(cibWithCounter(3), counters).length, 1);
   }
 });
@@ -277,12 +276,18 @@ test('a change on the survivor of two nodes must be kept, unless the other node 
   const checker = new DurabilityChecker(world);
   const findLosses = () =>
     checker.findWrongCounters(cibWithCounter(2), new Map(COUNTERS.map(counter => [counter, 5])));
-  const report = (peers: readonly (typeof n1)[], quorate: boolean) =>
-    checker.membershipReported({ kind: 'membership', members: [], configuredNodes: [], peers, quorate });
+  const report = (peers, quorate: boolean, hosts = peers) =>
+    checker.membershipReported({
+      members: hosts.map(name => ({ name })),
+      configuredNodes: [],
+      peers,
+      quorate,
+    });
   world.node(0).disk.replace({ cib: cibWithCounter(3) });
-  checker.acknowledged('modify', 3, { quorate: true, peers: [n1] });
+  checker.acknowledged('modify', 3, { peers: [n1] });
   report([n2], false);
   report([n1, n2], true);
+  report([n2], true, [n1, n2]);
   assert.equal(findLosses().length, 1);
   report([n2], true);
   assert.deepEqual(findLosses(), []);

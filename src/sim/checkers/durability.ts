@@ -19,7 +19,7 @@ interface Change {
   readonly needsClocks: boolean;
 }
 
-/** No change of the CIB that was acknowledged with quorum is lost. Changes are counters that clients increment. */
+/** No change of the CIB that was confirmed is lost; a provisional one can be. Changes are counters that clients increment. */
 export class DurabilityChecker extends Checker {
   readonly #world: World;
   /** The changes that must be in the last CIB. */
@@ -35,16 +35,8 @@ export class DurabilityChecker extends Checker {
     this.#world = world;
   }
 
-  acknowledged(
-    counter: Counter,
-    value: number,
-    { quorate, peers, hosts = peers }: WriteAcknowledgement,
-  ): void {
+  acknowledged(counter: Counter, value: number, { peers }: WriteAcknowledgement): void {
     const { verdicts, network, nodes } = this.#world;
-    if (!quorate) {
-      verdicts.excuse('no-quorum');
-      return;
-    }
     verdicts.judge('durability');
     const { configuredNodes } = network;
     const isOnOneDisk = configuredNodes.length === 2 && nodes.some(hasFailingDisk);
@@ -57,9 +49,6 @@ export class DurabilityChecker extends Checker {
     this.hostChanged();
     if (!hasMajority(peers, configuredNodes) && this.#wasClockSet && hasLaterTermElsewhere(nodes, peers))
       this.#drop('quorum-passed', other => other === change);
-    const restsOnCorosync = !hasMajority(peers, configuredNodes) && hosts.length > peers.length;
-    if (restsOnCorosync && findTerm(nodes, peers, true) === 0 && findTerm(nodes, peers, false) > 0)
-      this.#drop('unknown-term', other => other === change);
     // A disk can be lost between its node's report and the reply to the client.
     if (value <= (this.#lostValues.get(counter) ?? 0))
       this.#drop('lost-disks', other => other === change && !this.#isOnMajority(change, nodes));
@@ -77,9 +66,11 @@ export class DurabilityChecker extends Checker {
     this.#drop('lost-disk-and-clocks', ({ needsClocks }) => needsClocks);
   }
 
-  override membershipReported({ quorate, peers }: EventOf<'membership'>): void {
+  override membershipReported({ quorate, peers, members, configuredNodes }: EventOf<'membership'>): void {
     if (!quorate) return;
-    const nodes = this.#world.nodes.filter(({ member }) => peers.includes(member.name));
+    // Peers without a majority wait for a host that runs only Corosync.
+    const awaited = hasMajority(peers, configuredNodes) ? peers : members.map(({ name }) => name);
+    const nodes = this.#world.nodes.filter(({ member }) => awaited.includes(member.name));
     this.#drop('quorum-passed', change => change.lacksMajority && findHolders(change, nodes).length === 0);
   }
 

@@ -36,13 +36,13 @@ const OUTAGES = [
   'power-loss',
 ] as const;
 
-/** The peer has a later change, or as many writes of the same term: half of the nodes start no term before a fencing. */
-function mayOutrank(peer: SimNode | undefined, node: SimNode): boolean {
+/** The peer has a later change or a higher rank. With the same rank, writes without quorum can have raised its version. */
+function mayOutrank(peer: SimNode | undefined, node: SimNode, wasWithoutQuorum: boolean): boolean {
   const [theirs, own] = [peer, node].map(of => of?.supervisor?.process.state.cib.lineage);
   if (theirs === undefined || own === undefined) return false;
   return (
     compareMarks(lastChangeOf(theirs), lastChangeOf(own)) > 0 ||
-    compareMarks(rankOf(theirs), rankOf(own)) >= 0
+    compareMarks(rankOf(theirs), rankOf(own)) >= (wasWithoutQuorum ? 0 : 1)
   );
 }
 
@@ -137,10 +137,13 @@ export class UnjustifiedFencingChecker extends Checker {
   /** A quorum device supports the partition, and one of its peers has just been without quorum. */
   #mayHavePassedQuorum(dc: NodeName): boolean {
     const { members = [], peers = [] } = this.#memberships.get(dc) ?? {};
-    const { nodes, now } = this.#world;
-    const wasAlone = (peer: NodeName) =>
-      (this.#timesWithoutQuorum.get(peer) ?? -AFTERMATH_MS) + AFTERMATH_MS > now;
-    return 2 * members.length <= nodes.length && peers.some(wasAlone) && this.#wasQuorumEndangered();
+    const wasAlone = peers.some(peer => this.#wasWithoutQuorum(peer));
+    return 2 * members.length <= this.#world.nodes.length && wasAlone && this.#wasQuorumEndangered();
+  }
+
+  #wasWithoutQuorum(node: NodeName): boolean {
+    const lastTime = this.#timesWithoutQuorum.get(node) ?? -AFTERMATH_MS;
+    return this.#memberships.get(node)?.quorate === false || lastTime + AFTERMATH_MS > this.#world.now;
   }
 
   #wasQuorumEndangered(): boolean {
@@ -182,7 +185,8 @@ export class UnjustifiedFencingChecker extends Checker {
     if (node === undefined) return;
     // After the loss of a disk, the CIB of any joining node can prevail.
     const mayPrevail = (peer: NodeName) =>
-      !previous?.peers.includes(peer) && (this.#wasDiskLost || mayOutrank(this.#world.findNode(peer), node));
+      !previous?.peers.includes(peer) &&
+      (this.#wasDiskLost || mayOutrank(this.#world.findNode(peer), node, this.#wasWithoutQuorum(peer)));
     if ((!membership.quorate && this.#wasQuorumEndangered()) || membership.peers.some(mayPrevail))
       this.#downNodes.delete(node);
   }

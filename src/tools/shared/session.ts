@@ -21,16 +21,24 @@ const REQUEST_TIMEOUT = seconds(600);
 
 export class Session {
   readonly #connection: Connection;
+  readonly #writeError: Invocation['writeError'];
   readonly target: 'file' | 'cluster';
+  #hasWarned = false;
 
-  constructor(connection: Connection, target: 'file' | 'cluster') {
+  constructor(connection: Connection, target: 'file' | 'cluster', { writeError }: Invocation) {
+    this.#writeError = writeError;
     this.#connection = connection;
     this.target = target;
   }
 
   /** Returns the reply, even if it is a refusal. */
-  request(request: ClientRequest): Promise<ClientReply> {
-    return this.#connection.request(request);
+  async request(request: ClientRequest): Promise<ClientReply> {
+    const reply = await this.#connection.request(request);
+    if (reply.ok && reply.provisional !== undefined && !this.#hasWarned) {
+      this.#hasWarned = true;
+      this.#writeError(`warning: ${reply.provisional}\n`);
+    }
+    return reply;
   }
 
   /** Returns the output of a request. A refusal ends the tool. */
@@ -89,39 +97,42 @@ export function formatProblem({ element, tag, message }: Problem): string {
 /** Calls a function with a connection to the CIB: to the file that the environment selects, or to the cluster. */
 export async function withCib<T>(
   name: string,
-  { environment, connection }: Invocation,
+  invocation: Invocation,
   use: (session: Session) => Promise<T>,
 ): Promise<T> {
-  if (connection !== undefined) return use(new Session(connection, 'cluster'));
+  const { environment, connection } = invocation;
+  if (connection !== undefined) return use(new Session(connection, 'cluster', invocation));
   const opened = await openConnection({
     environment,
     name,
     timeout: REQUEST_TIMEOUT,
     loadWriteContext: loadWriteContext,
   });
-  return withSession(opened, 'CIB', use);
+  return withSession(opened, 'CIB', invocation, use);
 }
 
 /** Calls a function with a connection to the cluster, even if the environment selects a CIB file. */
 export async function withCluster<T>(
   name: string,
-  { environment, connection }: Invocation,
+  invocation: Invocation,
   service: Service,
   use: (session: Session) => Promise<T>,
   { hasTimeout = true }: { readonly hasTimeout?: boolean } = {},
 ): Promise<T> {
-  if (connection !== undefined) return use(new Session(connection, 'cluster'));
+  const { environment, connection } = invocation;
+  if (connection !== undefined) return use(new Session(connection, 'cluster', invocation));
   const limit = hasTimeout ? { timeout: REQUEST_TIMEOUT } : {};
-  return withSession(await connectToCluster({ environment, name, ...limit }), service, use);
+  return withSession(await connectToCluster({ environment, name, ...limit }), service, invocation, use);
 }
 
 async function withSession<T>(
   opened: OpenResult,
   service: Service,
+  invocation: Invocation,
   use: (session: Session) => Promise<T>,
 ): Promise<T> {
   if (!opened.ok) throw connectionError(opened, service);
-  const session = new Session(opened.connection, opened.target);
+  const session = new Session(opened.connection, opened.target, invocation);
   try {
     return await use(session);
   } finally {

@@ -135,7 +135,14 @@ export const COMMIT_OPTIONS = z.strictObject({
   reason: z.string().max(500).optional().describe('For the history'),
 });
 
-export const COMMIT = z.strictObject({ isCommitted: z.boolean(), plan: PLAN });
+export const COMMIT = z.strictObject({
+  isCommitted: z.boolean(),
+  plan: PLAN,
+  provisional: z
+    .string()
+    .optional()
+    .describe('A warning: the change is applied, but other nodes can drop it'),
+});
 
 export const ENTRY = z.strictObject({
   id: z.int(),

@@ -20,8 +20,9 @@ export interface Trailer {
 
 export function formatTrailer(lineage: Lineage, digest: string): string {
   const { term, writes, previous } = lineage;
+  const unshared = lineage.unshared?.join(' ');
   return (
-    formatInstruction({ format: FORMAT_VERSIONS['CIB lineage'], ...formatOrigin(lineage) }) +
+    formatInstruction({ format: FORMAT_VERSIONS['CIB lineage'], ...formatOrigin(lineage), unshared }) +
     formatInstruction({ term, writes, previous: formatMark(previous), digest })
   );
 }
@@ -37,12 +38,18 @@ export function parseTrailer(text: string): Trailer {
   const fields = readFields(text);
   const rank = parseMark(`${fields.get('term')}.${fields.get('writes')}`);
   const previous = parseMark(fields.get('previous'));
+  const unshared = fields.get('unshared')?.split(' ').filter(Boolean);
   return {
     format: Number(fields.get('format') ?? 1),
     lineage:
       rank === undefined
         ? UNKNOWN_LINEAGE
-        : { ...rank, ...(previous && { previous }), ...parseOrigin(name => fields.get(name)) },
+        : {
+            ...rank,
+            ...(previous && { previous }),
+            ...(unshared && { unshared }),
+            ...parseOrigin(name => fields.get(name)),
+          },
     digest: fields.get('digest'),
   };
 }

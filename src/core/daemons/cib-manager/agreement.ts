@@ -19,13 +19,23 @@ import { reuseEqualBranches } from '../../xml/edit.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { isPermitted } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
+import { reportDroppedChanges } from './dropped-changes.ts';
 import { describeConflict, listNodes, selectCandidates } from './identity.ts';
 import { clearStatus, keepBackup, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
-import type { Agreed, AwaitingCib, PendingWrite, Request, RoundResult, View } from './state.ts';
+import type { Agreed, AwaitingCib, Request, RoundResult, View } from './state.ts';
 import { findTermRequest } from './survivors.ts';
 import { concludeLineage } from './term.ts';
 import type { Turn } from './turn.ts';
-import { getAgreed, getCib, log, multicast, send, sendReply, updateAgreed } from './turn.ts';
+import {
+  getAgreed,
+  getCib,
+  log,
+  multicast,
+  refusePendingWrites,
+  send,
+  sendReply,
+  updateAgreed,
+} from './turn.ts';
 import { type Positions, rankPeers } from './winner.ts';
 import { applyWrites } from './write.ts';
 
@@ -127,20 +137,6 @@ function refuseLostWrites(turn: Turn, firstNewCall: number): void {
     (call, { target }) => target === undefined && call < firstNewCall && !arrived.has(call),
     'The write was lost in a change of the membership',
   );
-}
-
-function refusePendingWrites(
-  turn: Turn,
-  matches: (call: number, pending: PendingWrite) => boolean,
-  message: string,
-): void {
-  const pending = new Map(turn.state.pending);
-  for (const [call, write] of turn.state.pending) {
-    if (!matches(call, write)) continue;
-    pending.delete(call);
-    sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message });
-  }
-  updateState(turn, { pending });
 }
 
 function concludeRound(turn: Turn, round: string, positions: Positions): void {
@@ -270,6 +266,7 @@ function adoptPeerCib(
   { result, fingerprint, isForeign }: AwaitingCib,
 ): void {
   if (losesConfiguration(turn, peerCib, isForeign)) keepBackup(turn);
+  reportDroppedChanges(turn, peerCib);
   const shared = reuseEqualBranches(getCib(turn), peerCib);
   replaceCib(turn, fingerprintOf(shared) === fingerprint ? shared : peerCib);
   startAgreement(turn, result);
@@ -310,7 +307,10 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
   updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
   saveSnapshot(turn, agreement);
   resetWriteTargets(turn);
-  turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true } });
+  turn.effects.push({
+    kind: 'announce',
+    body: { kind: 'cib-agreed', agreed: true, hasTerm: result.hasOwnTerm },
+  });
   applyWrites(turn, deferredWrites);
 }
 
@@ -319,8 +319,7 @@ function resetWriteTargets(turn: Turn): void {
   const pending = new Map(turn.state.pending);
   for (const [call, write] of pending) {
     if (write.target === undefined) continue;
-    const durable = Math.min(write.target.durable, 0);
-    pending.set(call, { ...write, target: { applied: 0, durable } });
+    pending.set(call, { ...write, target: { ...write.target, applied: 0, durable: 0 } });
   }
   updateState(turn, { pending });
 }

@@ -3,7 +3,7 @@
  * circling, is confirmed, and may be stored. Invariants:
  *
  * 1. Writes are sent in the order of their requests, and one message is in flight at a time.
- * 2. Writes of clients wait until all earlier writes are answered. Those of daemons do not: a slow disk must not delay the
+ * 2. Writes of clients wait until their earlier writes are answered. Those of daemons do not: a slow disk must not delay the
  *    recovery of services.
  * 3. If several clients were writing, a write waits shortly for the next writes of the others. A single client never waits.
  * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
@@ -55,10 +55,11 @@ function findDueTime(turn: Turn): Instant | undefined {
   const { now } = turn.env;
   if (unsent.length >= MAX_BATCH.histories && !unsent.some(isOfClient)) return now;
   const isComplete = expectedWriters === undefined || unsent.length >= expectedWriters.count;
+  const isClientWaiting = [...pending.values()].some(isOfClient);
   let dueAt: Instant | undefined;
   for (const request of unsent) {
     if (!isOfClient(request)) dueAt = earliest(dueAt, request.sendBy ?? now);
-    else if (pending.size === 0) dueAt = earliest(dueAt, isComplete ? now : expectedWriters.until);
+    else if (!isClientWaiting) dueAt = earliest(dueAt, isComplete ? now : expectedWriters.until);
   }
   return dueAt;
 }

@@ -51,21 +51,6 @@ test('a write reaches all nodes and is answered when a majority has stored it', 
   });
 });
 
-test('a no-op write of a daemon waits for the disks, unless it is limited to the status', () => {
-  const countUnanswered = (xpath: string) => {
-    const cluster = startCibCluster(1);
-    const node = firstNode(cluster);
-    cluster.request(cluster.nodes[1] as Node, 1, addNode('x'));
-    cluster.settleMessages();
-    const body = { kind: 'cib', operation: 'delete', xpath } as const;
-    cluster.step(node, { kind: 'cib-write', from: 'controller', request: 1, body });
-    cluster.settleMessages();
-    return node.state.pending.size;
-  };
-  assert.equal(countUnanswered('/cib/configuration/tags'), 1);
-  assert.equal(countUnanswered('/cib/status/tickets'), 0);
-});
-
 test('a write of three nodes takes two messages, and one more records its confirmation', () => {
   const cluster = startCibCluster(1);
   const sent = recordMessages(cluster);

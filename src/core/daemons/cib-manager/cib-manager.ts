@@ -38,12 +38,20 @@ import * as agreement from './agreement.ts';
 import { endWaiting } from './batch.ts';
 import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from './confirmation.ts';
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
+import { publishDroppedChanges } from './dropped-changes.ts';
 import { addMissingStatus, finishStore } from './local-cib.ts';
-import { handleProgressRequest, recordProgress, reportAndReply, requestProgressIfDue } from './progress.ts';
-import { restoreStatus, saveStatus } from './saved-status.ts';
+import { handleProgressRequest, recordProgress, reportProgress, requestProgressIfDue } from './progress.ts';
+import { replyToWrites } from './replies.ts';
+import { findSavedCib, restoreStatus, saveStatus } from './saved-status.ts';
 import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
-import { checkStorage, clearStorageProblem, failStore, storageDeadline } from './storage.ts';
-import { refuseOverdueChanges } from './survivors.ts';
+import {
+  checkDiskHasCaughtUp,
+  checkStorage,
+  clearStorageProblem,
+  failStore,
+  storageDeadline,
+} from './storage.ts';
+import { refuseOverdueWrites } from './survivors.ts';
 import { finalizeTerm } from './term.ts';
 import { getCib, log, type Effect as ManagerEffect, type Turn } from './turn.ts';
 import { handleRequest, receiveWrites, sendUnsentWrites } from './write.ts';
@@ -67,12 +75,17 @@ export const initial: State = INITIAL_STATE;
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
-  saveStatus(turn);
-  reportAndReply(turn);
-  finalizeTerm(turn);
-  refuseOverdueChanges(turn);
+  checkDiskHasCaughtUp(turn);
+  // What a report promises is saved before the report is sent.
+  do {
+    saveStatus(turn);
+    reportProgress(turn);
+  } while (finalizeTerm(turn));
+  replyToWrites(turn);
+  refuseOverdueWrites(turn);
   scheduleConfirmation(turn);
   agreement.startRoundIfNeeded(turn);
+  publishDroppedChanges(turn);
   sendUnsentWrites(turn);
   return [turn.state, turn.effects];
 }
@@ -82,7 +95,7 @@ export const deadline = (state: State): Instant | undefined =>
     state.sendAt,
     state.checkAt,
     state.progressRequestAt,
-    state.fencingAwaitedUntil,
+    state.termAwaitedUntil,
     state.confirmation?.sendAt,
     storageDeadline(state),
   );
@@ -144,7 +157,13 @@ function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: Even
   // Until the election, tools would show the DC and the quorum of the time at which the file was written.
   const loaded = withAttribute(addMissingStatus(cib ?? emptyCib()), 'dc-uuid', undefined);
   const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
-  updateState(turn, cib === undefined ? stored : { ...restoreStatus(stored, status), stored });
+  const savedCib = findSavedCib(stored, status);
+  const latest = savedCib ?? (cib && stored);
+  updateState(turn, latest === undefined ? stored : restoreStatus(latest, status));
+  // The other fields of the lineage are the same on all peers.
+  const { unshared: _, ...shared } = turn.state.lineage;
+  updateState(turn, { lineage: shared, unshared: stored.lineage.unshared });
+  updateState(turn, { stored: cib && stored, savedCib, isDiskLate: savedCib !== undefined });
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: getCib(turn) } });
   agreement.sendPosition(turn);
 }

@@ -25,7 +25,7 @@ export function scheduleConfirmation(turn: Turn): void {
   const { lineage, confirmation, view, isRingChanging } = turn.state;
   if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
   if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
-  if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite }, agreed, view)) return;
+  if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite, needsDisk: true }, agreed, view)) return;
   const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);
   updateState(turn, { confirmation: { change: lineage.changed, sendAt } });
 }

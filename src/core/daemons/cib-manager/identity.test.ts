@@ -210,9 +210,9 @@ test('a node of two that is configured on an empty disk does not replace the CIB
   second.disk = {};
   cluster.hostsHaveQuorum = true;
   cluster.start(second);
-  assert.deepEqual(change(cluster, second, 'new'), { ok: true });
+  assert.match(change(cluster, second, 'new').provisional, /Pacemaker has not run on most nodes yet/);
   cluster.start(first);
   cluster.settle();
-  assert.equal(first.state.agreement.kind, 'refused');
-  assert.ok(has(first, 'ours'));
+  assert.ok(has(first, 'ours') && has(second, 'ours'));
+  assert.equal(second.backups.length, 1);
 });

@@ -50,7 +50,7 @@ test('manager 2: writes that arrive during a round are applied after it, in thei
   );
 });
 
-test('manager 3: without quorum, a write is answered when every peer has stored it', () => {
+test('manager 3: without quorum, a write is answered as provisional when every peer has stored it', () => {
   const { cluster, first, second } = start(5);
   const names = cluster.nodes.map(({ name }) => name);
   cluster.setPartitions([names.slice(0, 2), names.slice(2)]);
@@ -62,7 +62,7 @@ test('manager 3: without quorum, a write is answered when every peer has stored 
     cluster.finishStore(node);
   }
   cluster.settleMessages();
-  assert.deepEqual(cluster.replies.get(1), { ok: true });
+  assert.match(cluster.replies.get(1).provisional, /provisional: the partition has no quorum/);
 });
 
 test('manager 3: a write of an earlier round is answered only when the new peers have stored it', () => {

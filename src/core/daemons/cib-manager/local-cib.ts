@@ -4,7 +4,6 @@ import { memoize } from '../../base/memoize.ts';
 import { updateState } from '../../base/turn.ts';
 import { compareMarks } from '../../cib/lineage.ts';
 import { compareVersions, versionOf } from '../../cib/version.ts';
-import type { Progress } from '../../messages/cib.ts';
 import { isEqualTree } from '../../xml/edit.ts';
 import {
   attribute,
@@ -29,10 +28,10 @@ export function replaceCib(turn: Turn, after: XmlElement): void {
   announceChange(turn, before);
 }
 
-/** Keeps the local CIB in a file of its own, which the rotation of the backups never overwrites. */
-export function keepBackup(turn: Turn): void {
+/** Keeps the local CIB in a file of its own, which the rotation of the backups never overwrites. Returns its name. */
+export function keepBackup(turn: Turn): string {
   // An earlier backup is still to be stored, so the present CIB has never been on this disk.
-  if (turn.state.backup !== undefined) return;
+  if (turn.state.backup !== undefined) return turn.state.backup.file;
   const file = `cib.replaced.${Math.floor(hostNow(turn.env) / 1000)}.xml`;
   updateState(turn, { backup: { file, cib: clearStatus(getCib(turn)), lineage: turn.state.lineage } });
   log(
@@ -40,6 +39,7 @@ export function keepBackup(turn: Turn): void {
     'warning',
     `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`,
   );
+  return file;
 }
 
 /** Reports the changes since `before` to daemons and subscribed clients. */
@@ -85,22 +85,24 @@ export function mustPersist(before: XmlElement, after: XmlElement): boolean {
   );
 }
 
-const isEqual = (element: XmlElement | undefined, other: XmlElement | undefined): boolean =>
+export const isEqual = (element: XmlElement | undefined, other: XmlElement | undefined): boolean =>
   element === other || (element !== undefined && other !== undefined && isEqualTree(element, other));
 
 /** Stores the newest CIB, unless a store is running or will be retried. */
 export function storeCibIfNeeded(turn: Turn): void {
   const agreed = getAgreed(turn);
-  const { storing, storageProblem, stored, lineage } = turn.state;
+  const { storing, storageProblem, stored, lineage, unshared } = turn.state;
   if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
   const isOutdated =
     agreed.lastPersistentWrite > agreed.storedUpTo ||
+    unshared !== stored?.lineage.unshared ||
     compareMarks(lineage.confirmed, stored?.lineage.confirmed) > 0;
   if (isOutdated) startStore(turn, agreed);
 }
 
 export function startStore(turn: Turn, agreed: Agreed): void {
-  const { nextEffect: effect, lineage, backup } = turn.state;
+  const { nextEffect: effect, unshared, backup } = turn.state;
+  const lineage = { ...turn.state.lineage, ...(unshared && { unshared }) };
   const { round, applied: count } = agreed;
   const startedAt = turn.env.now;
   updateState(turn, {
@@ -127,15 +129,4 @@ export function finishStore(turn: Turn, effect: EffectId): void {
   const isCurrent = lineage.previous === turn.state.lineage.previous;
   if (agreed?.round === round && isCurrent) updateAgreed(turn, agreed, { storedUpTo: count });
   storeCibIfNeeded(turn);
-}
-
-/** The progress to report. When no store is due, all applied writes count as durable. */
-export function readProgress({
-  isTermTentative,
-  applied,
-  lastPersistentWrite,
-  storedUpTo,
-}: Agreed): Progress {
-  if (isTermTentative) return { applied, durable: -1, hasTerm: storedUpTo >= 0 };
-  return { applied, durable: lastPersistentWrite <= storedUpTo ? applied : storedUpTo };
 }

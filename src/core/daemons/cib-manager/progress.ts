@@ -1,24 +1,21 @@
 /**
- * A write is answered when enough peers have it. To save messages, only as many peers as needed report this to the node
+ * A write is confirmed when enough peers have it in a final term: on disk if it is a client's change, and else at least
+ * under `/run`. To save messages, only as many peers as needed report this to the node
  * that sent the write: those that follow it in the order of names. If they take too long, it asks all peers.
  *
  * In a busy cluster all nodes ask at once. So a peer answers all of them with one report, repeats none, and sends the next
  * one only when that has returned: the slower Corosync is, the fewer reports it gets.
  */
 
-import { memoize } from '../../base/memoize.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
+import { peerCan } from '../../cluster/protocol.ts';
+import { hasMajority } from '../../cluster/votes.ts';
 import type { Progress } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
-import { expectWriters } from './batch.ts';
-import { areEnough } from './holders.ts';
-import { readProgress } from './local-cib.ts';
-import type { Agreed, View } from './state.ts';
-import { findFailingPeers, settleUnsavedWrite } from './storage.ts';
-import { findTermNeed, isAppliedChange } from './survivors.ts';
+import type { Agreed, Target, View } from './state.ts';
 import type { Turn } from './turn.ts';
-import { getAgreed, multicast, send, sendReply, updateAgreed } from './turn.ts';
+import { getAgreed, multicast, send, updateAgreed } from './turn.ts';
 
 /** Longest wait for a reply to a write before all peers are asked for their progress. */
 const REPORT_PATIENCE = milliseconds(100);
@@ -31,13 +28,32 @@ function findRequestTime({ state: { view }, env }: Turn, requests: number): Inst
   return addDuration(env.now, milliseconds(Math.min(patience, MAX_PATIENCE)));
 }
 
-/** Peers that do not count for a target, because their disk fails. */
-const findExcluded = ({ progress }: Agreed, { durable }: Progress): ReadonlySet<NodeName> | undefined =>
-  durable < 0 ? undefined : findFailingPeers(progress);
+/** Peers that have reported a problem with their disk. */
+export const listFailingPeers = ({ progress }: Agreed): readonly NodeName[] =>
+  [...progress].flatMap(([peer, { problem }]) => (problem === undefined ? [] : [peer]));
+
+/**
+ * Whether a write is safe that these peers have: when they have a majority of all votes; without such a majority, when
+ * every peer has it. Peers with a failing disk are not waited for. In a cluster of two nodes the other one is then enough,
+ * as after the loss of a node.
+ */
+export function areEnough(
+  peers: readonly NodeName[],
+  view: View,
+  failingPeers: readonly NodeName[] = [],
+): boolean {
+  const isOneOfTwo = view.configuredNodes.length === 2 && failingPeers.length > 0;
+  if (view.hasMajority && !isOneOfTwo) return hasMajority(peers, view.configuredNodes);
+  const requiredPeers = view.peers.filter(peer => !failingPeers.includes(peer));
+  return requiredPeers.length > 0 && requiredPeers.every(peer => peers.includes(peer));
+}
+
+const findExcluded = (agreed: Agreed, { needsDisk }: Target): readonly NodeName[] =>
+  needsDisk ? listFailingPeers(agreed) : [];
 
 /** Whether `peer` reports its progress after a write of `origin` without being asked. */
 export function isReporter(
-  { peer, origin, target }: { readonly peer: NodeName; readonly origin: NodeName; readonly target: Progress },
+  { peer, origin, target }: { readonly peer: NodeName; readonly origin: NodeName; readonly target: Target },
   agreed: Agreed,
   view: View,
 ): boolean {
@@ -45,27 +61,31 @@ export function isReporter(
   const excluded = findExcluded(agreed, target);
   const start = view.peers.indexOf(origin);
   const inOrder = [...view.peers.slice(start), ...view.peers.slice(0, start)];
-  const earlierPeers = inOrder.slice(0, inOrder.indexOf(peer)).filter(name => !excluded?.has(name));
-  return !excluded?.has(peer) && !areEnough(earlierPeers, view, excluded);
+  const earlierPeers = inOrder.slice(0, inOrder.indexOf(peer)).filter(name => !excluded.includes(name));
+  return !excluded.includes(peer) && !areEnough(earlierPeers, view, excluded);
 }
 
 export function recordProgress(turn: Turn, from: NodeName, round: string, progress: Progress): void {
   const agreed = getAgreed(turn);
   if (agreed === undefined || agreed.round !== round) return;
+  // Such a peer would hold back the term, and with it every recovery, until its disk works.
+  const isExcused = progress.problem !== undefined && !peerCan(turn.env, from, 'saves-term');
   updateAgreed(turn, agreed, {
-    progress: new Map(agreed.progress).set(from, progress),
+    progress: new Map(agreed.progress).set(from, isExcused ? { ...progress, isSaved: true } : progress),
     isReportInFlight: agreed.isReportInFlight && from !== turn.env.node.name,
   });
 }
 
-/** Reports the present progress to all peers, and again when all writes applied so far are durable. */
+/** Reports the present progress to all peers, and again when all writes applied so far are saved, and on disk. */
 export function handleProgressRequest(turn: Turn, origin: NodeName, round: string): void {
   const agreed = getAgreed(turn);
   if (agreed === undefined || agreed.round !== round || origin === turn.env.node.name) return;
-  const { applied, lastPersistentWrite, sharedProgress } = agreed;
-  const targets = [readProgress(agreed), { applied, durable: lastPersistentWrite }].filter(
-    target => sharedProgress === undefined || !hasReached(sharedProgress, target),
-  );
+  const { applied, lastPersistentWrite: durable, sharedProgress } = agreed;
+  const targets = [
+    { applied, durable: readOwnProgress(turn, agreed).durable, needsDisk: true },
+    { applied, durable, needsDisk: false },
+    { applied, durable, needsDisk: true },
+  ].filter(target => sharedProgress === undefined || !hasReached(sharedProgress, target));
   updateAgreed(turn, agreed, {
     awaitedReports: [...agreed.awaitedReports, ...targets.map(target => ({ target }))],
   });
@@ -80,37 +100,36 @@ export function requestProgressIfDue(turn: Turn): void {
   updateState(turn, { progressRequestAt: findRequestTime(turn, progressRequests), progressRequests });
 }
 
-/** Ends each step: sends the progress that other nodes wait for, and answers the writes that are safe now. */
-export function reportAndReply(turn: Turn): void {
-  const agreed = getAgreed(turn);
-  if (agreed !== undefined) {
-    const progress = readOwnProgress(turn, agreed);
-    const recorded = agreed.progress.get(turn.env.node.name);
-    const isSame =
-      recorded?.applied === progress.applied &&
-      recorded.durable === progress.durable &&
-      recorded.hasTerm === progress.hasTerm &&
-      recorded.problem === progress.problem;
-    if (!isSame)
-      updateAgreed(turn, agreed, { progress: new Map(agreed.progress).set(turn.env.node.name, progress) });
-    reportProgress(turn, progress);
-  }
-  const hasReplied = replyToSafeWrites(turn);
-  scheduleProgressRequest(turn, hasReplied);
+/** When no store is due, all applied writes count as durable. */
+export function readOwnProgress(
+  { state: { storageProblem, isDiskLate } }: Turn,
+  { isTermTentative, applied, lastPersistentWrite, storedUpTo }: Agreed,
+): Progress {
+  const problem = storageProblem && { problem: storageProblem.reason };
+  if (isTermTentative) return { applied, durable: -1, hasTerm: storedUpTo >= 0 || isDiskLate, ...problem };
+  const durable = lastPersistentWrite <= storedUpTo ? applied : storedUpTo;
+  return { applied, durable, ...(isDiskLate && { isSaved: true }), ...problem };
 }
 
-export function readOwnProgress(turn: Turn, agreed: Agreed): Progress {
-  const problem = turn.state.storageProblem?.reason;
-  return problem === undefined ? readProgress(agreed) : { ...readProgress(agreed), problem };
-}
-
-function reportProgress(turn: Turn, progress: Progress): void {
+/** Ends each step: records the progress of this node, and sends it to the nodes that wait for it. */
+export function reportProgress(turn: Turn): void {
   const agreed = getAgreed(turn);
   if (agreed === undefined) return;
+  const progress = readOwnProgress(turn, agreed);
+  const recorded = agreed.progress.get(turn.env.node.name);
+  const isSame = PROGRESS_FIELDS.every(field => recorded?.[field] === progress[field]);
+  if (!isSame)
+    updateAgreed(turn, agreed, { progress: new Map(agreed.progress).set(turn.env.node.name, progress) });
+  sendReport(turn, getAgreed(turn) ?? agreed, progress);
+}
+
+const PROGRESS_FIELDS = ['applied', 'durable', 'hasTerm', 'isSaved', 'problem'] as const;
+
+function sendReport(turn: Turn, agreed: Agreed, progress: Progress): void {
   const origins = new Set<NodeName | undefined>();
   for (const { origin, target } of agreed.awaitedReports)
     if (hasReached(progress, target)) origins.add(origin);
-  const isFirst = !agreed.hasReported && progress.durable >= 0;
+  const isFirst = !agreed.hasReported && hasFinalTerm(progress);
   const { problem } = progress;
   const isNewTerm = !agreed.hasReportedTerm && progress.hasTerm === true;
   const isForAll = isFirst || isNewTerm || problem !== agreed.reportedProblem;
@@ -128,46 +147,23 @@ function reportProgress(turn: Turn, progress: Progress): void {
   });
 }
 
-const hasReached = (progress: Progress, target: Progress): boolean =>
-  progress.applied >= target.applied && progress.durable >= target.durable;
+const hasReached = ({ applied, durable, isSaved }: Progress, target: Target): boolean =>
+  applied >= target.applied && (durable >= target.durable || (isSaved === true && !target.needsDisk));
 
-function replyToSafeWrites(turn: Turn): boolean {
-  const agreed = getAgreed(turn);
-  const { pending: writes, view, isRingChanging } = turn.state;
-  if (agreed === undefined || writes.size === 0 || isRingChanging) return false;
-  const answered: number[] = [];
-  const isSafeTarget = memoize((target: Progress) => isSafe(target, agreed, view));
-  const lacksTerm = findTermNeed(turn).kind !== 'none';
-  let answeredClients = 0;
-  for (const [call, write] of writes) {
-    const { requester, target, output } = write;
-    if (target === undefined || (lacksTerm && isAppliedChange(write))) continue;
-    const outcome = isSafeTarget(target) ? 'confirmed' : settleUnsavedWrite(turn, agreed, write);
-    if (outcome === 'wait') continue;
-    answered.push(call);
-    if (requester.kind === 'client') answeredClients += 1;
-    if (outcome === 'confirmed')
-      sendReply(turn, requester, output === undefined ? { ok: true } : { ok: true, output });
-  }
-  if (answered.length === 0) return false;
-  const pending = new Map(writes);
-  for (const call of answered) pending.delete(call);
-  updateState(turn, { pending });
-  if (answeredClients > 0) expectWriters(turn, answeredClients);
-  return true;
-}
+export const hasFinalTerm = (progress: Progress): boolean =>
+  hasReached(progress, { applied: 0, durable: 0, needsDisk: false });
 
 /** Whether enough peers have reported this progress. */
-export const isSafe = (target: Progress, agreed: Agreed, view: View): boolean =>
+export const isSafe = (target: Target, agreed: Agreed, view: View): boolean =>
   areEnough(findPeersWith(agreed, view, target), view, findExcluded(agreed, target));
 
-const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Progress): readonly NodeName[] =>
+const findPeersWith = ({ progress }: Agreed, { peers }: View, target: Target): readonly NodeName[] =>
   peers.filter(peer => {
     const reached = progress.get(peer);
     return reached !== undefined && hasReached(reached, target);
   });
 
-function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
+export function scheduleProgressRequest(turn: Turn, hasReplied: boolean): void {
   const { progressRequestAt, pending, view } = turn.state;
   const agreed = getAgreed(turn);
   const isWaiting =

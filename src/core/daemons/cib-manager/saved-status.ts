@@ -2,25 +2,56 @@
  * Saves the parts of the status that no node could report again after a restart of all `pacemakerd`: tickets, and which nodes
  * are expected. Each node saves its own history (`controller/node/saved-history.ts`) and the attributes. Invariants:
  *
- * 1. A change is saved before this node confirms the write.
- * 2. A node is saved as down, with its shutdown locks, only while it is no peer. Any other expected node is saved as pending
+ * 1. A node is saved as down, with its shutdown locks, only while it is no peer. Any other expected node is saved as pending
  *    and without a history, so that its resources count as unknown until it has joined or was fenced.
  *    A remote node is saved with its history only while it has no holder.
- * 3. The saved status ranks with the writes that it contains, but never with a configuration that the disk lacks.
+ * 2. The saved status ranks with its term and the writes that it contains, but never with a configuration that neither the
+ *    disk nor `/run` has.
  */
 
 import { updateState } from '../../base/turn.ts';
+import { formatTrailer, parseTrailer } from '../../cib/files/trailer.ts';
 import type { Lineage } from '../../cib/lineage.ts';
 import { isRemoteState, readRemoteState } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
+import { versionOf } from '../../cib/version.ts';
 import { isEqualTree } from '../../xml/edit.ts';
-import { attribute, element, withAttribute, withChildren, type XmlElement } from '../../xml/element.ts';
+import {
+  attribute,
+  child,
+  element,
+  withAttribute,
+  withChildren,
+  type XmlElement,
+} from '../../xml/element.ts';
+import { clearStatus, mustPersist } from './local-cib.ts';
+import type { StoredCib } from './state.ts';
 import type { Turn } from './turn.ts';
 
 const NAME = 'cluster';
+const COPY = 'unstored';
 const PENDING = { in_ccm: 'true', crmd: 'online', join: 'down', expected: 'member' };
 
+/** While the disk is late, the configuration and its term are saved, too. Without them, the status would lose its rank. */
+function saveCib(turn: Turn): void {
+  const { cib, lineage, isDiskLate, savedCib } = turn.state;
+  const copy = isDiskLate && cib !== undefined ? { cib, lineage } : undefined;
+  const isSame =
+    copy === undefined || savedCib === undefined
+      ? copy === savedCib
+      : lineage.term === savedCib.lineage.term &&
+        lineage.previous === savedCib.lineage.previous &&
+        !mustPersist(savedCib.cib, copy.cib);
+  if (isSame) return;
+  updateState(turn, { savedCib: copy });
+  const content =
+    copy &&
+    element(COPY, { lineage: formatTrailer(lineage, '').replaceAll('\n', '') }, [clearStatus(copy.cib)]);
+  turn.effects.push({ kind: 'save-status', name: COPY, content });
+}
+
 export function saveStatus(turn: Turn): void {
+  saveCib(turn);
   const { cib, view, lineage, savedStatus: saved } = turn.state;
   if (cib === undefined || (saved?.cib === cib && saved.view === view && saved.lineage === lineage)) return;
   const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
@@ -64,13 +95,19 @@ function selectPart(part: XmlElement, peers: readonly string[]): readonly XmlEle
   ];
 }
 
-interface LoadedCib {
-  readonly cib: XmlElement;
-  readonly lineage: Lineage;
+/** The copy that the previous `pacemakerd` has saved in the place of a late disk, unless the disk has got a later CIB. */
+export function findSavedCib(stored: StoredCib, parts: readonly XmlElement[]): StoredCib | undefined {
+  const part = parts.find(({ name }) => name === COPY);
+  const cib = part && child(part, 'cib');
+  if (part === undefined || cib === undefined) return undefined;
+  const { lineage } = parseTrailer(attribute(part, 'lineage') ?? '');
+  const isOutdated =
+    lineage.term < stored.lineage.term || versionOf(cib).adminEpoch < versionOf(stored.cib).adminEpoch;
+  return isOutdated ? undefined : { cib: withAttribute(cib, 'dc-uuid', undefined), lineage };
 }
 
 /** Adds the status that the previous `pacemakerd` has saved to the CIB from the disk. */
-export function restoreStatus({ cib, lineage }: LoadedCib, parts: readonly XmlElement[]): LoadedCib {
+export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlElement[]): StoredCib {
   const saved = parts.find(({ name }) => name === NAME);
   if (saved === undefined) return { cib, lineage };
   const status = element('status', {}, saved.children);

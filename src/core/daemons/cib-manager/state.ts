@@ -20,6 +20,9 @@ export interface State {
   readonly isChosen: boolean;
   /** A replaced CIB that is not stored as a backup yet. */
   readonly backup: CibBackup | undefined;
+  /** See `dropped-changes.ts`: ids of changed objects that no majority has, and a note that the CIB does not have yet. */
+  readonly unshared: readonly string[] | undefined;
+  readonly droppedChanges: { readonly note: string; readonly round?: string } | undefined;
   /** The last patchset did not produce the expected CIB: request the full one. */
   readonly needsFullCib: boolean;
   /** Writes of this node's clients and daemons that are not answered yet, by call number. */
@@ -36,8 +39,12 @@ export interface State {
   readonly storing: PendingStore | undefined;
   /** Why this node's disk cannot store the CIB, see `storage.ts`. */
   readonly storageProblem: { readonly reason: string; readonly retryAt: Instant } | undefined;
+  /** A store has failed or takes long, and the disk has not caught up since. */
+  readonly isDiskLate: boolean;
+  /** The copy under `/run` that stands in for a late disk. */
+  readonly savedCib: StoredCib | undefined;
   /** The content of the disk; absent while unknown. */
-  readonly stored: { readonly cib: XmlElement; readonly lineage: Lineage } | undefined;
+  readonly stored: StoredCib | undefined;
   /** The result of the last check in `saved-status.ts`, with its inputs. */
   readonly savedStatus:
     | {
@@ -54,10 +61,23 @@ export interface State {
   readonly progressRequestAt: Instant | undefined;
   /** Such requests since the last reply. */
   readonly progressRequests: number;
-  /** Present while changes of clients wait for the fencing of an absent node, see `survivors.ts`. */
-  readonly fencingAwaitedUntil: Instant | undefined;
+  /** Present while writes of clients wait for an absent node, see `survivors.ts`. */
+  readonly termAwaitedUntil: Instant | undefined;
   /** A change that is on enough disks, and when the peers get this fact; see `confirmation.ts`. */
   readonly confirmation: { readonly change: Mark; readonly sendAt: Instant } | undefined;
+}
+
+export interface StoredCib {
+  readonly cib: XmlElement;
+  readonly lineage: Lineage;
+}
+
+/** The progress of a peer with which it counts for a write. */
+export interface Target {
+  readonly applied: number;
+  readonly durable: number;
+  /** The write is a client's change, or may repeat one. For all others, `/run` can stand in for a late disk. */
+  readonly needsDisk: boolean;
 }
 
 export interface View {
@@ -131,7 +151,7 @@ export interface Agreed extends Omit<RoundResult, 'lineage'> {
 interface AwaitedReport {
   /** Absent: the report is for all peers. */
   readonly origin?: NodeName;
-  readonly target: Progress;
+  readonly target: Target;
 }
 
 interface Snapshot {
@@ -142,7 +162,7 @@ interface Snapshot {
 
 export type Requester =
   | { readonly kind: 'client'; readonly client: ClientId; readonly request: number }
-  | { readonly kind: 'daemon'; readonly name: Exclude<DaemonName, 'cib'>; readonly request: number };
+  | { readonly kind: 'daemon'; readonly name: DaemonName; readonly request: number };
 
 export interface Request {
   readonly requester: Requester;
@@ -154,9 +174,11 @@ export interface Request {
 export interface PendingWrite {
   readonly requester: Requester;
   /** Progress that enough peers must report before the reply. Absent: not applied on this node yet. */
-  readonly target?: Progress;
-  /** The write has changed the configuration, or it may repeat a client's change of this agreement. */
+  readonly target?: Target;
+  /** A client has changed the configuration by this write, or the write may repeat such a change of this agreement. */
   readonly isChange?: boolean;
+  /** The CIB before and after a client's write. */
+  readonly change?: readonly [XmlElement, XmlElement];
   readonly output?: XmlElement;
   /** The result of the check before the write was sent, if the CIB is the same when the write arrives. */
   readonly expected?: { readonly before: XmlElement; readonly outcome: CibOutcome };
@@ -195,7 +217,11 @@ export const INITIAL_STATE: State = {
   checkAt: undefined,
   progressRequestAt: undefined,
   progressRequests: 0,
-  fencingAwaitedUntil: undefined,
+  termAwaitedUntil: undefined,
+  isDiskLate: false,
+  savedCib: undefined,
   confirmation: undefined,
   backup: undefined,
+  unshared: undefined,
+  droppedChanges: undefined,
 };

@@ -1,26 +1,25 @@
 /**
- * Disks that cannot store the CIB. Invariants:
+ * Disks that are slow, or cannot store the CIB.
  *
- * 1. A node whose disk fails continues with the CIB in memory, reports the problem to all peers, and retries until the
- *    disk works again.
- * 2. Such a node does not count when a write is confirmed, and it is not waited for.
- * 3. If the remaining disks are not enough, writes of the cluster itself are applied in memory, so that services are
- *    recovered. Changes of the configuration by clients are refused.
+ * 1. A node whose disk fails continues with the CIB in memory and under `/run`, reports the problem to all peers, and retries
+ *    until the disk works again. It does not count for a client's change, which is refused if too few disks remain.
  */
 
 import { addDuration, type Instant, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { performCall } from '../../cib/perform-call.ts';
-import type { NodeName } from '../../model/names.ts';
 import type { EffectId } from '../contract.ts';
-import { areEnough } from './holders.ts';
 import { mustPersist, startStore } from './local-cib.ts';
-import type { Agreed, PendingWrite, Request, State, View } from './state.ts';
+import { areEnough, listFailingPeers } from './progress.ts';
+import type { Agreed, Request, State, View } from './state.ts';
 import type { Turn } from './turn.ts';
 import { getAgreed, getCib, log, sendReply } from './turn.ts';
 
 /** Time between attempts to store the CIB. */
 const RETRY_INTERVAL = seconds(5);
+
+/** A disk that takes longer is late: `/run` stands in for it, so that it does not delay a recovery. */
+const STORE_PATIENCE = seconds(2);
 
 /** A disk that takes longer counts as failed until it has finished. */
 const STORE_TIMEOUT = seconds(30);
@@ -31,9 +30,10 @@ export function failStore(turn: Turn, effect: EffectId, reason: string): void {
   setProblem(turn, reason, addDuration(turn.env.now, RETRY_INTERVAL));
 }
 
-export function storageDeadline({ storing, storageProblem }: State): Instant | undefined {
+export function storageDeadline({ storing, storageProblem, isDiskLate }: State): Instant | undefined {
   if (storing === undefined) return storageProblem?.retryAt;
-  return storageProblem === undefined ? addDuration(storing.startedAt, STORE_TIMEOUT) : undefined;
+  if (storageProblem !== undefined) return undefined;
+  return addDuration(storing.startedAt, isDiskLate ? STORE_TIMEOUT : STORE_PATIENCE);
 }
 
 /** Retries a failed store, even if the CIB has not changed since: its success shows that the disk works again. */
@@ -41,8 +41,9 @@ export function checkStorage(turn: Turn): void {
   const { storing, storageProblem } = turn.state;
   const { now } = turn.env;
   if (storing !== undefined) {
-    const isLate = storageProblem === undefined && addDuration(storing.startedAt, STORE_TIMEOUT) <= now;
-    if (isLate) setProblem(turn, `the disk has not answered for ${STORE_TIMEOUT / 1000} s`, now);
+    if (addDuration(storing.startedAt, STORE_PATIENCE) <= now) updateState(turn, { isDiskLate: true });
+    const hasFailed = storageProblem === undefined && addDuration(storing.startedAt, STORE_TIMEOUT) <= now;
+    if (hasFailed) setProblem(turn, `the disk has not answered for ${STORE_TIMEOUT / 1000} s`, now);
   } else if (storageProblem !== undefined && storageProblem.retryAt <= now) {
     updateState(turn, { storageProblem: { ...storageProblem, retryAt: addDuration(now, RETRY_INTERVAL) } });
     const agreed = getAgreed(turn);
@@ -52,7 +53,7 @@ export function checkStorage(turn: Turn): void {
 
 function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
   const isNew = turn.state.storageProblem?.reason !== reason;
-  updateState(turn, { storageProblem: { reason, retryAt } });
+  updateState(turn, { storageProblem: { reason, retryAt }, isDiskLate: true });
   if (!isNew) return;
   log(turn, 'crit', `cannot save the CIB, this node continues with the CIB in memory: ${reason}`);
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage', problem: reason } });
@@ -67,63 +68,35 @@ export function clearStorageProblem(turn: Turn, effect: EffectId): void {
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
 }
 
-/** Whether enough disks work to confirm a change of the configuration. */
-function canSave({ progress }: Agreed, view: View): boolean {
-  const failingPeers = findFailingPeers(progress);
-  if (failingPeers.size === 0) return true;
-  return areEnough(
-    view.peers.filter(peer => !failingPeers.has(peer)),
-    view,
-    failingPeers,
-  );
+/** Ends each step. */
+export function checkDiskHasCaughtUp(turn: Turn): void {
+  const { isDiskLate, storing, storageProblem } = turn.state;
+  if (isDiskLate && getAgreed(turn) !== undefined && (storing ?? storageProblem) === undefined)
+    updateState(turn, { isDiskLate: false });
 }
 
-/** Peers that have reported a problem with their disk. */
-export function findFailingPeers(progress: Agreed['progress']): ReadonlySet<NodeName> {
-  const failingPeers = new Set<NodeName>();
-  for (const [peer, { problem }] of progress) if (problem !== undefined) failingPeers.add(peer);
-  return failingPeers;
+/** The problems of the disks, if too few work to confirm a change of the configuration. */
+export function describeUnsavableWrites(agreed: Agreed, view: View): string | undefined {
+  const failingPeers = listFailingPeers(agreed);
+  const others = view.peers.filter(peer => !failingPeers.includes(peer));
+  if (failingPeers.length === 0 || areEnough(others, view, failingPeers)) return undefined;
+  return failingPeers
+    .map(peer => `${peer}: ${agreed.progress.get(peer)?.problem}`)
+    .sort()
+    .join('; ');
 }
 
 /** Refuses a client's change of the configuration before it is sent, if it could not be saved. */
 export function refuseUnsavableChange(turn: Turn, { requester, body }: Request): boolean {
   const agreed = getAgreed(turn);
-  if (requester.kind !== 'client' || agreed === undefined || canSave(agreed, turn.state.view)) return false;
+  const problems = agreed && describeUnsavableWrites(agreed, turn.state.view);
+  if (requester.kind !== 'client' || problems === undefined) return false;
   const outcome = performCall(getCib(turn), body, { validate: () => [] });
   if (!outcome.ok || !mustPersist(getCib(turn), outcome.cib)) return false;
   sendReply(turn, requester, {
     ok: false,
     refusal: 'failed',
-    message: `The configuration cannot be changed because it cannot be saved (${describeProblems(agreed)})`,
+    message: `The configuration cannot be changed because it cannot be saved (${problems})`,
   });
   return true;
 }
-
-/**
- * What becomes of an applied write that the working disks cannot confirm. `wait`: it can still be confirmed, or not all
- * peers have applied it.
- */
-export function settleUnsavedWrite(
-  turn: Turn,
-  agreed: Agreed,
-  { requester, target }: PendingWrite,
-): 'wait' | 'confirmed' | 'refused' {
-  const { view } = turn.state;
-  if (target === undefined || target.durable < 0 || canSave(agreed, view)) return 'wait';
-  if (requester.kind === 'client') {
-    sendReply(turn, requester, {
-      ok: false,
-      refusal: 'failed',
-      message: `The change was applied but cannot be saved: it is lost if all nodes stop (${describeProblems(agreed)})`,
-    });
-    return 'refused';
-  }
-  const holders = view.peers.filter(peer => (agreed.progress.get(peer)?.applied ?? -1) >= target.applied);
-  return areEnough(holders, view) ? 'confirmed' : 'wait';
-}
-
-const describeProblems = ({ progress }: Agreed): string =>
-  [...progress]
-    .flatMap(([peer, { problem }]) => (problem === undefined ? [] : [`${peer}: ${problem}`]))
-    .sort()
-    .join('; ');

@@ -152,15 +152,6 @@ test('if the fencing fails, a change is applied but not confirmed, also when it 
   assert.deepEqual(cluster.replies.get(3), { ok: true });
 });
 
-test('writes of daemons, and writes that change nothing, do not wait for the fencing', () => {
-  const { cluster, first } = start(2, DEVICE);
-  split(cluster);
-  cluster.step(first, { kind: 'cib-write', from: 'controller', request: 1, body: addNode('n9') });
-  cluster.request(first, 1, DEVICE);
-  cluster.settle();
-  assert.deepEqual([first.state.pending.size, cluster.replies.get(1)], [0, { ok: true }]);
-});
-
 test('an outdated node that fences the survivor does not outrank its confirmed changes', () => {
   const { cluster, first, last } = start(2, DEVICE);
   cluster.allHaveQuorum = true;

@@ -54,20 +54,3 @@ test('each majority stores a higher term, first as tentative and then as final',
   cluster.settle();
   assert.deepEqual(rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE), { term, writes: 0 });
 });
-
-test('a term stays tentative until the disks of a majority work', () => {
-  const cluster = startCibCluster(1);
-  const [first, second, third] = cluster.nodes as readonly [Node, Node, Node];
-  cluster.request(first, 1, addNode('old'));
-  cluster.settle();
-  const before = rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE);
-  second.hasFullDisk = true;
-  cluster.stop(third);
-  cluster.settle();
-  assert.deepEqual(first.disk.lineage?.previous, before);
-  second.hasFullDisk = false;
-  cluster.now += 6000;
-  cluster.step(second, { kind: 'tick' });
-  cluster.settle();
-  assert.equal(first.disk.lineage?.previous, undefined);
-});

@@ -5,19 +5,18 @@
  * 2. When a majority has stored the term, every later majority selects a higher one. The peers then store the term as
  *    final, and only this store counts for the reply to a write.
  *
- * Without the first step, a term that a single disk has could outrank the writes of a later majority. So the term stays
- * tentative as long as too many disks fail. Peers with quorum but without a majority: see `survivors.ts`.
+ * Without the first step, a term that a single disk has could outrank the writes of a later majority. While a disk is
+ * late, its node saves both steps under `/run` (`saved-status.ts`). Peers with quorum but without a majority: see `survivors.ts`.
  */
 
 import type { Instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
 import type { Position } from '../../messages/cib.ts';
-import { areEnough } from './holders.ts';
 import { createIdentity, selectIdentity } from './identity.ts';
 import { storeCibIfNeeded } from './local-cib.ts';
+import { areEnough, hasFinalTerm } from './progress.ts';
 import type { RoundResult, View } from './state.ts';
-import { findFailingPeers } from './storage.ts';
 import type { Turn } from './turn.ts';
 import { getAgreed, updateAgreed } from './turn.ts';
 import type { Positions } from './winner.ts';
@@ -104,19 +103,20 @@ export function countWrite(
   }
 }
 
-/** Takes the second step as soon as the reports of the peers allow it. */
-export function finalizeTerm(turn: Turn): void {
+/** Takes the second step as soon as the reports of the peers allow it. Returns whether it has done so now. */
+export function finalizeTerm(turn: Turn): boolean {
   const agreed = getAgreed(turn);
-  if (agreed?.isTermTentative !== true) return;
+  if (agreed?.isTermTentative !== true) return false;
   const { view, lineage } = turn.state;
   const holders = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
   const isFinal =
-    areEnough(holders, view, findFailingPeers(agreed.progress)) ||
+    areEnough(holders, view) ||
     // A peer that had to wait for the CIB has missed the first reports.
-    [...agreed.progress.values()].some(({ durable }) => durable >= 0);
-  if (!isFinal) return;
+    [...agreed.progress.values()].some(hasFinalTerm);
+  if (!isFinal) return false;
   const { previous: _, ...final } = lineage;
-  updateState(turn, { lineage: final });
+  updateState(turn, { lineage: final, ...(view.hasMajority && { unshared: undefined }) });
   updateAgreed(turn, agreed, { isTermTentative: false, storedUpTo: -1 });
   storeCibIfNeeded(turn);
+  return true;
 }

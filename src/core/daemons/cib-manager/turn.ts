@@ -6,7 +6,7 @@ import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { LogLevel, SupervisorEnv } from '../contract.ts';
 import type { CommonEffect, EffectOf } from '../daemon-messages.ts';
-import type { Agreed, Requester, State } from './state.ts';
+import type { Agreed, PendingWrite, Requester, State } from './state.ts';
 
 export type Effect = CommonEffect | EffectOf<'store-cib' | 'save-status'>;
 
@@ -29,13 +29,32 @@ export function send({ effects }: Turn, to: NodeName, body: CibMessage): void {
   effects.push({ kind: 'send', to, message: { to: 'cib', body } });
 }
 
-export function sendReply({ effects }: Turn, requester: Requester, reply: ClientReply): void {
+export function sendReply(turn: Turn, requester: Requester, reply: ClientReply): void {
+  const { effects } = turn;
   if (requester.kind === 'client') {
     effects.push({ kind: 'reply', client: requester.client, request: requester.request, reply });
+  } else if (requester.name === 'cib') {
+    // A note without a round is newer than this write.
+    if (reply.ok && turn.state.droppedChanges?.round !== undefined)
+      updateState(turn, { droppedChanges: undefined });
   } else {
     const body = { kind: 'cib-write-result', request: requester.request, outcome: reply } as const;
     effects.push({ kind: 'send-write-result', to: requester.name, body });
   }
+}
+
+export function refusePendingWrites(
+  turn: Turn,
+  matches: (call: number, pending: PendingWrite) => boolean,
+  message: string,
+): void {
+  const pending = new Map(turn.state.pending);
+  for (const [call, write] of turn.state.pending) {
+    if (!matches(call, write)) continue;
+    pending.delete(call);
+    sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message });
+  }
+  updateState(turn, { pending });
 }
 
 export function log(

@@ -8,7 +8,7 @@ import { type CibOutcome, refuse } from '../../cib/call.ts';
 import type { WriteContext } from '../../cib/finalize-change.ts';
 import { performCall } from '../../cib/perform-call.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import type { CibWriteMessage, Progress } from '../../messages/cib.ts';
+import type { CibWriteMessage } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { userOf } from '../client-access.ts';
@@ -16,11 +16,12 @@ import { hostNow, ruleTime } from '../host-clock.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { isDaemon } from './daemon-identities.ts';
+import { recordUnsharedChanges } from './dropped-changes.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
 import { announceChange, mustPersist, saveSnapshot, storeCibIfNeeded } from './local-cib.ts';
 import { refuseMaintenanceEnd } from './maintenance.ts';
 import { isReporter } from './progress.ts';
-import type { Agreed, PendingWrite, Request, State } from './state.ts';
+import type { Agreed, PendingWrite, Request, State, Target } from './state.ts';
 import { refuseUnsavableChange } from './storage.ts';
 import { countWrite } from './term.ts';
 import type { Turn } from './turn.ts';
@@ -164,6 +165,7 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
   if (getCib(turn) !== before && turn.state.checkAt === undefined)
     updateState(turn, { checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
+  recordUnsharedChanges(turn);
   storeCibIfNeeded(turn);
 }
 
@@ -175,7 +177,11 @@ function recordSeries(
   { cib, changes }: AppliedSeries,
 ): void {
   const agreed = expectDefined(getAgreed(turn), 'the agreement');
-  const target: Progress = { applied: agreed.applied + writes.length, durable: -1 };
+  const target = {
+    applied: agreed.applied + writes.length,
+    durable: agreed.lastPersistentWrite,
+    needsDisk: false,
+  };
   updateAgreed(turn, agreed, {
     applied: target.applied,
     awaitedReports: addReport(turn, agreed, from, target),
@@ -189,12 +195,7 @@ function recordSeries(
   for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target, isChange: false });
 }
 
-const addReport = (
-  turn: Turn,
-  agreed: Agreed,
-  origin: NodeName,
-  target: Progress,
-): Agreed['awaitedReports'] =>
+const addReport = (turn: Turn, agreed: Agreed, origin: NodeName, target: Target): Agreed['awaitedReports'] =>
   isReporter({ peer: turn.env.node.name, origin, target }, agreed, turn.state.view)
     ? [...agreed.awaitedReports, { origin, target }]
     : agreed.awaitedReports;
@@ -208,9 +209,8 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
   const isPersistent = mustPersist(before, after);
   const lastPersistentWrite = isPersistent ? applied : agreed.lastPersistentWrite;
   // A no-op write, too, is answered only when the last persisted write is durable: it may repeat that write.
-  const needsDisk = isPersistent || (after === before && !isStatusWriteOfDaemon(write));
-  const durable = needsDisk ? lastPersistentWrite : -1;
-  const target: Progress = { applied, durable };
+  const needsDisk = !isDaemon(write.identity) && (isPersistent || after === before);
+  const target = { applied, durable: lastPersistentWrite, needsDisk };
   const isChange = isPersistent && !isDaemon(write.identity);
   const hasChange = agreed.hasChange || isChange;
   updateAgreed(turn, agreed, {
@@ -238,12 +238,12 @@ function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
     }
   }
   if (from === turn.env.node.name)
-    recordOutcome(turn, write.call, outcome, { target, isChange: needsDisk && hasChange });
+    recordOutcome(turn, write.call, outcome, {
+      target,
+      isChange: needsDisk && hasChange,
+      ...(!isDaemon(write.identity) && { change: [before, after] }),
+    });
 }
-
-/** The XPath of a client can leave the section in which it starts. */
-const isStatusWriteOfDaemon = ({ identity, request: { section, xpath } }: CibWriteMessage): boolean =>
-  isDaemon(identity) && (xpath?.startsWith('/cib/status/') ?? section === 'status');
 
 /** The CIB is usually still that of the check before the write was sent. */
 function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutcome {
@@ -309,7 +309,7 @@ function recordOutcome(
   turn: Turn,
   call: number,
   outcome: CibOutcome,
-  applied: Pick<PendingWrite, 'target' | 'isChange'>,
+  applied: Pick<PendingWrite, 'target' | 'isChange' | 'change'>,
 ): void {
   const write = turn.state.pending.get(call);
   if (write === undefined) return;

@@ -201,7 +201,11 @@ function handleEvent(turn: Turn, event: Event): void {
       handleCibChange(turn, event);
       return;
     case 'cib-agreed':
-      updateState(turn, { cibAgreed: event.agreed, isCibRefused: event.isRefused === true });
+      updateState(turn, {
+        cibAgreed: event.agreed,
+        isCibRefused: event.isRefused === true,
+        hasCibTerm: event.hasTerm === true,
+      });
       if (!event.agreed) return;
       onAllNodes(turn, node => updateLocal(node, { rewriteAt: turn.env.now }));
       resumeJoinLimits(turn);

@@ -64,10 +64,11 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
 
 /** Computes `quorumMembers` for the view `next`. */
 function findQuorumMembers(
-  { view, cibAgreed, cib, quorumMembers }: ControllerState,
+  { hasCibTerm, cib, quorumMembers }: ControllerState,
   next: View,
 ): ReadonlySet<NodeName> {
-  const isCurrent = view.quorate && cibAgreed && cib !== undefined;
+  // A join outside a term can be missing from the CIB that prevails.
+  const isCurrent = hasCibTerm && cib !== undefined;
   const nodeStates = isCurrent ? childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state') : [];
   const recordedMembers = nodeStates
     .filter(state => attribute(state, 'expected') === 'member')

@@ -35,6 +35,8 @@ export interface ControllerState {
   readonly options: Options;
   /** Whether all peers have agreed on `cib`. */
   readonly cibAgreed: boolean;
+  /** They have also started a term of the CIB. */
+  readonly hasCibTerm: boolean;
   /** Since the last agreement, the peers have refused one: no node can join. */
   readonly isCibRefused: boolean;
   /** The view and its quorum may be outdated, and the last writes may be lost. */
@@ -205,7 +207,13 @@ export interface WaitingOrder {
   readonly hasRequestedMetadata?: true;
   /** Present once the history has the pending operation, see `node/write-ahead.ts`. */
   readonly record:
-    | { readonly isConfirmed: boolean; readonly replaced: OperationRecord | undefined }
+    | {
+        readonly isConfirmed: boolean;
+        readonly replaced: OperationRecord | undefined;
+        readonly hadQuorum: boolean;
+        /** The CIB at which the record was answered as provisional. */
+        readonly heldAt?: XmlElement | undefined;
+      }
     | undefined;
 }
 
@@ -384,6 +392,7 @@ export const INITIAL_STATE: ControllerState = {
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,
   cibAgreed: false,
+  hasCibTerm: false,
   isCibRefused: false,
   isRingChanging: false,
   election: election.initial,

@@ -6,6 +6,7 @@ import { hideValues, SECRECY } from '../../crm-language/format/hidden-values.ts'
 import { type CrmObject, getObjectKey, isConstraint, listObjects } from '../../crm-language/objects.ts';
 import type { EventOfKind, Fact } from '../../events/event.ts';
 import { describeScore } from '../../events/sentences.ts';
+import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';
 import { isEqualTree } from '../../xml/edit.ts';
 import { attribute, element, idOf, walk, withChildren, type XmlElement } from '../../xml/element.ts';
 import type { ConfigurationWrite } from '../daemon-messages.ts';
@@ -15,6 +16,7 @@ import { observeFact, type Turn, toPrintableLine } from './state.ts';
 
 const MAX_SUMMARIES = 5;
 const MAX_STATEMENT_LENGTH = 100;
+const MAX_DROP_LENGTH = 2500;
 const MAX_SUBJECTS = 2000;
 /** A part of the differences would be undone like the whole change, so there are all or none. */
 const MAX_DIFFERENCES = 200;
@@ -71,6 +73,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
     keys.length === 1
       ? describeScores(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''))
       : [];
+  const drop = describeDrop(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''));
   return {
     kind: 'configuration',
     ...{ user: identity.user, client: toPrintableLine(identity.name ?? 'unknown'), node: origin },
@@ -91,6 +94,7 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
         : differences.filter(part => part.before + part.after !== ''),
     ...(isByCluster && { isByCluster }),
     ...(scores.length > 0 && { isScore: true, summaries: scores }),
+    ...(isByCluster && drop !== undefined && { isDrop: true, summaries: [drop] }),
   };
 }
 
@@ -115,6 +119,17 @@ function describeScores(old: CrmObject | undefined, current: CrmObject | undefin
   return names
     .slice(0, MAX_SUMMARIES)
     .map(name => toPrintableLine(describeScore({ node: current.id, name, value: after.get(name) })));
+}
+
+/** The newest part of a node's note about dropped changes, if that note has grown. */
+function describeDrop(old: CrmObject | undefined, current: CrmObject | undefined): string | undefined {
+  if (old === undefined || current?.kind !== 'node') return undefined;
+  const note = readPairs(current.element).get(DROPPED_CHANGES);
+  if (note === undefined || note === readPairs(old.element).get(DROPPED_CHANGES)) return undefined;
+  return toPrintableLine(
+    `dropped changes that were made on ${current.id}: ${note.split('; ').at(-1)}`,
+    MAX_DROP_LENGTH,
+  );
 }
 
 const isRestartPart = (part: XmlElement): boolean => idOf(part)?.startsWith('cli-restart-') === true;

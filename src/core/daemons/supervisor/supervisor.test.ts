@@ -43,7 +43,7 @@ test('replies to a disconnected client are dropped', () => {
 
 test('an announcement reaches all daemons except the sender', () => {
   const { deliveries } = routeEffect(
-    { kind: 'announce', body: { kind: 'cib-agreed', agreed: true } },
+    { kind: 'announce', body: { kind: 'cib-agreed', agreed: true, hasTerm: true } },
     'cib',
     initial,
   );

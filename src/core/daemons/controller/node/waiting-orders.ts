@@ -17,7 +17,7 @@ import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
 import { acknowledgeOrder, createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
 import { isStartedWithOtherParameters } from './start-parameters.ts';
-import { hasRecord, recordOrder, withdrawRecord } from './write-ahead.ts';
+import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
 const EXTRA_WAITING_TIME = seconds(10);
@@ -54,7 +54,7 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
       return void rejectOrder(turn, waitingOrder, 'the resource has just been started with other parameters');
     if (record === undefined) return recordOrder(turn, waitingOrder);
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
-    if (!record.isConfirmed || target === 'unrecorded') return waitingOrder;
+    if (!record.isConfirmed || target === 'unrecorded') return repeatRecord(turn, waitingOrder);
   }
   if (isReload(order.operation)) {
     const action = createExecutorAction(turn, order);
@@ -92,10 +92,15 @@ export function handleRecordOutcome(turn: Turn, transitionKey: string, outcome: 
     rejectOrders(turn, isOrder, 'its record could not be written');
     return;
   }
+  // The DC decides again: without quorum, fewer starts are safe.
+  if (!turn.state.view.quorate)
+    rejectOrders(
+      turn,
+      waiting => isOrder(waiting) && waiting.record?.hadQuorum === true,
+      'the quorum is lost',
+    );
   const waitingOrders = turn.state.local.waitingOrders.map(waiting =>
-    isOrder(waiting) && waiting.record !== undefined
-      ? { ...waiting, record: { ...waiting.record, isConfirmed: true } }
-      : waiting,
+    isOrder(waiting) ? settleRecord(turn, waiting, outcome) : waiting,
   );
   updateLocal(turn, { waitingOrders });
 }

@@ -2,15 +2,21 @@
  * Operations that can make a resource active somewhere are recorded before they run. Invariants:
  *
  * 1. A start, promotion or `migrate_to` reaches the executor only after the CIB has confirmed its pending record. So the
- *    history in the CIB shows every resource that may be active, whenever this `pacemakerd` ends.
+ *    history in the CIB shows every resource that may be active, whenever this `pacemakerd` ends. While an absent node
+ *    may be active, the record is only provisional; that is enough for a resource that does not require fencing.
  * 2. The record is written only when no other operation of the resource is running: its result would replace the record.
  * 3. The operation does not run if its record was deleted or replaced meanwhile.
  * 4. The record of an operation that will not run is withdrawn, and the record that it has replaced returns.
  */
 import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
+import { addPlainNvpairs } from '../../../cib/nvpairs.ts';
+import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
+import { stripInstanceNumber } from '../../../model/names.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
 import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
+import { idOf, type XmlElement } from '../../../xml/element.ts';
 import { isOperationRunning, migrateToKey } from '../migration/protocol.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
@@ -38,7 +44,47 @@ export function recordOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrde
     order: order.transitionKey,
     sendBy: afterThisStep(turn, waitingOrder),
   });
-  return { ...waitingOrder, record: { isConfirmed: false, replaced } };
+  return { ...waitingOrder, record: { isConfirmed: false, hadQuorum: turn.state.view.quorate, replaced } };
+}
+
+/** Applies the CIB manager's answer to the record. */
+export function settleRecord(
+  turn: Turn,
+  waitingOrder: WaitingOrder,
+  { provisional }: { readonly provisional?: string },
+): WaitingOrder {
+  const { record, order } = waitingOrder;
+  const { cib } = turn.state;
+  if (record === undefined || cib === undefined) return waitingOrder;
+  const mustWait = provisional !== undefined && requiresFencing(cib, order);
+  return { ...waitingOrder, record: { ...record, ...(mustWait ? { heldAt: cib } : { isConfirmed: true }) } };
+}
+
+/** The fencing or the return of an absent node changes the CIB. Then a provisional record is written again. */
+export function repeatRecord(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder {
+  const { record, order } = waitingOrder;
+  if (record?.heldAt === undefined || record.heldAt === turn.state.cib) return waitingOrder;
+  writeResourceHistory(turn, order.resource.id, [], { order: order.transitionKey });
+  return { ...waitingOrder, record: { ...record, heldAt: undefined } };
+}
+
+/** A value of `requires` that depends on a rule counts as `fencing`. */
+function requiresFencing(cib: XmlElement, { resource }: ResourceOrder): boolean {
+  if (resource.class === 'stonith' || isConnectionAgent({ ...resource, standard: resource.class }))
+    return false;
+  const meta = new Map<string, string>();
+  const path = findPath(sectionOf(cib, 'resources'), stripInstanceNumber(resource.id));
+  for (const xml of [...path, sectionOf(cib, 'rsc_defaults')])
+    if (xml !== undefined && !addPlainNvpairs(meta, xml, 'meta_attributes')) break;
+  return !['nothing', 'quorum'].includes(meta.get('requires') ?? '');
+}
+
+/** The resource with this id, then its parents. */
+function findPath(xml: XmlElement | undefined, id: string): readonly XmlElement[] {
+  if (xml === undefined) return [];
+  if (xml.name === 'primitive') return idOf(xml) === id ? [xml] : [];
+  const path = xml.children.flatMap(child => findPath(child, id));
+  return path.length === 0 ? [] : [...path, xml];
 }
 
 export function hasRecord(turn: Turn, order: ResourceOrder): boolean {

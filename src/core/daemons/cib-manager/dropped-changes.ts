@@ -1,0 +1,98 @@
+/**
+ * A change that no majority has is dropped if the CIB of other nodes prevails.
+ *
+ * 1. The node of the client keeps the ids of the changed objects, on disk, until a majority has its CIB. If they are dropped,
+ *    it saves its CIB in a file, and names both in the log and in a node attribute, which the history and the health show.
+ */
+import { updateState } from '../../base/turn.ts';
+import { sectionOf } from '../../cib/sections.ts';
+import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';
+import { attribute, child, element, idOf, walk, type XmlElement } from '../../xml/element.ts';
+import { DAEMON_IDENTITIES } from './daemon-identities.ts';
+import { isEqual, keepBackup } from './local-cib.ts';
+import { getAgreed, getCib, log, type Turn } from './turn.ts';
+
+/** Of the newest changes. */
+const MAX_IDS = 50;
+const MAX_NOTE_LENGTH = 2000;
+
+export function recordUnsharedChanges(turn: Turn): void {
+  const { view, pending, unshared } = turn.state;
+  if (view.hasMajority) return;
+  const ids = [...pending.values()].flatMap(({ change }) => (change ? listChangedIds(...change) : []));
+  if (ids.some(id => !unshared?.includes(id)))
+    updateState(turn, { unshared: [...new Set([...(unshared ?? []), ...ids])].slice(-MAX_IDS) });
+}
+
+const keyOf = (xml: XmlElement): string => `${xml.name} ${idOf(xml)}`;
+
+/** The innermost objects that differ, but only the outermost of a new or deleted one. Of the status, only tickets count. */
+function listChangedIds(before: XmlElement | undefined, after: XmlElement | undefined): readonly string[] {
+  const xml = after ?? before;
+  if (xml === undefined || xml.name === 'node_state' || isEqual(before, after)) return [];
+  const id = idOf(xml);
+  const isSet = xml.children.some(({ name }) => name === 'nvpair');
+  if (id !== undefined && !isSet && (before === undefined || after === undefined)) return [id];
+  const [old, current] = [before, after].map(
+    side => new Map(side?.children.map(part => [keyOf(part), part])),
+  );
+  const keys = new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])]);
+  const inner = [...keys].flatMap(key => listChangedIds(old?.get(key), current?.get(key)));
+  return inner.length > 0 || id === undefined ? inner : [id];
+}
+
+function findObject(cib: XmlElement, id: string): XmlElement | undefined {
+  const parts = [sectionOf(cib, 'configuration'), child(sectionOf(cib, 'status') ?? cib, 'tickets')];
+  for (const part of parts) for (const xml of part ? walk(part) : []) if (idOf(xml) === id) return xml;
+  return undefined;
+}
+
+/** Called before the CIB of a peer replaces the local one. */
+export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
+  const { unshared = [], droppedChanges } = turn.state;
+  const cib = getCib(turn);
+  const dropped = unshared.filter(id => !isEqual(findObject(cib, id), findObject(peerCib, id)));
+  if (dropped.length === 0) return;
+  const names = dropped.map(id => {
+    const xml = findObject(cib, id) ?? findObject(peerCib, id);
+    return (xml?.name === 'nvpair' && attribute(xml, 'name')) || id;
+  });
+  const note = `${[...new Set(names)].join(', ')} (saved in ${keepBackup(turn)})`;
+  log(
+    turn,
+    'err',
+    `changes of this node are dropped, because other nodes have continued without it: ${note}`,
+  );
+  updateState(turn, {
+    unshared: unshared.filter(id => !dropped.includes(id)),
+    droppedChanges: { note: joinNotes(droppedChanges?.note, note) },
+  });
+}
+
+const joinNotes = (earlier: string | undefined, note: string): string =>
+  (earlier === undefined ? note : `${earlier}; ${note}`).slice(-MAX_NOTE_LENGTH);
+
+/** Ends each step. Writes the attribute in each term, until the write is answered. */
+export function publishDroppedChanges(turn: Turn): void {
+  const { droppedChanges, unsent } = turn.state;
+  const agreed = getAgreed(turn);
+  if (droppedChanges === undefined || !agreed?.hasOwnTerm || droppedChanges.round === agreed.round) return;
+  const { id } = turn.env.node;
+  const node = child(sectionOf(getCib(turn), 'nodes') ?? element('nodes'), 'node', id);
+  if (node === undefined) return;
+  const setId = `${DROPPED_CHANGES}-${id}`;
+  const pair = [...walk(node)].find(xml => attribute(xml, 'name') === DROPPED_CHANGES);
+  const earlier = pair && attribute(pair, 'value');
+  const value = earlier?.endsWith(droppedChanges.note) ? earlier : joinNotes(earlier, droppedChanges.note);
+  const pairs = [element('nvpair', { id: `${setId}-note`, name: DROPPED_CHANGES, value })];
+  const input = element('node', { id }, [element('instance_attributes', { id: setId }, pairs)]);
+  const request = {
+    requester: { kind: 'daemon', name: 'cib', request: 0 },
+    body: { kind: 'cib', operation: 'modify', section: 'nodes', input },
+    identity: DAEMON_IDENTITIES.controller,
+  } as const;
+  updateState(turn, {
+    unsent: [...unsent, request],
+    droppedChanges: { ...droppedChanges, round: agreed.round },
+  });
+}
