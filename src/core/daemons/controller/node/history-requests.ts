@@ -10,6 +10,7 @@ import { createRecords } from '../../../operation-history/format-record.ts';
 import { isLastFailure, isRecurring } from '../../../operation-history/operation-record.ts';
 import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../operation-history/transition-key.ts';
 import { hostNow } from '../../host-clock.ts';
+import { findGuestRemainder } from '../remote/running-history.ts';
 import type { HistoryRequest } from '../state.ts';
 import { executingNode, type Turn, updateLocal } from '../turn.ts';
 import { withoutRecords, withRecords } from './history.ts';
@@ -31,8 +32,12 @@ export function executeHistoryRequests(turn: Turn): void {
 function executeHistoryRequest(turn: Turn, request: HistoryRequest): void {
   switch (request.kind) {
     case 'lrm_delete':
-      deleteResourceHistory(turn, request.resource);
-      if (request.transitionKey !== undefined) acknowledgeOrder(turn, request.transitionKey, SUCCESS);
+      if (request.transitionKey === undefined) {
+        deleteResourceHistory(turn, request.resource, findGuestRemainder(turn.state, request.resource));
+      } else {
+        deleteResourceHistory(turn, request.resource);
+        acknowledgeOrder(turn, request.transitionKey, SUCCESS);
+      }
       return;
     case 'lrm_fail':
       recordSimulatedFailure(turn, request.resource);

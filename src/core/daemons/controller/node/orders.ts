@@ -1,5 +1,6 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 
+import { withEntry } from '../../../base/map-edits.ts';
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
@@ -64,14 +65,18 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
  * Deletes the history of a resource, except records of a pending migration, so that the resource is probed. If it may be
  * active, the executor reports that, and `local-probes.ts` handles the report.
  */
-export function deleteResourceHistory(turn: Turn, resource: string): void {
+export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
   sendToExecutor(turn, { kind: 'forget', resource });
   // A stop that the DC has already planned needs the parameters of the active service.
   const runningParameters = new Map(turn.state.local.runningParameters);
   if (!mayBeActive([...(history.get(resource)?.records.values() ?? [])])) runningParameters.delete(resource);
-  updateLocal(turn, { history: withPendingMigrationOnly(history, resource), runningParameters });
+  const next =
+    remainder === undefined
+      ? withPendingMigrationOnly(history, resource)
+      : withEntry(history, resource, remainder);
+  updateLocal(turn, { history: next, runningParameters });
   writeResourceHistory(turn, resource, []);
   reportDroppedMonitors(turn, resource);
 }
@@ -211,6 +216,8 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   const { history } = turn.state.local;
   if (history === undefined) return;
+  // Until the result of its probe, the resource must count as running.
+  if (action.operation === 'monitor' && history.get(action.resource)?.needsProbe === true) return;
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,
