@@ -3,7 +3,7 @@ import { parseInteger } from '../base/integer.ts';
 import { memoize } from '../base/memoize.ts';
 import { isTrue } from '../model/boolean.ts';
 import { type NodeName, nodeName } from '../model/names.ts';
-import { type AttributeValues, attribute, element, type XmlElement } from '../xml/element.ts';
+import { type AttributeValues, attribute, child, element, type XmlElement } from '../xml/element.ts';
 import { sectionOf } from './sections.ts';
 
 export interface RemoteState {
@@ -52,13 +52,26 @@ export const readRemoteState = memoize((xml: XmlElement): RemoteState => {
   };
 });
 
+/** A child of `node_state`, with the last `lrm` that was seen before the CIB lost it. Only the next holder reads it. */
+export const SAVED_HISTORY = 'saved_history';
+
+/** The element `lrm` of the node, or else the saved one. A fenced node has none. */
+export const findLastHistory = ({ xml, isFenced }: RemoteState): XmlElement | undefined =>
+  isFenced
+    ? undefined
+    : child(child(xml, 'lrm') === undefined ? (child(xml, SAVED_HISTORY) ?? xml) : xml, 'lrm');
+
 /** The call that sets these fields, and creates the `node_state` if there is none. */
-export const createRemoteStateUpdate = (name: string, fields: AttributeValues) =>
+export const createRemoteStateUpdate = (
+  name: string,
+  fields: AttributeValues,
+  children: readonly XmlElement[] = [],
+) =>
   ({
     operation: 'modify',
     section: 'status',
     input: element('status', {}, [
-      element('node_state', { id: name, uname: name, remote_node: 'true', ...fields }),
+      element('node_state', { id: name, uname: name, remote_node: 'true', ...fields }, children),
     ]),
     allowCreate: true,
   }) as const;

@@ -4,7 +4,7 @@
  *
  * 1. A node is saved as down, with its shutdown locks, only while it is no peer. Any other expected node is saved as pending
  *    and without a history, so that its resources count as unknown until it has joined or was fenced.
- *    A remote node is saved with its history only while it has no holder.
+ *    A remote node is saved with its history only while it has no holder; see also `saved-remote-histories.ts`.
  * 2. The saved status ranks with its term and the writes that it contains, but never with a configuration that neither the
  *    disk nor `/run` has.
  */
@@ -25,6 +25,7 @@ import {
   type XmlElement,
 } from '../../xml/element.ts';
 import { clearStatus, mustPersist } from './local-cib.ts';
+import { addSavedHistory, saveRemoteHistories } from './saved-remote-histories.ts';
 import type { StoredCib } from './state.ts';
 import type { Turn } from './turn.ts';
 
@@ -57,7 +58,9 @@ export function saveStatus(turn: Turn): void {
   const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
   updateState(turn, { savedStatus: { cib, view, lineage, content } });
   // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
-  if (saved === undefined || isEqualTree(saved.content, content)) return;
+  if (saved === undefined) return;
+  saveRemoteHistories(turn, saved.cib, cib);
+  if (isEqualTree(saved.content, content)) return;
   turn.effects.push({
     kind: 'save-status',
     name: NAME,
@@ -110,7 +113,11 @@ export function findSavedCib(stored: StoredCib, parts: readonly XmlElement[]): S
 export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlElement[]): StoredCib {
   const saved = parts.find(({ name }) => name === NAME);
   if (saved === undefined) return { cib, lineage };
-  const status = element('status', {}, saved.children);
+  const status = element(
+    'status',
+    {},
+    saved.children.map(state => addSavedHistory(state, parts)),
+  );
   let restored = withChildren(
     cib,
     cib.children.map(section => (section.name === 'status' ? status : section)),

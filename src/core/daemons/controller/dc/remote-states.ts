@@ -15,15 +15,17 @@ import { isRemoteNode, listConfiguredRemoteNodes } from '../../../cib/remote-nod
 import {
   createRemoteStateUpdate,
   DISCONNECTED,
+  findLastHistory,
   type RemoteState,
   readRemoteStates,
+  SAVED_HISTORY,
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { attribute, child, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import { hostNow } from '../../host-clock.ts';
 import { readIncarnation } from '../../incarnations.ts';
@@ -55,6 +57,11 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
       deleteAttributes(turn, name);
       continue;
     }
+    if (child(xml, SAVED_HISTORY) !== undefined && (isFenced || child(xml, 'lrm') !== undefined))
+      writeClusterState(turn, {
+        operation: 'delete',
+        xpath: `/cib/status/node_state[@id=${quoteXPath(name)}]/${SAVED_HISTORY}`,
+      });
     if (!isFenced || child(xml, 'lrm') === undefined) continue;
     // The condition spares the history of a connection that has started meanwhile.
     const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;
@@ -163,13 +170,16 @@ export function handleRemoteStateChanges(
   }
 }
 
-/** A CIB whose nodes have all rebooted can prevail. Without its field, a node with services would count as never used. */
+/** A CIB whose nodes have all rebooted can prevail. Without its field and history, a node with services would count as never used. */
 function keepExpectedNodes(turn: Turn, previous: ReadonlyMap<string, RemoteState>, cib: XmlElement): void {
-  for (const { name, isExpectedUp } of previous.values()) {
+  for (const remote of previous.values()) {
+    const { name, isExpectedUp } = remote;
     const xml = readRemoteStates(cib).get(name)?.xml;
     const isForgotten = isExpectedUp && (xml === undefined || attribute(xml, 'expected_up') === undefined);
-    if (isForgotten && listConfiguredRemoteNodes(cib).includes(name))
-      writeCib(turn, createRemoteStateUpdate(name, { expected_up: 'true' }), { kind: 'other' });
+    if (!isForgotten || !listConfiguredRemoteNodes(cib).includes(name)) continue;
+    const history = findLastHistory(remote);
+    const saved = history === undefined ? [] : [element(SAVED_HISTORY, { id: name }, [history])];
+    writeCib(turn, createRemoteStateUpdate(name, { expected_up: 'true' }, saved), { kind: 'other' });
   }
 }
 

@@ -9,21 +9,20 @@
  *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
  */
 import { milliseconds } from '../../../base/time.ts';
+import { findLastHistory, readRemoteStates } from '../../../cib/remote-states.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords, lastRecordId } from '../../../operation-history/format-record.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
-  isMigration,
   isPending,
   mayBeActive,
   OperationRecord,
 } from '../../../operation-history/operation-record.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
-import { withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
+import { child, withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
-import { nodeStateOf, readResources } from '../node/history.ts';
+import { readResources } from '../node/history.ts';
 import { isConfigured } from '../node/local-probes.ts';
 import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
 import { saveHistory } from '../node/saved-history.ts';
@@ -31,6 +30,7 @@ import { rejectOrders } from '../node/waiting-orders.ts';
 import { type History, INITIAL_STATE, type Listing, type ResourceHistory } from '../state.ts';
 import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { isProbeCertain } from './discovery.ts';
+import { hasFailedSince, selectRunningRecord } from './running-history.ts';
 import { onServedNode, updateServedNode } from './served-node.ts';
 
 const EMPTY_LISTING: Listing = {
@@ -51,7 +51,9 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
     const { cib, local } = inner.state;
     updateLocal(inner, { executor: 'listing', listing: local.listing ?? EMPTY_LISTING });
     if (takeover === 'resumed' || cib === undefined) return;
-    const resources = findHistoryElement(nodeStateOf(cib, name))?.children ?? [];
+    const remote = readRemoteStates(cib).get(name);
+    const history = remote && findLastHistory(remote);
+    const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
     const recorded = readResources(resources.map(resource => adoptRecords(resource, executingNode(inner))));
     updateLocal(inner, {
       history: takeover === 'moved' ? recorded : selectKeptHistory(inner, cib, recorded),
@@ -70,36 +72,28 @@ function adoptRecords(resource: XmlElement, holder: string): XmlElement {
 function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
   const kept = new Map<string, ResourceHistory>();
   for (const [resource, history] of recorded) {
-    const { agent } = history;
     const records = [...history.records.values()];
-    const last = history.records.get(lastRecordId(resource));
     const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
     // No result and no probe will replace a pending record.
     const pending = needsRecord ? records.find(isPendingAction) : undefined;
     // The DC repeats a probe that it has requested.
     const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
     const cause = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
-    const hasFailedSince = records.some(record => isLastFailure(record) && record.call >= (last?.call ?? 0));
-    if (cause !== undefined) kept.set(resource, { agent, records: createFailure(turn, resource, cause) });
+    const running =
+      needsRecord && hasFailedSince(resource, history) ? undefined : selectRunningRecord(resource, history);
+    if (cause !== undefined)
+      kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
     else if (history.lock !== undefined) kept.set(resource, history);
-    else if (last !== undefined && showsRunning(last, records) && !(needsRecord && hasFailedSince))
-      kept.set(resource, { agent, records: new Map([[lastRecordId(resource), last]]), needsProbe: true });
+    else if (running !== undefined) kept.set(resource, running);
     else if (needsRecord && !isProbeRepeated) kept.set(resource, { ...history, needsProbe: true });
   }
   return kept;
 }
 
-/** `last` is the record of the last operation that does not recur and is no migration. */
-function showsRunning(last: OperationRecord, records: readonly OperationRecord[]): boolean {
-  const { operation, executionStatus, exitStatus, call } = last;
-  if (executionStatus !== EXECUTION.done || operation === 'stop') return false;
-  if (records.some(record => isMigration(record) && (isPending(record) || record.call > call))) return false;
-  return exitStatus === OCF.ok || exitStatus === OCF.runningPromoted;
-}
-
 const isPendingAction = (record: OperationRecord): boolean => isPending(record) && record.interval === 0;
 
-const REASON = 'The connection to the node ended during an operation: the resource must be stopped';
+export const INTERRUPTION_REASON =
+  'The connection to the node ended during an operation: the resource must be stopped';
 
 /** The operation without a result, or the failure that an earlier holder has made of it while no stop has ended since. */
 function findInterruption(resource: string, { records }: ResourceHistory): OperationRecord | undefined {
@@ -111,8 +105,8 @@ function findInterruption(resource: string, { records }: ResourceHistory): Opera
       (isWrittenAhead(record.operation ?? '') || record.operation === 'migrate_from'),
   );
   const last = records.get(lastRecordId(resource));
-  const isUnresolved = last !== undefined && (last.exitReason === REASON || isPending(last));
-  const earlier = all.find(record => isLastFailure(record) && record.exitReason === REASON);
+  const isUnresolved = last !== undefined && (last.exitReason === INTERRUPTION_REASON || isPending(last));
+  const earlier = all.find(record => isLastFailure(record) && record.exitReason === INTERRUPTION_REASON);
   return pending ?? (isUnresolved ? earlier : undefined);
 }
 
@@ -129,7 +123,7 @@ function createFailure(turn: Turn, resource: string, cause: OperationRecord): Re
     call: 1,
     executionStatus: EXECUTION.done,
     exitStatus: mayBePromoted ? OCF.failedPromoted : OCF.unknownError,
-    exitReason: REASON,
+    exitReason: INTERRUPTION_REASON,
     changedAt: hostNow(turn.env),
     origin: 'do_update_resource',
   });
