@@ -137,8 +137,7 @@ class Simulation {
     // Before ExclusivityChecker, because it needs the possibly active nodes before the action.
     world.addChecker(this.#failCountChecker);
     world.addChecker(new ExclusivityChecker(world, copyLimitsOf(settings)));
-    // The checkers with this condition model only cluster nodes.
-    if (this.#remotes === undefined) world.addChecker(new ConstraintOrderChecker(world, facts.plans));
+    world.addChecker(new ConstraintOrderChecker(world, facts.plans));
     world.addChecker(this.#attributeChecker);
     world.addChecker(this.#exactFailCountChecker);
     world.addChecker(new DcChecker(world));
@@ -146,12 +145,12 @@ class Simulation {
     world.addChecker(new GroupOrderChecker(world, settings.resources));
     world.addChecker(new AgentInputChecker(world));
     world.addChecker(new UnjustifiedFencingChecker(world, facts));
-    if (this.#remotes === undefined) world.addChecker(new UnjustifiedStopChecker(world, facts));
+    world.addChecker(new UnjustifiedStopChecker(world, facts));
     world.addChecker(this.#durabilityChecker);
     world.addChecker(this.#monitorChecker);
     this.#historyChecker = new HistoryChecker(world, copyLimitsOf(settings));
     world.addChecker(this.#historyChecker);
-    if (this.#remotes === undefined) world.addChecker(new ExplanationChecker(world));
+    world.addChecker(new ExplanationChecker(world));
   }
 
   run(): void {
@@ -179,7 +178,7 @@ class Simulation {
       this.#clients.cleanUpFailures();
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
-    if (this.#remotes === undefined) this.#expectNone('history', this.#historyChecker.findProblems());
+    this.#expectNone('history', this.#historyChecker.findProblems());
     runDrill(world, this.#random.fork());
   }
 

@@ -1,3 +1,4 @@
+import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import { nodeStateOf } from '../../core/daemons/controller/node/history.ts';
 import { type NodeName, stripInstanceNumber } from '../../core/model/names.ts';
 import { OCF } from '../../core/model/operation-status.ts';
@@ -83,7 +84,9 @@ export class ConstraintOrderChecker extends Checker {
     const { membership } = plan;
     const nodes = this.#findCopies(first).map(([node]) => node);
     const text = `${second} is started before ${first}`;
-    if (nodes.some(node => isMember(membership, node))) this.#world.verdicts.judge('constraint-order');
+    const isPresent = (node: NodeName) =>
+      isMember(membership, node) || readRemoteStates(plan.cib).get(node)?.isFenced === false;
+    if (nodes.some(isPresent)) this.#world.verdicts.judge('constraint-order');
     else if (isHidden) this.#reject(text, 'optional-ordering');
     else {
       const isOnAbsentMember = membership.members.some(
@@ -121,7 +124,7 @@ export class ConstraintOrderChecker extends Checker {
 
   /** Whether the CIB of the plan has the service as active on the node. */
   #isRecorded({ cib }: Plan, service: string, node: NodeName): boolean {
-    const state = nodeStateOf(cib, this.#world.findNode(node)?.member.id ?? '');
+    const state = nodeStateOf(cib, this.#world.findNode(node)?.member.id ?? node);
     return (findHistoryElement(state)?.children ?? []).some(
       history =>
         stripInstanceNumber(idOf(history) ?? '') === service && mayBeActive(readOperationRecords(history)),
@@ -149,6 +152,10 @@ export class ConstraintOrderChecker extends Checker {
 
   override nodeLeft(node: NodeName): void {
     if (this.#world.findNode(node)?.isPowered === false) this.powerSwitchedOff(node);
+  }
+
+  override hostChanged(): void {
+    for (const { name, isPowered } of this.#world.remoteHosts) if (!isPowered) this.powerSwitchedOff(name);
   }
 
   override powerSwitchedOff(node: NodeName): void {

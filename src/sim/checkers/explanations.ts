@@ -1,3 +1,4 @@
+import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { DcState } from '../../core/daemons/controller/state.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
@@ -29,6 +30,8 @@ interface Observation {
   readonly clock: ReturnType<SimNode['clock']>;
   /** By service and node; absent if the service is stopped. */
   readonly roles: ReadonlyMap<string, ActiveRole | 'unknown'>;
+  /** The remote nodes whose holder was a peer of the DC. */
+  readonly connected: readonly NodeName[];
   readonly runs: AgentRun[];
   lastRunAt: number;
 }
@@ -59,7 +62,8 @@ export class ExplanationChecker extends Checker {
     if (['monitor', 'notify', 'meta-data'].includes(action)) return;
     this.#reported.set(keyOf(service, node), 'unknown');
     // Another partition has transitions of its own.
-    if (this.#observation?.plan.membership.peers.includes(node) !== true) return;
+    if (this.#observation === undefined || !this.#listServedNodes(this.#observation.plan).includes(node))
+      return;
     this.#observation.runs.push(run);
     this.#observation.lastRunAt = this.#world.now;
   }
@@ -82,6 +86,10 @@ export class ExplanationChecker extends Checker {
     this.#interrupt();
   }
 
+  override remoteFaultInjected(): void {
+    this.#interrupt();
+  }
+
   override daemonInterrupted(): void {
     this.#interrupt();
   }
@@ -100,6 +108,7 @@ export class ExplanationChecker extends Checker {
       dcState,
       clock: dc.clock(),
       roles: this.#readRoles(),
+      connected: this.#listConnected(plan),
       runs: [],
       lastRunAt: this.#world.now,
     };
@@ -134,10 +143,18 @@ export class ExplanationChecker extends Checker {
     });
   }
 
+  /** The peers of the DC, and the remote nodes that they can use. */
+  #listServedNodes({ membership }: ComputedPlan): readonly NodeName[] {
+    return [...membership.peers, ...this.#world.remoteHosts.map(({ name }) => name)];
+  }
+
   /** The peers of the DC work, and no fault that the DC has not noticed yet separates them from it. */
   #isIntact({ membership }: ComputedPlan, dc: SimNode): boolean {
     return (
       dc.supervisor?.membership === membership &&
+      this.#world.remoteHosts.every(
+        ({ isDisturbed, isPowered, launcher }) => !isDisturbed || (launcher !== undefined && !isPowered),
+      ) &&
       membership.peers.every(name => {
         const node = this.#world.findNode(name);
         return (
@@ -148,6 +165,14 @@ export class ExplanationChecker extends Checker {
         );
       })
     );
+  }
+
+  #listConnected({ cib, membership }: ComputedPlan): readonly NodeName[] {
+    return this.#world.remoteHosts.flatMap(({ name, daemon }) => {
+      const { holder } = readRemoteStates(cib).get(name) ?? {};
+      const isHeld = holder !== undefined && holder === daemon?.newestClient?.name;
+      return isHeld && membership.peers.includes(holder) ? name : [];
+    });
   }
 
   #readRoles(): Observation['roles'] {
@@ -174,7 +199,7 @@ export class ExplanationChecker extends Checker {
   }
 
   #conclude(observation: Observation): void {
-    const { plan, dc, dcState, clock, roles, runs } = observation;
+    const { plan, dc, dcState, clock, roles, runs, connected } = observation;
     const present = getDcState(dc);
     const hasFailedFencing = plan.graph.synapses.length > 0 && present?.fencingFailures.size !== 0;
     if (present?.run !== dcState.run || hasFailedFencing || !this.#isIntact(plan, dc)) {
@@ -189,12 +214,13 @@ export class ExplanationChecker extends Checker {
     if ((this.#candidates + this.#world.settings.seed) % 2 === 0) return;
     this.#idleComparisons += Number(isIdle);
     this.#comparisons += 1;
+    const remotes = this.#world.remoteHosts.map(({ name }) => name);
     const facts: Facts = {
       serviceOf: resource => this.#world.serviceOf(resource),
-      peers: plan.membership.peers,
-      members: plan.membership.members.map(({ name }) => name),
+      peers: [...plan.membership.peers, ...connected],
+      members: [...plan.membership.members.map(({ name }) => name), ...remotes],
       isQuorate: plan.membership.quorate,
-      nodes: this.#world.nodes.map(({ member }) => member.name),
+      nodes: [...this.#world.nodes.map(({ member }) => member.name), ...remotes],
       roleOn: (service, node) => roles.get(keyOf(service, node)) ?? 'stopped',
       nodesOf: (service, operation) =>
         runs.filter(run => run.service === service && run.action === operation).map(({ node }) => node),

@@ -1,5 +1,7 @@
 /** Which services of a simulated configuration can affect each other. */
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { listNamedNodes } from '../remote/configuration.ts';
+import { GUEST, GUEST_BUNDLE } from '../remote/settings.ts';
 import { primitivesOf, type ResourceSpec, type Settings } from '../settings.ts';
 
 /** Resources that constraints connect. A change of one of them can require a stop of the others. */
@@ -15,11 +17,19 @@ const isSticky = (resource: ResourceSpec, nodes: number): boolean =>
   (resource.kind !== 'promotable' || (resource.max ?? nodes) >= nodes) &&
   primitivesOf(resource).every(({ stickiness }) => stickiness > 0);
 
+/** The resource that stands for the parts of a bundle, and for the connection to a guest. */
+function findLeader(id: string): string {
+  if (id.startsWith(GUEST_BUNDLE.id) || id === GUEST_BUNDLE.resource) return GUEST_BUNDLE.id;
+  if (id === GUEST.node) return GUEST.launcher;
+  return id.startsWith('bundle') ? 'bundle' : id;
+}
+
 export class Families {
   /** By id of a resource or primitive. */
   readonly #families = new Map<string, Family>();
 
-  constructor({ resources, constraints, nodes }: Settings) {
+  constructor({ resources, constraints, nodes: members, remotes }: Settings) {
+    const nodes = members + listNamedNodes(remotes).length;
     for (const resource of resources) {
       const ids = new Set([resource.id]);
       // The loop also visits the ids that it adds.
@@ -38,7 +48,7 @@ export class Families {
 
   /** The family of a resource or service. Resources that clients add have no constraints and no stickiness. */
   of(name: string): Family {
-    const id = name.startsWith('bundle') ? 'bundle' : stripInstanceNumber(name);
+    const id = findLeader(stripInstanceNumber(name));
     const family = this.#families.get(id) ?? { resources: [id], isPinned: false };
     this.#families.set(id, family);
     return family;

@@ -9,6 +9,7 @@
  *
  * The times in the record are not checked. They come from several clocks, and the record marks those that are not exact.
  */
+import { INTERRUPTION_REASON } from '../../core/daemons/controller/remote/takeover.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
 import { listAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
@@ -165,10 +166,19 @@ export class HistoryChecker extends Checker {
   #isTrue(event: ClusterEvent): boolean {
     if (event.kind !== 'result' && event.kind !== 'fencing') return true;
     this.#world.verdicts.judge('history');
-    if (event.kind === 'result') return this.#findResults(event).length > 0;
+    if (event.kind === 'result') return this.#findResults(event).length > 0 || this.#isInterruption(event);
     if (event.failure !== undefined || event.action === 'on' || event.isManual === true) return true;
     return (
       this.#stoppedNodes.has(event.node) || (event.delegate === event.node && this.#isTimeoutTrue(event))
+    );
+  }
+
+  /** The next holder records an operation on a remote node that has no result as a failed probe. */
+  #isInterruption({ node, operation, exitReason }: EventOfKind<'result'>): boolean {
+    return (
+      operation === 'probe' &&
+      exitReason === INTERRUPTION_REASON &&
+      this.#world.findRemoteHost(node) !== undefined
     );
   }
 

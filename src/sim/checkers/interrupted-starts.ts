@@ -1,19 +1,12 @@
 import { OCF } from '../../core/model/operation-status.ts';
 import type { AgentRun } from '../world/agents.ts';
-import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
-
-interface Witness {
-  readonly node: SimNode;
-  readonly boots: number;
-  readonly supervisor: SimNode['supervisor'];
-}
 
 /** Starts whose executor has ended while the host continued. Each can take effect until a stop succeeds or the host ends. */
 export class InterruptedStarts {
   readonly #world: World;
-  /** With the cluster nodes as they were at the interruption. */
-  readonly #starts = new Map<string, readonly Witness[]>();
+  /** With the time of the interruption. */
+  readonly #starts = new Map<string, number>();
 
   constructor(world: World) {
     this.#world = world;
@@ -21,12 +14,7 @@ export class InterruptedStarts {
 
   actionInterrupted(run: AgentRun): void {
     if (run.action !== 'start' || !this.#world.findHost(run.node)?.isPowered) return;
-    const witnesses = this.#world.nodes.map(node => ({
-      node,
-      boots: node.boots,
-      supervisor: node.supervisor,
-    }));
-    this.#starts.set(this.#keyOf(run), witnesses);
+    this.#starts.set(this.#keyOf(run), this.#world.now);
   }
 
   actionEnded(run: AgentRun, status: number | undefined): void {
@@ -38,14 +26,10 @@ export class InterruptedStarts {
     return this.#starts.has(this.#keyOf(run));
   }
 
-  /** The record of a start on a remote node ends when its holder has lost its power, and no `pacemakerd` has continued. */
+  /** Whether the start ran on a remote node, and the cluster has lost its status since. */
   isForgotten(run: AgentRun): boolean {
-    const witnesses = this.#starts.get(this.#keyOf(run)) ?? [];
-    return (
-      this.#world.findNode(run.node) === undefined &&
-      witnesses.some(({ node, boots }) => node.boots !== boots || !node.isPowered) &&
-      witnesses.every(({ node, supervisor }) => supervisor === undefined || node.supervisor !== supervisor)
-    );
+    const { knownSince = 0 } = this.#world.findRemoteHost(run.node) ?? {};
+    return knownSince > (this.#starts.get(this.#keyOf(run)) ?? knownSince);
   }
 
   #keyOf({ service, node }: AgentRun): string {

@@ -31,7 +31,8 @@ export interface Comparison {
   readonly contradiction: string | undefined;
 }
 
-const isService = ({ kind, flags }: ResourceStatus): boolean => kind === 'primitive' && !flags.fenceDevice;
+const isService = ({ kind, flags }: ResourceStatus): boolean =>
+  kind === 'primitive' && !flags.fenceDevice && !flags.remoteConnection;
 
 const listExplanations = memoize((plan: Schedule) =>
   plan.status.resources.flatMap(({ id }) => {
@@ -69,7 +70,7 @@ interface Subject {
   readonly facts: Facts;
 }
 
-const NODE_LIST = '(\\w+(?:, \\w+)*)';
+const NODE_LIST = '([\\w-]+(?:, [\\w-]+)*)';
 const RUNNING = new RegExp(`^\\S+ is running on ${NODE_LIST}( \\(Promoted\\))?`);
 
 function checkPresent(text: string, { service, nodes, facts }: Subject): string | undefined {
@@ -97,7 +98,7 @@ function checkPresent(text: string, { service, nodes, facts }: Subject): string 
 
 /** The words after "will", and the operation that must follow: on the node that they name, or on the present one. */
 const PROMISES: readonly (readonly [words: RegExp, operations: readonly string[]])[] = [
-  [/ will (?:be started(?: and promoted)? on|start on|move to) (\w+)/, ['start', 'migrate_from']],
+  [/ will (?:be started(?: and promoted)? on|start on|move to) ([\w-]+)/, ['start', 'migrate_from']],
   // After a restart, the promotion can be in the next transition: invariant 5 of `active-transition.ts`.
   [/ will be started and promoted/, ['promote']],
   [/ will be restarted/, ['start']],

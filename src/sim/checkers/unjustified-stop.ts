@@ -4,6 +4,8 @@ import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { attribute, element, walk, type XmlElement } from '../../core/xml/element.ts';
 import { copyLimitsOf } from '../configuration.ts';
+import type { RemoteHost } from '../remote/host.ts';
+import { residentOf } from '../remote/settings.ts';
 import { type FaultKind, primitivesOf } from '../settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
@@ -86,10 +88,10 @@ export class UnjustifiedStopChecker extends Checker {
     const { node, service } = run;
     if (this.#world.truth.roleOn(service, node) === undefined) return 'inactive-service';
     const family = this.#families.of(service);
-    const nodes = [...(this.#locations.get(family) ?? [])].filter(([, end]) => end >= this.#idleTime);
+    const nodes = this.#listLocations(family);
     return (
       FAMILY_CAUSES.find(cause => this.#has(family, cause)) ??
-      NODE_CAUSES.find(cause => nodes.some(([name]) => this.#has(name, cause))) ??
+      NODE_CAUSES.find(cause => nodes.some(name => this.#has(name, cause))) ??
       (this.#findDestinations(run).some(name => this.#has(name, 'new-node')) ? 'new-node' : undefined)
     );
   }
@@ -105,8 +107,10 @@ export class UnjustifiedStopChecker extends Checker {
     });
   }
 
-  #isRebalancing({ service }: AgentRun): boolean {
-    if (this.#families.of(service).isPinned) return false;
+  #isRebalancing({ service, node }: AgentRun): boolean {
+    const { launcher } = this.#world.findRemoteHost(node) ?? {};
+    const isAtHome = service === residentOf(node);
+    if (launcher === undefined && (this.#families.of(service).isPinned || isAtHome)) return false;
     return [...this.#causes.values()].some(causes => [...causes.values()].some(end => end >= this.#idleTime));
   }
 
@@ -130,6 +134,7 @@ export class UnjustifiedStopChecker extends Checker {
     const { nodes, truth } = this.#world;
     if (this.#world.isComplete && nodes.every(isIdle)) this.#idleTime += elapsedMs;
     for (const node of nodes) this.#sampleNode(node);
+    for (const host of this.#world.remoteHosts) this.#sampleRemoteHost(host);
     for (const service of truth.services()) {
       const active = truth.activeOn(service);
       for (const nodes of [active, truth.possiblyActiveOn(service)])
@@ -151,6 +156,29 @@ export class UnjustifiedStopChecker extends Checker {
     if (isLost || node.isStopped) this.#add(name, 'new-node');
     if (node.supervisor?.membership?.quorate !== false) return;
     if (nodes.some(other => this.#outages.wasDisconnected(other))) this.#add(name, 'lost-quorum');
+  }
+
+  /** A remote node needs its host, a cluster node for its connection, and a guest also its machine. */
+  #sampleRemoteHost({ name, launcher, isDisturbed, daemon }: RemoteHost): void {
+    const members = this.#world.nodes.map(({ member }) => member.name);
+    const family = this.#families.of(name);
+    const carriers = launcher === undefined ? [] : this.#listLocations(family);
+    const hasNoHolder = members.every(member => NODE_CAUSES.some(cause => this.#has(member, cause)));
+    const isEvacuated =
+      hasNoHolder ||
+      FAMILY_CAUSES.some(cause => this.#has(family, cause)) ||
+      NODE_CAUSES.some(cause => carriers.some(carrier => this.#has(carrier, cause)));
+    if (isDisturbed) this.#add(name, 'lost-node');
+    // These causes end with those from which they follow.
+    if (isEvacuated) this.#add(name, 'evacuated-node', -IDLE_MS);
+    if (members.some(member => this.#has(member, 'lost-quorum'))) this.#add(name, 'lost-quorum', -IDLE_MS);
+    if (isDisturbed || isEvacuated || daemon?.newestClient === undefined) this.#add(name, 'new-node');
+  }
+
+  #listLocations(family: Family): readonly NodeName[] {
+    return [...(this.#locations.get(family) ?? [])].flatMap(([name, end]) =>
+      end >= this.#idleTime ? name : [],
+    );
   }
 
   /** Whether the partition of the node may recover the services of the absent node. */
@@ -221,7 +249,7 @@ export class UnjustifiedStopChecker extends Checker {
       this.#add(request.target, 'evacuated-node');
     else if (request.kind === 'controller' && request.operation === 'refresh') {
       if (request.resource === undefined) this.#recordCleanUp();
-      else this.#change(request.resource);
+      else if (!this.#isConnection(request.resource)) this.#change(request.resource);
     } else if (request.kind === 'cib' && request.input !== undefined) {
       if (request.section === 'status') this.#change(first);
       else for (const object of walk(request.input)) this.#recordObject(object);
@@ -233,6 +261,7 @@ export class UnjustifiedStopChecker extends Checker {
     if (['primitive', 'group', 'clone', 'bundle'].includes(object.name)) this.#change(id);
     else if (object.name === 'rsc_location') {
       const resource = id.replace('cli-prefer-', '');
+      if (this.#isConnection(resource)) return;
       this.#families.of(resource).isPinned = false;
       this.#change(resource);
     } else if (object.name === 'node') {
@@ -241,6 +270,11 @@ export class UnjustifiedStopChecker extends Checker {
       for (const cause of ['evacuated-node', 'new-node'] as const)
         if (node) this.#add(node.member.name, cause);
     }
+  }
+
+  /** Neither a move nor a refresh of a connection stops a service. */
+  #isConnection(resource: string): boolean {
+    return this.#world.findRemoteHost(resource) !== undefined;
   }
 
   #change(resource: string): void {

@@ -52,6 +52,10 @@ export class RemoteDaemon {
     return [...this.#clients.keys()].at(-1);
   }
 
+  get isShuttingDown(): boolean {
+    return this.#isShuttingDown;
+  }
+
   get runningActions(): readonly AgentRun[] {
     return [...this.#queues.values()].flat().map(({ run }) => run);
   }

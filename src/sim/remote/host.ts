@@ -20,6 +20,8 @@ export class RemoteHost {
   /** Until these virtual times. */
   frozenUntil = 0;
   wrongKeyUntil = 0;
+  /** What has happened here before this time is in no status that the cluster has; see `status-age.ts`. */
+  knownSince = 0;
   /** Until when the host is cut from a cluster node, by its index. */
   readonly cuts = new Map<number, number>();
   #boots = 0;
@@ -45,6 +47,13 @@ export class RemoteHost {
   }
   get isFrozen(): boolean {
     return this.frozenUntil > this.world.now || this.#carrier?.isFrozen === true;
+  }
+
+  /** Whether a fault keeps a cluster node from using the host now. */
+  get isDisturbed(): boolean {
+    const { now } = this.world;
+    const isCut = [...this.cuts.values()].some(end => end > now);
+    return this.#daemon?.isShuttingDown !== false || this.isFrozen || isCut || this.wrongKeyUntil > now;
   }
 
   /** The host that runs this guest. */

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../core/base/time.ts';
+import { SAVED_HISTORY } from '../../core/cib/remote-states.ts';
 import { createOverview } from '../../core/health/overview.ts';
+import { resourceId } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { child } from '../../core/xml/element.ts';
 import { RemoteCluster, SERVICE } from '../../testing/remote-cluster.ts';
 import { readCibOfDc, setConnectionRole } from './faults.ts';
 
@@ -61,4 +64,48 @@ test('the health names the certificates of a member and of its remote node from 
     'failed: The certificate of r1 has expired at 2040-02-01T00:00:00Z',
     `attention: The certificate of ${holder.member.name} expires within 30 days, at 2040-03-01T00:00:00Z`,
   ]);
+});
+
+test('a refresh of a guest, of its machine or of everything only probes', () => {
+  const cluster = new RemoteCluster({ hasGuest: true });
+  for (const resource of [resourceId('guest'), resourceId('machine'), undefined]) {
+    cluster.request({ kind: 'controller', operation: 'refresh', ...(resource && { resource }) });
+    const events = cluster.run(20);
+    assert.deepEqual(
+      events.filter(event => !event.startsWith('probe')),
+      [],
+    );
+    if (resource !== 'guest')
+      assert.ok(events.includes(`probe machine ${cluster.holder('guest').member.name}`));
+  }
+});
+
+test('a connection starts at once, although that of a host that is off is still starting', () => {
+  const cluster = new RemoteCluster({ remoteNodes: ['r1', 'r2'] });
+  cluster.configure(
+    'resources',
+    '<primitive id="r1"><operations><op id="o" name="start" interval="0" timeout="60s"/></operations></primitive>',
+  );
+  cluster.request(setConnectionRole('r1', 'Stopped'));
+  cluster.run(22);
+  cluster.request(setConnectionRole('r2', 'Stopped'));
+  cluster.run(10);
+  for (const { index } of cluster.world.nodes) cluster.host().cuts.set(index, Number.POSITIVE_INFINITY);
+  cluster.request(setConnectionRole('r1', 'Started'));
+  cluster.run(3);
+  cluster.request(setConnectionRole('r2', 'Started'));
+  cluster.run(5);
+  assert.equal(cluster.state('r2').isConnected, true);
+});
+
+test('a deleted service is stopped, although the holder has lost its power while all others restarted', () => {
+  const cluster = new RemoteCluster();
+  cluster.holder().reset();
+  for (const node of cluster.world.nodes) if (node.isPowered) node.endSupervisor(false);
+  cluster.run(3);
+  const survivor = cluster.world.nodes.find(node => node.isPowered);
+  for (const xpath of ['//rsc_location[@id="home-r1"]', `//primitive[@id="${SERVICE}"]`])
+    assert.equal(cluster.request({ kind: 'cib', operation: 'delete', xpath }, survivor), true);
+  assert.ok(cluster.run(60).includes(`stop ${SERVICE} r1`));
+  assert.equal(child(cluster.state().xml, SAVED_HISTORY), undefined);
 });

@@ -1,201 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
-import type { ClientRequest } from '../../core/messages/client.ts';
-import { nodeName, resourceId } from '../../core/model/names.ts';
 import { findHistoryElement } from '../../core/operation-history/node-history.ts';
-import { readOperationRecords } from '../../core/operation-history/operation-record.ts';
-import { attribute, child, walk } from '../../core/xml/element.ts';
-import { parseXml } from '../../core/xml/parse.ts';
-import type { Bug } from '../bugs.ts';
-import { ExclusivityChecker } from '../checkers/exclusivity.ts';
-import { Clients } from '../clients.ts';
-import { copyLimitsOf } from '../configuration.ts';
-import { drawSettings, type Settings } from '../settings.ts';
-import { NO_FAILURES } from '../world/agents.ts';
-import { Checker } from '../world/checker.ts';
-import { World } from '../world/world.ts';
+import { attribute, child } from '../../core/xml/element.ts';
+import { R1, RemoteCluster, SERVICE } from '../../testing/remote-cluster.ts';
 import { findDc, readCibOfDc, setConnectionRole } from './faults.ts';
-import { RemoteScenario } from './scenario.ts';
-import type { RemoteSettings } from './settings.ts';
-
-const R1 = nodeName('r1');
-const SERVICE = resourceId('resident-r1');
-
-const REMOTES: RemoteSettings = {
-  ...{ remoteNodes: [R1], hasGuest: false, isGuestMigratable: false, replicas: 0, reconnectInterval: 0 },
-  ...{ release: '3.0', clockOffset: 0, isHarmless: false, faults: {} },
-};
-
-function createSettings(remotes: RemoteSettings): Settings {
-  const drawn = drawSettings(1, 3);
-  return {
-    ...drawn,
-    ...{
-      remotes,
-      resources: [],
-      constraints: [],
-      faults: {},
-      clients: {},
-      diskDelay: 3,
-      encodeMessages: true,
-    },
-    ...{
-      watchdogs: false,
-      unfencing: false,
-      fenceDevices: 'one',
-      fencingAction: 'reboot',
-      noQuorumPolicy: 'stop',
-    },
-    quorum: { votes: [1, 1, 1], option: 'none' },
-    times: { ...drawn.times, jitter: 1, slowShare: 0, detectionTime: 1000 },
-    agents: { ...NO_FAILURES, monitor: 40, start: 1000, stop: 200 },
-    fencing: { duration: 2000, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 },
-    features: {
-      ...{
-        failureTimeout: 0,
-        startDelay: 0,
-        shutdownLock: false,
-        needsBothDevices: false,
-        clonesGroup: false,
-      },
-      ...{
-        onFail: 'default',
-        placement: 'default',
-        avoidsLoad: false,
-        ticketLossPolicy: 'none',
-        isCloneUnique: false,
-      },
-    },
-  };
-}
-
-/** Three cluster nodes and the remote node r1, after their start. Each scenario also fails if a service runs twice. */
-class Cluster {
-  readonly world: World;
-  /** Since the start has ended: runs of agents without recurring monitors, and fencings. */
-  events: string[] = [];
-  readonly alerts: string[] = [];
-
-  constructor(change: Partial<RemoteSettings> = {}, bug?: Bug) {
-    const remotes = { ...REMOTES, ...change };
-    const world = new World({ settings: createSettings(remotes), ...(bug && { bug }) });
-    this.world = world;
-    const observer = new Checker();
-    observer.actionStarted = ({ node, service, action, parameters }) => {
-      if (action === 'meta-data' || (parameters.CRM_meta_interval ?? '0') !== '0') return;
-      this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
-    };
-    observer.messageSent = (_from, { to, body }) => {
-      if (to === 'fencer' && body.kind === 'result' && body.entry.ok)
-        this.events.push(`fenced ${body.entry.target}`);
-    };
-    observer.executorRequested = (index, request) => {
-      const { CRM_alert_node: node, CRM_alert_desc: text } =
-        request.kind === 'alert' ? request.alert.environment : {};
-      if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
-    };
-    world.addChecker(observer);
-    world.addChecker(
-      new RemoteScenario(
-        world,
-        remotes,
-        new Clients(world, world.node(0).random, { acknowledged: () => {} }),
-      ),
-    );
-    world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
-    for (const node of world.nodes) node.powerOn();
-    this.run(70);
-  }
-
-  /** Returns the events of this time. */
-  run(seconds: number): readonly string[] {
-    this.world.queue.runFor(seconds * 1000);
-    return this.events.splice(0);
-  }
-
-  runUntil(event: string): void {
-    this.world.queue.runFor(60_000, () => this.events.includes(event));
-    assert.ok(this.events.splice(0).includes(event), event);
-  }
-
-  state(name: string = R1) {
-    const state = readRemoteStates(readCibOfDc(this.world)).get(name);
-    assert.ok(state !== undefined);
-    return state;
-  }
-
-  holder(name: string = R1) {
-    const node = this.world.findNode(this.state(name).holder ?? '');
-    assert.ok(node !== undefined, `${name} has a holder`);
-    return node;
-  }
-
-  /** A node that is not the holder. */
-  get other() {
-    return this.world.node((this.holder().index + 1) % 3);
-  }
-
-  host(name: string = R1) {
-    const host = this.world.findRemoteHost(name);
-    assert.ok(host !== undefined);
-    return host;
-  }
-
-  get records() {
-    const history = child(findHistoryElement(this.state().xml) ?? this.state().xml, 'lrm_resource', SERVICE);
-    return history === undefined ? [] : readOperationRecords(history);
-  }
-
-  get attributes() {
-    const pairs = [...walk(this.state().xml)].filter(({ name }) => name === 'nvpair');
-    return pairs.map(pair => attribute(pair, 'name'));
-  }
-
-  locate(service: string = SERVICE) {
-    return [...this.world.truth.activeOn(service).keys()];
-  }
-
-  request(request: ClientRequest, node = findDc(this.world)) {
-    const replies: unknown[] = [];
-    node?.supervisor?.request(request, 'test', reply =>
-      replies.push(reply !== 'lost' && (reply.ok || reply.message)),
-    );
-    this.world.queue.runFor(30_000, () => replies.length > 0);
-    return replies[0];
-  }
-
-  configure(section: string, content: string): void {
-    const parsed = parseXml(`<${section}>${content}</${section}>`);
-    assert.ok(parsed.ok);
-    const modify = { kind: 'cib', operation: 'modify', allowCreate: true } as const;
-    assert.equal(this.request({ ...modify, section, input: parsed.root }), true);
-  }
-
-  prefer(resource: string, node: string, score = 'INFINITY'): void {
-    this.configure(
-      'constraints',
-      `<rsc_location id="prefer-${resource}" rsc="${resource}" node="${node}" score="${score}"/>`,
-    );
-  }
-
-  setMaintenance(value: boolean): void {
-    const pair = `<nvpair id="maintenance" name="maintenance-mode" value="${value}"/>`;
-    this.configure(
-      'crm_config',
-      `<cluster_property_set id="cib-bootstrap-options">${pair}</cluster_property_set>`,
-    );
-  }
-
-  setAttribute(): void {
-    this.request({ kind: 'attribute', operation: 'update', node: R1, name: 'color', value: 'red' });
-  }
-}
 
 const withoutProbes = (events: readonly string[]) => events.filter(event => !event.startsWith('probe'));
 
 test('a connection moves without an action on the services; history, call ids and attributes continue', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   const next = cluster.other.member.name;
   cluster.setAttribute();
   cluster.prefer(R1, next);
@@ -213,7 +27,7 @@ test('a connection moves without an action on the services; history, call ids an
 });
 
 test('after the loss of the holder, the services are probed when that node is fenced, and keep their attributes', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   const holder = cluster.holder();
   cluster.setAttribute();
   cluster.run(1);
@@ -224,7 +38,7 @@ test('after the loss of the holder, the services are probed when that node is fe
 });
 
 test('a restart of pacemakerd on the holder or on all nodes touches nothing', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.setAttribute();
   cluster.run(1);
   const describe = () => [
@@ -241,7 +55,7 @@ test('a restart of pacemakerd on the holder or on all nodes touches nothing', ()
 });
 
 test('after the end of the executor, the connection starts again and the services are only probed', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.holder().endExecutor();
   const events = cluster.run(30);
   assert.ok(events.includes(`probe ${SERVICE} r1`));
@@ -249,7 +63,7 @@ test('after the end of the executor, the connection starts again and the service
 });
 
 test('a lost remote node is fenced before its service starts elsewhere, and is connected after reconnect_interval', () => {
-  const cluster = new Cluster({ reconnectInterval: 60 });
+  const cluster = new RemoteCluster({ reconnectInterval: 60 });
   cluster.setAttribute();
   cluster.host().endDaemon();
   const [fencing, start] = withoutProbes(cluster.run(30));
@@ -265,7 +79,7 @@ test('a lost remote node is fenced before its service starts elsewhere, and is c
 });
 
 test('the fencing by an administrator ends the connection at once, and is not repeated', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   assert.equal(cluster.request({ kind: 'fencer', operation: 'fence', target: R1, action: 'reboot' }), true);
   cluster.world.queue.runFor(500);
   assert.equal(cluster.state().holder, undefined);
@@ -276,7 +90,7 @@ test('the fencing by an administrator ends the connection at once, and is not re
 });
 
 test('a daemon that is terminated has its services moved away, and its node is not fenced', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   const { daemon } = cluster.host();
   daemon?.terminate();
   cluster.world.queue.runFor(10_000, () => cluster.host().daemon !== daemon);
@@ -286,7 +100,7 @@ test('a daemon that is terminated has its services moved away, and its node is n
 });
 
 test('in maintenance mode the daemon exits without a failure, and the services continue', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.setMaintenance(true);
   cluster.run(2);
   assert.equal(cluster.state().isInMaintenance, true);
@@ -302,7 +116,7 @@ test('in maintenance mode the daemon exits without a failure, and the services c
 });
 
 test('in maintenance mode the early exit of Pacemaker 2.1.5 is no failure', () => {
-  const cluster = new Cluster({ release: '2.1.5' });
+  const cluster = new RemoteCluster({ release: '2.1.5' });
   cluster.setMaintenance(true);
   cluster.run(2);
   cluster.host().daemon?.terminate();
@@ -311,7 +125,7 @@ test('in maintenance mode the early exit of Pacemaker 2.1.5 is no failure', () =
 });
 
 test('a start that has ended with its holder and its daemon is followed by a stop', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.request({ kind: 'controller', operation: 'fail', resource: SERVICE, node: R1 }, cluster.other);
   cluster.runUntil(`start ${SERVICE} r1`);
   cluster.holder().endExecutor();
@@ -320,7 +134,7 @@ test('a start that has ended with its holder and its daemon is followed by a sto
 });
 
 test('a remote node whose connection has vanished and cannot start again is fenced, even without a history', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.request({ kind: 'controller', operation: 'refresh', resource: SERVICE, node: R1 }, cluster.other);
   cluster.runUntil(`probe ${SERVICE} r1`);
   cluster.holder().endExecutor();
@@ -329,7 +143,7 @@ test('a remote node whose connection has vanished and cannot start again is fenc
 });
 
 test('a service that the DC does not probe keeps its history when the holder is lost', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   cluster.configure('constraints', '<rsc_location id="home-r1" resource-discovery="never"/>');
   cluster.run(2);
   cluster.holder().reset();
@@ -341,7 +155,7 @@ test('a service that the DC does not probe keeps its history when the holder is 
 });
 
 test('a node is removed only without its connection, whose stop keeps the history and sends alerts', () => {
-  const cluster = new Cluster();
+  const cluster = new RemoteCluster();
   const { name } = cluster.holder().member;
   const remove = { kind: 'controller', operation: 'remove-node', node: R1 } as const;
   assert.equal(cluster.request(remove), `node r1 is still connected to ${name}: stop its connection first`);
@@ -361,7 +175,7 @@ test('a node is removed only without its connection, whose stop keeps the histor
 });
 
 test('a guest whose daemon is killed is recovered by a restart of its machine, without a fence device', () => {
-  const cluster = new Cluster({ hasGuest: true });
+  const cluster = new RemoteCluster({ hasGuest: true });
   const { name } = cluster.holder('guest').member;
   const resources = findHistoryElement(
     readCibOfDc(cluster.world)?.children[1]?.children.find(state => attribute(state, 'uname') === name),
@@ -383,7 +197,7 @@ test('a guest whose daemon is killed is recovered by a restart of its machine, w
 });
 
 test('a bundle promotes another replica after the host of the promoted one is fenced', () => {
-  const cluster = new Cluster({ replicas: 2 });
+  const cluster = new RemoteCluster({ replicas: 2 });
   const findPromoted = () =>
     [...cluster.world.truth.activeOn('store')].find(([, role]) => role === 'promoted')?.[0];
   const [host = ''] = cluster.locate(`cell-podman-${findPromoted()?.at(-1)}`);

@@ -4,7 +4,6 @@ import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { resourceId } from '../../core/model/names.ts';
-import { findHistoryElement } from '../../core/operation-history/node-history.ts';
 import { idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { isWorking } from '../checkers/outages.ts';
 import type { Clients } from '../clients.ts';
@@ -14,6 +13,7 @@ import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 import { findDc, REMOTE_INJECTORS, readCibOfDc, setConnectionRole } from './faults.ts';
 import { REMOTE_FAULTS, type RemoteSettings, residentOf } from './settings.ts';
+import { StatusAge } from './status-age.ts';
 
 /** An administrator switches hosts on again, and after the repair cleans up the connections that stay down. */
 const VISIT_INTERVAL_MS = 45_000;
@@ -28,7 +28,8 @@ export class RemoteScenario extends Checker {
   readonly #random: Random;
   #busyAt = 0;
   #hasInjected = false;
-  #wasStatusLost = false;
+  /** By service and node. */
+  readonly #lastRuns = new Map<string, number>();
 
   constructor(world: World, settings: RemoteSettings, clients: Clients) {
     super();
@@ -37,6 +38,7 @@ export class RemoteScenario extends Checker {
     this.#clients = clients;
     this.#random = new Random(world.settings.seed ^ 0x4e3fa17);
     for (const host of this.#remoteHosts) host.powerOn();
+    world.addChecker(new StatusAge(world));
     this.#visitPeriodically();
     if (settings.isHarmless) this.#samplePeriodically();
   }
@@ -55,6 +57,7 @@ export class RemoteScenario extends Checker {
         world.note(`fault ${kind} (${host.name}, ${remote.name})`);
         this.#busyAt = world.now;
         this.#hasInjected = true;
+        world.notifyCheckers(checker => checker.remoteFaultInjected());
         REMOTE_INJECTORS[kind]({ world, random, host, remote });
         world.notifyCheckers(checker => checker.hostChanged());
       }
@@ -106,19 +109,21 @@ export class RemoteScenario extends Checker {
           () => {},
         );
       }
-      if (world.isRepaired && this.#wasStatusLost) this.#stopForgottenServices();
+      if (world.isRepaired) this.#stopForgottenServices();
       this.#visitPeriodically();
     });
   }
 
-  /** Services that neither the configuration nor a history names. */
+  /** Services that the configuration does not name, and of which no agent has run since the cluster lost its status. */
   #stopForgottenServices(): void {
     const world = this.#world;
     const cib = readCibOfDc(world);
     const ids = new Set([...(cib === undefined ? [] : walk(cib))].map(idOf));
     for (const service of world.truth.services()) {
       if (cib === undefined || !service.startsWith('extra-') || ids.has(service)) continue;
-      for (const { name } of this.#remoteHosts.filter(({ name }) => world.truth.roleOn(service, name))) {
+      for (const { name, knownSince } of this.#remoteHosts) {
+        const lastRun = this.#lastRuns.get(`${service} ${name}`) ?? 0;
+        if (world.truth.roleOn(service, name) === undefined || lastRun > knownSince) continue;
         world.verdicts.excuse('forgotten-service');
         world.truth.set(service, name, undefined);
         world.truth.setPossiblyActive(service, name, undefined);
@@ -149,22 +154,11 @@ export class RemoteScenario extends Checker {
   }
 
   override hostChanged(): void {
-    const { nodes, truth } = this.#world;
-    this.#wasStatusLost ||=
-      nodes.every(node => !node.isPowered || node.isStopped) && truth.services().length > 0;
     for (const host of this.#world.remoteHosts) host.followLauncher();
   }
 
-  /** Only the holder saves the history of a remote node for the next `pacemakerd`. */
-  override membershipReported(_membership: unknown, name: NodeName): void {
-    const world = this.#world;
-    const cib = world.findNode(name)?.supervisor?.process.state.cib.cib;
-    this.#wasStatusLost ||= [...(cib === undefined ? [] : readRemoteStates(cib).values())].some(
-      ({ holder, xml }) =>
-        holder !== undefined &&
-        world.findNode(holder)?.isPowered === false &&
-        findHistoryElement(xml) === undefined,
-    );
+  override actionEnded({ service, node }: AgentRun): void {
+    if (service.startsWith('extra-')) this.#lastRuns.set(`${service} ${node}`, this.#world.now);
   }
 
   /** Runs before `ExclusivityChecker`. The proven end of a container or machine proves that of all services in it. */

@@ -42,6 +42,7 @@ export class Checker {
   /** The node has lost its power, or was shut down. */
   nodeLeft(_node: NodeName): void {}
   faultInjected(_kind: FaultKind): void {}
+  remoteFaultInjected(): void {}
   /** A fence device switches the node off. */
   powerSwitchedOff(_target: NodeName): void {}
   /** The controller of a node requests a transition, so it acts as DC. */

@@ -1,5 +1,6 @@
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import * as executor from '../../core/daemons/executor/executor.ts';
+import { nodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { Links } from '../remote/link.ts';
 import type { RunPlan } from './agents.ts';
@@ -103,10 +104,14 @@ export class ExecutorProcess {
     const supervisor = this.#client;
     if (supervisor === undefined) return;
     const node = this.#node;
-    const kept = reply.kind === 'listed' ? reply.unacknowledged : [];
+    const kept =
+      reply.kind === 'listed'
+        ? [reply, ...(reply.connections ?? [])].flatMap(part => part.unacknowledged)
+        : [];
     for (const result of reply.kind === 'result' ? [reply.result] : kept)
-      if (result.action.node === undefined)
-        node.world.notifyCheckers(checker => checker.resultReported(node.member.name, result));
+      node.world.notifyCheckers(checker =>
+        checker.resultReported(nodeName(result.action.node ?? node.member.name), result),
+      );
     this.#lastReplyTime = Math.max(node.world.now + node.random.within(0, 3), this.#lastReplyTime);
     node.schedule(this.#lastReplyTime - node.world.now, () => {
       if (node.supervisor === supervisor && supervisor.executor === this) {

@@ -274,10 +274,18 @@ function createPowerSwitches(world: World): PowerSwitches {
   return addRemoteSwitches(world, switches);
 }
 
-const addRemoteSwitches = (world: World, switches: PowerSwitches): PowerSwitches => ({
-  ...switches,
-  hasNode: name => switches.hasNode(name) || world.findRemoteHost(name) !== undefined,
-  on: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.powerOn() : switches.on(name)),
-  off: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.powerOff() : switches.off(name)),
-  cycle: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.reset() : switches.cycle(name)),
-});
+function addRemoteSwitches(world: World, switches: PowerSwitches): PowerSwitches {
+  const fence = (name: NodeName, action: 'off' | 'cycle') => {
+    const host = world.findRemoteHost(name);
+    if (host === undefined) return switches[action](name);
+    world.notifyCheckers(checker => checker.powerSwitchedOff(name));
+    return action === 'off' ? host.powerOff() : host.reset();
+  };
+  return {
+    ...switches,
+    hasNode: name => switches.hasNode(name) || world.findRemoteHost(name) !== undefined,
+    on: name => (world.findRemoteHost(name) ? world.findRemoteHost(name)?.powerOn() : switches.on(name)),
+    off: name => fence(name, 'off'),
+    cycle: name => fence(name, 'cycle'),
+  };
+}
