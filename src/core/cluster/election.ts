@@ -7,7 +7,7 @@
  * 2. A candidate wins when all peers have conceded, or when the election times out.
  * 3. When the peers change, a candidate starts a new round.
  */
-import { unreachable } from '../base/assert.ts';
+import { assert, unreachable } from '../base/assert.ts';
 import { addDuration, type Duration, type Instant } from '../base/time.ts';
 import type { NodeName } from '../model/names.ts';
 
@@ -118,6 +118,10 @@ function handleVote(state: State, vote: Extract<Event, { readonly kind: 'vote' }
   const credentials = state.kind === 'none' ? env.credentials : state.credentials;
   const ownCandidate = { name: env.self, ...credentials };
   const sender = { name: vote.from, ...vote.credentials };
+  assert(
+    isBetter(ownCandidate, sender) !== isBetter(sender, ownCandidate),
+    'of two candidates exactly one concedes',
+  );
   // If this node has already conceded, the better candidate answers this vote.
   if (isBetter(ownCandidate, sender)) return state.kind === 'none' ? startVoting(state, env) : [state, []];
   const until = addDuration(env.now, env.timeout);

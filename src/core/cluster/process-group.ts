@@ -23,7 +23,7 @@
  *    takes long: a process that hangs delays it, and the node of the new one must not be fenced for that.
  */
 
-import { unreachable } from '../base/assert.ts';
+import { assert, unreachable } from '../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../base/time.ts';
 import { updateState } from '../base/turn.ts';
 import { isSameNodeName, type NodeId, type NodeName, nodeId } from '../model/names.ts';
@@ -67,6 +67,13 @@ export function step<Payload>(
   const turn: Turn<Payload> = { state, effects: [], env };
   handleEvent(turn, event);
   if (hasUnsupportedProcess(turn.state) !== hasUnsupportedProcess(state)) greetAgain(turn);
+  const { phase, pending, view, membership } = turn.state;
+  assert(phase !== 'isolated' || pending.length === 0, 'an isolated node has received its own messages');
+  assert(phase !== 'isolated' || membership?.quorate !== true, 'an isolated node has no quorum');
+  assert(
+    phase !== 'joined' || view.quorate || membership?.quorate === false,
+    'quorum needs the reports of all processes',
+  );
   return [turn.state, turn.effects];
 }
 
@@ -358,6 +365,11 @@ function install<Payload>(
     .join();
   if (id === turn.state.view.id) return;
   const greetings = [...processes.values()];
+  assert(processes.has(turn.state.self ?? ''), 'a process is in its own membership');
+  assert(
+    greetings.every(({ ring }) => ring === turn.state.ring),
+    'a membership has the greetings of one ring',
+  );
   const { members, configuredNodes } = identifyNodes(turn.state.ringMembers, greetings, turn.state.names);
   const names = new Map([...turn.state.names, ...greetings.map(({ node }) => [node.id, node.name] as const)]);
   updateState(turn, { ringMembers: members, names });

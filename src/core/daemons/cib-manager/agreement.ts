@@ -5,7 +5,7 @@
  * of them sends it to the others.
  */
 
-import { expectDefined } from '../../base/assert.ts';
+import { assert, expectDefined } from '../../base/assert.ts';
 import { updateState } from '../../base/turn.ts';
 import { isConfigured } from '../../cib/configured.ts';
 import { fingerprintOf } from '../../cib/digest.ts';
@@ -150,6 +150,12 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   const position = expectDefined(positions.get(winner), "the winner's position");
   const { fingerprint } = position;
   const result = concludeLineage(position, { round, view, positions, candidates });
+  assert(
+    !result.hasOwnTerm ||
+      !position.isConfigured ||
+      [...positions.values()].every(({ lineage }) => lineage.term < result.lineage.term),
+    'a new term is above all others',
+  );
   const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
   if (positions.get(turn.env.node.name)?.fingerprint === fingerprint) {
     if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, positions, fingerprint);

@@ -9,6 +9,7 @@
  * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
  */
 
+import { assert } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { estimateLength } from '../../xml/length.ts';
@@ -32,6 +33,7 @@ export function takeBatch(turn: Turn): readonly Request[] {
   if (sendAt !== turn.state.sendAt) updateState(turn, { sendAt });
   if (!isDue) return [];
   const batch = selectBatch(turn.state.unsent);
+  assert(batch.length > 0 && !isMessageInFlight(turn), 'one message of writes is in flight at a time');
   updateState(turn, { unsent: turn.state.unsent.slice(batch.length) });
   return batch;
 }

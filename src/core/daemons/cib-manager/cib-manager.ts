@@ -1,20 +1,14 @@
 /**
  * Keeps this node's copy of the CIB identical to the copies of all other nodes. Invariants:
  *
- * 1. The CIB changes only when a write arrives in the cluster's total order, or when a round ends with the CIB of
- *    another peer. All peers that agreed have the same CIB after the same writes.
- * 2. Without an agreement no write is applied; arriving writes are deferred, in their order.
- * 3. A write is answered when a majority of all votes has it, on disk if it must be persisted; in a partition without
- *    such a majority, when every peer has it (see `progress.ts`).
- * 4. When partitions merge, the CIB of a minority never replaces that of a majority (see `winner.ts` and `term.ts`),
- *    or that of survivors with quorum (see `survivors.ts`).
- * 5. One store runs at a time; the next one stores the newest CIB.
- * 6. A node that cannot store the CIB continues with the CIB in memory (see `storage.ts`).
- * 7. The CIB of another cluster never replaces this cluster's (see `identity.ts`).
- * 8. No write is confirmed during a change of the ring: a departed peer may have applied other writes in the same term.
+ * 1. The CIB changes only when a write arrives in the cluster's total order, or when a round ends with the CIB of another
+ *    peer. Writes that arrive without an agreement are deferred, in their order. So all peers have the same CIB.
+ * 2. A write is confirmed only when enough peers have it in a final term, and never during a change of the ring: a departed
+ *    peer may have applied other writes in the same term.
+ * 3. One store runs at a time; the next one stores the newest CIB.
  */
 
-import { unreachable } from '../../base/assert.ts';
+import { assert, unreachable } from '../../base/assert.ts';
 import { earliest, type Instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
@@ -87,7 +81,32 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   agreement.startRoundIfNeeded(turn);
   publishDroppedChanges(turn);
   sendUnsentWrites(turn);
+  assertInvariants(state, event, turn.state);
   return [turn.state, turn.effects];
+}
+
+function assertInvariants(before: State, { kind }: Event, after: State): void {
+  const { agreement, lineage, view } = after;
+  assert(
+    after.cib === before.cib || kind === 'message' || kind === 'started',
+    'only a message changes the CIB',
+  );
+  assert(after.isDiskLate || after.storageProblem === undefined, 'a failing disk is late');
+  if (agreement.kind !== 'agreed') return;
+  assert(after.deferredWrites.length === 0, 'no write is deferred during an agreement');
+  assert(
+    agreement.hasOwnTerm ? view.quorate : !view.hasMajority,
+    'a majority has a term, and a term has quorum',
+  );
+  assert(
+    !after.isDiskLate || after.savedCib?.lineage.term === lineage.term,
+    '/run has the term of a late disk',
+  );
+  if (before.agreement.kind !== 'agreed' || before.agreement.round !== agreement.round) return;
+  assert(
+    agreement.hasOwnTerm || lineage.writes === before.lineage.writes,
+    'only writes in a term raise the rank',
+  );
 }
 
 export const deadline = (state: State): Instant | undefined =>

@@ -7,6 +7,7 @@
  * 2. Shortly after the confirmation, all peers have this record on disk.
  */
 
+import { assert } from '../../base/assert.ts';
 import { addDuration, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { compareMarks } from '../../cib/lineage.ts';
@@ -26,6 +27,7 @@ export function scheduleConfirmation(turn: Turn): void {
   if (agreed === undefined || !agreed.hasOwnTerm || isRingChanging || lineage.changed === undefined) return;
   if (compareMarks(lineage.changed, confirmation?.change ?? lineage.confirmed) <= 0) return;
   if (!isSafe({ applied: 0, durable: agreed.lastPersistentWrite, needsDisk: true }, agreed, view)) return;
+  assert(!agreed.isTermTentative, 'a change is recorded as confirmed in a final term');
   const sendAt = confirmation?.sendAt ?? addDuration(turn.env.now, CONFIRMATION_DELAY);
   updateState(turn, { confirmation: { change: lineage.changed, sendAt } });
 }

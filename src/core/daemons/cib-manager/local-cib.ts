@@ -1,5 +1,6 @@
 /** This node's copy of the CIB, in memory and on disk. */
 
+import { assert } from '../../base/assert.ts';
 import { memoize } from '../../base/memoize.ts';
 import { updateState } from '../../base/turn.ts';
 import { compareMarks } from '../../cib/lineage.ts';
@@ -104,6 +105,7 @@ export function startStore(turn: Turn, agreed: Agreed): void {
   const { nextEffect: effect, unshared, backup } = turn.state;
   const lineage = { ...turn.state.lineage, ...(unshared && { unshared }) };
   const { round, applied: count } = agreed;
+  assert(turn.state.storing === undefined, 'one store runs at a time');
   const startedAt = turn.env.now;
   updateState(turn, {
     storing: { effect, startedAt, round, count, cib: getCib(turn), lineage, backup },

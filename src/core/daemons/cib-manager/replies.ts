@@ -8,6 +8,7 @@
  * | no quorum, or have never had a term | is provisional | is answered |
  */
 
+import { assert } from '../../base/assert.ts';
 import { memoize } from '../../base/memoize.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ClientReply } from '../../messages/client.ts';
@@ -61,6 +62,7 @@ function listReplies(turn: Turn, agreed: Agreed): readonly Reply[] {
     if (target === undefined || (requester.kind === 'client' && mustClientsWait)) return [];
     if (isSafeTarget(target)) {
       const provisional = warnings[requester.kind];
+      assert(!agreed.isTermTentative && !turn.state.isRingChanging, 'a write is confirmed in a final term');
       return [
         {
           call,

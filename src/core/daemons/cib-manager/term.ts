@@ -38,7 +38,7 @@ export function concludeLineage(
   const requests = all.flatMap(({ fingerprint, termRequest }) =>
     fingerprint === winner.fingerprint && termRequest !== undefined ? [termRequest] : [],
   );
-  const hasOwnTerm = view.hasMajority || requests.length > 0;
+  const hasOwnTerm = view.hasMajority || (view.quorate && requests.length > 0);
   const result = { round, hasOwnTerm };
   const inherited = mergeLineages(winner, [...candidates.values()]);
   const highestTerm = Math.max(...all.map(({ lineage }) => lineage.term));
