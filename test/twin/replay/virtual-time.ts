@@ -56,7 +56,11 @@ export class VirtualTime {
     const real = { date: Date.now, monotonic: performance.now, setTimeout: timers.setTimeout };
     Date.now = () => this.now();
     performance.now = () => this.queue.now;
-    timers.setTimeout = (delay = 1) => this.waitFor(resolve => this.queue.schedule(delay, resolve));
+    timers.setTimeout = (delay = 1, _value = undefined, options = {}) => {
+      const start = (resolve: () => void) => this.queue.schedule(delay, resolve);
+      // Such a timer is a time limit: its task waits for something else, too.
+      return options.ref === false ? new Promise(start) : this.waitFor(start);
+    };
     syncBuiltinESMExports();
     return () => {
       Date.now = real.date;
