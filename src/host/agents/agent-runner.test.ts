@@ -29,7 +29,14 @@ class RunnerUnderTest {
       stateFolder: join(root, 'run'),
       secretFolder: join(root, 'secrets'),
       processRecordFolder: join(root, 'run', 'actions'),
-      environment: { PATH: process.env.PATH, HOME: '/root', NODE_OPTIONS: '--no-warnings' },
+      environment: {
+        PATH: process.env.PATH,
+        HOME: '/root',
+        NODE_OPTIONS: '--no-warnings',
+        LC_ALL: 'de_DE',
+        OCF_TRACE_RA: '1',
+        OCF_RESKEY_other: '1',
+      },
       post: event => this.#callbacks.get(event.effect)?.(event),
     });
   }
@@ -90,10 +97,11 @@ test('an OCF agent gets the variables of the OCF standard, and none of Node.js',
     'HA_cluster_type=corosync',
     'PCMK_service=pacemaker-execd',
     'LC_ALL=C',
+    'OCF_TRACE_RA=1',
   ]) {
     assert.ok(lines.includes(line), `${line} in ${text}`);
   }
-  assert.doesNotMatch(text, /NODE_OPTIONS|CRM_meta_a/);
+  assert.doesNotMatch(text, /NODE_OPTIONS|CRM_meta_a|OCF_RESKEY_other/);
   assert.match(text, new RegExp(`^PATH=${join(root, 'bin')}:`, 'm'));
 });
 

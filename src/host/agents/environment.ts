@@ -6,7 +6,7 @@ import { readHostOption } from '../../core/model/options/registry.ts';
 type Environment = Readonly<Record<string, string>>;
 
 export interface EnvironmentSettings {
-  /** Environment of the executor. Agents inherit it, except for variables of Node.js and npm. */
+  /** Environment of the executor. Agents inherit it, except for variables of Node.js, npm and another resource. */
   readonly inherited: Readonly<Record<string, string | undefined>>;
   readonly ocfRoot: string;
   /** Folder with the command-line tools: `HA_SBIN_DIR`, and the first folder in PATH. */
@@ -17,7 +17,7 @@ export interface EnvironmentSettings {
   readonly usesHostLog?: boolean;
 }
 
-const EXCLUDED_VARIABLES = /^(?:NODE_|npm_|INIT_CWD$|OCF_)/;
+const EXCLUDED_VARIABLES = /^(?:NODE_|npm_|INIT_CWD$|OCF_RES|OCF_CHECK_LEVEL$)/;
 
 /** Variables for agents of all standards. */
 export function commonEnvironment({
@@ -33,8 +33,9 @@ export function commonEnvironment({
   const path = environment.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
   const cluster = { cluster_type: 'corosync', quorum_type: 'corosync', mcp: 'true' };
   return {
-    LC_ALL: 'C',
     ...environment,
+    // Agents parse the output of other programs.
+    LC_ALL: 'C',
     ...addPrefix('HA_', cluster),
     ...addPrefix('PCMK_', cluster),
     HA_LOGFACILITY: environment.HA_LOGFACILITY ?? 'daemon',
