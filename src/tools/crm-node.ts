@@ -118,7 +118,7 @@ function printName(report: Report, name: string): ExitCode {
 function printNameForId(report: Report, nodes: readonly XmlElement[], id: string): ExitCode {
   if (!/^[1-9]\d*$/.test(id)) throw new ToolError('usage', `Invalid node ID: ${id}`);
   const node = nodes.find(node => attribute(node, 'id') === id);
-  if (node === undefined) throw new ToolError('no-such-object', `Node ${id} is not known to cluster`);
+  if (node === undefined) throw new ToolError('no-host', 'Node is not known to cluster', { bare: true });
   return printName(report, attribute(node, 'name') ?? '');
 }
 
