@@ -5,6 +5,7 @@ import { parseInterval } from '../../core/model/interval.ts';
 import { nodeName, resourceId } from '../../core/model/names.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
 import { operationError, ToolError } from '../shared/tool.ts';
+import { checkResource } from './checks.ts';
 import {
   type CommandContext,
   getConfiguredId,
@@ -58,6 +59,10 @@ function printCleanedResources(context: CommandContext, resource: ResourceStatus
   const nodes = node === undefined ? status.nodes.filter(({ online }) => online) : [node];
   for (const id of new Set(getPrimitives(resource).map(getConfiguredId)))
     for (const { name } of nodes) report.line(`Cleaned up ${id} on ${name}`);
+  // The administrator expects the resource to start now.
+  const { lines, xml } = checkResource(status, resource, node);
+  for (const line of lines) report.line(line);
+  report.xml(xml);
 }
 
 export async function reportFailure(context: CommandContext): Promise<ExitCode> {
