@@ -2,6 +2,8 @@
 import type { AcceptedDifference } from './scenario.ts';
 
 const ABSENT = /^\(absent\)$/;
+export const LAST_CHANGE =
+  /^cib cib update-(?:client|user|origin)$|^xml summary\/last_change \w+$|^text Cluster Summary\/Last change$/;
 
 export const ACCEPTED: readonly AcceptedDifference[] = [
   {
@@ -52,5 +54,25 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     row: '`crm_mon`: the state of `pacemakerd` (2.1 only)',
     fact: /^text Cluster Summary\/Stack$/,
     ours: /^ {2}\* Stack: corosync \(Pacemaker is running\)$/,
+  },
+  { row: '`last-lrm-refresh`', fact: /nvpair\[cib-bootstrap-options-last-lrm-refresh\]$/, ours: ABSENT },
+  { row: '`last-lrm-refresh`', fact: LAST_CHANGE, pacemaker: /\b(?:crmd|hacluster|node[2-9])\b/ },
+  {
+    row: '`crm_resource --cleanup` and `--refresh`: output',
+    fact: /^command \d+ cleaned$/,
+    pacemaker: /:\d+ on /,
+    ours: /^Cleaned up /,
+  },
+  {
+    row: 'record of the last failure',
+    fact: /_last_failure_0 \w+\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,
+    pacemaker: ABSENT,
+  },
+  { row: '`crm_resource --fail`', fact: /_last_failure_0 asyncmon\] op-digest$/ },
+  {
+    row: '`crm_mon`: a resource in maintenance (2.1 only)',
+    fact: /^text Full List of Resources$/,
+    pacemaker: /unmanaged\)/,
+    ours: /maintenance\)/,
   },
 ];

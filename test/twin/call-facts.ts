@@ -54,10 +54,21 @@ function classifyCall(call: Call): readonly [list: 'actions' | 'checks' | 'alert
   ];
 }
 
+/** The instances of an anonymous clone get their numbers anew in each transition, in the order of the status section. */
+function maskInstances(name: string, value: string): string {
+  if (name === 'OCF_RESKEY_CRM_meta_clone') return 'N';
+  if (!/_notify_.*_(?:resource|uname)$/.test(name) || value.trim() === '') return value;
+  return value.replace(/:\d+/g, ':N').split(' ').sort().join(' ');
+}
+
 function readCall({ environment, input }: Call): Readonly<Record<string, string>> {
+  const isAnonymous = environment.OCF_RESKEY_CRM_meta_globally_unique === 'false';
   const lines = input.split('\n').filter(line => line !== '');
   return Object.fromEntries([
-    ...Object.entries(environment).map(([name, value]) => [name, maskValue(name, value)]),
+    ...Object.entries(environment).map(([name, value]) => [
+      name,
+      maskValue(name, isAnonymous ? maskInstances(name, value) : value),
+    ]),
     ...lines.map(line => `input ${maskText(line)}`.split(/=(.*)/, 2)),
   ]);
 }

@@ -25,10 +25,20 @@ export function readFacts(observation: Observation): Facts {
   return facts;
 }
 
+const CLEANED = /^Cleaned up .*\n/gm;
+const PROGRESS = /^(?:Waiting for \d+ repl\w+ from the controller|\.\.\. got reply.*)\n/gm;
+
 function addCommand(facts: Facts, name: string, { status, output, errors }: CommandResult): void {
   const root = output.startsWith('<') ? parseDocument(output) : undefined;
-  const text = root === undefined ? output : '(XML)';
-  facts.set(name, { status: String(status), output: maskText(text), errors: maskText(errors) });
+  // A cleanup prints its nodes in the order of a hash table, and its progress in that of the replies.
+  const cleaned = output.match(CLEANED)?.sort().join('');
+  const text = root === undefined ? output.replace(CLEANED, '').replace(PROGRESS, '') : '(XML)';
+  facts.set(name, {
+    status: String(status),
+    output: maskText(text),
+    errors: maskText(errors),
+    ...(cleaned && { cleaned }),
+  });
   addElement(facts, `${name} `, root);
 }
 

@@ -7,6 +7,7 @@ const MASKS: readonly (readonly [RegExp, string])[] = [
   [new RegExp(`${DATE}|${LOCAL_DATE}|\\b\\d\\d:\\d\\d:\\d\\d\\.\\d+`, 'g'), 'TIME'],
   [/\b(?:1[7-9]|[2-3]\d)\d{8}\b/g, 'TIME'],
   [/[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g, 'UUID'],
+  [/\d+:-1:0:x{8}[x-]+/g, 'KEY'],
   // The numbers of an action and its transition.
   [/\d+:-?\d+:(-?\d+):UUID/g, 'KEY:$1'],
   [/\b(?:2\.1\.5|3\.0\.0)(?:-[\w.]+| \(pacemaker-ts [\d.]+\))?/g, 'VERSION'],

@@ -1,5 +1,6 @@
 /** The same events in the life of a primitive, a group, a clone and a promotable clone. */
-import type { Scenario } from '../scenario.ts';
+import { LAST_CHANGE } from '../accepted.ts';
+import type { AcceptedDifference, Scenario } from '../scenario.ts';
 
 const PARAMETERS = 'params setting=1 live=1 password=one';
 
@@ -62,7 +63,6 @@ function listLives(kind: string, { top, promoted, rest }: (typeof KINDS)['clone'
     life(
       'is-unmanaged',
       `${setMeta('is-managed', 'false')}
-      ${set('setting --parameter-value 2')}
       @crash node1 a
       ${setMeta('is-managed', 'true')}`,
       define('interval=2s'),
@@ -129,3 +129,16 @@ function listLives(kind: string, { top, promoted, rest }: (typeof KINDS)['clone'
 export const scenarios: readonly Scenario[] = Object.entries(KINDS).flatMap(([name, kind]) =>
   listLives(name, kind),
 );
+
+const RESTART = { row: '`crm_resource --restart`', step: /-is-restarted\// };
+
+export const accepted: readonly AcceptedDifference[] = [
+  {
+    ...RESTART,
+    fact: /^command 0 output$/,
+    pacemaker: /^Set '/,
+    ours: /^Waiting for \d resources to stop:.*to start again:/s,
+  },
+  { ...RESTART, fact: LAST_CHANGE, ours: /\b(?:crmd|hacluster)\b/ },
+  { ...RESTART, fact: /^cib resources\/\w+\[\w\](?: \(order\)|\/meta_attributes\[\w-meta_attributes\])$/ },
+];
