@@ -7,7 +7,6 @@ import { parseInterval } from '../core/model/interval.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import type { PageOptions } from '../core/report/outline-html.ts';
 import { restrictToSchema } from '../core/report/schema-versions.ts';
-import { reduceFencingHistory } from '../core/report/status/fencing-history.ts';
 import { simpleStatus } from '../core/report/status/simple-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
@@ -154,7 +153,7 @@ function getStatusOptions({ cib, fencing, daemonState }: Snapshot, settings: Set
     sections: settings.sections,
     now: time.now,
     isFullFencingHistory: settings.isFullFencingHistory,
-    fencing: settings.isFullFencingHistory ? fencing : reduceFencingHistory(fencing),
+    fencing,
     daemonState,
   };
 }

@@ -115,6 +115,7 @@ async function printNodes(session: Session, report: Report, values: Values): Pro
     else if (values.quiet) report.line(name);
     else report.line(`${type} node: ${name} (${id})`);
   }
+  if (nodes.length === 0 && !values.quiet) report.line('No nodes configured');
   report.xml(
     element(
       'nodes',

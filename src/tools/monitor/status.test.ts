@@ -196,3 +196,10 @@ test('the summary shows that pacemakerd is shutting down', () => {
   const text = formatStatusText({ ...createOptions(['stack']), daemonState: 'shutting_down' });
   assert.match(text, /Stack: unknown \(Pacemaker daemons are shutting down\)/);
 });
+
+test('the text has the latest of equal fencings, and the XML all of them', () => {
+  const single = createOptions(['fencing-failed']);
+  const options = { ...single, fencing: [...single.fencing, ...single.fencing] };
+  assert.equal(formatStatusText(options), formatStatusText(single));
+  assert.equal(statusElements(options).find(({ name }) => name === 'fence_history')?.children.length, 2);
+});

@@ -12,6 +12,7 @@ import {
   type FencingState,
   fencingElement,
   fencingOutline,
+  reduceFencingHistory,
 } from '../../core/report/status/fencing-history.ts';
 import { attributeOutline, attributesElement } from '../../core/report/status/node-attributes.ts';
 import { nodeSection } from '../../core/report/status/node-list.ts';
@@ -44,7 +45,7 @@ export interface StatusOptions {
   readonly sections: ReadonlySet<Section>;
   readonly now: Instant;
   readonly fencing: readonly FencingEvent[];
-  /** Whether `fencing` contains all events, not only the latest of equal ones. */
+  /** Whether the text shows all events, not only the latest of equal ones. XML always has all. */
   readonly isFullFencingHistory: boolean;
   readonly daemonState?: SummaryOptions['daemonState'];
 }
@@ -100,7 +101,7 @@ function getStatusOutlines(options: StatusOptions): readonly Outline[] {
       ? operationOutline(status, view)
       : ifSelected('failcounts', () => failCountOutline(status, view))),
     ...ifSelected('failures', () => failureOutline(status, view)),
-    ...fencingOutline(fencing, states, {
+    ...fencingOutline(options.isFullFencingHistory ? fencing : reduceFencingHistory(fencing), states, {
       isComplete: options.isFullFencingHistory,
       timeZone: status.timeZone,
     }),

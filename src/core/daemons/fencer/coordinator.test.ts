@@ -251,3 +251,11 @@ test('the coordinator sends one result, whatever happens before that arrives', (
   cluster.feed(nodeName('n1'), { kind: 'tick' });
   assert.equal(cluster.heldEffects.length, 1);
 });
+
+test('the history names the node whose agent has failed', () => {
+  const cluster = new FencerCluster({ devices: [defineDevice('a', BROKEN)], nodes: ['n1'] });
+  cluster.requestFencing('n1', 'n3');
+  cluster.finishAgent(1);
+  const [entry] = cluster.states.get(nodeName('n1'))?.history ?? [];
+  assert.deepEqual([entry?.ok, entry?.delegate], [false, 'n1']);
+});

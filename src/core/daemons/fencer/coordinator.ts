@@ -48,7 +48,7 @@ export function recordRunResult(turn: Turn, { id, run, ok, refusal, reason }: Fe
   }
   const failure = { refusal: refusal ?? 'failed', reason: reason ?? 'the agent failed' };
   // After `no-device` the DC does not try again, so it must not hide a failure that may pass.
-  const lastFailure = refusal === 'no-device' ? (fencing.lastFailure ?? failure) : failure;
+  const lastFailure = refusal === 'no-device' ? (fencing.lastFailure ?? failure) : { ...failure, delegate };
   setFencing(turn, { ...rest, lastFailure, plan: planning.failStep(planning.excludePeer(plan, delegate)) });
 }
 

@@ -106,6 +106,8 @@ export interface SelfFencing {
 export interface Failure {
   readonly refusal: FencingRefusal;
   readonly reason: string;
+  /** The peer whose agent has failed. */
+  readonly delegate?: NodeName;
 }
 
 export type Outcome =
