@@ -59,6 +59,8 @@ export interface Disk {
 export interface Process {
   readonly name: NodeName;
   readonly state: manager.State;
+  /** The status under `/run`. `undefined`: the scenario has no restarts, so that the file would only add states. */
+  readonly saved: readonly XmlElement[] | undefined;
   /** The store that has not finished. */
   readonly store: { readonly effect: number; readonly disk: Disk } | undefined;
 }
@@ -73,7 +75,7 @@ export const uniqueInput = createTable<Input>();
 export interface Transition {
   readonly process: Unique<Process>;
   readonly messages: readonly { readonly to: NodeName | undefined; readonly input: Unique<Input> }[];
-  /** Requests of clients that were answered with success. */
+  /** Requests of clients that were answered with success, and not as provisional. */
   readonly confirmed: readonly number[];
 }
 
@@ -91,7 +93,7 @@ export function stepProcess(process: Unique<Process>, input: Unique<Input>): Tra
   return transition;
 }
 
-function computeTransition({ name, state, store }: Process, input: Input): Transition {
+function computeTransition({ name, state, store, saved }: Process, input: Input): Transition {
   const env = {
     now: input.kind === 'tick' ? TICK : NOW,
     node: { id: nodeId(name), name },
@@ -103,6 +105,7 @@ function computeTransition({ name, state, store }: Process, input: Input): Trans
   const [next, effects] = manager.step(state, input, env);
   const messages: Transition['messages'][number][] = [];
   const confirmed: number[] = [];
+  let nextSaved = saved;
   let nextStore = input.kind === 'cib-stored' ? undefined : store;
   for (const effect of effects) {
     if ((effect.kind === 'send' || effect.kind === 'multicast') && effect.message.to === 'cib') {
@@ -110,10 +113,18 @@ function computeTransition({ name, state, store }: Process, input: Input): Trans
       messages.push({ to: effect.kind === 'send' ? effect.to : undefined, input: message });
     } else if (effect.kind === 'store-cib') {
       nextStore = { effect: 1, disk: { cib: effect.cib, lineage: effect.lineage } };
-    } else if (effect.kind === 'reply' && effect.reply.ok) confirmed.push(effect.request);
+    } else if (effect.kind === 'save-status' && effect.content !== undefined) {
+      nextSaved &&= [effect.content];
+    } else if (effect.kind === 'reply' && effect.reply.ok && !effect.reply.provisional)
+      confirmed.push(effect.request);
   }
   return {
-    process: uniqueProcess({ name, state: dropDetails(next), store: nextStore }),
+    process: uniqueProcess({
+      name,
+      state: dropDetails(next, saved !== undefined),
+      store: nextStore,
+      saved: nextSaved,
+    }),
     messages,
     confirmed,
   };
@@ -122,10 +133,12 @@ function computeTransition({ name, state, store }: Process, input: Input): Trans
 const NO_SNAPSHOTS = [] as const;
 
 /** Removes what only saves messages or time, and the numbers of stores, of which one runs at a time. */
-const dropDetails = (state: manager.State): manager.State => ({
+const dropDetails = (state: manager.State, savesStatus: boolean): manager.State => ({
   ...state,
   snapshots: NO_SNAPSHOTS,
-  savedStatus: undefined,
+  savedStatus: savesStatus ? state.savedStatus : undefined,
+  unshared: undefined,
+  droppedChanges: undefined,
   progressRequestAt: undefined,
   checkAt: undefined,
   expectedWriters: undefined,
@@ -135,12 +148,12 @@ const dropDetails = (state: manager.State): manager.State => ({
 
 const started = new Map<string, Unique<Process>>();
 
-/** A new `pacemakerd` that has read this disk. */
-export function startProcess(name: NodeName, disk: Unique<Disk>): Unique<Process> {
-  const key = `${name} ${disk.id}`;
+/** A new `pacemakerd` that has read this disk, and the status under `/run`. */
+export function startProcess(name: NodeName, disk: Unique<Disk>, saved?: Process['saved']): Unique<Process> {
+  const key = `${name} ${disk.id} ${describe(saved)}`;
   if (!started.has(key)) {
-    const process = uniqueProcess({ name, state: manager.initial, store: undefined });
-    const input = uniqueInput({ kind: 'started', ...disk.value, problems: [] });
+    const process = uniqueProcess({ name, state: manager.initial, store: undefined, saved });
+    const input = uniqueInput({ kind: 'started', ...disk.value, status: saved ?? [], problems: [] });
     started.set(key, stepProcess(process, input).process);
   }
   return expectDefined(started.get(key), 'a process');

@@ -24,7 +24,7 @@ export interface World {
   /** The numbers of memberships and of changes so far. */
   readonly views: number;
   readonly changes: number;
-  /** Bit set of the changes that were confirmed with quorum. */
+  /** Bit set of the changes that were confirmed. */
   readonly confirmed: number;
   /** The host whose disk was restored, or -1. */
   readonly restored: number;
@@ -61,8 +61,7 @@ export function dispatch(world: World, set: number, event: Unique<Input>): World
       if ((receivers & (1 << index)) === 0) continue;
       const transition = stepProcess(host.process, input);
       hosts[index] = { ...host, process: transition.process };
-      if (transition.process.value.state.view.quorate)
-        for (const change of transition.confirmed) confirmed |= 1 << change;
+      for (const change of transition.confirmed) confirmed |= 1 << change;
       for (const message of transition.messages) {
         const addressed = message.to === undefined ? ~0 : 1 << (Number(message.to.slice(1)) - 1);
         queue.push({ receivers: host.connected & addressed, input: message.input });
@@ -83,15 +82,25 @@ export function getInput(name: string, create: () => Input): Unique<Input> {
 
 export interface Membership {
   readonly set: number;
+  /** The other hosts are members, too, but run only Corosync. */
+  readonly hasAllHosts?: boolean;
   readonly size: number;
   readonly quorate: boolean;
   readonly seed: number;
 }
 
-export const createMembership = ({ set, size, quorate, seed }: Membership): Unique<Input> =>
-  getInput(`membership ${set} ${size} ${quorate} ${seed}`, () => {
+export const createMembership = ({
+  set,
+  hasAllHosts = false,
+  size,
+  quorate,
+  seed,
+}: Membership): Unique<Input> =>
+  getInput(`membership ${set} ${hasAllHosts} ${size} ${quorate} ${seed}`, () => {
     const peers = listMembers(set).map(nameOf);
-    const members = peers.map(name => ({ id: nodeId(name), name }));
+    const members = listMembers(hasAllHosts ? 2 ** size - 1 : set)
+      .map(nameOf)
+      .map(name => ({ id: nodeId(name), name }));
     const configuredNodes = Array.from({ length: size }, (_, index) => ({ name: nameOf(index), votes: 1 }));
     return { kind: 'membership', members, peers, quorate, configuredNodes, seed };
   });

@@ -19,8 +19,9 @@ const SEARCHES: Readonly<Record<string, readonly string[]>> = {
   'three-nodes 1 1': ['one-disk-confirms'],
   'pairs-of-three 2 1': ['term-final-at-once'],
   'pairs-of-three 1 2': ['term-ignored'],
-  'two-nodes 2 1': ['term-before-fencing'],
+  'two-nodes 2 1': ['term-before-fencing', 'unheard-host-is-off'],
   'two-nodes 1 2': ['survivor-without-term'],
+  'tickets 1 1': ['status-without-term', 'status-before-final-term', 'saved-rank-lost'],
   'foreign-node 1 1': ['identity-ignored'],
   'restored-disk 1 1': ['confirmation-ignored'],
 };

@@ -2,11 +2,12 @@
  * Explores every order of memberships, changes, stores, restarts and fencings of the real CIB managers, within bounds.
  *
  * Property: whichever majority forms next, with or without restarts, the CIB that it selects has every change that was
- * confirmed with quorum. After the restore of a disk: all nodes together select a CIB with every change that another disk
+ * confirmed. With `tickets`, the changes are writes to the status, and only `pacemakerd` restarts. After the restore of a disk: all nodes together select a CIB with every change that another disk
  * records as confirmed.
  *
- * Assumed: a host that has missed a write confirms nothing more in that membership. For two nodes: a host that has booted acts alone only after it has stored a CIB that both have agreed on.
- * Not modelled: failing disks, `admin_epoch`, and a change of the membership during a round.
+ * Assumed: a host that has missed a write confirms nothing more in that membership. For two nodes: a host that has booted
+ * fences the other one only after it has stored a CIB that both have agreed on.
+ * Not modelled: late disks, `admin_epoch`, and a change of the membership during a round.
  *
  * Usage: node test/models/cib-terms.ts SCENARIO [MEMBERSHIPS [CHANGES]]
  */
@@ -36,6 +37,8 @@ interface Scenario {
   readonly changes: number;
   /** Each new membership has two nodes, so that longer histories fit into the same time. */
   readonly hasOnlyPairs?: boolean;
+  /** Clients write tickets. All hosts stay up, so any set of `pacemakerd` has quorum, and a restart keeps `/run`. */
+  readonly hasTickets?: boolean;
   /** `foreign`: the last host starts with the CIB of another cluster. `restore`: one disk can return to its start. */
   readonly fault?: 'foreign' | 'restore';
 }
@@ -44,6 +47,7 @@ const SCENARIOS: Readonly<Record<string, Omit<Scenario, 'views' | 'changes'>>> =
   'three-nodes': { size: 3 },
   'pairs-of-three': { size: 3, hasOnlyPairs: true },
   'two-nodes': { size: 2 },
+  tickets: { size: 3, hasTickets: true },
   'foreign-node': { size: 3, fault: 'foreign' },
   'restored-disk': { size: 3, fault: 'restore', hasOnlyPairs: true },
 };
@@ -61,29 +65,37 @@ const createNodeState = (index: number, expected: 'member' | 'down'): XmlElement
   element('node_state', { id: nameOf(index), uname: nameOf(index), expected });
 
 /** All nodes of the cluster have agreed on a CIB, and stored it. */
-function createWorld({ size, fault }: Scenario): World {
+function createWorld({ size, fault, hasTickets }: Scenario): World {
   const hosts = Array.from({ length: size }, (_, index) => {
     const isForeign = fault === 'foreign' && index === size - 1;
     const mark = { term: isForeign ? 50 : 1, writes: 0 };
     const lineage = { ...mark, cluster: isForeign ? 'other' : 'own', changed: mark, confirmed: mark };
     const disk = uniqueDisk({ cib: createCib(size), lineage });
-    return { process: startProcess(nameOf(index), disk), disk, connected: 0, hasMetPeer: false };
+    return {
+      process: startProcess(nameOf(index), disk, hasTickets ? [] : undefined),
+      disk,
+      connected: 0,
+      hasMetPeer: false,
+    };
   });
   const members = fault === 'foreign' ? 0b11 : 2 ** size - 1;
   let world = formView({ hosts, views: -1, changes: 0, confirmed: 0, restored: -1 }, members);
   for (const index of [0, 1, 2, 0, 1, 2].filter(index => members & (1 << index)))
     world = finishStore(world, index);
+  for (const target of hasTickets ? [0, 1, 2] : [])
+    world = recordState(world, 0, { target, expected: 'member' });
   return world;
 }
 
-function formView(world: World, set: number): World {
+function formView(world: World, set: number, hasAllHosts = false): World {
   const size = world.hosts.length;
   const members = listMembers(set);
-  const quorate = 2 * members.length > size || members.every(index => hostOf(world, index).hasMetPeer);
+  const quorate =
+    hasAllHosts || 2 * members.length > size || members.every(index => hostOf(world, index).hasMetPeer);
   // Whatever the former peers of these hosts do in their membership, they could have done before this move.
   const former = size === 2 ? set : members.reduce((all, index) => all | hostOf(world, index).connected, set);
   const separated = endMembership(world, former);
-  const membership = createMembership({ set, size, quorate, seed: world.views + 1 });
+  const membership = createMembership({ set, hasAllHosts, size, quorate, seed: world.views + 1 });
   const next = { ...dispatch(connect(separated, set), set, membership), views: world.views + 1 };
   if (size > 2 || members.length < 2) return next;
   return recordState(recordState(next, 0, { target: 0, expected: 'member' }), 0, {
@@ -132,12 +144,18 @@ function finishStore(world: World, index: number): World {
   );
 }
 
-/** A client changes the configuration. The other hosts lose their connection before the write arrives. */
-function makeChange(world: World, index: number, receivers: number): World {
+/** A client changes the configuration, or adds a ticket. The other hosts lose their connection before the write arrives. */
+function makeChange(world: World, index: number, receivers: number, { hasTickets }: Scenario): World {
   const { changes } = world;
   const input = getInput(`change ${changes}`, () => {
-    const node = element('node', { id: `change${changes}` });
-    const body = { kind: 'cib', operation: 'create', section: 'nodes', input: node } as const;
+    const id = `change${changes}`;
+    const input = hasTickets ? element('tickets', { id }) : element('node', { id });
+    const body = {
+      kind: 'cib',
+      operation: 'create',
+      section: hasTickets ? 'status' : 'nodes',
+      input,
+    } as const;
     return {
       kind: 'client-request',
       client: 1,
@@ -150,8 +168,9 @@ function makeChange(world: World, index: number, receivers: number): World {
   return { ...dispatch(separated, 1 << index, input), changes: changes + 1 };
 }
 
+/** With `tickets`, only `pacemakerd` restarts. */
 function reboot(world: World, index: number, disk = hostOf(world, index).disk): World {
-  const process = startProcess(nameOf(index), disk);
+  const process = startProcess(nameOf(index), disk, hostOf(world, index).process.value.saved);
   return changeHost(connect(world, 1 << index), index, { process, disk, connected: 0, hasMetPeer: false });
 }
 
@@ -169,11 +188,16 @@ function* listMemberships(world: World, scenario: Scenario, initial: World): Gen
     const description = `${formatSet(set)} form a membership`;
     // Of three hosts, one whose disk has all that it has in memory is the same after a reboot.
     const differing = listMembers(set).filter(
-      index => scenario.size === 2 || hostOf(world, index).process.value.store,
+      index => scenario.size === 2 || scenario.hasTickets || hostOf(world, index).process.value.store,
     );
     for (const rebooted of listSubsets(differing.reduce((all, index) => all | (1 << index), 0))) {
       const before = listMembers(rebooted).reduce((before, index) => reboot(before, index), world);
-      yield [`${description} (rebooted: ${formatSet(rebooted)})`, formView(before, set)];
+      yield [`${description} (rebooted: ${formatSet(rebooted)})`, formView(before, set, scenario.hasTickets)];
+      if (scenario.size === 2 && set !== 0b11)
+        yield [
+          `${description} (rebooted: ${formatSet(rebooted)}), and the other host boots only Corosync`,
+          formView(reboot(before, set === 0b01 ? 1 : 0), set, true),
+        ];
     }
     if (scenario.fault !== 'restore' || world.restored >= 0 || world.confirmed === 0) continue;
     for (const index of listMembers(set)) {
@@ -200,7 +224,7 @@ function* listMoves(world: World, scenario: Scenario, initial: World): Generator
       ];
     if (
       scenario.size === 2 &&
-      state.view.quorate &&
+      hostOf(world, index).hasMetPeer &&
       state.view.peers.length === 1 &&
       hostOf(world, 1 - index).connected !== 0
     ) {
@@ -213,7 +237,7 @@ function* listMoves(world: World, scenario: Scenario, initial: World): Generator
     for (const set of listSubsets(connected).filter(set => listMembers(set)[0] === index))
       yield [
         `change ${world.changes} of ${name} arrives at ${formatSet(set)}`,
-        makeChange(world, index, set),
+        makeChange(world, index, set, scenario),
       ];
   }
 }
@@ -253,7 +277,7 @@ function getCandidate(process: Unique<Process>, size: number): Candidate {
 
 const readChanges = (cib: XmlElement): number =>
   [...walk(cib)]
-    .filter(({ name }) => name === 'node')
+    .filter(({ name }) => name === 'node' || name === 'tickets')
     .reduce((set, node) => set | (1 << Number(idOf(node)?.slice('change'.length))), 0);
 
 const selections = new Map<string, number>();
@@ -294,7 +318,7 @@ function findViolation(world: World): string | undefined {
     for (const restarted of listSubsets(set)) {
       const processes = listMembers(set).map(index => {
         const { process, disk } = hostOf(world, index);
-        return restarted & (1 << index) ? startProcess(nameOf(index), disk) : process;
+        return restarted & (1 << index) ? startProcess(nameOf(index), disk, process.value.saved) : process;
       });
       if ((selectChanges(processes, size) & required) !== required)
         return `${formatSet(set)} select a CIB without a confirmed change (restarted: ${formatSet(restarted)})`;

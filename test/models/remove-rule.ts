@@ -1,6 +1,6 @@
 /**
  * Loaded by `node --import`: removes the rule that `REMOVED_RULE` names from the CIB manager, by replacing one text of a
- * source file. A model that passes without a rule does not check that rule.
+ * source file, and `also` a second one that would hide its absence. A model that passes without a rule does not check that rule.
  */
 import assert from 'node:assert/strict';
 import { registerHooks } from 'node:module';
@@ -28,6 +28,24 @@ const RULES = {
     from: 'uncertain.filter(isActive)',
     to: '[]',
   },
+  // A host on which only Corosync has started counts as off.
+  'unheard-host-is-off': { file: 'survivors.ts', from: 'uncertain.filter(isUnheard)', to: '[]' },
+  // One pacemakerd of three confirms a write to the status.
+  'status-without-term': {
+    file: 'replies.ts',
+    from: "requester.kind === 'client' && mustClientsWait",
+    to: 'target.needsDisk && mustClientsWait',
+    also: ['view.quorate ? WITHOUT_TERM', 'view.quorate ? undefined'],
+  },
+  // A write to the status is confirmed before the final term is on the disks.
+  'status-before-final-term': {
+    file: 'replies.ts',
+    from: 'isSafe(target, agreed, view)',
+    to: 'isSafe(target.needsDisk ? target : { ...target, durable: -1 }, agreed, view)',
+    also: ['!agreed.isTermTentative &&', ''],
+  },
+  // A saved status loses its rank while the disk has not stored a new term.
+  'saved-rank-lost': { file: 'saved-status.ts', from: 'of [stored, storing]', to: 'of []' },
   // The CIB of another cluster can win.
   'identity-ignored': { file: 'identity.ts', from: 'return cluster !== otherCluster;', to: 'return false;' },
   // A majority with a restored disk outranks confirmed changes.
@@ -38,7 +56,7 @@ const RULES = {
   },
 };
 
-const { file, from, to } = RULES[process.env.REMOVED_RULE];
+const { file, from, to, also = ['', ''] } = RULES[process.env.REMOVED_RULE];
 
 registerHooks({
   load: (url, context, nextLoad) => {
@@ -46,6 +64,6 @@ registerHooks({
     if (!url.includes('/cib-manager/') || !url.endsWith(`/${file}`)) return loaded;
     const parts = String(loaded.source).split(from);
     assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
-    return { ...loaded, source: parts.join(to) };
+    return { ...loaded, source: parts.join(to).replace(...also) };
   },
 });

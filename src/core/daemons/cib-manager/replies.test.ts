@@ -125,3 +125,27 @@ test('a peer of 0.2.0 with a full disk does not hold back the term', () => {
   cluster.tick(200);
   assert.deepEqual(cluster.daemonReplies.get(1), { ok: true });
 });
+
+for (const [title, next] of [
+  ['a new term', ({ cluster, third }) => cluster.crash(third)],
+  ['a change', ({ cluster, first }) => cluster.writeAsDaemon(first, 2, addNode('y'))],
+]) {
+  test(`a confirmed ticket keeps its rank in a restart before the disk has ${title}`, () => {
+    const setup = start();
+    const { cluster, first, second, third } = setup;
+    cluster.request(first, 1, setTicket(true));
+    cluster.settle();
+    third.inbox.push = () => 0;
+    cluster.request(first, 2, setTicket(false));
+    cluster.settleMessages();
+    assert.deepEqual(cluster.replies.get(2), { ok: true });
+    const { state } = third;
+    next(setup);
+    cluster.settleMessages();
+    for (const node of cluster.nodes) cluster.crash(node);
+    cluster.changeView(() => Object.assign(third, { state, isUp: true }));
+    cluster.start(second);
+    cluster.settle();
+    assert.ok(hasMatch(third.state.cib, "//ticket_state[@granted='false']"));
+  });
+}

@@ -6,7 +6,7 @@
  *    and without a history, so that its resources count as unknown until it has joined or was fenced.
  *    A remote node is saved with its history only while it has no holder; see also `saved-remote-histories.ts`.
  * 2. The saved status ranks with its term and the writes that it contains, but never with a configuration that neither the
- *    disk nor `/run` has.
+ *    disk nor `/run` has. Until the disk has a new term or configuration, the status keeps its rank with the previous one.
  */
 
 import { updateState } from '../../base/turn.ts';
@@ -56,7 +56,8 @@ export function saveStatus(turn: Turn): void {
   const { cib, view, lineage, savedStatus: saved } = turn.state;
   if (cib === undefined || (saved?.cib === cib && saved.view === view && saved.lineage === lineage)) return;
   const content = withAttribute(selectSavedStatus(cib, view.peers), 'base', formatBase(cib, lineage));
-  updateState(turn, { savedStatus: { cib, view, lineage, content } });
+  const ranks = listRanks(turn, cib);
+  updateState(turn, { savedStatus: { cib, view, lineage, content, ranks } });
   // A new process that has not changed its CIB yet must not replace the count of writes with that of the disk.
   if (saved === undefined) return;
   saveRemoteHistories(turn, saved.cib, cib);
@@ -64,8 +65,30 @@ export function saveStatus(turn: Turn): void {
   turn.effects.push({
     kind: 'save-status',
     name: NAME,
-    content: withAttribute(content, 'writes', String(lineage.writes)),
+    // `base` and `writes` are all that 0.2.0 reads.
+    content: withAttribute(
+      withAttribute(content, 'writes', String(lineage.writes)),
+      'ranks',
+      [...ranks].map(rank => rank.join('=')).join(' '),
+    ),
   });
+}
+
+/** The count of writes for each configuration that a new `pacemakerd` can find on the disk. */
+function listRanks({ state }: Turn, cib: XmlElement): ReadonlyMap<string, number> {
+  const { lineage, savedStatus: saved, stored, storing } = state;
+  const ranks = new Map<string, number>();
+  for (const disk of [stored, storing]) {
+    const base = disk && formatBase(disk.cib, disk.lineage);
+    const writes = base && saved?.ranks.get(base);
+    if (base && typeof writes === 'number') ranks.set(base, writes);
+  }
+  // One message can have a write to the status and then a change. A CIB with that change wins the tie by its `epoch`.
+  if (saved?.lineage.term === lineage.term) {
+    const base = formatBase(saved.cib, saved.lineage);
+    if (ranks.has(base)) ranks.set(base, Math.min(saved.lineage.writes + 1, lineage.writes));
+  }
+  return ranks.set(formatBase(cib, lineage), lineage.writes);
 }
 
 function selectSavedStatus(cib: XmlElement, peers: readonly string[]): XmlElement {
@@ -125,7 +148,11 @@ export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlEl
   // Of two CIBs that are equal otherwise, the one with a status wins over that of a rebooted node.
   restored = withAttribute(restored, 'num_updates', '1');
   restored = withAttribute(restored, 'have-quorum', attribute(saved, 'have-quorum') ?? '0');
-  const writes =
-    attribute(saved, 'base') === formatBase(cib, lineage) ? Number(attribute(saved, 'writes')) : 0;
+  const ranks = attribute(saved, 'ranks') ?? `${attribute(saved, 'base')}=${attribute(saved, 'writes')}`;
+  const rank = ranks
+    .split(' ')
+    .map(text => text.split('='))
+    .find(([base]) => base === formatBase(cib, lineage));
+  const writes = Number(rank?.[1]);
   return { cib: restored, lineage: writes > lineage.writes ? { ...lineage, writes } : lineage };
 }

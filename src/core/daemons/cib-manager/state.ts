@@ -52,6 +52,7 @@ export interface State {
         readonly view: View;
         readonly lineage: Lineage;
         readonly content: XmlElement;
+        readonly ranks: ReadonlyMap<string, number>;
       }
     | undefined;
   readonly nextCall: number;
