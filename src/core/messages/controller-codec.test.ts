@@ -24,7 +24,8 @@ const messages: readonly ControllerMessage[] = [
   { kind: 'join_request', join: 2, featureSet: '3.16.1', cib: { adminEpoch: 1, epoch: 20, numUpdates: 3 } },
   { kind: 'join_ack_nack', join: 2, accepted: true },
   { kind: 'join_ack_nack', join: 2, accepted: false, reason: 'too old' },
-  { kind: 'join_confirm', join: 2 },
+  { kind: 'join_confirm', join: 2, incarnation: 'boot/1', running: [] },
+  { kind: 'join_confirm', join: 2, incarnation: 'boot/1', running: [PROBE] },
   { kind: 'throttle', level: 'high', actionLimit: 16 },
   { kind: 'throttle', level: 'normal', actionLimit: 4, queuesOrders: true },
   {

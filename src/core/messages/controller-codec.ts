@@ -1,6 +1,7 @@
 /** Encodes messages of the controllers as XML, with Pacemaker's names: `crm_task`, `join_id`, `election-owner` … */
 import { unreachable } from '../base/assert.ts';
 import { milliseconds } from '../base/time.ts';
+import { REMOTE_FEATURE } from '../cib/remote-support.ts';
 import type { LoadLevel } from '../cluster/load.ts';
 import { nodeId, nodeName, resourceId } from '../model/names.ts';
 import type { ExecutionStatus } from '../model/operation-status.ts';
@@ -78,7 +79,8 @@ function encodeContent(message: ControllerMessage): Content {
       };
     case 'join_confirm':
       return {
-        attributes: { join_id: message.join, incarnation: message.incarnation, features: message.features },
+        attributes: { join_id: message.join, incarnation: message.incarnation, features: REMOTE_FEATURE },
+        payload: element('orders', {}, message.running.map(encodeOrder)),
       };
     case 'throttle': {
       const { level, actionLimit, queuesOrders: queues } = message;
@@ -237,14 +239,9 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
       return { kind, join, accepted: answer === 'true', ...(reason === undefined ? {} : { reason }) };
     }
     case 'join_confirm': {
-      const incarnation = attribute(xml, 'incarnation');
-      const features = attribute(xml, 'features');
-      return {
-        kind,
-        join,
-        ...(incarnation === undefined ? {} : { incarnation }),
-        ...(features === undefined ? {} : { features }),
-      };
+      const running = listOrders(xml).map(decodeOrder);
+      if (!running.every(order => order !== undefined)) return undefined;
+      return { kind, join, incarnation: text('incarnation'), running };
     }
     case 'throttle': {
       const level = findLoadLevel(number('crm-limit-mode'));

@@ -78,8 +78,8 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   join_offer: record({ join: COUNT, featureSet: VERSION }),
   join_request: record({ join: COUNT, featureSet: VERSION, cib: CIB_VERSION }),
   join_ack_nack: record({ join: COUNT, accepted: BOOLEAN, reason: optional(TEXT) }),
-  /** To the DC: the node's history in the CIB is up to date, and its executor works. Release 0.1.0 sends no incarnation. */
-  join_confirm: record({ join: COUNT, incarnation: optional(TEXT), features: optional(TEXT) }),
+  /** To the DC: the node's history in the CIB is up to date, its executor works, and it runs these orders (`owns-actions`). */
+  join_confirm: record({ join: COUNT, incarnation: TEXT, running: list(RESOURCE_ORDER) }),
   /** To the DC: the load of the sender, which limits the actions that it gets. */
   throttle: LOAD_REPORT,
   /** To the DC: requests the shutdown of the sender. */

@@ -1,5 +1,11 @@
 /** Joins the rest of a running transition and the independent part of a new graph to one transition. */
-import { type ActiveTransition, canFail, getActionPhase } from './active-transition.ts';
+import {
+  type ActiveTransition,
+  beginTransition,
+  canFail,
+  getActionPhase,
+  putMonitorsLast,
+} from './active-transition.ts';
 import type { GraphAction, Synapse } from './graph.ts';
 
 /**
@@ -43,11 +49,38 @@ function isSatisfied(transition: ActiveTransition, action: GraphAction): boolean
 export const listActions = (synapses: readonly Synapse[]): readonly GraphAction[] =>
   synapses.flatMap(({ actions }) => actions);
 
+/** Also those of inputs that the graph lacks. */
+const listIds = (synapses: readonly Synapse[]): readonly number[] =>
+  synapses.flatMap(({ actions, inputs }) => [...actions, ...inputs].map(({ id }) => id));
+
+/** This id and all higher ones are unused. */
+export const findFreeId = (synapses: readonly Synapse[]): number =>
+  listIds(synapses).reduce((highest, id) => Math.max(highest, id), 0) + 1;
+
+/** Adds actions that are running already. No other action waits for them. */
+export function addRunningActions(
+  transition: ActiveTransition,
+  actions: readonly GraphAction[],
+): ActiveTransition {
+  const { synapses } = transition.graph;
+  const added = actions.map((action, i) => ({
+    id: synapses.length + i,
+    priority: 0,
+    actions: [action],
+    inputs: [],
+  }));
+  const { graph, index, phases } = beginTransition(
+    { ...transition.graph, synapses: [...synapses, ...added] },
+    putMonitorsLast,
+    actions.map(({ id }) => id),
+  );
+  phases.set(transition.phases);
+  return { ...transition, graph, index, phases };
+}
+
 /** The open actions keep their ids, because these are in their transition keys. New actions with the same ids get others. */
 export function appendSynapses(open: readonly Synapse[], added: readonly Synapse[]): readonly Synapse[] {
   if (open.length === 0) return added;
-  const listIds = (synapses: readonly Synapse[]) =>
-    synapses.flatMap(({ actions, inputs }) => [...actions, ...inputs].map(({ id }) => id));
   const taken = new Set(listIds(open));
   const used = new Set([...taken, ...listIds(added)]);
   const replacements = new Map<number, number>();

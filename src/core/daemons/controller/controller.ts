@@ -56,12 +56,7 @@ import {
 import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
 import { endBurstIfDue } from './node/burst.ts';
-import {
-  checkExecutor,
-  endExecutorCheck,
-  executorCheckDeadline,
-  handleAnswer,
-} from './node/executor-check.ts';
+import { checkExecutor, executorCheckDeadline, handleAnswer } from './node/executor-check.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory } from './node/history-writes.ts';
 import { continueJoin, handleJoinAnswer } from './node/join.ts';
@@ -320,8 +315,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
   switch (reply.kind) {
     case 'listed':
       updateLocal(turn, { listing: reply });
-      if (reply.answersPings) handleAnswer(turn);
-      else endExecutorCheck(turn);
+      handleAnswer(turn);
       return;
     case 'pong':
       handleAnswer(turn);

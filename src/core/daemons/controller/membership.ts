@@ -95,7 +95,6 @@ function updateDcMembership(
   completeNodeShutdowns(turn, departed);
   updateDcState(turn, {
     shutdownOrders: new Map([...dcState.shutdownOrders].filter(([name]) => !joined.includes(name))),
-    restartedPeers: new Set([...dcState.restartedPeers, ...joined]),
   });
   offerJoin(turn, joined);
   // A new member without `pacemakerd` cannot run resources yet: no reason for a transition.

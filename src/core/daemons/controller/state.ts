@@ -57,8 +57,6 @@ export interface ControllerState {
   readonly local: LocalState;
   /** Remote and guest nodes whose connection is on this node, see `remote/holder.ts`. */
   readonly servedNodes: ReadonlyMap<NodeName, ServedNode>;
-  /** According to the executor's last listing. */
-  readonly supportsRemoteNodes: boolean;
   /** Present once this node has been asked to shut down. */
   readonly shutdown: Shutdown | undefined;
   /** Successful fencings that the CIB does not show yet, by target. Every node has them, because it may become the DC. */
@@ -270,8 +268,6 @@ export interface DcState {
   readonly queues: ReadonlyMap<NodeName, 'filled' | 'recalled'>;
   /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
   readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
-  /** Nodes whose `pacemakerd` restarted. Results of orders sent before the restart will not arrive. */
-  readonly restartedPeers: ReadonlySet<NodeName>;
   /** Why a new transition is needed. */
   readonly transitionRequest: string | undefined;
   /** Earliest time of the next scheduler run. */
@@ -295,9 +291,9 @@ export interface DcState {
   readonly plannedConfiguration: XmlElement | undefined;
   /** The actions that the active transition has from earlier ones, by id. */
   readonly carried: ReadonlyMap<number, CarriedAction>;
+  /** The ids of the actions that the DC has adopted, by their transition keys. See `dc/running-actions.ts`. */
+  readonly adopted: ReadonlyMap<string, number>;
   readonly recentDispatches: readonly Dispatch[];
-  /** Of the active transition, see `dc/unplanned-stops.ts`. */
-  readonly delayedActions: ReadonlySet<number>;
   /** When running actions count as failed, by their number in the graph. */
   readonly actionDeadlines: ReadonlyMap<number, Instant>;
   readonly fencingRequests: ReadonlyMap<number, FencingRequest>;
@@ -347,7 +343,6 @@ export interface Join {
   readonly isDeferred?: true;
   /** Present once the join is confirmed. */
   readonly incarnation?: string;
-  readonly features?: string | undefined;
 }
 
 interface FencingRequest {
@@ -399,7 +394,6 @@ export const INITIAL_STATE: ControllerState = {
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,
   servedNodes: new Map(),
-  supportsRemoteNodes: false,
   unrecordedFencings: new Map(),
   joinLimits: new Map(),
   hasAppliedStartState: false,
@@ -425,7 +419,6 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   loads: new Map(),
   queues: new Map(),
   shutdownOrders: new Map(),
-  restartedPeers: new Set(),
   transitionRequest: 'a new DC was elected',
   notBefore: now,
   hasAddedListedNodes: false,
@@ -434,7 +427,7 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   plannedConfiguration: undefined,
   carried: new Map(),
   recentDispatches: [],
-  delayedActions: new Set(),
+  adopted: new Map(),
   actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),

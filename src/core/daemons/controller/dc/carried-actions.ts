@@ -10,7 +10,7 @@
  */
 import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import type { TransitionKey } from '../../../operation-history/transition-key.ts';
+import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import {
   type ActiveTransition,
   abortActions,
@@ -34,12 +34,28 @@ export const getConfiguration = ({ cib }: ControllerState): XmlElement =>
 export const isOpen = (transition: ActiveTransition, id: number): boolean =>
   ['waiting', 'running'].includes(getActionPhase(transition, id));
 
-/** The key of a carried action names an earlier transition. Returns it with the number of the present one. */
-export function resolveKey(dcState: DcState | undefined, key: TransitionKey): TransitionKey {
-  const since = dcState?.carried.get(key.action)?.since;
-  const transition = dcState?.activeTransition?.graph.id;
-  const isCarried = since !== undefined && transition !== undefined && key.transition >= since;
-  return isCarried && key.transition < transition ? { ...key, transition } : key;
+/** The action of the transition that a key names. The key of a carried or adopted action is from an earlier transition. */
+export function findOrderedAction(
+  dcState: DcState | undefined,
+  transitionKey: string,
+): GraphAction | undefined {
+  const transition = dcState?.activeTransition;
+  if (dcState === undefined || transition === undefined) return undefined;
+  const adoptedId = dcState.adopted.get(transitionKey);
+  if (adoptedId !== undefined) return findAction(transition, adoptedId);
+  const key = parseTransitionKey(transitionKey);
+  if (key?.run !== dcState.run) return undefined;
+  const since = dcState.carried.get(key.action)?.since ?? transition.graph.id;
+  return key.transition >= since ? findAction(transition, key.action) : undefined;
+}
+
+export function findRunningAction(
+  dcState: DcState | undefined,
+  transitionKey: string,
+): GraphAction | undefined {
+  const action = findOrderedAction(dcState, transitionKey);
+  const transition = dcState?.activeTransition;
+  return action && transition && getActionPhase(transition, action.id) === 'running' ? action : undefined;
 }
 
 /** The carried actions whose agents are running. */
@@ -108,7 +124,12 @@ export function carryActions(
   const running = getRunningActions(previous).map(({ id }) => id);
   const begun = beginTransition({ ...graph, synapses }, putMonitorsLast, running);
   const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
-  updateDcState(turn, { carried, fencingRequests: moveFencingRequests(dcState, previous, graph.id) });
+  const adopted = new Map([...dcState.adopted].filter(([, id]) => carried.has(id)));
+  updateDcState(turn, {
+    carried,
+    adopted,
+    fencingRequests: moveFencingRequests(dcState, previous, graph.id),
+  });
   for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), waiting.get(cause.id));
   const reason = `${ended?.operationKey} has ended`;
   return {

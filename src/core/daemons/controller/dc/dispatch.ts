@@ -11,7 +11,7 @@ import {
 } from '../../../messages/controller.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
-import { formatTransitionKey, parseTransitionKey } from '../../../operation-history/transition-key.ts';
+import { formatTransitionKey } from '../../../operation-history/transition-key.ts';
 import {
   type ActiveTransition,
   getActionAttribute,
@@ -25,7 +25,7 @@ import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import type { ControllerState } from '../state.ts';
 import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.ts';
-import { resolveKey } from './carried-actions.ts';
+import { findRunningAction } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
 import { findActionLimit, findQueuePlaces, nodeOf, setQueueState } from './queues.ts';
@@ -147,17 +147,13 @@ export function handleReturnedOrders(
   if (isRecalled && dcState?.queues.get(from) === 'recalled') setQueueState(turn, from, undefined);
   const activeTransition = dcState?.activeTransition;
   if (dcState === undefined || activeTransition === undefined) return;
-  const { id } = activeTransition.graph;
-  const keys = transitionKeys
-    .flatMap(text => parseTransitionKey(text) ?? [])
-    .filter(key => key.run === dcState.run && resolveKey(dcState, key).transition === id);
-  const ids = keys.map(({ action }) => action);
+  const ids = transitionKeys.flatMap(key => findRunningAction(dcState, key)?.id ?? []);
   updateDcState(turn, {
     activeTransition: returnActions(activeTransition, ids),
     actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
   });
   // Their own transition may have been aborted.
-  if (keys.some(({ transition }) => transition !== id))
+  if (ids.some(id => dcState.carried.has(id)))
     requestTransition(turn, `${from} has returned carried actions`);
 }
 
@@ -173,12 +169,12 @@ function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
 }
 
 /** The result has to arrive within the action's timeout plus `cluster-delay`, and the time in its node's queue. */
-function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
+export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
   const { dcState } = turn.state;
   const setting = dcState?.activeTransition?.graph.settings['cluster-delay'];
   const clusterDelay = parseInterval(setting ?? '') ?? DEFAULT_CLUSTER_DELAY;
-  const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? DEFAULT_TIMEOUT);
-  const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay') ?? 0);
+  const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout')) || DEFAULT_TIMEOUT;
+  const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay')) || 0;
   const start = addDuration(turn.env.now, milliseconds(queueTime));
   const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));
   updateDcState(turn, {

@@ -77,7 +77,7 @@ test('the scheduler waits 5 s for a join, and runs again when the node joins lat
   assert.equal(continueJoins(after(turn, 4999)), true);
   const late = after(turn, 5000);
   assert.equal(continueJoins(late), false);
-  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 1 });
+  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 1, running: [] });
   assert.deepEqual([phaseOf(late), late.state.dcState?.transitionRequest], ['confirmed', 'b has joined']);
 });
 
@@ -96,7 +96,7 @@ test('a further offer does not renew the join limit, and a confirmed join ends i
   offerJoin(late, [b]);
   assert.equal(continueJoins(late), false, 'an overdue node does not delay its own fencing');
   updateDcState(late, { joins: new Map([[b, { id: 9, phase: 'accepted' }]]) });
-  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 9 });
+  handleJoinConfirm(late, b, { kind: 'join_confirm', join: 9, running: [] });
   assert.equal(late.state.joinLimits.size, 0);
 });
 
@@ -144,7 +144,7 @@ test('failures that were recorded before the node joined are counted', () => {
     </lrm_resources></lrm></node_state></status></cib>`);
   assert.ok(parsed.ok);
   updateState(turn, { cib: parsed.root });
-  handleJoinConfirm(turn, b, { kind: 'join_confirm', join: 1 });
+  handleJoinConfirm(turn, b, { kind: 'join_confirm', join: 1, running: [] });
   const failures = turn.effects.flatMap(effect =>
     effect.kind === 'send-to-attributes' && effect.body.kind === 'failure' ? [effect.body.operation] : [],
   );

@@ -12,14 +12,15 @@ import { formatDuration } from '../../../base/duration-text.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
+import { peerCan } from '../../../cluster/protocol.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
-import { formatIncarnation } from '../../incarnations.ts';
 import type { ControllerState, DcState, Join } from '../state.ts';
 import { log, send, type Turn, updateDcState } from '../turn.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { failActionsOn } from './results.ts';
+import { adoptActions, listRecordedOrders, replaceRunningActions } from './running-actions.ts';
 import { requestTransition } from './transition-requests.ts';
 
 /** A join takes milliseconds, or the time that an executor needs for a restart. */
@@ -81,18 +82,23 @@ function refusalReason(featureSet: string): string | undefined {
 export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'join_confirm'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
-  // Each join of a node with release 0.1.0 counts as another incarnation.
-  const { incarnation = formatIncarnation(turn.state.dcState?.run ?? '', join.id) } = message;
-  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation, features: message.features });
+  const ownsActions = peerCan(turn.env, from, 'owns-actions');
+  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation });
   updateState(turn, { joinLimits: new Map([...turn.state.joinLimits].filter(([name]) => name !== from)) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);
   const fencingFailures = new Map(turn.state.dcState?.fencingFailures);
   if (fencingFailures.delete(from)) updateDcState(turn, { fencingFailures });
-  const restartedPeers = new Set(turn.state.dcState?.restartedPeers);
-  if (!restartedPeers.delete(from)) return;
-  updateDcState(turn, { restartedPeers });
-  failActionsOn(turn, [from], ['running']);
+  replaceRunningActions(turn, from, ownsActions ? message.running : listRecordedOrders(turn.state, from));
+}
+
+/** The executor of a member continues while its `pacemakerd` is away. The actions of other nodes have failed. */
+export function adoptActionsOfAbsentNodes(turn: Turn): void {
+  const { view, dcState } = turn.state;
+  for (const node of [...view.peers, ...view.graceEnds.keys()]) {
+    if (dcState?.joins.get(node)?.phase !== 'confirmed' && !isOverdue(turn.state, node))
+      adoptActions(turn, node, listRecordedOrders(turn.state, node));
+  }
 }
 
 function setJoin(turn: Turn, name: NodeName, join: Join): void {

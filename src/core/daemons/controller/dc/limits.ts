@@ -9,9 +9,7 @@
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
  * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
- * 6. No resource changes during a stop that it depends on and that the transition lacks, and no node is unfenced during one of
- *    its operations (`unplanned-stops.ts`).
- * 7. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
+ * 6. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
  *    the service may have ended.
  */
 
@@ -22,7 +20,6 @@ import { type NodeName, nodeName, stripInstanceNumber } from '../../../model/nam
 import {
   type ActiveTransition,
   getActionAttribute,
-  getActionPhase,
   isProbe,
   type Limits,
 } from '../../../transition/active-transition.ts';
@@ -32,6 +29,7 @@ import { waitsForConnection } from '../remote/conditions.ts';
 import type { ControllerState } from '../state.ts';
 import { type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
+import { isOpen } from './carried-actions.ts';
 import { createCapacityCheck, findBatchLimit, nodeOf } from './queues.ts';
 
 /** `ready`: the CIB has the present state of the cluster. */
@@ -45,7 +43,6 @@ export function limitsFor(
     batch: findBatchLimit(state, activeTransition),
     hasRoom: (action, running) => {
       if (!ready) return false;
-      if (state.dcState?.delayedActions.has(action.id) === true) return false;
       const node = nodeOf(action);
       if (action.operation === 'do_shutdown') {
         return !hasOpenActions(activeTransition, node) && !hasIncomingMigration(state, node);
@@ -93,7 +90,7 @@ function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, acti
 
 const hasOpenActions = (activeTransition: ActiveTransition, node: NodeName | undefined): boolean =>
   activeTransition.index.actions.some(
-    action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(activeTransition, action),
+    action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(activeTransition, action.id),
   );
 
 /** The graph orders the stop of a deleted resource, and the start of a connection, after the end of the failure. */
@@ -103,7 +100,7 @@ function followsStop(activeTransition: ActiveTransition, { id, resource, node }:
     action.operation === 'stop' &&
     action.resource?.id === resource?.id &&
     action.node?.name === node?.name &&
-    isOpen(activeTransition, action);
+    isOpen(activeTransition, action.id);
   return (
     index.actions.some(isOpenStop) &&
     !graph.synapses.some(({ inputs }) => inputs.some(input => input.id === id))
@@ -131,9 +128,6 @@ function hasOpenProbe(
       (action.routerNode === undefined ||
         readRemoteStates(cib).get(action.node?.name ?? '')?.isExpectedUp === true) &&
       stripInstanceNumber(action.resource?.id ?? '') === id &&
-      isOpen(activeTransition, action),
+      isOpen(activeTransition, action.id),
   );
 }
-
-const isOpen = (activeTransition: ActiveTransition, { id }: GraphAction): boolean =>
-  ['waiting', 'running'].includes(getActionPhase(activeTransition, id));

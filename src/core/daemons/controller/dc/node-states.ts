@@ -14,6 +14,7 @@
 
 import { hasNeverJoined, isConfirmedManually, isReturning, MANUAL_ORIGIN } from '../../../cib/node-state.ts';
 import { isRemoteNode } from '../../../cib/remote-nodes.ts';
+import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { hasMajority } from '../../../cluster/votes.ts';
 import { type NodeId, type NodeName, nodeId, nodeName } from '../../../model/names.ts';
@@ -26,6 +27,7 @@ import type { ControllerState, DcState } from '../state.ts';
 import { log, type Turn, writeClusterState } from '../turn.ts';
 import { deleteJoins, isOverdue, markOverdue } from './joins.ts';
 import { writeRemoteStates } from './remote-states.ts';
+import { failActionsOn } from './results.ts';
 
 /** `undefined`: the field keeps its value. */
 interface MembershipFields {
@@ -35,7 +37,7 @@ interface MembershipFields {
   readonly join: 'member' | 'down' | 'banned' | undefined;
   readonly expected: 'member' | 'down' | undefined;
   readonly incarnation?: string | undefined;
-  /** Of the last join, see `cib/remote-support.ts`. */
+  /** See `cib/remote-support.ts`. */
   readonly features?: string | undefined;
   readonly 'crm-debug-origin'?: typeof MANUAL_ORIGIN;
 }
@@ -84,7 +86,10 @@ const isRecordedAsMember = (nodeState: XmlElement | undefined): boolean =>
 /** The cluster layer notices the end of a fenced host only after its timeout. An unconfirmed join may be that of the next boot. */
 function endJoinsOfFencedMembers(turn: Turn): void {
   for (const name of turn.state.unrecordedFencings.keys()) {
-    if (turn.state.view.members.has(name)) markOverdue(turn, name);
+    if (turn.state.view.members.has(name) && !isOverdue(turn.state, name)) {
+      markOverdue(turn, name);
+      failActionsOn(turn, [name]);
+    }
     if (turn.state.dcState?.joins.get(name)?.phase === 'confirmed') deleteJoins(turn, [name]);
   }
 }
@@ -154,11 +159,7 @@ function computePeerFields(
 ): MembershipFields {
   const online = { in_ccm: 'true', crmd: 'online' } as const;
   const isShuttingDown = shutdownOrders.has(name);
-  const {
-    phase,
-    incarnation,
-    features = nodeState && attribute(nodeState, 'features') && '',
-  } = joins.get(name) ?? {};
+  const { phase, incarnation } = joins.get(name) ?? {};
   switch (phase) {
     case 'confirmed':
       return {
@@ -166,7 +167,7 @@ function computePeerFields(
         join: 'member',
         expected: isShuttingDown ? 'down' : 'member',
         incarnation,
-        features,
+        features: REMOTE_FEATURE,
       };
     case 'refused':
       return { ...online, join: 'banned', expected: isShuttingDown ? 'down' : undefined };

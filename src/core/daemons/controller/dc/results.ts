@@ -1,8 +1,8 @@
 /**
  * The DC compares results with the running transition. Invariants:
  *
- * 1. A result completes an action only if its transition key names this DC's term, the running transition and that
- *    action. Any other result makes the DC request a new transition.
+ * 1. A result completes only the running action that its transition key names. Any other result makes the DC request a new
+ *    transition.
  * 2. Each result is handled once, even if its history entry is written again.
  * 3. Fencing deletes the target's history and attributes. That does not abort the transition that ordered the fencing.
  */
@@ -15,13 +15,12 @@ import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION } from '../../../model/operation-status.ts';
 import { isFailure, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import {
+  formatTransitionKey,
   OUTSIDE_TRANSITION,
-  parseTransitionKey,
   parseTransitionMagic,
   type TransitionKey,
 } from '../../../operation-history/transition-key.ts';
 import {
-  type ActionPhase,
   abortActions,
   findAction,
   findSynapse,
@@ -34,9 +33,10 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { isDelayedAction } from '../long-delay.ts';
 import type { DcState } from '../state.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
-import { resolveKey } from './carried-actions.ts';
+import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
+import { nodeOf } from './queues.ts';
 import { requestTransition } from './transition-requests.ts';
 
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {
@@ -99,81 +99,43 @@ function isFencedByTransition(turn: Turn, node: string): boolean {
 function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void {
   const magic = parseTransitionMagic(record.transitionMagic);
   if (magic === undefined) return;
+  const { dcState } = turn.state;
+  const key = formatTransitionKey(magic.key);
+  const running = findRunningAction(dcState, key);
   if (magic.executionStatus === EXECUTION.pending) {
-    completeDelayedAction(turn, resolveKey(turn.state.dcState, magic.key));
+    if (running !== undefined && isDelayedAction(running))
+      completeAction(turn, running.id, { failed: false });
     return;
   }
-  const failed = isFailure(record);
   const description = `${record.operationKey} on ${node}`;
-  const action = completeMatchingAction(turn, resolveKey(turn.state.dcState, magic.key), {
-    description,
-    failed,
-    record,
-  });
-  if (failed && countFailure(turn, node, record, { ignored: isFailureIgnored(action) }))
-    awaitFailCount(turn, node);
+  const action = findOrderedAction(dcState, key);
+  const ignored = isFailureIgnored(action);
+  if (running !== undefined) {
+    const failed = isFailure(record) && !ignored;
+    completeAction(turn, running.id, { failed });
+    if (failed) abortAfterFailure(turn, running, `${description} failed`);
+  } else if (action === undefined || !isHandled(dcState, action, record)) {
+    requestTransition(turn, `${description} ${describeOrigin(dcState, magic.key, record)}`);
+  }
+  if (isFailure(record) && countFailure(turn, node, record, { ignored })) awaitFailCount(turn, node);
 }
 
-function completeDelayedAction(turn: Turn, key: TransitionKey): void {
-  const { dcState } = turn.state;
-  const transition = dcState?.activeTransition;
-  if (transition === undefined || key.run !== dcState?.run || key.transition !== transition.graph.id) return;
-  const action = findAction(transition, key.action);
-  if (action === undefined || getActionPhase(transition, key.action) !== 'running') return;
-  if (isDelayedAction(action)) completeAction(turn, key.action, { failed: false });
+/** For an action that is not running. Of a recurring operation that has had its first result, only a different one matters. */
+function isHandled(dcState: DcState | undefined, { id }: GraphAction, record: OperationRecord): boolean {
+  const { executionStatus, exitStatus, expectedExitStatus, interval } = record;
+  if (dcState?.activeTransition === undefined || isOpen(dcState.activeTransition, id)) return false;
+  return interval === 0 || (executionStatus === EXECUTION.done && exitStatus === expectedExitStatus);
 }
 
-interface Result {
-  /** Operation and node, for the log. */
-  readonly description: string;
-  readonly failed: boolean;
-  readonly record: OperationRecord;
-}
-
-/** Returns the action of the running transition that the result belongs to. Without one, requests a new transition. */
-function completeMatchingAction(
-  turn: Turn,
+function describeOrigin(
+  dcState: DcState | undefined,
   key: TransitionKey,
-  { description, failed, record }: Result,
-): GraphAction | undefined {
-  const reason = unexpectedResultReason(turn, key, record);
-  if (reason !== undefined) {
-    requestTransition(turn, `${description} ${reason}`);
-    return undefined;
-  }
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined) return undefined;
-  const action = findAction(activeTransition, key.action);
-  const countsAsFailure = failed && !isFailureIgnored(action);
-  if (getActionPhase(activeTransition, key.action) === 'running') {
-    completeAction(turn, key.action, { failed: countsAsFailure });
-    if (countsAsFailure) {
-      const priority = (findSynapse(activeTransition, key.action)?.priority ?? 0) + 1;
-      log(turn, 'info', `${description} failed`);
-      abortTransition(turn, priority, `${description} failed`);
-    }
-  }
-  return action;
-}
-
-/** Why a result does not belong to the running transition. */
-function unexpectedResultReason(turn: Turn, key: TransitionKey, record: OperationRecord): string | undefined {
-  const { dcState } = turn.state;
+  { interval }: OperationRecord,
+): string {
   if (key.transition === OUTSIDE_TRANSITION) return 'was reported by an administrator';
   if (key.run !== dcState?.run) return 'was ordered by another DC';
-  const isRecurring = record.interval > 0;
-  if (dcState.activeTransition === undefined || dcState.activeTransition.graph.id !== key.transition) {
-    return isRecurring ? 'changed' : 'arrived after its transition';
-  }
-  const phase = getActionPhase(dcState.activeTransition, key.action);
-  if (phase === 'unknown' || phase === 'waiting') return 'belongs to no running action';
-  // A recurring operation that this transition has started and completed: only a different result matters.
-  if (phase !== 'running' && isRecurring && isUnexpected(record)) return 'changed';
-  return undefined;
+  return interval > 0 ? 'changed' : 'arrived after its transition';
 }
-
-const isUnexpected = ({ executionStatus, exitStatus, expectedExitStatus }: OperationRecord): boolean =>
-  executionStatus !== EXECUTION.done || exitStatus !== expectedExitStatus;
 
 /** Handles the outcome of an order that has no history entry, such as a cancellation or a notification. */
 export function handleAcknowledgement(
@@ -182,20 +144,12 @@ export function handleAcknowledgement(
   transitionKey: string,
   outcome: OrderOutcome,
 ): void {
-  const { dcState } = turn.state;
-  const parsedKey = parseTransitionKey(transitionKey);
-  const key = parsedKey && resolveKey(dcState, parsedKey);
-  if (key === undefined || dcState?.activeTransition === undefined) return;
-  if (key.run !== dcState.run || key.transition !== dcState.activeTransition.graph.id) return;
-  const action = findAction(dcState.activeTransition, key.action);
-  if (action === undefined || getActionPhase(dcState.activeTransition, key.action) !== 'running') return;
-  if (outcome.kind === 'ended') {
-    completeAction(turn, key.action, { failed: false });
-    return;
-  }
+  const action = findRunningAction(turn.state.dcState, transitionKey);
+  if (action === undefined) return;
+  completeAction(turn, action.id, { failed: outcome.kind === 'lost' });
+  if (outcome.kind !== 'lost') return;
   const reason = `${action.operationKey} on ${from} was lost: ${outcome.reason}`;
   log(turn, 'warning', reason);
-  completeAction(turn, key.action, { failed: true });
   requestTransition(turn, reason);
 }
 
@@ -209,30 +163,28 @@ export function completeAction(turn: Turn, id: number, outcome: { readonly faile
   });
 }
 
-function abortTransition(turn: Turn, priority: number, reason: string): void {
+/** Actions with a higher priority than the failed one continue. */
+function abortAfterFailure(turn: Turn, { id }: GraphAction, reason: string): void {
   const activeTransition = turn.state.dcState?.activeTransition;
   if (activeTransition === undefined) return;
+  log(turn, 'info', reason);
+  const priority = (findSynapse(activeTransition, id)?.priority ?? 0) + 1;
   updateDcState(turn, {
     activeTransition: abortActions(activeTransition, { priority, completion: 'restart', reason }),
   });
 }
 
 /** Fails the resource actions of nodes that will not carry them out. A waiting notification would outlast the abort. */
-export function failActionsOn(
-  turn: Turn,
-  nodes: readonly NodeName[],
-  phases: readonly ActionPhase[] = ['running', 'waiting'],
-): void {
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined || nodes.length === 0) return;
-  for (const action of activeTransition.index.actions) {
-    if (action.kind !== 'rsc_op' || action.node === undefined) continue;
+export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
+  const transition = turn.state.dcState?.activeTransition;
+  if (transition === undefined || nodes.length === 0) return;
+  for (const action of transition.index.actions) {
     if (
-      !nodes.includes(nodeName(action.routerNode ?? action.node.name)) ||
-      !phases.includes(getActionPhase(activeTransition, action.id))
+      action.kind === 'rsc_op' &&
+      nodes.some(node => node === nodeOf(action)) &&
+      isOpen(transition, action.id)
     )
-      continue;
-    completeAction(turn, action.id, { failed: true });
+      completeAction(turn, action.id, { failed: true });
   }
 }
 

@@ -33,7 +33,7 @@ import { writeClusterProperties } from './cluster-properties.ts';
 import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
-import { continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
+import { adoptActionsOfAbsentNodes, continueJoins, enforceJoinLimits, joinDeadlines } from './joins.ts';
 import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
@@ -43,7 +43,6 @@ import { applyPseudoActions } from './remote-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
 import { requestFollowUp, requestTransition } from './transition-requests.ts';
-import { findDelayedActions } from './unplanned-stops.ts';
 
 /** While the CIB keeps changing, one scheduler run covers the changes of this time. */
 const SCHEDULER_INTERVAL = milliseconds(100);
@@ -166,6 +165,7 @@ function finishTransition(
   updateDcState(turn, {
     activeTransition: undefined,
     carried: new Map(),
+    adopted: new Map(),
     recentDispatches: [],
     stallDeadline: undefined,
     actionDeadlines: new Map(),
@@ -199,18 +199,23 @@ function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
   });
 }
 
-/** Runs the scheduler if a transition was requested or a recheck is due, and no transition is running or only its long actions are. */
+/** Why the scheduler runs now: when no transition is running, or only its long actions are. */
+function findRunReason(dcState: DcState, now: Instant): 'change' | 'follow-up' | undefined {
+  const { transitionRequest, activeTransition, computing, recheckAt } = dcState;
+  if (computing !== undefined || findEarliestRun(dcState) > now) return undefined;
+  if (activeTransition !== undefined)
+    return hasUnansweredRecall(dcState) ? undefined : findEarlyRun(dcState, activeTransition, now);
+  return transitionRequest !== undefined || (recheckAt !== undefined && recheckAt <= now)
+    ? 'change'
+    : undefined;
+}
+
 function runScheduler(turn: Turn): void {
+  const reason = turn.state.dcState && findRunReason(turn.state.dcState, turn.env.now);
+  if (reason !== undefined) adoptActionsOfAbsentNodes(turn);
   const { dcState, cib, nextEffect } = turn.state;
-  if (dcState === undefined || cib === undefined) return;
-  const { transitionRequest, activeTransition, computing, notBefore, recheckAt } = dcState;
-  if (computing !== undefined || findEarliestRun(dcState) > turn.env.now) return;
-  if (activeTransition !== undefined && hasUnansweredRecall(dcState)) return;
-  const earlyRun = activeTransition && findEarlyRun(dcState, activeTransition, turn.env.now);
-  const isRecheckDue = recheckAt !== undefined && recheckAt <= turn.env.now;
-  const isDue =
-    activeTransition === undefined ? transitionRequest !== undefined || isRecheckDue : earlyRun !== undefined;
-  if (!isDue) return;
+  if (reason === undefined || dcState === undefined || cib === undefined) return;
+  const { activeTransition, notBefore } = dcState;
   const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
   const intervalStart = instant(Math.max(notBefore, turn.env.now - PROMPT_RUNS * SCHEDULER_INTERVAL));
   const transition = dcState.lastTransition + 1;
@@ -219,7 +224,7 @@ function runScheduler(turn: Turn): void {
     recheckAt: undefined,
     awaitedFailCount: undefined,
     lastTransition: transition,
-    followUps: dcState.followUps + (earlyRun === 'follow-up' ? 1 : 0),
+    followUps: dcState.followUps + (reason === 'follow-up' ? 1 : 0),
     computing: { effect: nextEffect, transition, inFlightIds: inFlight.map(({ id }) => id) },
     notBefore: addDuration(intervalStart, SCHEDULER_INTERVAL),
   });
@@ -256,14 +261,10 @@ export function startTransition(turn: Turn, effect: number, { graph }: ComputedT
       ? beginAlone(numbered)
       : carryActions(turn, dcState, { previous, inFlightIds, graph: numbered });
   log(turn, 'info', `transition ${transition} starts: ${started.length} actions`);
-  const delayed = findDelayedActions(turn.state, activeTransition);
-  for (const { operation, resource, node } of new Set(delayed.values()))
-    log(turn, 'notice', `dependent actions wait for the ${operation} of ${resource?.id} on ${node?.name}`);
   const recheckAt = toDeadline(turn.env, graph.recheckAt);
   updateDcState(turn, {
     activeTransition,
     plannedConfiguration: getConfiguration(turn.state),
-    delayedActions: new Set(delayed.keys()),
     recheckAt: recheckAt !== undefined && recheckAt > turn.env.now ? recheckAt : undefined,
   });
   publishTransition(turn, transition, 'active');

@@ -26,8 +26,6 @@ export const handleAnswer = (turn: Turn): void =>
     executorCheck: { isWaiting: false, until: addDuration(turn.env.now, PING_INTERVAL) },
   });
 
-export const endExecutorCheck = (turn: Turn): void => updateLocal(turn, { executorCheck: undefined });
-
 export function checkExecutor(turn: Turn): void {
   const { executorCheck } = turn.state.local;
   const { now } = turn.env;

@@ -1,13 +1,13 @@
 import { updateState } from '../../../base/turn.ts';
-import { REMOTE_FEATURE } from '../../../cib/remote-support.ts';
 import { versionOf } from '../../../cib/version.ts';
-import type { ControllerMessage } from '../../../messages/controller.ts';
+import type { ControllerMessage, ResourceOrder } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import { areServedNodesWritten } from '../remote/holder.ts';
 import { onAllNodes } from '../remote/served-node.ts';
 import type { ControllerState } from '../state.ts';
 import { log, send, stopController, type Turn, updateLocal, writeNodeAttribute } from '../turn.ts';
+import { restoreOrder } from './local-probes.ts';
 import { applyStartState } from './start-state.ts';
 import { updateStorageAttributes } from './storage.ts';
 
@@ -25,14 +25,26 @@ export function continueJoin(turn: Turn): void {
     applyStartState(turn);
     if ([...turn.state.pendingWrites.values()].some(({ kind }) => kind === 'start-state')) return;
     updateState(turn, { join: { id: join.id, phase: 'joined' } });
-    const features = turn.state.supportsRemoteNodes ? { features: REMOTE_FEATURE } : {};
-    send(turn, dc, {
-      kind: 'join_confirm',
-      join: join.id,
-      incarnation: turn.env.host.incarnation,
-      ...features,
-    });
+    const { incarnation } = turn.env.host;
+    send(turn, dc, { kind: 'join_confirm', join: join.id, incarnation, running: listRunningOrders(turn) });
   }
+}
+
+/** What the DC needs to know of an action. The parameters can be large or secret. */
+const REPORTED = /^CRM_meta_(?:interval|timeout|start_delay|on_fail|migrate_source|migrate_target)$/;
+
+/** Also the orders that wait for their record. The queue is empty: each step of a join returns its orders. */
+function listRunningOrders(turn: Turn): readonly ResourceOrder[] {
+  const orders: ResourceOrder[] = [];
+  onAllNodes(turn, node => {
+    const { running, waitingOrders } = node.state.local;
+    for (const action of running.values()) orders.push(restoreOrder(node, action));
+    for (const { order } of waitingOrders) orders.push(order);
+  });
+  return orders.map(order => ({
+    ...order,
+    attributes: Object.fromEntries(Object.entries(order.attributes).filter(([name]) => REPORTED.test(name))),
+  }));
 }
 
 type JoinAnswer = Extract<ControllerMessage, { readonly kind: 'join_ack_nack' }>;

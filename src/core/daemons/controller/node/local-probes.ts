@@ -6,7 +6,7 @@ import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
-import { resourceId, stripInstanceNumber } from '../../../model/names.ts';
+import { stripInstanceNumber } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
@@ -49,22 +49,27 @@ export function isConfigured(cib: XmlElement | undefined, resource: string): boo
 export const createLocalProbe = (turn: Turn, action: ExecutorAction): ResourceOrder =>
   createLocalOrder(turn, action, { operation: 'monitor', expectedExitStatus: OCF.notRunning });
 
+/** The order that has caused an action. */
+export const restoreOrder = (
+  turn: Turn,
+  { resource, agent: { standard, ...agent }, operation, interval, parameters, userData = '' }: ExecutorAction,
+): ResourceOrder => ({
+  node: turn.env.node,
+  resource: { id: resource, class: standard, ...agent },
+  operation,
+  operationKey: formatOperationKey(resource, operation, interval),
+  attributes: parameters,
+  transitionKey: userData,
+});
+
 /** Creates an order with the parameters of an earlier operation. */
 export const createLocalOrder = (
   turn: Turn,
-  { resource, agent, parameters, timeout }: ExecutorAction,
+  action: ExecutorAction,
   { operation, expectedExitStatus }: { readonly operation: string; readonly expectedExitStatus: number },
 ): ResourceOrder => ({
-  node: turn.env.node,
-  resource: {
-    id: resourceId(resource),
-    class: agent.standard,
-    ...(agent.provider === undefined ? {} : { provider: agent.provider }),
-    type: agent.type,
-  },
-  operation,
-  operationKey: formatOperationKey(resource, operation, milliseconds(0)),
-  attributes: { ...parameters, CRM_meta_interval: '0', CRM_meta_timeout: String(timeout) },
+  ...restoreOrder(turn, { ...action, operation, interval: milliseconds(0) }),
+  attributes: { ...action.parameters, CRM_meta_interval: '0', CRM_meta_timeout: String(action.timeout) },
   transitionKey: formatTransitionKey({
     // Makes the key unique.
     action: turn.state.local.nextCall,

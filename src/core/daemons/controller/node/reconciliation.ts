@@ -193,14 +193,13 @@ function reportLostOrders(turn: Turn, listing: Listing, results: readonly Execut
 /** Adopts the running and queued operations of an executor that has outlived the previous controller. */
 function recordRunningOperations(turn: Turn, actions: readonly ExecutorAction[]): void {
   const operations = actions
-    .filter(
-      ({ asker, operation, interval }) => asker === 'controller' && interval === 0 && operation !== 'notify',
-    )
+    .filter(({ asker, interval }) => asker === 'controller' && interval === 0)
     .toSorted((left, right) => left.call - right.call);
   const running = new Map(turn.state.local.running);
   for (const action of operations) running.set(action.call, action);
   updateLocal(turn, { running });
-  const lastOperations = new Map(operations.map(action => [pendingRecordId(action), action]));
+  const recorded = operations.filter(({ operation }) => operation !== 'notify');
+  const lastOperations = new Map(recorded.map(action => [pendingRecordId(action), action]));
   for (const [id, action] of lastOperations) {
     const record = turn.state.local.history?.get(action.resource)?.records.get(id);
     const hasRecord = record !== undefined && isPending(record) && record.transitionKey === action.userData;

@@ -10,13 +10,12 @@ import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeName } from '../../../model/names.ts';
 import { isReload } from '../../../operation-history/format-record.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
-import { checkConnectionOrder, findServingPeer } from '../remote/conditions.ts';
+import { findServingPeer, isConnectionBusy } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
 import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
 import { acknowledgeOrder, createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
-import { isStartedWithOtherParameters } from './start-parameters.ts';
 import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */
@@ -44,14 +43,10 @@ export function startWaitingOrders(turn: Turn): void {
 /** Returns the order if it has to wait longer. */
 function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | undefined {
   const { order, record } = waitingOrder;
-  const connection = checkConnectionOrder(turn, order);
-  if (connection === 'busy') return waitingOrder;
-  if (connection === 'unsupported') return void rejectOrder(turn, waitingOrder, 'its executor is too old');
+  if (isConnectionBusy(turn.state, order)) return waitingOrder;
   if (isWrittenAhead(order.operation)) {
     const target = checkMigrationTarget(turn, order);
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
-    if (isStartedWithOtherParameters(turn.state.local, order))
-      return void rejectOrder(turn, waitingOrder, 'the resource has just been started with other parameters');
     if (record === undefined) return recordOrder(turn, waitingOrder);
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
     if (!record.isConfirmed || target === 'unrecorded') return repeatRecord(turn, waitingOrder);

@@ -6,7 +6,6 @@ import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { ControllerState } from '../state.ts';
-import { log, type Turn } from '../turn.ts';
 import { getServedNode } from './served-node.ts';
 
 /** The peer that writes the history of a node: the node itself, or its holder. */
@@ -26,26 +25,11 @@ export function hasRunningOperation(state: ControllerState, name: NodeName): boo
   return false;
 }
 
-/**
- * For the order of a connection resource. `busy`: it would make an operation on the node fail. `unsupported`: an
- * executor of an earlier release would run the agent, which connects to nothing.
- */
-export function checkConnectionOrder(
-  turn: Turn,
-  { resource, operation }: ResourceOrder,
-): 'ready' | 'busy' | 'unsupported' {
-  if (!isConnectionAgent({ ...resource, standard: resource.class })) return 'ready';
-  if (turn.state.supportsRemoteNodes)
-    return endsConnection(operation) && hasRunningOperation(turn.state, nodeName(resource.id))
-      ? 'busy'
-      : 'ready';
-  log(
-    turn,
-    'err',
-    `cannot run ${resource.id}: pacemaker-execd is of a release without remote nodes; restart it`,
-  );
-  return 'unsupported';
-}
+/** Whether the order ends a connection, and so would make an operation on its node fail. */
+export const isConnectionBusy = (state: ControllerState, { resource, operation }: ResourceOrder): boolean =>
+  isConnectionAgent({ ...resource, standard: resource.class }) &&
+  endsConnection(operation) &&
+  hasRunningOperation(state, nodeName(resource.id));
 
 /**
  * An action on a remote node waits until the node has a holder. It does not run during the `migrate_from` of the connection:

@@ -1,6 +1,5 @@
 /** Follows the executor's connections to remote nodes, and passes its replies about a remote node to that node's state. */
 
-import { updateState } from '../../../base/turn.ts';
 import type {
   ConnectionListing,
   ExecutorAction,
@@ -57,7 +56,6 @@ function acknowledge(turn: Turn, results: NodeListing['unacknowledged']): void {
 const formatConnectionId = ({ userData, call }: ExecutorAction): string => userData ?? String(call);
 
 function handleListings(turn: Turn, listings: readonly ConnectionListing[] | undefined): void {
-  updateState(turn, { supportsRemoteNodes: listings !== undefined });
   const byName = new Map(listings?.map(listing => [nodeName(listing.node), listing]));
   for (const name of new Set([...turn.state.servedNodes.keys(), ...byName.keys()])) {
     const listing = byName.get(name);

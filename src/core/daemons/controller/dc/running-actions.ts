@@ -1,0 +1,116 @@
+/**
+ * The transition of the DC has every action that runs on a node, whoever has ordered it. Invariant:
+ *
+ * 1. From its join on, the running actions of a node are those that it has reported. The DC adopts the ones that it did not
+ *    have, and fails the others. For a node that has not joined, or cannot report them, it adopts the pending records.
+ *
+ * An adoption aborts the transition, so the next one carries the action on and holds what depends on it (`carried-actions.ts`).
+ */
+import { readRemoteStates } from '../../../cib/remote-states.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import type { ResourceOrder } from '../../../messages/controller.ts';
+import { type NodeName, nodeId } from '../../../model/names.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import {
+  isPending,
+  type OperationRecord,
+  readOperationRecords,
+} from '../../../operation-history/operation-record.ts';
+import { NO_DC } from '../../../operation-history/transition-key.ts';
+import { beginTransition, getRunningActions } from '../../../transition/active-transition.ts';
+import { addRunningActions, findFreeId } from '../../../transition/continuation.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
+import { idOf } from '../../../xml/element.ts';
+import { findMigrationsTo } from '../migration/protocol.ts';
+import { nodeStateOf, readAgent } from '../node/history.ts';
+import type { ControllerState } from '../state.ts';
+import { log, type Turn, updateDcState } from '../turn.ts';
+import { findRunningAction } from './carried-actions.ts';
+import { setActionDeadline } from './dispatch.ts';
+import { nodeOf } from './queues.ts';
+import { completeAction } from './results.ts';
+import { requestTransition } from './transition-requests.ts';
+
+/** In milliseconds. A record has no timeout. The executor enforces the real one. */
+const RECORDED_TIMEOUT = '3600000';
+
+/** `orders`: all that the node and its remote nodes carry out at its join. */
+export function replaceRunningActions(turn: Turn, node: NodeName, orders: readonly ResourceOrder[]): void {
+  const { dcState } = turn.state;
+  const reported = new Set(orders.map(({ transitionKey }) => findRunningAction(dcState, transitionKey)));
+  for (const action of dcState?.activeTransition ? getRunningActions(dcState.activeTransition) : []) {
+    if (action.kind !== 'rsc_op' || nodeOf(action) !== node || reported.has(action)) continue;
+    completeAction(turn, action.id, { failed: true });
+    requestTransition(turn, `${node} has joined without ${action.operationKey}`);
+  }
+  adoptActions(turn, node, orders);
+}
+
+export function adoptActions(turn: Turn, node: NodeName, orders: readonly ResourceOrder[]): void {
+  const { dcState } = turn.state;
+  // The first run of a monitor changes nothing, and may be hours away. So does a probe that no DC has ordered.
+  const unknown = orders.filter(
+    ({ transitionKey, operationKey }) =>
+      operationKey.endsWith('_0') &&
+      !transitionKey.endsWith(NO_DC) &&
+      !findRunningAction(dcState, transitionKey),
+  );
+  if (dcState === undefined || unknown.length === 0) return;
+  const lastTransition = dcState.lastTransition + Number(dcState.activeTransition === undefined);
+  const transition =
+    dcState.activeTransition ?? beginTransition({ id: lastTransition, settings: {}, synapses: [] });
+  const firstId = findFreeId(transition.graph.synapses);
+  const actions = unknown.map((order, index) => createAction(firstId + index, order, node));
+  const adopted = new Map(dcState.adopted);
+  for (const [index, { transitionKey }] of unknown.entries()) adopted.set(transitionKey, firstId + index);
+  updateDcState(turn, { activeTransition: addRunningActions(transition, actions), lastTransition, adopted });
+  for (const action of actions) setActionDeadline(turn, action);
+  log(
+    turn,
+    'info',
+    `still running on ${node}: ${unknown.map(({ operationKey }) => operationKey).join(', ')}`,
+  );
+  requestTransition(turn, `${node} runs actions of an earlier transition`);
+}
+
+const createAction = (id: number, order: ResourceOrder, peer: NodeName): GraphAction => ({
+  kind: 'rsc_op',
+  id,
+  operation: order.operation,
+  operationKey: order.operationKey,
+  node: { name: order.node.name, uuid: order.node.id },
+  ...(order.node.name === peer ? {} : { routerNode: peer }),
+  resource: order.resource,
+  attributes: Object.entries(order.attributes),
+});
+
+/** The orders of the node and its remote nodes, according to their pending records. */
+export function listRecordedOrders({ cib, view }: ControllerState, peer: NodeName): readonly ResourceOrder[] {
+  if (cib === undefined) return [];
+  const served = [...readRemoteStates(cib).values()].filter(({ holder }) => holder === peer);
+  const nodes = [
+    { name: peer, id: view.members.get(peer) ?? nodeId('') },
+    ...served.map(({ name }) => ({ name, id: nodeId(name) })),
+  ];
+  return nodes.flatMap(node => {
+    const arrivals = [...findMigrationsTo(node.name, sectionOf(cib, 'status')).values()];
+    // Before its `migrate_from` is ordered, the target has a pending record with the key of `migrate_to`.
+    const isOrdered = ({ operation, transitionKey }: OperationRecord, id: string) =>
+      operation !== 'migrate_from' ||
+      arrivals.some(to => to.resource === id && to.hasEnded && to.transitionKey !== transitionKey);
+    return (findHistoryElement(nodeStateOf(cib, node.id))?.children ?? []).flatMap(history => {
+      const resource = { ...readAgent(history), id: idOf(history) ?? '' };
+      return readOperationRecords(history)
+        .filter(record => isPending(record) && isOrdered(record, resource.id))
+        .map(({ transitionKey, operation = '', operationKey, migrationSource, migrationTarget }) => {
+          const ends = migrationSource &&
+            migrationTarget && {
+              CRM_meta_migrate_source: migrationSource,
+              CRM_meta_migrate_target: migrationTarget,
+            };
+          const attributes = { CRM_meta_timeout: RECORDED_TIMEOUT, ...ends };
+          return { transitionKey, operation, operationKey, node, resource, attributes };
+        });
+    });
+  });
+}
