@@ -217,26 +217,6 @@ test('orders that wait behind starts of minutes do not time out, and are not sho
   assert.deepEqual([starts.length, problems, peak], [15, [], 3]);
 });
 
-test('a node that has not announced its queue gets single orders, within its limit', () => {
-  const { cluster, worker, peaks, setProperty } = createCluster();
-  const { layer } = worker.supervisor;
-  const send = layer.send.bind(layer);
-  layer.send = (to, message) => {
-    const { queuesOrders: _, ...body } = message.body;
-    send(to, { ...message, body });
-  };
-  setProperty('node-action-limit', 3);
-  cluster.runUntilIdle();
-  const kinds = new Set();
-  const handle = worker.supervisor.handle.bind(worker.supervisor);
-  worker.supervisor.handle = event => {
-    if (event.message?.to === 'controller') kinds.add(event.message.body.kind);
-    handle(event);
-  };
-  cluster.measureStart(30);
-  assert.deepEqual([[...kinds], peaks.node], [['lrm_invoke'], 3]);
-});
-
 test('a restarted pacemakerd writes only the histories that the CIB lacks', () => {
   const { cluster, worker, watcher, controllerOf } = createCluster();
   cluster.measureStart(30);

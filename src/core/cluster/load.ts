@@ -3,7 +3,7 @@
  * Pacemaker.
  */
 
-import { BOOLEAN, COUNT, oneOf, optional, record, type TypeOf } from '../base/shape.ts';
+import { COUNT, oneOf, record, type TypeOf } from '../base/shape.ts';
 
 /** Each level leaves the node fewer actions. */
 const LEVELS = ['normal', 'low', 'medium', 'high', 'extreme'] as const;
@@ -49,8 +49,6 @@ export const LOAD_REPORT = record({
   level: oneOf(...LEVELS),
   /** Maximum number of parallel actions without load. */
   actionLimit: COUNT,
-  /** The node reads `lrm_invoke_all`, and applies this limit itself. Release 0.1.0 does not. */
-  queuesOrders: optional(BOOLEAN),
 });
 export type LoadReport = TypeOf<typeof LOAD_REPORT>;
 
@@ -58,6 +56,18 @@ export type LoadReport = TypeOf<typeof LOAD_REPORT>;
 export function getActionLimit({ level, actionLimit }: LoadReport): number {
   const divisors = { normal: 1, low: 2, medium: 4, high: actionLimit, extreme: actionLimit };
   return Math.max(1, Math.floor(actionLimit / divisors[level]));
+}
+
+/**
+ * A long action often causes the load that lowers a limit to one action. So the limit is raised until one action fits
+ * beside those of earlier transitions, but not above the configured limit. A limit of 0 or less is none.
+ */
+export function leaveRoom(
+  limit: number,
+  { carried, configured }: Readonly<Record<'carried' | 'configured', number>>,
+): number {
+  if (limit <= 0) return limit;
+  return Math.max(limit, Math.min(carried + 1, configured > 0 ? configured : Number.POSITIVE_INFINITY));
 }
 
 /**
@@ -71,3 +81,10 @@ export function getBatchLimit(configured: number, levels: readonly LoadLevel[], 
   const limit = Math.max(1, Math.floor(nodeCount / divisor));
   return configured === 0 ? limit : Math.min(configured, limit);
 }
+
+/** Until a node has measured its load, which it does before it joins. */
+export const UNKNOWN_LOAD: LoadReport = { level: 'normal', actionLimit: 1 };
+
+/** The limit of a node on which `carried` actions of earlier transitions run. */
+export const getNodeLimit = (load: LoadReport, carried: number): number =>
+  leaveRoom(getActionLimit(load), { carried, configured: load.actionLimit });

@@ -27,7 +27,6 @@ const messages: readonly ControllerMessage[] = [
   { kind: 'join_confirm', join: 2, incarnation: 'boot/1', running: [] },
   { kind: 'join_confirm', join: 2, incarnation: 'boot/1', running: [PROBE] },
   { kind: 'throttle', level: 'high', actionLimit: 16 },
-  { kind: 'throttle', level: 'normal', actionLimit: 4, queuesOrders: true },
   {
     kind: 'lrm_invoke_all',
     orders: [PROBE],

@@ -83,8 +83,9 @@ function encodeContent(message: ControllerMessage): Content {
         payload: element('orders', {}, message.running.map(encodeOrder)),
       };
     case 'throttle': {
-      const { level, actionLimit, queuesOrders: queues } = message;
-      return { attributes: { 'crm-limit-mode': LOAD_LEVELS[level], 'crm-limit-max': actionLimit, queues } };
+      // Without `queues`, a DC of 0.2.0 would send each order in a message of its own.
+      const limit = { 'crm-limit-mode': LOAD_LEVELS[message.level], 'crm-limit-max': message.actionLimit };
+      return { attributes: { ...limit, queues: true } };
     }
     case 'join_announce':
     case 'req_shutdown':
@@ -243,11 +244,8 @@ export function decodeControllerMessage(xml: XmlElement): ControllerMessage | un
       if (!running.every(order => order !== undefined)) return undefined;
       return { kind, join, incarnation: text('incarnation'), running };
     }
-    case 'throttle': {
-      const level = findLoadLevel(number('crm-limit-mode'));
-      const queue = text('queues') === 'true' ? { queuesOrders: true } : {};
-      return { kind, level, actionLimit: number('crm-limit-max'), ...queue };
-    }
+    case 'throttle':
+      return { kind, level: findLoadLevel(number('crm-limit-mode')), actionLimit: number('crm-limit-max') };
     default:
       return decodeResourceMessage(xml, kind);
   }

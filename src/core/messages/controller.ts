@@ -88,7 +88,7 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   do_shutdown: record({}),
   /** From the DC: orders a resource action on the node. */
   lrm_invoke: record({ order: RESOURCE_ORDER }),
-  /** From the DC, to a node with `queuesOrders`: orders that start at once, and those for its queue. */
+  /** From the DC: orders that the DC has counted and that start at once, and those for the queue of the node. */
   lrm_invoke_all: record({ orders: list(RESOURCE_ORDER), queued: list(QUEUED_ORDER) }),
   /** From the DC: the node returns its queued orders. */
   lrm_recall: record({}),

@@ -265,7 +265,9 @@ export interface DcState {
   /** The last report of each node that has joined. */
   readonly loads: ReadonlyMap<NodeName, LoadReport>;
   /** Nodes that may have queued orders, see `dc/queues.ts`. */
-  readonly queues: ReadonlyMap<NodeName, 'filled' | 'recalled'>;
+  readonly filledQueues: ReadonlySet<NodeName>;
+  /** Until when the scheduler waits for the return of their orders. */
+  readonly recalls: ReadonlyMap<NodeName, Instant>;
   /** Nodes that a transition shuts down. The order is sent once the CIB has `expected="down"`. */
   readonly shutdownOrders: ReadonlyMap<NodeName, 'unsent' | 'sent'>;
   /** Why a new transition is needed. */
@@ -343,6 +345,7 @@ export interface Join {
   readonly isDeferred?: true;
   /** Present once the join is confirmed. */
   readonly incarnation?: string;
+  readonly ownsActions?: boolean;
 }
 
 interface FencingRequest {
@@ -417,7 +420,8 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   lastJoinId: 0,
   joins: new Map(),
   loads: new Map(),
-  queues: new Map(),
+  filledQueues: new Set(),
+  recalls: new Map(),
   shutdownOrders: new Map(),
   transitionRequest: 'a new DC was elected',
   notBefore: now,

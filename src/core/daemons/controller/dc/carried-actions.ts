@@ -67,18 +67,6 @@ export const listCarriedAgents = (
     ? []
     : getRunningActions(transition).filter(({ id, kind }) => kind === 'rsc_op' && dcState.carried.has(id));
 
-/**
- * A long action often causes the load that lowers a limit to one action. So the limit is raised until one action fits
- * beside the carried ones, but not above the configured limit. A limit of 0 or less is none.
- */
-export function leaveRoom(limit: number, carried: readonly GraphAction[], configured: number): number {
-  if (limit <= 0) return limit;
-  return Math.max(
-    limit,
-    Math.min(carried.length + 1, configured > 0 ? configured : Number.POSITIVE_INFINITY),
-  );
-}
-
 export interface Continuation {
   readonly activeTransition: ActiveTransition;
   /** The actions of the new graph that are not held. */

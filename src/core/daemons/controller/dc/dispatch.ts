@@ -15,7 +15,6 @@ import { formatTransitionKey } from '../../../operation-history/transition-key.t
 import {
   type ActiveTransition,
   getActionAttribute,
-  getRunningActions,
   returnActions,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
@@ -23,12 +22,11 @@ import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
-import type { ControllerState } from '../state.ts';
 import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.ts';
 import { findRunningAction } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
-import { findActionLimit, findQueuePlaces, nodeOf, setQueueState } from './queues.ts';
+import { endRecall, findQueuePlaces, isQueued, nodeOf, recordQueuedOrders } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
@@ -46,7 +44,6 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
   const activeTransition = turn.state.dcState?.activeTransition;
   if (activeTransition === undefined || actions.length === 0) return;
   const messages = new Map<NodeName, Orders>();
-  const queuedActions = findQueuedActions(turn.state, activeTransition, actions);
   for (const action of actions) {
     if (isWaitingForFirstRun(turn.state.cib, action)) {
       completeAction(turn, action.id, { failed: false });
@@ -61,7 +58,7 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       dispatchOtherAction(turn, action);
       continue;
     }
-    const place = queuedActions.has(action)
+    const place = isQueued(turn.state, action)
       ? findQueuePlaces(activeTransition.index).get(action.id)
       : undefined;
     const message = messages.get(node) ?? { orders: [], queued: [] };
@@ -73,33 +70,10 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
   sendOrders(turn, messages);
 }
 
-/** The new actions that exceed the limit of their node. */
-function findQueuedActions(
-  state: ControllerState,
-  activeTransition: ActiveTransition,
-  actions: readonly GraphAction[],
-): ReadonlySet<GraphAction> {
-  const isOrder = ({ kind }: GraphAction) => kind === 'rsc_op';
-  const running = Map.groupBy(getRunningActions(activeTransition).filter(isOrder), nodeOf);
-  const queued = [...Map.groupBy(actions.filter(isOrder), nodeOf)].flatMap(([node, added]) => {
-    const excess =
-      node === undefined
-        ? 0
-        : (running.get(node)?.length ?? 0) - findActionLimit(state, activeTransition, node);
-    return excess > 0 ? added.slice(-excess) : [];
-  });
-  return new Set(queued);
-}
-
 function sendOrders(turn: Turn, messages: Map<NodeName, Orders>): void {
   for (const [node, { orders, queued }] of messages) {
-    if (queued.length > 0) setQueueState(turn, node, 'filled');
-    if (
-      queued.length > 0 ||
-      (orders.length > 1 && turn.state.dcState?.loads.get(node)?.queuesOrders === true)
-    )
-      send(turn, node, { kind: 'lrm_invoke_all', orders, queued });
-    else for (const order of orders) send(turn, node, { kind: 'lrm_invoke', order });
+    if (queued.length > 0) recordQueuedOrders(turn, node);
+    send(turn, node, { kind: 'lrm_invoke_all', orders, queued });
   }
   messages.clear();
 }
@@ -143,8 +117,8 @@ export function handleReturnedOrders(
   from: NodeName,
   { transitionKeys, isRecalled }: Returned,
 ): void {
+  if (isRecalled) endRecall(turn, from);
   const { dcState } = turn.state;
-  if (isRecalled && dcState?.queues.get(from) === 'recalled') setQueueState(turn, from, undefined);
   const activeTransition = dcState?.activeTransition;
   if (dcState === undefined || activeTransition === undefined) return;
   const ids = transitionKeys.flatMap(key => findRunningAction(dcState, key)?.id ?? []);

@@ -83,7 +83,7 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
   const ownsActions = peerCan(turn.env, from, 'owns-actions');
-  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation });
+  setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation, ownsActions });
   updateState(turn, { joinLimits: new Map([...turn.state.joinLimits].filter(([name]) => name !== from)) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);

@@ -1,5 +1,6 @@
 /**
- * Limits on the start of actions, in addition to the orderings in the transition graph. Invariants:
+ * Limits on the start of actions, in addition to the orderings in the transition graph and to the numbers in `queues.ts`.
+ * Invariants:
  *
  * 1. No action starts while the CIB lacks the present state of the cluster. Resource actions start on joined nodes only.
  * 2. A node shuts down only when its probes have ended and no resource is migrating to it: what they find or bring has
@@ -8,8 +9,7 @@
  * 3. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
  * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
- * 5. A node runs no more parallel actions than its load allows, and at least one besides its carried ones (`queues.ts`).
- * 6. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
+ * 5. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
  *    the service may have ended.
  */
 

@@ -1,6 +1,6 @@
 /** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for what follows. */
 import { memoize } from '../../../base/memoize.ts';
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
 import {
   type ActiveTransition,
   getActionPhase,
@@ -27,12 +27,13 @@ export function recordDispatch(turn: Turn, actions: readonly GraphAction[]): voi
   updateDcState(turn, { recentDispatches: [...recent, dispatch] });
 }
 
-/** From when all running actions count as long. */
-export function findLongAt({ activeTransition, recentDispatches }: DcState): Instant | undefined {
+/** From when all running actions count as long. Some of them may not have started, until their node has answered a recall. */
+export function findLongAt({ activeTransition, recentDispatches, recalls }: DcState): Instant | undefined {
   if (activeTransition === undefined) return undefined;
   // The last actions of a dispatch are the most likely ones to be running.
   const isRunning = (id: number) => getActionPhase(activeTransition, id) === 'running';
-  return recentDispatches.findLast(({ ids }) => ids.findLast(isRunning) !== undefined)?.longAt;
+  const longAt = recentDispatches.findLast(({ ids }) => ids.findLast(isRunning) !== undefined)?.longAt;
+  return instant(Math.max(longAt ?? 0, ...recalls.values()));
 }
 
 function haveOnlyLongActions(dcState: DcState, transition: ActiveTransition, now: Instant): boolean {

@@ -1,52 +1,36 @@
 /**
- * A node that has announced it gets more orders than may run there at the same time, and queues the others
- * (`node/order-queue.ts`). For the DC, a queued action is running. Invariants:
+ * A node queues its orders and applies its own limit of parallel actions (`node/order-queue.ts`). For the DC, a queued action
+ * is running. The DC applies the limits that span nodes. Invariants:
  *
- * 1. A node gets no more than its share of `MAX_QUEUED_ORDERS`: further ones follow its results.
- * 2. No order is queued where a limit counts actions of several nodes: under a batch limit, on a node that takes part in a
- *    migration, or on one that serves a remote node. Nor where the DC has raised the limit for carried actions.
- * 3. The DC recalls the queued orders after an abort, and whenever it could not send them any more. A returned action is
+ * 1. The DC counts an action against the limits of its nodes, and the node starts it at once, only if it involves two nodes:
+ *    a migration, or an action on a remote node. So it does for a node that cannot own its limit.
+ * 2. The DC recalls the queued orders after an abort, and whenever it could not send them any more. A returned action is
  *    waiting again.
  */
+import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
-import { getActionLimit, getBatchLimit, type LoadReport } from '../../../cluster/load.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
+import { getBatchLimit, getNodeLimit, leaveRoom, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { QueuedOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
   type ActiveTransition,
   getActionAttribute,
+  getRunningActions,
   isProbe,
   type Limits,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import type { ControllerState, DcState } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import { send, type Turn, updateDcState } from '../turn.ts';
-import { leaveRoom, listCarriedAgents } from './carried-actions.ts';
+import { listCarriedAgents } from './carried-actions.ts';
 
-/** In the whole cluster. The DC encodes so many in about 0.1 s. */
+/** In the whole cluster. The DC encodes so many in about 0.1 s. Further ones follow the results. */
 const MAX_QUEUED_ORDERS = 4096;
 
-/** Nodes report their load before they join. */
-const UNKNOWN_LOAD: LoadReport = { level: 'normal', actionLimit: 1 };
-
-/** The limit that the node applies to its queue. */
-const findOwnLimit = ({ dcState }: ControllerState, node: NodeName): number =>
-  getActionLimit(dcState?.loads.get(node) ?? UNKNOWN_LOAD);
-
-export function findActionLimit(
-  state: ControllerState,
-  activeTransition: ActiveTransition,
-  node: NodeName,
-): number {
-  const { dcState } = state;
-  const carried = listCarriedAgents(dcState, activeTransition).filter(action =>
-    findBusyNodes(action).includes(node),
-  );
-  return leaveRoom(
-    findOwnLimit(state, node),
-    carried,
-    (dcState?.loads.get(node) ?? UNKNOWN_LOAD).actionLimit,
-  );
+export function isQueued({ dcState }: ControllerState, action: GraphAction): boolean {
+  if (isMigration(action) || action.routerNode !== undefined) return false;
+  return dcState?.joins.get(nodeName(action.node?.name ?? ''))?.ownsActions === true;
 }
 
 export function findBatchLimit(
@@ -57,30 +41,9 @@ export function findBatchLimit(
   const levels = [...(dcState?.loads ?? [])].flatMap(([node, { level }]) =>
     view.peers.has(node) ? level : [],
   );
-  const carried = listCarriedAgents(dcState, activeTransition);
-  return leaveRoom(getBatchLimit(configured, levels, view.peers.size), carried, configured);
+  const carried = listCarriedAgents(dcState, activeTransition).length;
+  return leaveRoom(getBatchLimit(configured, levels, view.peers.size), { carried, configured });
 }
-
-/** The nodes that may get more orders than their limit now. */
-function findQueuingNodes(state: ControllerState, activeTransition: ActiveTransition): ReadonlySet<NodeName> {
-  const { dcState } = state;
-  if (dcState === undefined || activeTransition.abortPriority > 0) return new Set();
-  if (findBatchLimit(state, activeTransition) > 0) return new Set();
-  const excluded = findExcludedNodes(activeTransition.index);
-  const canQueue = (node: NodeName): boolean =>
-    dcState.loads.get(node)?.queuesOrders === true &&
-    !excluded.has(node) &&
-    dcState.queues.get(node) !== 'recalled' &&
-    findActionLimit(state, activeTransition, node) === findOwnLimit(state, node);
-  return new Set([...dcState.loads.keys()].filter(canQueue));
-}
-
-const findExcludedNodes = memoize(
-  ({ actions }: ActiveTransition['index']): ReadonlySet<NodeName> =>
-    new Set(
-      actions.filter(action => isMigration(action) || action.routerNode !== undefined).flatMap(findBusyNodes),
-    ),
-);
 
 /** Returns a function that checks the limits of the action's nodes. It requires that `running` only grows. */
 export function createCapacityCheck(
@@ -88,14 +51,19 @@ export function createCapacityCheck(
   activeTransition: ActiveTransition,
 ): Limits['hasRoom'] {
   const migrationLimit = Number(activeTransition.graph.settings['migration-limit'] ?? -1);
-  const queuingNodes = findQueuingNodes(state, activeTransition);
-  const share = Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
+  // Under a batch limit, the queue of a busy node would take the places of the other nodes.
+  const hasBatchLimit = findBatchLimit(state, activeTransition) > 0;
+  const share = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
+  const carried = listCarriedAgents(state.dcState, activeTransition).flatMap(findBusyNodes);
   const counts = new Map<NodeName, { actions: number; migrations: number; readonly limit: number }>();
   const countOn = (node: NodeName) => {
     const count = counts.get(node) ?? {
       actions: 0,
       migrations: 0,
-      limit: findActionLimit(state, activeTransition, node),
+      limit: getNodeLimit(
+        state.dcState?.loads.get(node) ?? UNKNOWN_LOAD,
+        carried.filter(name => name === node).length,
+      ),
     };
     counts.set(node, count);
     return count;
@@ -109,10 +77,10 @@ export function createCapacityCheck(
         count.migrations += Number(isMigration(other));
       }
     }
+    // Probes leave room for the starts that become due meanwhile.
+    const queued = isQueued(state, action) ? share * (action.operation === 'monitor' ? 1 : 2) : 0;
     return findBusyNodes(action).every(node => {
       const { actions, migrations, limit } = countOn(node);
-      // Probes leave room for the starts that become due meanwhile.
-      const queued = queuingNodes.has(node) ? share * (action.operation === 'monitor' ? 1 : 2) : 0;
       return (
         actions < limit + queued &&
         (migrationLimit <= 0 || !isMigration(action) || migrations < migrationLimit)
@@ -173,36 +141,31 @@ export const findQueuePlaces = memoize(
   },
 );
 
-export function setQueueState(
-  turn: Turn,
-  node: NodeName,
-  queueState: 'filled' | 'recalled' | undefined,
-): void {
-  const queues = new Map(turn.state.dcState?.queues);
-  if (queueState === undefined) queues.delete(node);
-  else queues.set(node, queueState);
-  updateDcState(turn, { queues });
+/** The answer waits for writes, which can wait for a fencing, which needs the scheduler. */
+const MAX_RECALL_TIME = seconds(1);
+
+/** The orders that follow an abort, such as notifications, are not recalled. */
+export function recordQueuedOrders(turn: Turn, node: NodeName): void {
+  const { activeTransition, filledQueues } = turn.state.dcState ?? {};
+  if (activeTransition?.abortPriority === 0)
+    updateDcState(turn, { filledQueues: new Set(filledQueues).add(node) });
 }
 
 /** `ready`: the CIB has the present state of the cluster. */
 export function recallQueuedOrders(turn: Turn, ready: boolean): void {
   const { dcState } = turn.state;
-  if (dcState === undefined || dcState.queues.size === 0) return;
-  const { activeTransition, queues, joins } = dcState;
-  const queuingNodes =
-    ready && activeTransition !== undefined ? findQueuingNodes(turn.state, activeTransition) : undefined;
-  for (const [node, queueState] of queues) {
+  if (dcState?.activeTransition === undefined || dcState.filledQueues.size === 0) return;
+  if (ready && dcState.activeTransition.abortPriority === 0) return;
+  const busyNodes = new Set(getRunningActions(dcState.activeTransition).map(nodeOf));
+  const recalls = new Map(dcState.recalls);
+  for (const node of dcState.filledQueues) {
     // A node returns its orders at the end of its join.
-    const isEmpty =
-      joins.get(node)?.phase !== 'confirmed' || (queueState === 'filled' && activeTransition === undefined);
-    if (isEmpty) setQueueState(turn, node, undefined);
-    else if (queueState === 'filled' && queuingNodes?.has(node) !== true) {
-      setQueueState(turn, node, 'recalled');
-      send(turn, node, { kind: 'lrm_recall' });
-    }
+    if (!busyNodes.has(node) || dcState.joins.get(node)?.phase !== 'confirmed') continue;
+    recalls.set(node, addDuration(turn.env.now, MAX_RECALL_TIME));
+    send(turn, node, { kind: 'lrm_recall' });
   }
+  updateDcState(turn, { filledQueues: new Set(), recalls });
 }
 
-/** Whether some of the running actions have not started, and will return. */
-export const hasUnansweredRecall = ({ queues }: DcState): boolean =>
-  [...queues.values()].includes('recalled');
+export const endRecall = (turn: Turn, node: NodeName): void =>
+  updateDcState(turn, { recalls: withoutEntry(turn.state.dcState?.recalls ?? new Map(), node) });

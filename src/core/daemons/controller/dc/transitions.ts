@@ -38,7 +38,7 @@ import { limitsFor } from './limits.ts';
 import { findEarlyRun, findLongAt, recordDispatch } from './long-actions.ts';
 import { writeNodeEntries } from './node-entries.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
-import { hasUnansweredRecall, recallQueuedOrders } from './queues.ts';
+import { recallQueuedOrders } from './queues.ts';
 import { applyPseudoActions } from './remote-states.ts';
 import { completeRestarts } from './restarts.ts';
 import { enforceActionTimeouts, findFirstDeadline } from './results.ts';
@@ -166,6 +166,8 @@ function finishTransition(
     activeTransition: undefined,
     carried: new Map(),
     adopted: new Map(),
+    filledQueues: new Set(),
+    recalls: new Map(),
     recentDispatches: [],
     stallDeadline: undefined,
     actionDeadlines: new Map(),
@@ -203,8 +205,7 @@ function scheduleRecheck(turn: Turn, { graph }: ActiveTransition): void {
 function findRunReason(dcState: DcState, now: Instant): 'change' | 'follow-up' | undefined {
   const { transitionRequest, activeTransition, computing, recheckAt } = dcState;
   if (computing !== undefined || findEarliestRun(dcState) > now) return undefined;
-  if (activeTransition !== undefined)
-    return hasUnansweredRecall(dcState) ? undefined : findEarlyRun(dcState, activeTransition, now);
+  if (activeTransition !== undefined) return findEarlyRun(dcState, activeTransition, now);
   return transitionRequest !== undefined || (recheckAt !== undefined && recheckAt <= now)
     ? 'change'
     : undefined;

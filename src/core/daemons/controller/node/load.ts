@@ -1,9 +1,11 @@
 /** This node reports its load to the DC: when it joins, and when the load or a limit has changed. */
 
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
-import { computeLoadLevel, getActionLimit, type LoadLevel } from '../../../cluster/load.ts';
+import { computeLoadLevel, getNodeLimit, type LoadLevel, UNKNOWN_LOAD } from '../../../cluster/load.ts';
+import type { ResourceOrder } from '../../../messages/controller.ts';
+import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import { hasLongDelay } from '../long-delay.ts';
-import type { ControllerState, LocalState } from '../state.ts';
+import type { ControllerState } from '../state.ts';
 import { log, send, type Turn, updateLocal } from '../turn.ts';
 
 const NO_JOIN = 0;
@@ -34,13 +36,23 @@ export function reportLoad(turn: Turn): void {
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;
   updateLocal(turn, { lastLoadCheck: { join: join.id, options, nextAt, level, actionLimit } });
   if (isSameJoin && last?.level === level && last.actionLimit === actionLimit) return;
-  send(turn, dc, { kind: 'throttle', level, actionLimit, queuesOrders: true });
+  send(turn, dc, { kind: 'throttle', level, actionLimit });
 }
 
-/** How many further operations this node may start now. */
-export const countFreeSlots = ({ lastLoadCheck, running }: LocalState): number =>
-  (lastLoadCheck === undefined ? 1 : getActionLimit(lastLoadCheck)) -
-  [...running.values()].filter(action => !hasLongDelay(action)).length;
+/** How many further operations this node may start now, beginning with this order. Those on its remote nodes count. */
+export function countFreeSlots({ local, servedNodes }: ControllerState, order: ResourceOrder): number {
+  const running = [local, ...[...servedNodes.values()].map(node => node.local)]
+    .flatMap(node => [...node.running.values()])
+    .filter(action => !hasLongDelay(action));
+  const transition = nameTransition(order.transitionKey);
+  const carried = running.filter(({ userData = '' }) => nameTransition(userData) !== transition);
+  return getNodeLimit(local.lastLoadCheck ?? UNKNOWN_LOAD, carried.length) - running.length;
+}
+
+function nameTransition(transitionKey: string): string {
+  const key = parseTransitionKey(transitionKey);
+  return `${key?.transition} ${key?.run}`;
+}
 
 function measureLevel(turn: Turn, lastLevel: LoadLevel): LoadLevel {
   const { processors, measureLoad } = turn.env.host;

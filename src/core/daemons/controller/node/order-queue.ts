@@ -1,12 +1,11 @@
 /**
- * The DC sends a node more orders than may run at the same time (`dc/queues.ts`). The node starts them in the order of their
- * ranks, within its own limit of parallel actions. Invariants:
+ * A node owns its limit of parallel actions: it queues the orders of the DC (`dc/queues.ts`), and starts them by their ranks.
+ * Starts are recorded ahead (`write-ahead.ts`) in groups: as many as the node has started in the time of one burst. Invariants:
  *
- * 1. A queued order starts only under the conditions in which it arrived: the same join, membership and configuration, a
- *    working executor, and no failure on this node since. Otherwise the node returns all its queued orders.
- * 2. So it does when the DC recalls them, and after `MAX_QUEUE_TIME`.
- * 3. The DC gets the returned orders after the CIB has withdrawn their pending records, and has all earlier results.
- * 4. Starts are recorded ahead (`write-ahead.ts`) in groups: as many as the node has started in the time of one burst.
+ * 1. A queued order starts only under the conditions in which it arrived: the same DC, join, membership and configuration, a
+ *    working executor, no failure on this node and no recall since, and within `MAX_QUEUE_TIME`. Otherwise the node returns
+ *    all its queued orders.
+ * 2. The DC gets the returned orders after the CIB has withdrawn their pending records, and has all earlier results.
  */
 import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
@@ -44,7 +43,15 @@ export function addQueuedOrders(turn: Turn, added: readonly QueuedOrder[]): void
     updateQueue(turn, { busySince: now, activations: undefined });
 }
 
-const readConditions = ({ join, view, isRingChanging, cib, local }: ControllerState): readonly unknown[] => [
+const readConditions = ({
+  dc,
+  join,
+  view,
+  isRingChanging,
+  cib,
+  local,
+}: ControllerState): readonly unknown[] => [
+  dc,
   join,
   view,
   isRingChanging,
@@ -96,8 +103,9 @@ const isActivation = (queued: QueuedOrder | undefined): boolean =>
 function takeOrders(turn: Turn): boolean {
   const { orderQueue, waitingOrders } = turn.state.local;
   const { orders } = orderQueue;
-  const free = countFreeSlots(turn.state.local) - waitingOrders.length;
-  if (free <= 0 || orders.length === 0) return false;
+  const free =
+    orders[0] === undefined ? 0 : countFreeSlots(turn.state, orders[0].order) - waitingOrders.length;
+  if (free <= 0) return false;
   let count = Math.min(free, orders.length);
   const limit = Math.min(orders.length, count + countRecordedAhead(turn));
   if (isActivation(orders[count - 1])) while (count < limit && isActivation(orders[count])) count += 1;

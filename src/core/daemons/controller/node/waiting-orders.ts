@@ -62,7 +62,7 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
     if (isReloadImpossible(turn, action))
       return void rejectOrder(turn, waitingOrder, 'the agent cannot apply the change without a restart');
   }
-  if (waitingOrder.isQueued && countFreeSlots(turn.state.local) <= 0) return waitingOrder;
+  if (waitingOrder.isQueued && countFreeSlots(turn.state, order) <= 0) return waitingOrder;
   executeOrder(turn, order);
   return undefined;
 }
