@@ -131,9 +131,9 @@ export class ExplanationChecker extends Checker {
     this.#world.queue.schedule(POLL_MS, () => {
       if (this.#observation !== observation) return;
       const { dcState, view } = observation.dc.supervisor?.process.state.controller ?? {};
-      const { activeTransition, transitionRequest, stallDeadline, delayedActions } = dcState ?? {};
-      // The wait for an operation of an earlier DC, or for a `pacemakerd`, ends with an abort.
-      const isWaiting = delayedActions?.size !== 0 || view?.graceEnds.size !== 0;
+      const { activeTransition, transitionRequest, stallDeadline } = dcState ?? {};
+      // The wait for a `pacemakerd` ends with an abort.
+      const isWaiting = view?.graceEnds.size !== 0;
       const isStalled =
         stallDeadline !== undefined && !isWaiting && this.#world.now - observation.lastRunAt > STALL_MS;
       if (transitionRequest !== undefined || (activeTransition?.abortPriority ?? 0) > 0)

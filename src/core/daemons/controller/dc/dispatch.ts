@@ -12,11 +12,7 @@ import {
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { formatTransitionKey } from '../../../operation-history/transition-key.ts';
-import {
-  type ActiveTransition,
-  getActionAttribute,
-  returnActions,
-} from '../../../transition/active-transition.ts';
+import { getActionAttribute, returnActions } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';

@@ -9,7 +9,13 @@ import { type AttributeValues, attribute, element } from '../../../xml/element.t
 import type { ControllerState, DcState, Join } from '../state.ts';
 import { deleteOutdatedNodeStates, writeNodeStates } from './node-states.ts';
 
-const ONLINE = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' };
+const ONLINE = {
+  in_ccm: 'true',
+  crmd: 'online',
+  join: 'member',
+  expected: 'member',
+  features: 'remote-nodes',
+};
 
 const FENCED = { unrecordedFencings: new Map([[b, { incarnation: '0/1', isManual: false }]]) };
 

@@ -91,7 +91,7 @@ test('the waiting actions on a lost node fail, so that no notification delays th
   const turn = createDcTurn({
     activeTransition: beginTransition({ id: TRANSITION, settings: {}, synapses }),
   });
-  failActionsOn(turn, [b], ['running']);
+  failActionsOn(turn, ['a']);
   assert.equal(phaseOf(turn), 'waiting');
   failActionsOn(turn, [b]);
   assert.equal(phaseOf(turn), 'failed');

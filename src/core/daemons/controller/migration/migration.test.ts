@@ -96,8 +96,10 @@ test('the target deletes the result of a probe during the migration when migrate
   const bench = createBench();
   bench.startTransition(migrateTo);
   bench.run(2000);
-  bench.killSupervisor('a');
-  bench.graphs.push([probe('c')]);
+  // A new DC of 0.2.0 does not hold the probe.
+  const order = { ...probe('c'), node: { name: 'c', id: '3' }, attributes: {}, transitionKey: '1:1:7:other' };
+  const message = { to: 'controller', body: { kind: 'lrm_invoke', order } };
+  bench.stepSupervisor(bench.node('c'), { kind: 'message', from: 'a', message });
   bench.run(15_000);
   assert.deepEqual(bench.history('c', 'b'), ['r_last_0 0:7', 'r_migrate_from_0 -1:193']);
   bench.run(10_000);

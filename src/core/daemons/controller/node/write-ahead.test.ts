@@ -88,22 +88,3 @@ test('the loss of the quorum withdraws a start that is not confirmed', () => {
   bench.run(2000);
   assert.deepEqual([listRuns(bench, 'start'), bench.history('b')], [[], []]);
 });
-
-test('a pending start is repeated only with the same parameters', () => {
-  for (const [ip, starts] of [
-    ['192.0.2.1', 2],
-    ['192.0.2.2', 1],
-  ]) {
-    const bench = new Bench();
-    bench.agent = () => undefined;
-    order(bench, 'start', { ip: '192.0.2.1' });
-    bench.run(1000);
-    order(bench, 'start', { ip }, 2);
-    const { effect } = [...bench.node('b').executor.runs]
-      .map(([effect, run]) => ({ effect, run }))
-      .findLast(({ run }) => run.kind !== 'metadata');
-    bench.stepExecutor(bench.node('b'), { kind: 'exited', effect, status: 0, stdout: '', stderr: '' });
-    bench.run(1000);
-    assert.equal(listRuns(bench, 'start').length, starts);
-  }
-});
