@@ -7,16 +7,15 @@ import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
-import { type Effect, listEffects } from '../core/rehearsal/effects.ts';
+import type { Effect } from '../core/rehearsal/effects.ts';
+import { type Interruption, listInterruptions } from '../core/rehearsal/interruptions.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
-import { executePossible } from '../core/rehearsal/settle.ts';
+import { collectEffects, executePossible, rehearse } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import {
   type Durations,
   getEnd,
-  type Interruption,
   isChanging,
-  listInterruptions,
   listPlannedActions,
   type PlannedAction,
 } from '../core/rehearsal/timeline.ts';
@@ -79,7 +78,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
   const first = scheduleChange({ ...input, cib: changed }, options);
-  const transitions = options.isQuick ? first : addFollowUps(input, first);
+  const transitions = options.isQuick ? first : rehearse(input, first).transitions;
   const actions = collectActions(transitions, options.durations);
   const allEffects = collectEffects(transitions);
   const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
@@ -95,7 +94,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     differences,
     effects,
     actions,
-    interruptions: listInterruptions(actions).filter(
+    interruptions: listInterruptions(actions, first[0].cluster).filter(
       ({ resource }) => changes.get(resource) !== due.changes.get(resource),
     ),
     uncertainties: listUncertainties(first[0], { effects, differences }),
@@ -111,7 +110,7 @@ interface Due {
 
 const NOTHING_DUE: Due = { effects: new Set(), changes: new Map() };
 
-const scheduleUnchanged = memoize((input: ScheduleInput) => addFollowUps(input, [schedule(input)]));
+const scheduleUnchanged = memoize((input: ScheduleInput) => rehearse(input, [schedule(input)]).transitions);
 
 function findDue(input: ScheduleInput, { isQuick }: PlanOptions): Due {
   const transitions = scheduleUnchanged(input).slice(0, isQuick ? 1 : undefined);
@@ -166,24 +165,6 @@ export function scheduleChange(
     first,
     schedule({ ...input, cib: withConfiguration(executePossible(first), getConfiguration(input.cib)) }),
   ];
-}
-
-const MAX_TRANSITIONS = 5;
-
-function collectEffects(transitions: readonly Schedule[]): readonly Effect[] {
-  const effects = transitions.flatMap(listEffects);
-  return [...new Map(effects.map(effect => [effect.text, effect])).values()];
-}
-
-/** A restarted primary, for example, is promoted by a further transition, which restarts the services that depend on it. */
-function addFollowUps(input: ScheduleInput, transitions: readonly Schedule[]): readonly Schedule[] {
-  const last = transitions.at(-1);
-  if (last === undefined || last.graph.synapses.length === 0 || transitions.length === MAX_TRANSITIONS)
-    return transitions;
-  const extended = [...transitions, schedule({ ...input, cib: executePossible(last) })];
-  return collectEffects(extended).length > collectEffects(transitions).length
-    ? addFollowUps(input, extended)
-    : transitions;
 }
 
 const TICKET_INJECTIONS = {

@@ -12,7 +12,7 @@ import { gunzip, gzip } from 'node:zlib';
 import type { EventsRequest, User } from '../core/messages/client.ts';
 import { decodeEvents } from '../core/messages/recorder.ts';
 import { decodeVersioned } from '../core/messages/versioned.ts';
-import { listInterruptions } from '../core/rehearsal/timeline.ts';
+import { listInterruptions } from '../core/rehearsal/interruptions.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';

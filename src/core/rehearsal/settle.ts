@@ -1,8 +1,13 @@
 /** Continues a simulation until the cluster has nothing more to do. */
 
+import { expectDefined } from '../base/assert.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
-import { executeGraph } from '../injection/execute.ts';
+import { type ExecutedStep, executeGraph } from '../injection/execute.ts';
 import { getAllIds } from '../report/status/resource-properties.ts';
+import { listConnectionTests } from '../scheduler/explain/connectivity.ts';
+import { applyEdit, type Edit } from '../scheduler/explain/edit.ts';
+import type { Cluster } from '../scheduler/model/cluster.ts';
+import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
@@ -38,33 +43,82 @@ export function settle(
     for (const effect of listEffects(scheduled)) effects.set(effect.text, effect);
     input = { ...input, cib: executePossible(scheduled), previousHistories: scheduled.status.nodeHistories };
     const status = readClusterStatus(input);
-    if (count === MAX_TRANSITIONS || effects.size === previousCount || isSufficient(status))
+    if (
+      count === MAX_TRANSITIONS ||
+      (effects.size === previousCount && !clearsFailures(scheduled)) ||
+      isSufficient(status)
+    )
       return { status, effects: [...effects.values()], first };
   }
 }
 
+const clearsFailures = ({ graph }: Schedule): boolean =>
+  graph.synapses.some(({ actions }) => actions.some(({ operation }) => operation === 'clear_failcount'));
+
+export interface Rehearsal {
+  /** The given transitions, and those that follow them. */
+  readonly transitions: readonly Schedule[];
+  /** The schedule for the CIB after all of them. It has only changes that cannot be made. */
+  readonly end: Schedule;
+}
+
+/** A restarted primary, for example, is promoted by a further transition, which restarts the services that depend on it. */
+export function rehearse(input: ScheduleInput, transitions: readonly Schedule[]): Rehearsal {
+  const last = expectDefined(transitions.at(-1), 'a transition');
+  if (last.graph.synapses.length === 0) return { transitions, end: last };
+  const next = schedule({ ...input, cib: executePossible(last) });
+  const extended = [...transitions, next];
+  const hasProgress =
+    collectEffects(extended).length > collectEffects(transitions).length ||
+    (clearsFailures(next) && !clearsFailures(last));
+  return hasProgress && transitions.length < MAX_TRANSITIONS
+    ? rehearse(input, extended)
+    : { transitions, end: next };
+}
+
+/** A blocked change is part of each transition, and is listed once. */
+export function collectEffects(transitions: readonly Schedule[]): readonly Effect[] {
+  const effects = transitions.flatMap(listEffects);
+  return [...new Map(effects.map(effect => [effect.text, effect])).values()];
+}
+
 /** The CIB after all actions have succeeded. */
-export const executeOnPaper = ({ graph, status }: Schedule): XmlElement =>
-  execute(status, getExecutedGraph(graph));
+export const executeOnPaper = ({ graph, cluster }: Schedule): XmlElement =>
+  execute(cluster, getExecutedGraph(graph));
 
 /** The same, but a node that nothing can fence stays unclean, and the actions after its fencing do not begin. */
-export function executePossible({ graph, status, cluster }: Schedule): XmlElement {
+export function executePossible({ graph, cluster }: Schedule): XmlElement {
   const hopeless = new Set(cluster.actions.filter(isImpossibleFencing).map(({ id }) => id));
   const executed = getExecutedGraph(graph);
   const synapses = executed.synapses.filter(({ actions }) => !actions.some(({ id }) => hopeless.has(id)));
-  return execute(status, { ...executed, synapses });
+  return execute(cluster, { ...executed, synapses });
 }
 
-function execute(status: ClusterStatus, graph: TransitionGraph): XmlElement {
+function execute(cluster: Cluster, graph: TransitionGraph): XmlElement {
+  const { status } = cluster;
   const ids = getAllIds(status.resources);
-  const cib = dropRestartDigests(status.cib, graph);
-  return executeGraph({
+  const { cib, steps } = executeGraph({
     graph,
-    cib,
+    cib: dropRestartDigests(status.cib, graph),
     now: status.now,
     failures: [],
     isResource: id => ids.has(id),
-  }).cib;
+  });
+  return steps
+    .flatMap(step => listConsequences(cluster, step))
+    .reduce((edited, edit) => applyEdit(edited, edit) ?? edited, cib);
+}
+
+/** What the daemons and the agents do beside the result of an action. `crm_simulate` leaves it out, as in Pacemaker. */
+function listConsequences(cluster: Cluster, step: ExecutedStep): readonly Edit[] {
+  if (step.kind === 'cluster' && step.operation === 'clear_failcount' && step.resource !== undefined)
+    return [{ kind: 'clear-failures', resource: step.resource, node: step.node }];
+  if (step.kind !== 'resource' || step.operation !== 'start') return [];
+  const { node } = step;
+  return listConnectionTests(cluster, cluster.nodeByName.get(node))
+    .filter(({ resource }) => resource.id === step.resource || getXmlId(resource) === step.resource)
+    .slice(0, 1)
+    .map(({ attribute, fullValue }) => ({ kind: 'restore-connection', node, attribute, value: fullValue }));
 }
 
 /** A result on paper keeps these attributes of the earlier record, so a changed parameter would cause restart after restart. */

@@ -1,4 +1,4 @@
-/** The expected times of the actions of a transition, and the interruptions of services that follow from them. */
+/** The expected times of the actions of a transition. */
 
 import { lookUp } from '../base/table.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
@@ -96,25 +96,4 @@ function findDuration(
     .flatMap(({ resources, positions }) => resources[positions.get(resource?.id ?? '') ?? -1]?.records ?? [])
     .flatMap(record => (record.operation === operation ? (record.executionTime ?? []) : []));
   return times.length === 0 ? undefined : Math.max(...times);
-}
-
-export interface Interruption {
-  readonly resource: string;
-  readonly startMs: number;
-  /** `null`: the resource stays stopped or demoted. */
-  readonly durationMs: number | null;
-}
-
-/** A service is away from the begin of its demotion or stop to the end of its next promotion or start. */
-export function listInterruptions(actions: readonly TimedAction[]): readonly Interruption[] {
-  const ordered = actions.toSorted((left, right) => left.startMs - right.startMs);
-  return [...Map.groupBy(ordered, ({ resource }) => resource)].flatMap(([resource, steps]) => {
-    const first = steps.find(({ operation }) => operation === 'stop' || operation === 'demote');
-    if (first === undefined || steps.some(({ operation }) => operation === 'migrate_from')) return [];
-    const last = steps.findLast(
-      ({ operation }) => operation === (first.operation === 'stop' ? 'start' : 'promote'),
-    );
-    const durationMs = last === undefined ? null : Math.max(getEnd(last) - first.startMs, 0);
-    return { resource, startMs: first.startMs, durationMs };
-  });
 }

@@ -178,7 +178,7 @@ export function Committed({
       </Sheet>
       {planned.length > 0 && (
         <Sheet title="The forecast was">
-          <Waterfall actions={planned} />
+          <Waterfall actions={planned} planned={plan.interruptions} />
         </Sheet>
       )}
     </>

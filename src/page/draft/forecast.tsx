@@ -70,7 +70,9 @@ export function Forecast({ plan, change }: { readonly plan: Plan; readonly chang
       hint={count(actions.length, 'action')}
       tools={<Tabs options={VIEWS} value={view} onChange={setView} />}
     >
-      {view === 'times' && <Waterfall actions={actions} onSelect={setResource} />}
+      {view === 'times' && (
+        <Waterfall actions={actions} planned={plan.interruptions} onSelect={setResource} />
+      )}
       {view === 'graph' && <ActionGraph actions={plan.actions} />}
       {view === 'list' && (
         <>

@@ -2,13 +2,8 @@
 
 import type { ReactNode } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import {
-  getEnd,
-  type Interruption,
-  isChanging,
-  listInterruptions,
-  type TimedAction,
-} from '../../core/rehearsal/timeline.ts';
+import { type Interruption, listInterruptions } from '../../core/rehearsal/interruptions.ts';
+import { getEnd, isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import { toPercent } from './text.tsx';
 
 const MAX_ROWS = 100;
@@ -23,13 +18,15 @@ function chooseStep(durationMs: number): number {
 
 interface WaterfallProps {
   readonly actions: readonly TimedAction[];
+  /** Those of a plan. Without them, each resource counts as one copy. */
+  readonly planned?: readonly Interruption[];
   readonly onSelect?: (resource: string) => void;
 }
 
-export function Waterfall({ actions, onSelect }: WaterfallProps): ReactNode {
+export function Waterfall({ actions, planned, onSelect }: WaterfallProps): ReactNode {
   const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
   const rows = [...Map.groupBy(changing, ({ resource, node }) => resource || `fencing of ${node}`)];
-  const interruptions = new Map(listInterruptions(changing).map(part => [part.resource, part]));
+  const interruptions = new Map((planned ?? listInterruptions(changing)).map(part => [part.resource, part]));
   const step = chooseStep(Math.max(0, ...changing.map(getEnd)));
   return (
     <div className="waterfall">

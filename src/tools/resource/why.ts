@@ -1,10 +1,10 @@
 /** `--why` and `--why-action`: print Pacemaker's reasons and, below them, an explanation of the scheduler's plan. */
 import type { ExitCode } from '../../core/model/exit-code.ts';
+import { findRemedy } from '../../core/rehearsal/find-remedy.ts';
 import { answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
 import { getNodeHealth } from '../../core/report/status/node-text.ts';
 import { getActiveNodes, isDisabled } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
-import { findRemedy } from '../../core/scheduler/explain/remedy.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { element } from '../../core/xml/element.ts';

@@ -1,7 +1,8 @@
 /** Prints explanations of the plan as text, XML or JSON (`--why`, `--why-action`). */
+
+import { findRemedy } from '../../core/rehearsal/find-remedy.ts';
 import { answerElement, answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
 import { explain, type Question, type Unknown } from '../../core/scheduler/explain/explain.ts';
-import { findRemedy } from '../../core/scheduler/explain/remedy.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { element } from '../../core/xml/element.ts';
 import { type Report, ToolError } from './tool.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../base/time.ts';
+import { findRemedy } from '../../rehearsal/find-remedy.ts';
 import { explain, type Question } from '../../scheduler/explain/explain.ts';
-import { findRemedy } from '../../scheduler/explain/remedy.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { answerElement, answerLines, describeAnswer } from './answer.ts';

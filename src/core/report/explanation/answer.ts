@@ -103,12 +103,13 @@ function describeReason(reason: Reason): AnswerReason {
 
 function outcomeText(outcome: Outcome): string {
   if (outcome.kind === 'action') return `${outcome.action} is ${outcome.isPlanned ? '' : 'not '}planned`;
-  const { resource, placements } = outcome;
+  const { resource, placements, fencedNodes } = outcome;
   if (placements.length === 0) return `${resource} will not run`;
   const byResource = Map.groupBy(placements, placement => placement.resource);
-  return [...byResource]
-    .map(([id, nodes]) => `${id} will run on ${nodes.map(placementText).join(', ')}`)
-    .join('; ');
+  const places = [...byResource].map(
+    ([id, nodes]) => `${id} will run on ${nodes.map(placementText).join(', ')}`,
+  );
+  return `${places.join('; ')}${fencedNodes.length === 0 ? '' : `, after the fencing of ${fencedNodes.join(', ')}`}`;
 }
 
 const placementText = ({ node, isPromoted }: Placement): string =>

@@ -24,6 +24,8 @@ export function formatEdit(edit: Edit): string {
       return `cancel the shutdown of ${edit.node}`;
     case 'reset-health':
       return `restore the health of ${edit.node}`;
+    case 'restore-connection':
+      return `repair the network of ${edit.node}, so that ${edit.attribute} returns to ${edit.value}`;
     case 'clear-failures':
       return `clear the failures of ${edit.resource} on ${edit.node}`;
     case 'clear-history':

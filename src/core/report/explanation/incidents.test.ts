@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { explainSubject, runScenario, type Scenario } from '../../../testing/scheduler-scenario.ts';
+import { findRemedy } from '../../rehearsal/find-remedy.ts';
 import { explain } from '../../scheduler/explain/explain.ts';
-import { findRemedy } from '../../scheduler/explain/remedy.ts';
 import { answerLines, describeAnswer } from './answer.ts';
 
 const dummy = (id: string, rest = '') => `primitive ${id} ocf:pacemaker:Dummy ${rest}`;
@@ -255,12 +255,6 @@ for (const [protection, running, resource, warning] of [
     'b',
     /conn tests the connectivity/,
   ],
-  [
-    'a rule on the attribute of a ping resource',
-    `${B}; primitive p ocf:pacemaker:ping params name=uplink; location conn b rule -inf: not_defined uplink`,
-    'b',
-    /connectivity \(uplink\)/,
-  ],
   ['a colocation with a primary', PROMOTABLE, 'ip', /c ties a service to m/],
   [
     'an order with storage',
@@ -281,6 +275,15 @@ for (const [protection, running, resource, warning] of [
     assert.match(text.slice(text.indexOf('Warning: ')), warning);
   });
 }
+
+test('a rule on the attribute of a ping resource is kept, whatever the name of the attribute', () => {
+  const running = `${B}; primitive p ocf:pacemaker:ping params name=uplink; location conn b rule -inf: not_defined uplink or uplink lt 1`;
+  const edit = text => text.replace('name="uplink" value="1"', 'name="uplink" value="0"');
+  assert.match(
+    formatRemedy({ running, edit }, 'b'),
+    /^To change this: repair the network of n\d, so that uplink returns to 1\n[^\n]*$/,
+  );
+});
 
 test('the remedies for a blocked resource and for an order loop', () => {
   const blocked = { running: `${A}; property stonith-enabled=false`, event: FAILED_STOP };

@@ -60,6 +60,10 @@ const SCORE_PARTS = {
   },
   'unsatisfied-rule': ({ constraint, rule, node, values }) =>
     `rule ${rule} of location constraint ${constraint} is not satisfied on ${node}${whereText(values)}`,
+  'connection-test': ({ resource, node, attribute, isRunning }) =>
+    isRunning
+      ? `${resource} sets ${attribute}, and has not reported a full connection on ${node}`
+      : `${resource} sets ${attribute}, and is not running on ${node}`,
   health: ({ node, score, strategy, attributes }) =>
     `${node} has a health score of ${formatScoreValue(score)} (${attributes.join(', ')}, node-health-strategy=${strategy})`,
   colocation: fact => colocationText(fact),

@@ -1,9 +1,9 @@
 /** Finds the changes that remove a protection of data. The scheduler's plan does not show this danger. */
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { Cluster } from '../model/cluster.ts';
-import { getParameters } from '../model/parameters.ts';
 import type { Resource } from '../model/resource.ts';
 import { getRootResource, getTopResource, getXmlId } from '../model/tree.ts';
+import { listConnectionTests } from './connectivity.ts';
 import type { Edit } from './edit.ts';
 import { findResource, getPrimitives } from './plan-queries.ts';
 import { listDescendants, listRuleAttributes } from './rule-values.ts';
@@ -52,10 +52,7 @@ function listReferenced(cluster: Cluster, constraint: XmlElement): readonly Reso
 function findLocationRisk(cluster: Cluster, constraint: string, xml: XmlElement): DataRisk | undefined {
   // The handler of DRBD creates this constraint while the other replicas lack the newest data.
   if (constraint.startsWith('drbd-fence-by-')) return { kind: 'outdated-replica', constraint };
-  const monitored = cluster.resources
-    .flatMap(getPrimitives)
-    .filter(({ status }) => /^(?:pingd?|ethmonitor)$/.test(status.agent?.type ?? ''))
-    .flatMap(monitor => getParameters(monitor, undefined).get('name') ?? []);
+  const monitored = listConnectionTests(cluster, undefined).map(test => test.attribute);
   const name = listRuleAttributes(xml, cluster.status.rules.ids).find(
     name => /^(?:ping|ethmonitor)/.test(name) || monitored.includes(name),
   );

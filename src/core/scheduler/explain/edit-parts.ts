@@ -42,6 +42,13 @@ export function setPair(owner: XmlElement, setName: string, { name, value }: Pai
   );
 }
 
+export function setTransientAttribute(nodeState: XmlElement, pair: Pair): XmlElement {
+  const existing = child(nodeState, 'transient_attributes');
+  const attributes = existing ?? element('transient_attributes', { id: attribute(nodeState, 'id') });
+  const others = nodeState.children.filter(other => other !== existing);
+  return withChildren(nodeState, [...others, setPair(attributes, 'instance_attributes', pair)]);
+}
+
 const isReference = (element: XmlElement): boolean => attribute(element, 'id-ref') !== undefined;
 
 const deletePair = (set: XmlElement, name: string): XmlElement =>

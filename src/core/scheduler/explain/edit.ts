@@ -15,7 +15,7 @@ import {
   withChildren,
   type XmlElement,
 } from '../../xml/element.ts';
-import { editNodeElements, rewrite, setClusterOption, setPair } from './edit-parts.ts';
+import { editNodeElements, rewrite, setClusterOption, setPair, setTransientAttribute } from './edit-parts.ts';
 
 /** A change of the configuration or status in the CIB that removes the cause of a decision. */
 export type Edit =
@@ -38,6 +38,13 @@ export type Edit =
   | { readonly kind: 'clear-failures'; readonly resource: string; readonly node: string }
   /** The node has no record of the resource. */
   | { readonly kind: 'clear-history'; readonly resource: string; readonly node: string }
+  /** The agent that tests a connection of the node reports that it works. */
+  | {
+      readonly kind: 'restore-connection';
+      readonly node: string;
+      readonly attribute: string;
+      readonly value: string;
+    }
   | { readonly kind: 'grant-ticket'; readonly ticket: string }
   | { readonly kind: 'gain-quorum' }
   /** A device that can fence all nodes. */
@@ -147,6 +154,10 @@ function editNode(cib: XmlElement, edit: Exclude<NodeEdit, { readonly kind: 'pre
       });
     case 'reset-health':
       return editNodeElements(cib, edit.node, { keepsAttribute: name => !name.startsWith('#health') });
+    case 'restore-connection':
+      return editNodeElements(cib, edit.node, {
+        state: state => setTransientAttribute(state, { name: edit.attribute, value: edit.value }),
+      });
     case 'clear-failures':
     case 'clear-history':
       return editNodeElements(cib, edit.node, {

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../base/time.ts';
+import { findRemedy } from '../../rehearsal/find-remedy.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { schedule } from '../schedule.ts';
 import { applyEdit, type Edit } from './edit.ts';
 import { type Explanation, explain, type Question } from './explain.ts';
 import { type CommonFields, flattenReasons } from './reason.ts';
-import { findRemedy } from './remedy.ts';
 
 interface Config {
   readonly resources?: string;

@@ -55,3 +55,12 @@ export const maintenanceReasons = ({ name, maintenance }: Node): readonly Reason
   maintenance
     ? [{ kind: 'node-maintenance', node: name, undo: [{ kind: 'end-maintenance', node: name }] }]
     : [];
+
+/** Why an action waits for the fencing of a node. If nothing can fence it, the state of the node has the obstacle. */
+export function awaitedFencingReasons(node: Node): readonly Reason[] {
+  const isPossible = fencingObstacles(node).length === 0;
+  return [
+    ...nodeStateReasons(node),
+    ...(isPossible ? [{ kind: 'fencing-pending', node: node.name } as const] : []),
+  ];
+}

@@ -12,24 +12,31 @@ import { ACTION } from '../model/flags.ts';
 import { isAvailable, type Node } from '../model/node.ts';
 import { type ActionCause, mergeOrigins, type ObstacleRule } from '../model/origins.ts';
 import type { Resource } from '../model/resource.ts';
-import { getTopResource } from '../model/tree.ts';
+import { getTopResource, getXmlId } from '../model/tree.ts';
+import { listConnectionTests } from './connectivity.ts';
 import { removedReason } from './failure-reasons.ts';
 import { followOnce, type Inquiry, markExplained } from './inquiry.ts';
-import { maintenanceReasons, nodeStateReasons, standbyReasons } from './node-reasons.ts';
+import {
+  awaitedFencingReasons,
+  maintenanceReasons,
+  nodeStateReasons,
+  standbyReasons,
+} from './node-reasons.ts';
 import { describeOrder, getActionRef } from './orders.ts';
 import {
   findStart,
   getAssignedNodes,
   getMetaOwnerId,
+  getPlannedNode,
   getPossibleNodes,
   getStoppedPrimitives,
 } from './plan-queries.ts';
 import { NO_QUORUM, policyReasons, unmanagedReason } from './policy-reasons.ts';
 import { notPromotedOnReasons } from './promotion-reasons.ts';
-import { distinctReasons, type Reason } from './reason.ts';
+import { type AttributeValue, distinctReasons, type Reason } from './reason.ts';
 import { getRuleValues } from './rule-values.ts';
 import { findPartner, getAddends, type Place, type ScoreAddend, scoreReasons } from './score-reasons.ts';
-import { isChange, isStalled, traceStall } from './waits.ts';
+import { isChange, isFencing, isStalled, listAwaited, traceStall } from './waits.ts';
 
 /** Why the plan leaves a resource, or some of the primitives in it, stopped. */
 export function explainStopped(inquiry: Inquiry, resource: Resource): readonly Reason[] {
@@ -142,12 +149,58 @@ function explainNegative(inquiry: Inquiry, place: Place, addends: readonly Score
 export function explainAddend(inquiry: Inquiry, place: Place, addend: ScoreAddend): readonly Reason[] {
   const { origin, value } = addend;
   const reasons = scoreReasons(place, addend);
-  if (typeof origin === 'string' || origin.kind !== 'colocation') return reasons;
+  if (typeof origin === 'string') return reasons;
+  if (origin.kind === 'location' && value < 0)
+    return reasons.map(reason => addConnectionTests(inquiry, place.node, reason));
+  if (origin.kind !== 'colocation') return reasons;
   // The partner's obstacles lead back to the same colocation.
   if (!markExplained(inquiry, `${origin.id} ${origin.constraint ?? origin.dependent.id} ${place.node.id}`))
     return [];
   const because = value < 0 ? explainPartner(inquiry, place, origin) : [];
   return reasons.map(reason => ({ ...reason, because }));
+}
+
+/** A rule on the connectivity has a cause of its own, so that its deletion is no remedy. */
+function addConnectionTests(inquiry: Inquiry, node: Node, reason: Reason): Reason {
+  if (reason.kind !== 'location') return reason;
+  const because = reason.values.flatMap(value => explainConnectionTest(inquiry, node, value));
+  return because.length === 0 ? reason : { ...reason, undo: [], because };
+}
+
+/** Empty if no resource sets the attribute, or it has its full value. */
+function explainConnectionTest(
+  inquiry: Inquiry,
+  node: Node,
+  { name, value }: AttributeValue,
+): readonly Reason[] {
+  const tests = listConnectionTests(inquiry.cluster, node).filter(({ attribute }) => attribute === name);
+  const running = tests.find(({ resource }) => resource.activeOn.includes(node));
+  const planned = tests.find(({ resource }) => getPlannedNode(resource) === node);
+  const test =
+    running ?? planned ?? tests.find(({ resource }) => getPlannedNode(resource) === undefined) ?? tests[0];
+  if (test === undefined || value === test.fullValue || !isAvailable(node.defaultCandidate)) return [];
+  const { resource, attribute, fullValue } = test;
+  const reason = {
+    kind: 'connection-test',
+    resource: getXmlId(resource),
+    node: node.name,
+    attribute,
+  } as const;
+  if (running !== undefined) {
+    const undo = { kind: 'restore-connection', node: node.name, attribute, value: fullValue } as const;
+    return [{ ...reason, isRunning: true, undo: [undo] }];
+  }
+  const deeper = followOnce(inquiry, resource, node);
+  const because =
+    planned === undefined
+      ? [
+          ...policyReasons(resource),
+          ...(deeper === undefined ? [] : explainObstacles(deeper, { resource, node })),
+        ]
+      : listAwaited(resource)
+          .filter(isFencing)
+          .flatMap(fencing => (fencing.node === undefined ? [] : awaitedFencingReasons(fencing.node)));
+  return [{ ...reason, isRunning: false, because: distinctReasons(because) }];
 }
 
 /** Why the partner of a colocation is stopped, or cannot run on the node. */

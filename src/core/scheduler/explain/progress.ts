@@ -14,7 +14,7 @@ import { explainDemand } from './demand.ts';
 import { failedOperationReasons } from './failure-reasons.ts';
 import { fencingObstacles } from './fencing-obstacles.ts';
 import { startInquiry } from './inquiry.ts';
-import { nodeStateReasons } from './node-reasons.ts';
+import { awaitedFencingReasons, nodeStateReasons } from './node-reasons.ts';
 import { explainImpossible } from './obstacles.ts';
 import { getActionRef } from './orders.ts';
 import { getNames, getPlannedNode } from './plan-queries.ts';
@@ -185,9 +185,7 @@ function awaitedReasons(action: Action): readonly Reason[] {
   const { resource, node } = action;
   if (resource !== undefined)
     return [{ kind: 'waiting', action: getActionRef(action), because: pendingReasons(resource) }];
-  if (node === undefined) return [];
-  const pending = isHopeless(action) ? [] : [{ kind: 'fencing-pending', node: node.name } as const];
-  return [...nodeStateReasons(node), ...pending];
+  return node === undefined ? [] : awaitedFencingReasons(node);
 }
 
 /** A resource that is busy itself, or that waits by an ordering, follows the running transition. */

@@ -94,6 +94,8 @@ export interface Facts {
     readonly rule: string;
     readonly values: readonly AttributeValue[];
   };
+  /** `resource` tests a connection, and sets an attribute that a rule reads. */
+  'connection-test': OfResourceOnNode & { readonly attribute: string; readonly isRunning: boolean };
   health: ScorePart & { readonly strategy: string; readonly attributes: readonly string[] };
   colocation: ColocationFact;
   ticket: OfResource &

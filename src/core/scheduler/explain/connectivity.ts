@@ -1,0 +1,34 @@
+/** Resources whose agent tests a connection, and reports the result in a node attribute that location rules read. */
+import { memoize } from '../../base/memoize.ts';
+import type { Cluster } from '../model/cluster.ts';
+import type { Node } from '../model/node.ts';
+import { getParameters } from '../model/parameters.ts';
+import type { Resource } from '../model/resource.ts';
+import { getPrimitives } from './plan-queries.ts';
+
+export interface ConnectionTest {
+  /** A primitive, or an instance of a clone. */
+  readonly resource: Resource;
+  readonly attribute: string;
+  /** The value of the attribute while all connections work. */
+  readonly fullValue: string;
+}
+
+const listTestingResources = memoize((cluster: Cluster): readonly Resource[] =>
+  cluster.resources
+    .flatMap(getPrimitives)
+    .filter(({ status }) => /^(?:pingd?|ethmonitor)$/.test(status.agent?.type ?? '')),
+);
+
+export const listConnectionTests = (cluster: Cluster, node: Node | undefined): readonly ConnectionTest[] =>
+  listTestingResources(cluster).map(resource => readTest(resource, getParameters(resource, node)));
+
+function readTest(resource: Resource, parameters: ReadonlyMap<string, string>): ConnectionTest {
+  const isLink = resource.status.agent?.type === 'ethmonitor';
+  const targets = isLink ? 1 : (parameters.get('host_list') ?? '').trim().split(/\s+/).length;
+  return {
+    resource,
+    attribute: parameters.get('name') || (isLink ? `ethmonitor-${parameters.get('interface')}` : 'pingd'),
+    fullValue: String(targets * (Number.parseInt(parameters.get('multiplier') ?? '', 10) || 1)),
+  };
+}
