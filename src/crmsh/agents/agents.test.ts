@@ -50,6 +50,22 @@ test('a primitive that does not fit its agent is refused, with the likely correc
   }
 });
 
+test('the change of one attribute warns about its own mistakes, and succeeds', async context => {
+  const { run, takeErrors } = await openShell(context);
+  for (const line of ['property stonith-enabled=false', 'primitive a ocf:test:Server port=1', 'commit', 'up'])
+    await run(line);
+  for (const [line, message] of [
+    ['param a set port 2', /^$/],
+    ['param a set soket 2', /^WARNING: a: .* no parameter soket; did you mean socket\?\n$/],
+    ['param a delete port', /^WARNING: a: .* requires the parameter port.*\n$/],
+    ['meta a set migration-treshold 3', /^WARNING: a: unknown meta attribute migration-treshold\n$/],
+  ]) {
+    takeErrors();
+    assert.equal(await run(`resource ${line}`), true);
+    assert.match(takeErrors(), message);
+  }
+});
+
 test('a required parameter can have its old name, or come from a template, a reference or a group', async context => {
   const { run, takeErrors } = await openShell(
     context,

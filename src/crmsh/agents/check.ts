@@ -38,7 +38,32 @@ export async function checkChangedAgents(
   );
 }
 
-/** The same for the last text that the draft has loaded, in a time that does not depend on the other objects. */
+/** Warns about the findings that a change of single attributes adds. The command succeeds, as it does in crmsh. */
+export async function warnAboutChange(
+  session: Session,
+  { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
+): Promise<void> {
+  if (session.options.checkFrequency === 'never') return;
+  const change = new Draft(before);
+  change.cib = after;
+  const ids = new Set(change.listChangedObjects().map(({ id }) => id));
+  const format = ({ object, message }: Finding): string => `${object}: ${message}`;
+  const known = new Set(new Draft(before).check({ isCommit: false }).map(format));
+  const warnings = change.check({ isCommit: true }).map(format);
+  for (const primitive of listPrimitives(after).filter(({ id }) => ids.has(id))) {
+    const check = await createCheck(session, primitive);
+    const describe = (checked: Primitive) =>
+      check(checked).map(problem => format({ ...problem, object: checked.id }));
+    for (const text of listPrimitives(before)
+      .filter(({ id }) => id === primitive.id)
+      .flatMap(describe))
+      known.add(text);
+    warnings.push(...describe(primitive));
+  }
+  for (const text of warnings) if (!known.has(text)) session.warn(text);
+}
+
+/** Like `checkChangedAgents`, for the last text that the draft has loaded, in a time that does not depend on the other objects. */
 export async function checkLoadedAgents(
   session: Session,
   draft: Draft,

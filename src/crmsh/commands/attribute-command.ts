@@ -50,12 +50,17 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
         return session.error(`usage: ${command} ${usage}`);
       }
       if (action === 'show') return printValue(session, id, name);
-      return changeConfiguration(session, present => {
+      return changeConfiguration(session, async present => {
         const cib = addEntry(present, id);
         const object = findTarget(cib, id);
         if (object === undefined) return { problem: `${target} ${id} does not exist` };
         const location = { kind: object.kind, object: object.id, set, name };
-        return { cib: setAttributeValue(cib, location, isSet ? value : undefined) };
+        const after = setAttributeValue(cib, location, isSet ? value : undefined);
+        if (target === 'resource') {
+          const { warnAboutChange } = await import('../agents/check.ts');
+          await warnAboutChange(session, { before: cib, after });
+        }
+        return { cib: after };
       });
     },
     complete: (session, words) => {
