@@ -4,7 +4,9 @@ import { hash } from 'node:crypto';
 import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { ALIAS_VERSIONS } from '../src/core/model/package-aliases.ts';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
+import { buildDebAliases, listAliases, listRivals } from './aliases.ts';
 import { documentFolderOf, listFiles, type PackageFile, PROGRAM_FOLDER } from './file-list.ts';
 import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
 import { ROLES, type Role } from './roles.ts';
@@ -28,19 +30,24 @@ const formatProvided = (names: readonly string[]): string =>
     .flatMap(name => [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} (= ${version})`))
     .join(', ');
 
+/** Every version but that of the aliases. */
+const CONFLICTS = listRivals('deb')
+  .flatMap(name => ['<<', '>>'].map(relation => `${name} (${relation} ${ALIAS_VERSIONS.deb})`))
+  .join(', ');
+
 const RELATIONS: Readonly<Record<Role, string>> = {
   cluster: `Depends: ${DEPENDENCIES.join(', ')}
 Recommends: pacemaker-resource-agents, resource-agents, fence-agents, bzip2
-Provides: ${formatProvided(['pacemaker', 'pacemaker-cli-utils'])}
-Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
-Replaces: pacemaker, pacemaker-cli-utils`,
+Provides: ${formatProvided(listAliases('cluster', 'deb'))}
+Conflicts: ${CONFLICTS}
+Replaces: ${listAliases('cluster', 'deb').join(', ')}`,
   // Without systemd, because the image of a container has none. `Provides` is last: dpkg reads the fields in their order, and
   // refuses the package unless it has already decided to remove Debian's pacemaker.
   remote: `Depends: ${Object.values(REMOTE_LIBRARIES).join(', ')}, pacemaker-common
 Recommends: pacemaker-resource-agents, resource-agents
-Conflicts: pacemaker, pacemaker-cli-utils, pacemaker-remote
-Replaces: pacemaker, pacemaker-cli-utils, pacemaker-remote
-Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli-utils'])}`,
+Conflicts: ${CONFLICTS}
+Replaces: ${listRivals('deb').join(', ')}
+Provides: ${formatProvided(listAliases('remote', 'deb'))}`,
 };
 
 /** Relative to this file. */
@@ -90,6 +97,7 @@ const listDebianFiles = (options: PackageOptions): readonly PackageFile[] => [
     target: `/usr/share/lintian/overrides/${ROLES[options.role].name}`,
     source: join(import.meta.dirname, SOURCES[options.role].overrides),
   },
+  ...buildDebAliases(options),
   // See deb/postinst.
   {
     target: `${PROGRAM_FOLDER}/${basename(SOURCES[options.role].unit)}`,

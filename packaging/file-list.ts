@@ -27,7 +27,7 @@ export type PackageFile = { readonly target: string; readonly mode?: number } & 
 export interface HostFolders {
   /** Where cluster shells call Pacemaker's daemons for their version and metadata. */
   readonly daemons: readonly string[];
-  /** File with the daemons' settings. Absent: the package pacemaker-common has it, and the rotation of the log. */
+  /** File with the daemons' settings. Absent: Debian's packages have it and the other files of `listCommonFiles`. */
   readonly settingsFile?: string;
   /** Lines of /etc/pam.d that use the distribution's way to check passwords and accounts. */
   readonly pamRules: readonly string[];
@@ -64,7 +64,7 @@ export async function listFiles(role: Role, folders: HostFolders): Promise<reado
     })),
     ...copyFolder('schema'),
     ...(role === 'cluster' ? listClusterConfiguration(folders) : listRemoteFiles()),
-    ...listSettings(folders),
+    ...listCommonFiles(folders),
     ...listDocuments(role),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));
@@ -136,6 +136,7 @@ function listPrograms(
     copyFile('bin/launch'),
     copyFile('scripts/node-options'),
     copyFile('scripts/daemon-options'),
+    copyFile('packaging/link-shell', `${PROGRAM_FOLDER}/scripts/link-shell`),
     {
       target: `${PROGRAM_FOLDER}/bin/${COMMAND_CLIENT}`,
       content: compileCommandClient(pathsOf(undefined).commandSocket),
@@ -160,7 +161,7 @@ function listPrograms(
 
 /**
  * Pacemaker's commands are in /usr/sbin. The shell is in /usr/bin, because the package crmsh has a /usr/sbin/crm: both can
- * be installed, and root gets the one of crmsh.
+ * be installed, and root gets the one of crmsh. See also `link-shell`.
  */
 const commandPath = (name: string): string => (name === 'crm' ? '/usr/bin/crm' : `/usr/sbin/${name}`);
 
@@ -214,10 +215,20 @@ const listRemoteFiles = (): readonly PackageFile[] => [
   },
 ];
 
-const listSettings = ({ settingsFile }: HostFolders): readonly PackageFile[] =>
-  settingsFile === undefined
-    ? []
-    : [
-        { target: settingsFile, content: formatSettingsFile() },
-        { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
-      ];
+/** On Debian, these files are in packages that stay installed. Elsewhere they go with the packages that ours replaces. */
+function listCommonFiles({ settingsFile }: HostFolders): readonly PackageFile[] {
+  if (settingsFile === undefined) return [];
+  return [
+    { target: settingsFile, content: formatSettingsFile() },
+    { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
+    ...readdirSync(join(ROOT, 'packaging/alerts')).map(name =>
+      copyFile(`packaging/alerts/${name}`, `/usr/share/pacemaker/alerts/${name}`),
+    ),
+    // crmsh and ocf-tester run agents by these paths. No links: our agents find their library by their own path.
+    ...readdirSync(join(ROOT, 'agents/ocf/pacemaker')).map(name => ({
+      target: `/usr/lib/ocf/resource.d/pacemaker/${name}`,
+      content: `#!/bin/sh\nexec ${PROGRAM_FOLDER}/agents/ocf/pacemaker/${name} "$@"\n`,
+      mode: 0o755,
+    })),
+  ];
+}

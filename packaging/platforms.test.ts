@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { findProcessor, LIBRARIES } from './platforms.ts';
+import { findProcessor, LIBRARIES, MINIMUM_VERSIONS } from './platforms.ts';
 
 test('the packages require each library that the source loads', () => {
   const files = globSync(join(import.meta.dirname, '../src/**/*.ts')).filter(
@@ -16,6 +16,21 @@ test('the packages require each library that the source loads', () => {
     loaded.filter(name => !Object.hasOwn(LIBRARIES, name)),
     [],
   );
+});
+
+test('the packages require the oldest glibc that their binaries accept', () => {
+  const modules = join(import.meta.dirname, '../node_modules');
+  const binaries = globSync([`${modules}/node/bin/node`, `${modules}/@koromix/*/linux_*/koffi.node`]);
+  assert.equal(binaries.length, 2);
+  // The names of the symbol versions are near the start of a file.
+  const minors = binaries
+    .flatMap(file => [
+      ...readFileSync(file)
+        .toString('latin1', 0, 2 ** 23)
+        .matchAll(/\0GLIBC_2\.(\d+)/g),
+    ])
+    .map(([, minor]) => Number(minor));
+  assert.equal(`2.${Math.max(...minors)}`, MINIMUM_VERSIONS.glibc);
 });
 
 test('no package is built for another processor', context => {

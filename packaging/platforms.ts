@@ -22,7 +22,8 @@ export function findProcessor(): Processor {
   );
 }
 
-export const MINIMUM_VERSIONS = { corosync: '3.1', glibc: '2.34', systemd: '249' };
+/** glibc: what Node.js needs. Functions of later versions are optional: see `src/host/agents/posix-spawn.ts`. */
+export const MINIMUM_VERSIONS = { corosync: '3.1', glibc: '2.28', systemd: '249' };
 
 /** The libraries that Node.js links and that the programs load, with Debian's packages. rpm finds packages by these names. */
 export const LIBRARIES: Readonly<Record<string, string>> = {

@@ -1,8 +1,10 @@
 /** Builds one package for RHEL, SUSE and their relatives. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { ALIAS_VERSIONS } from '../src/core/model/package-aliases.ts';
 import { PACEMAKER_VERSION } from '../src/core/model/version.ts';
+import { buildRpmAliases, listAliases, listRivals } from './aliases.ts';
 import { documentFolderOf, listFiles, PROGRAM_FOLDER } from './file-list.ts';
 import { LIBRARIES, MINIMUM_VERSIONS, NEWEST_PACEMAKER_VERSION, REMOTE_LIBRARIES } from './platforms.ts';
 import { ROLES, type Role } from './roles.ts';
@@ -21,37 +23,50 @@ const REQUIREMENTS = [
   'pacemaker-schemas',
 ];
 
-const formatProvided = (names: readonly string[]): string =>
-  names
+/** The pcs of RHEL requires pcmk-cluster-manager. */
+const formatProvided = (role: Role): string =>
+  [...listAliases(role, 'rpm'), 'pcmk-cluster-manager']
+    .flatMap(name => [name, `${name}%{?_isa}`])
     .flatMap(name => [PACEMAKER_VERSION, NEWEST_PACEMAKER_VERSION].map(version => `${name} = ${version}`))
+    .concat('user(hacluster)', 'group(haclient)')
     .join(', ');
 
 const RELATIONS: Readonly<Record<Role, string>> = {
-  // The pcs of RHEL requires pacemaker-cli and pcmk-cluster-manager.
+  // The booth of SUSE requires pacemaker-ticket-support.
   cluster: `Requires: ${REQUIREMENTS.join(', ')}
 Requires(post): sed, pam
 Recommends: resource-agents, (fence-agents-all or fence-agents), bzip2
-Provides: ${formatProvided(['pacemaker', 'pacemaker-cli', 'pcmk-cluster-manager'])}, user(hacluster), group(haclient)`,
+Provides: ${formatProvided('cluster')}, pacemaker-ticket-support = 2.0`,
   remote: `Requires: glibc >= ${MINIMUM_VERSIONS.glibc}, ${Object.keys(REMOTE_LIBRARIES)
     .map(name => `${name}()(64bit)`)
     .join(', ')}, logrotate
 Recommends: resource-agents
-Provides: ${formatProvided(['pacemaker-remote', 'pacemaker-cli', 'pcmk-cluster-manager'])}, user(hacluster), group(haclient)`,
+Provides: ${formatProvided('remote')}`,
 };
+
+/** Every version before that of the aliases. */
+const CONFLICTS = listRivals('rpm')
+  .map(name => `${name} < ${ALIAS_VERSIONS.rpm}`)
+  .join(', ');
 
 /** As in Pacemaker's packages. pcs expects them before the first start of the cluster. */
 const DATA_FOLDERS = {
   '/etc/pacemaker': '750,root,haclient',
   '/var/lib/pacemaker': '750,hacluster,haclient',
+  '/var/lib/pacemaker/blackbox': '750,hacluster,haclient',
+  '/var/lib/pacemaker/cores': '750,hacluster,haclient',
   '/var/lib/pacemaker/cib': '750,hacluster,haclient',
   '/var/lib/pacemaker/pengine': '750,hacluster,haclient',
   '/var/log/pacemaker': '770,hacluster,haclient',
+  '/var/log/pacemaker/bundles': '770,hacluster,haclient',
 };
 
 const CREATE_ACCOUNT = `# The numbers are those of Pacemaker's packages, so that they are the same on all nodes.
 getent group haclient >/dev/null || groupadd -r -g 189 haclient || groupadd -r haclient
 account='-r -g haclient -d /var/lib/pacemaker -s /sbin/nologin hacluster'
 getent passwd hacluster >/dev/null || useradd -u 189 $account || useradd $account`;
+
+const LINK_SHELL = `${PROGRAM_FOLDER}/scripts/link-shell`;
 
 const RELOAD_UNITS = 'if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi';
 
@@ -65,6 +80,7 @@ ${CREATE_ACCOUNT}
 if [ -L /etc/systemd/system/multi-user.target.wants/pacemaker.service ]; then touch /run/pacemaker-was-enabled; fi
 
 %post
+${LINK_SHELL} create
 # SUSE has other files to include than RHEL.
 if [ ! -e /etc/pam.d/password-auth ] && [ -e /etc/pam.d/common-auth ]; then
   sed -i -E 's/^(auth|account) include (password|system)-auth$/\\1 include common-\\1/' /etc/pam.d/pacemaker-web
@@ -87,6 +103,7 @@ fi
 %preun
 if [ $1 = 0 ]; then
   systemctl disable --now pacemaker.service pacemaker-execd.service pacemaker-web.service pacemaker-login.socket || :
+  ${LINK_SHELL} delete
 fi
 
 %postun
@@ -97,10 +114,12 @@ const REMOTE_SCRIPTS = `%pre
 ${CREATE_ACCOUNT}
 
 %post
+${LINK_SHELL} create
 ${RELOAD_UNITS}
 
 %preun
 if [ $1 = 0 ] && [ -d /run/systemd/system ]; then systemctl disable --now pacemaker_remote.service || :; fi
+if [ $1 = 0 ]; then ${LINK_SHELL} delete; fi
 
 %postun
 ${RELOAD_UNITS}`;
@@ -123,7 +142,7 @@ AutoReqProv: no
 %global _build_id_links none
 ${RELATIONS[role]}
 Requires(pre): /usr/sbin/groupadd, /usr/sbin/useradd, coreutils
-Conflicts: pacemaker, pacemaker-cli, pacemaker-remote
+Conflicts: ${CONFLICTS}
 
 %description
 ${ROLES[role].description.join('\n')}
@@ -133,6 +152,9 @@ cp -a ${root}/. %{buildroot}/
 cd %{buildroot} && mkdir -p .${Object.keys(DATA_FOLDERS).join(' .')}
 
 ${role === 'cluster' ? CLUSTER_SCRIPTS : REMOTE_SCRIPTS}
+
+%triggerpostun -- crmsh
+${LINK_SHELL} create
 
 %files
 %defattr(-,root,root)
@@ -161,30 +183,44 @@ function classifyFile(file: string): string {
 
 /** Returns the path of the package. */
 export async function buildRpm(options: PackageOptions): Promise<string> {
-  const { role, outputFolder, stagingFolder, version, compression, processor } = options;
+  const { role, outputFolder, stagingFolder } = options;
   const root = join(stagingFolder, 'rpm-root');
-  const files = await listFiles(role, {
+  const hostFolders = {
     // Some releases of SUSE use the second.
     daemons: ['/usr/libexec/pacemaker', '/usr/lib/pacemaker'],
     settingsFile: '/etc/sysconfig/pacemaker',
     // RHEL's rules for logins over the network.
     pamRules: ['auth include password-auth', 'account include password-auth'],
-  });
+  };
+  const files = [
+    ...(await listFiles(role, hostFolders)),
+    ...buildRpmAliases(role, specification => runRpmbuild(specification, stagingFolder, options)),
+  ];
   stageFiles(files, root);
-  const specification = join(stagingFolder, 'pacemaker-ts.spec');
   const targets = files.map(({ target }) => target);
-  writeFileSync(specification, SPECIFICATION(options, root, targets));
-  const buildFolder = join(stagingFolder, 'rpmbuild');
-  mkdirSync(buildFolder);
+  return runRpmbuild(SPECIFICATION(options, root, targets), outputFolder, options);
+}
+
+/** Returns the path of the package, which is in `folder`. */
+function runRpmbuild(
+  specification: string,
+  folder: string,
+  { stagingFolder, compression, processor }: PackageOptions,
+): string {
+  const buildFolder = mkdtempSync(join(stagingFolder, 'rpmbuild-'));
+  const file = join(buildFolder, 'package.spec');
+  writeFileSync(file, specification);
   const settings = {
     _topdir: buildFolder,
-    _rpmdir: outputFolder,
-    _build_name_fmt: '%{NAME}-%{VERSION}-%{RELEASE}.%{ARCH}.rpm',
-    _binary_payload: compression === 'fast' ? 'w1.gzdio' : 'w6.xzdio',
+    _rpmdir: folder,
+    _build_name_fmt: '%%{NAME}-%%{VERSION}-%%{RELEASE}.%%{ARCH}.rpm',
+    _binary_payload: compression === 'fast' ? 'w1.zstdio' : 'w6.xzdio',
   };
   const definitions = Object.entries(settings).flatMap(([name, value]) => ['--define', `${name} ${value}`]);
-  execFileSync('rpmbuild', ['-bb', '--quiet', '--nodeps', ...definitions, specification], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-  });
-  return join(outputFolder, `${ROLES[role].name}-${version}-1.${processor.rpm}.rpm`);
+  const words = ['-bb', '--nodeps', '--target', `${processor.rpm}-linux`, ...definitions, file];
+  const environment = { ...process.env, LC_ALL: 'C' };
+  const output = execFileSync('rpmbuild', words, { encoding: 'utf8', env: environment, stdio: 'pipe' });
+  const path = /^Wrote: (.*)$/m.exec(output)?.[1];
+  if (path === undefined) throw new Error(`rpmbuild has written no package:\n${output}`);
+  return path;
 }

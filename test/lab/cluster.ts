@@ -29,12 +29,16 @@ export class Cluster {
   }
 
   async waitUntilOnline(): Promise<void> {
-    await waitUntil(`${this.#nodeCount} nodes are online`, async () => {
-      const status = await this.readStatus();
-      return (
-        (status.match(/<node name=.* online="true".* pending="false"/g) ?? []).length === this.#nodeCount
-      );
-    });
+    await waitUntil(
+      `${this.#nodeCount} nodes are online`,
+      async () => {
+        const status = await this.readStatus();
+        return (
+          (status.match(/<node name=.* online="true".* pending="false"/g) ?? []).length === this.#nodeCount
+        );
+      },
+      240_000,
+    );
   }
 
   /** The output of `crm_mon` in XML, or an empty text if it cannot connect. */

@@ -4,8 +4,8 @@ import { Cluster } from './cluster.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
 /** Prints the result of `kick` (0, or a negative errno) or `time` (of the last fencing) for a node id. */
-const CLIENT = `import ctypes, sys
-library = ctypes.CDLL('libstonithd.so.26')
+const CLIENT = `import ctypes, glob, sys
+library = ctypes.CDLL(min(glob.glob('/usr/lib/*/libstonithd.so.*')))
 library.stonith_api_time.restype = ctypes.c_long
 node = int(sys.argv[2])
 print(library.stonith_api_kick(node, None, 120, False) if sys.argv[1] == 'kick' else library.stonith_api_time(node, None, False))

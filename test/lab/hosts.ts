@@ -12,7 +12,7 @@ import { LAB_FOLDER } from '../../src/testing/reference-data.ts';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
 const PROGRAM = join(LAB_FOLDER, 'lab');
-const POLL_MS = 100;
+const POLL_MS = 300;
 const COMMAND_TIMEOUT_MS = 600_000;
 export const SHARED_DISK = '/var/lib/shared-disk';
 export const CIB_FOLDER = '/var/lib/pacemaker/cib';
@@ -88,6 +88,11 @@ export class Hosts {
       timeout: COMMAND_TIMEOUT_MS,
     });
     return stdout;
+  }
+
+  /** The shell words that run the program `lab` for these hosts. */
+  formatCommand(): string {
+    return `env LAB_DIR=${this.#folder} ${PROGRAM}`;
   }
 
   /** Runs a shell command as root on a host and returns its output. */
@@ -180,11 +185,13 @@ export class Hosts {
   }
 }
 
-/** Builds the Debian package and returns its path. */
-export function buildPackage(folder: string, version: string): string {
+/** Builds a package and returns its path. */
+export function buildPackage(folder: string, version: string, format: 'deb' | 'rpm' = 'deb'): string {
   const script = join(PROJECT, 'packaging/package.ts');
-  execFileSync(process.execPath, [script, '--fast', '--version', version, '--output', folder]);
-  return join(folder, `pacemaker-ts_${version}_${process.arch === 'x64' ? 'amd64' : process.arch}.deb`);
+  const words = [script, '--fast', '--format', format, '--version', version, '--output', folder];
+  return /^(.*): [\d.]+ MiB$/m.exec(
+    execFileSync(process.execPath, words, { encoding: 'utf8' }),
+  )?.[1] as string;
 }
 
 export async function waitUntil(

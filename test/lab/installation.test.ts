@@ -17,12 +17,7 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
   const readEnabled = async () => (await run('systemctl is-enabled pacemaker 2>/dev/null || true')).trim();
   const readProcess = () => run('systemctl show -P MainPID pacemaker');
 
-  function buildRpm(): string {
-    const words = ['--fast', '--format', 'rpm', '--version', '0.0.1', '--output', hosts.sharedFolder];
-    return execFileSync(process.execPath, [join(PACKAGING, 'package.ts'), ...words], {
-      encoding: 'utf8',
-    }).split(':')[0];
-  }
+  const buildRpm = () => buildPackage(hosts.sharedFolder, '0.0.1', 'rpm');
   let rpm: string;
 
   before(async () => {
@@ -42,6 +37,28 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
       assert.equal(await readEnabled(), 'enabled');
     },
   );
+
+  test('apt installs the aliases for the names of Pacemaker, and removes nothing', async () => {
+    const planRemoval = 'apt-get -s install pacemaker-remote 2>&1; apt-get -s dist-upgrade';
+    assert.doesNotMatch(await run(planRemoval), /^Remv pacemaker/m);
+    await run('apt-get -y install pacemaker pacemaker-cli-utils');
+    assert.match(await run('dpkg -s pacemaker'), /^Status: install ok installed$.*^Depends: pacemaker-ts$/ms);
+    assert.doesNotMatch(await run(planRemoval), /^(Remv|Inst) pacemaker(-ts|-cli-utils)? /m);
+    assert.equal(await run('dpkg --verify pacemaker-ts'), '');
+  });
+
+  test('/usr/sbin/crm is our shell whenever crmsh is absent', async () => {
+    const readShell = () => run('readlink /usr/sbin/crm || cat /usr/sbin/crm');
+    await run(`dpkg --purge --force-depends crmsh; dpkg -i ${deb}`);
+    assert.match(await readShell(), /pacemaker-ts/);
+    assert.match(await run('/usr/sbin/crm help'), /configure/);
+    await run(`mkdir -p /tmp/crmsh/DEBIAN /tmp/crmsh/usr/sbin; echo other >/tmp/crmsh/usr/sbin/crm
+      printf 'Package: crmsh\\nVersion: 1\\nArchitecture: all\\n' >/tmp/crmsh/DEBIAN/control
+      dpkg-deb --build /tmp/crmsh && dpkg -i /tmp/crmsh.deb`);
+    assert.equal(await readShell(), 'other\n');
+    await run('dpkg --purge crmsh');
+    assert.match(await readShell(), /pacemaker-ts/);
+  });
 
   test('the package contains the manual and the licences of its libraries', async () => {
     const folder = '/usr/share/doc/pacemaker-ts';
@@ -67,6 +84,32 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     await waitUntil('a new pacemakerd runs', async () => !['0\n', old].includes(await readProcess()));
   });
 
+  test(
+    "crm cluster adopt finds Debian's packages behind the aliases",
+    need('/etc/init.d/pacemaker'),
+    async () => {
+      const download = [
+        '-qq',
+        '-o',
+        'APT::Sandbox::User=root',
+        'download',
+        'pacemaker',
+        'pacemaker-cli-utils',
+      ];
+      execFileSync('apt-get', download, { cwd: hosts.sharedFolder });
+      // The host has no network.
+      await run(
+        `cp ${hosts.sharedFolder}/pacemaker_*.deb ${hosts.sharedFolder}/pacemaker-cli-utils_*.deb /var/cache/apt/archives`,
+      );
+      await run('crm_attribute -n stonith-enabled -v false && crm_attribute -n dc-deadtime -v 2s');
+      assert.match(await run('crm cluster adopt -y pacemaker'), /removes pacemaker-ts\n/);
+      await run('pidof pacemaker-controld && crm_mon -1');
+      await run(`dpkg-deb --extract ${deb} /var/tmp/new && /var/tmp/new/usr/bin/crm cluster adopt -y ${deb}`);
+      assert.match(await run('dpkg-query -W pacemaker pacemaker-cli-utils'), /\+ts\n.*\+ts\n/);
+      assert.equal(await readEnabled(), 'enabled');
+    },
+  );
+
   test("a removal and an installation keep the administrator's choice, and a purge deletes it", async () => {
     for (const [command, state] of [
       ['disable', 'disabled'],
@@ -74,6 +117,7 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     ]) {
       await run(`systemctl ${command} pacemaker; dpkg --remove --force-depends pacemaker-ts`);
       assert.equal(await run('pidof pacemakerd pacemaker-execd || true'), '');
+      assert.equal(await run("find /etc/apt /usr/sbin -lname '*pacemaker-ts*'"), '');
       await run(`dpkg -i ${deb}`);
       assert.equal(await readEnabled(), state);
     }

@@ -76,7 +76,7 @@ async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage:
     const { name, condition, maxDelay } = events[round % events.length];
     const [delay, interruption] = [random.below(maxDelay), random.pick(INTERRUPTIONS)];
     const moment = `${host}, ${delay} ms after ${name}: ${interruption}`;
-    context.diagnostic(moment);
+    process.stdout.write(`${round + 1}. ${moment}\n`);
     for (const node of hosts.names) await services.waitUntilActive(node, { on: node });
     await hosts.execute(peer, 'crm_resource --wait --timeout 120s');
     const earlierCount = services.readOperations().length;
@@ -88,7 +88,7 @@ async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage:
     else {
       await hosts.execute(host, script);
       assert.notEqual(services.findHost(host), host, `the service runs on a stopped node (${moment})`);
-      await waitUntil('dpkg has ended', () => hosts.succeeds(host, 'test -e /run/dpkg-has-ended'));
+      await waitUntil('dpkg has ended', () => hosts.succeeds(host, 'test -e /run/dpkg-has-ended'), 240_000);
     }
     await services.waitUntilActive(host, { on: peer });
     await hosts.execute(peer, 'crm_resource --wait --timeout 120s');
@@ -102,10 +102,8 @@ async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage:
       moment,
     );
 
-    await hosts.execute(
-      host,
-      `dpkg -i ${oldPackage} && systemctl stop pacemaker-execd && systemctl start pacemaker`,
-    );
+    if (oldPackage !== newPackage) await hosts.execute(host, `dpkg -i ${oldPackage}`);
+    await hosts.execute(host, 'systemctl stop pacemaker-execd && systemctl start pacemaker');
     await cluster.waitUntilOnline();
   }
   const counts = await hosts.executeOnAll("journalctl | grep -c 'pacemaker-execd for the shutdown' || true");

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -10,8 +10,11 @@ export function testOnHosts(
   title: string,
   count: number,
   body: (hosts: Hosts, context: TestContext) => Promise<void>,
+  neededFiles: readonly string[] = [],
 ): void {
-  test(title, { skip: findObstacle() ?? false, timeout: 2_400_000 }, async context => {
+  const missing = neededFiles.find(path => !existsSync(path));
+  const skip = findObstacle() ?? (missing === undefined ? false : `${missing} is not installed`);
+  test(title, { skip, timeout: 3_600_000 }, async context => {
     const hosts = await Hosts.start(count);
     try {
       await body(hosts, context);
@@ -24,25 +27,24 @@ export function testOnHosts(
   });
 }
 
-let presentPackage: string | undefined;
+const presentPackages = new Map<string, string>();
 
 /** A package in the folder that the environment variable `PACEMAKER_PACKAGES` names. Tests use it, and build none. */
-export function findBuiltPackage(name: string): string | undefined {
+export function findBuiltPackage(name: string, format = 'deb'): string | undefined {
   const folder = process.env.PACEMAKER_PACKAGES;
-  if (folder === undefined) return undefined;
-  const file = readdirSync(folder).find(entry => entry.startsWith(`${name}_`) && entry.endsWith('.deb'));
-  return file && join(folder, file);
+  return folder && globSync(join(folder, `${name}[_-][0-9]*.${format}`))[0];
 }
 
 /** Builds the package of this tree once for all tests of a file. Returns its path on the hosts. */
-export function buildPresentPackage(hosts: Hosts): string {
-  presentPackage ??= findBuiltPackage('pacemaker-ts');
-  if (presentPackage === undefined) {
+export function buildPresentPackage(hosts: Hosts, format: 'deb' | 'rpm' = 'deb'): string {
+  let file = presentPackages.get(format) ?? findBuiltPackage('pacemaker-ts', format);
+  if (file === undefined) {
     const folder = mkdtempSync(join(tmpdir(), 'package-'));
     process.once('exit', () => rmSync(folder, { recursive: true }));
-    presentPackage = buildPackage(folder, manifest.version);
+    file = buildPackage(folder, manifest.version, format);
   }
-  return sharePackage(hosts, presentPackage);
+  presentPackages.set(format, file);
+  return sharePackage(hosts, file);
 }
 
 export function sharePackage(hosts: Hosts, file: string): string {

@@ -35,6 +35,20 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
     await createWebService(cluster);
   });
 
+  await step('the commands of monitoring and support tools report the service', async () => {
+    for (const command of [
+      '/usr/sbin/crm_mon -1 -r -f',
+      'crm_mon -1 -A -n -r -t',
+      'crm_mon --one-shot --as-xml',
+      'crm_mon -X --inactive',
+      'cibadmin --query --local',
+      '/usr/sbin/crm configure show',
+      `crm_report --sos-mode -p "passw.*" -S -d --dest /tmp/sos --from "2020-01-01 00:00:00" && grep -r web /tmp/sos`,
+      'pgrep -x pacemakerd && pgrep -f ^pacemaker-controld && /usr/sbin/crm status',
+    ])
+      assert.match(await hosts.execute('node1', `${command} | head -n 200`), /web/, command);
+  });
+
   await step('an upgrade of all nodes does not interrupt a service', async () => {
     const stopClient = await startWebClient(cluster);
     for (const host of hosts.names) {

@@ -1,6 +1,6 @@
 /** The released commits, taken from git and built by their own scripts. They are kept in `packages/releases/`. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
@@ -24,11 +24,11 @@ export function buildRelease(commit: string): string {
   return folder;
 }
 
-/** Returns the path of the Debian package. */
-export function buildReleasedPackage(version: '0.1.0' | '0.2.0'): string {
+/** Returns the path of the package. */
+export function buildReleasedPackage(version: '0.1.0' | '0.2.0', format: 'deb' | 'rpm' = 'deb'): string {
   const folder = buildRelease(RELEASES[version]);
-  const processor = process.arch === 'x64' ? 'amd64' : process.arch;
-  const path = join(folder, `packages/pacemaker-ts_${version}_${processor}.deb`);
-  if (!existsSync(path)) execFileSync(process.execPath, ['packaging/package.ts', '--fast'], { cwd: folder });
-  return path;
+  const find = () => globSync(join(folder, `packages/pacemaker-ts?${version}*.${format}`))[0];
+  if (find() === undefined)
+    execFileSync(process.execPath, ['packaging/package.ts', '--fast', '--format', format], { cwd: folder });
+  return find();
 }

@@ -30,7 +30,7 @@ function createBench({ actions = '', hasNames = true, edit = (output: string) =>
     const name = host.replace('10.0.0.', 'node');
     if (script.startsWith('crm_mon')) return STATUS;
     if (/^(timeout 10 )?cibadmin --query/.test(script)) return CIB;
-    if (script.includes('apt-get -s')) return 'Remv pacemaker [2]\n';
+    if (script.includes(' -s install')) return 'package manager: apt-get\nRemv pacemaker [2]\n';
     if (script.startsWith('echo "host'))
       return `host ${name}\nnode ${name}\npacemaker active\nfree 900\nconfiguration\n${createList(hasNames)}`;
     return script.startsWith('file=$(mktemp)') ? `<r><actions>${actions}</actions></r>` : '';
@@ -62,7 +62,7 @@ test('adopt replaces the programs only in maintenance mode, and restores node at
     hasSequence(
       MAINTENANCE_BEGINS,
       /10\.0\.0\.2: systemctl stop pacemaker/,
-      /10\.0\.0\.2: .*install 'pacemaker-ts'/s,
+      /10\.0\.0\.2: .*mask pacemaker.*set -- 'pacemaker-ts'/s,
       /10\.0\.0\.2: systemctl start pacemaker/,
       /attrd_updater --node 'node2' --name 'pingd' --update '100'.*ticket_state id="site"/s,
       MAINTENANCE_ENDS,
@@ -110,6 +110,8 @@ for (const [before, after, message] of [
   ['<resources/>', `<resources>${DUMMY}</resources>`, /the scheduler would start db/],
   ['<resources/>', '<resources><unknown/></resources>', /the CIB cannot be used: \S/],
   ['Remv pacemaker', 'Remv sbd', /would remove sbd/],
+  ['Remv pacemaker', 'Remv booth-pacemaker', /would remove booth-pacemaker/],
+  ['package manager: apt-get', 'unknown', /cannot read the trial run/],
 ] as const) {
   test(`adopt changes nothing after the error ${message}`, async () => {
     const { adopt, hasSequence, takeErrors } = createBench({

@@ -1,11 +1,11 @@
 /** Installs packages on all nodes, with the package manager of the distribution. */
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { writeHostFile } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { formatInstallation, formatSimulation, readChanges } from './package-managers.ts';
 
 /** Folder on the nodes for package files. */
 const PACKAGE_FOLDER = '/var/cache/crm';
@@ -39,8 +39,8 @@ export async function preparePackages(
   return packages;
 }
 
-/** Packages whose removal would end the cluster, or reset its hosts. */
-const VITAL_PACKAGES = ['corosync', 'corosync-qdevice', 'sbd'];
+/** Any other package that would be removed depends on one of these, and so is a part of the cluster: sbd, booth, agents, a shell. */
+const CLUSTER_MANAGER = /^pacemaker(?:-ts)?(?:-cli|-cli-utils|-remote)?$/;
 
 /** Simulates the installation, and downloads the packages that it needs. Prints what changes. */
 export async function simulateInstallation(
@@ -48,30 +48,23 @@ export async function simulateInstallation(
   hosts: readonly ClusterHost[],
   packages: readonly string[],
 ): Promise<boolean> {
-  const names = packages.map(quoteForShell).join(' ');
-  const script = `export LC_ALL=C
-if command -v apt-get >/dev/null; then
-  apt-get -s --allow-downgrades install ${names} && apt-get -qq --download-only --allow-downgrades install ${names}
-elif command -v dnf >/dev/null; then dnf -y --allowerasing --setopt=tsflags=test install ${names}
-else zypper --non-interactive install --dry-run --force-resolution --allow-unsigned-rpm ${names}
-fi`;
+  const script = formatSimulation(packages);
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
   if (!reportFailures(session, hosts, results, 'install the packages')) return false;
   for (const [index, { output }] of results.entries()) {
-    const listNames = (action: string) =>
-      [...output.matchAll(new RegExp(`^${action} (\\S+)`, 'gm'))].map(([, name]) => name).join(', ');
-    const vital = VITAL_PACKAGES.find(name => listNames('Remv').split(', ').includes(name));
-    if (vital !== undefined)
+    const host = hosts[index]?.name;
+    const changes = readChanges(output);
+    if (changes === undefined)
+      return session.error(`${host}: cannot read the trial run of the package manager`);
+    const parts = Object.entries({ installs: changes.installed, removes: changes.removed })
+      .filter(([, names]) => names.length > 0)
+      .map(([verb, names]) => `${verb} ${names.join(', ')}`);
+    if (parts.length > 0) session.writeLine(`${host}: ${parts.join('; ')}`);
+    const lost = changes.removed.filter(name => !CLUSTER_MANAGER.test(name));
+    if (lost.length > 0) {
       return session.error(
-        `${hosts[index]?.name}: the installation would remove ${vital}; nothing was changed`,
-      );
-    const changes = [
-      ['installs', listNames('Inst')],
-      ['removes', listNames('Remv')],
-    ].filter(([, names]) => names !== '');
-    if (changes.length > 0) {
-      session.writeLine(
-        `${hosts[index]?.name}: ${changes.map(([verb, names]) => `${verb} ${names}`).join('; ')}`,
+        `${host}: the installation would remove ${lost.join(', ')}; nothing was changed. If the cluster does not need ` +
+          'these packages, remove them first.',
       );
     }
   }
@@ -84,19 +77,15 @@ export async function installPackages(
   hosts: readonly ClusterHost[],
   packages: readonly string[],
 ): Promise<boolean> {
-  const names = packages.map(quoteForShell).join(' ');
-  // A repaired package can have the version of the installed one.
-  const reinstall = packages.some(name => name.startsWith('/')) ? '--reinstall' : '';
-  // The packages of some distributions start their services at once, but the nodes have to start together.
+  // The packages of some distributions start their services at once, but the nodes have to start together. Their scripts also
+  // enable or disable the unit.
   const script = `export DEBIAN_FRONTEND=noninteractive
+at_boot=$(systemctl is-enabled pacemaker 2>/dev/null)
 systemctl --quiet --runtime mask pacemaker
-if command -v apt-get >/dev/null; then
-  apt-get -y -o Dpkg::Options::=--force-confold --allow-downgrades ${reinstall} install ${names}
-elif command -v dnf >/dev/null; then dnf -y --allowerasing install ${names}
-else zypper --non-interactive install --force-resolution --allow-unsigned-rpm ${names}
-fi >/var/log/crm-install.log 2>&1 || { status=$?; tail -n 3 /var/log/crm-install.log >&2; }
+${formatInstallation(packages)} >/var/log/crm-install.log 2>&1 || { status=$?; tail -n 3 /var/log/crm-install.log >&2; }
 systemctl --quiet --runtime unmask pacemaker
 systemctl daemon-reload
+case $at_boot in enabled | disabled) systemctl --quiet "\${at_boot%d}" pacemaker ;; esac
 exit $status`;
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
   return reportFailures(session, hosts, results, 'install the packages (see /var/log/crm-install.log there)');
