@@ -3,6 +3,7 @@
  * ends at its first failure. Further rounds repeat the attempts with the peers that have not failed.
  */
 
+import { compareText } from '../../base/text.ts';
 import type { Levels } from '../../cib/fencing-levels.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import type { OfferedDevice } from '../../messages/fencer.ts';
@@ -95,7 +96,7 @@ function planSingleDevices(action: FencingAction, offers: readonly OfferedDevice
       (left, right) =>
         Number(right.verified) - Number(left.verified) ||
         right.priority - left.priority ||
-        (left.device < right.device ? -1 : 1),
+        compareText(left.device, right.device),
     )
     .map(({ device }) => [{ device, action, mayFail: false }]);
 }
@@ -160,7 +161,7 @@ export function selectPeer(plan: Plan, participants: Participants): Candidate | 
       Number(isSameNodeName(left.peer, target)) - Number(isSameNodeName(right.peer, target)) ||
       Number(right.offered.verified) - Number(left.offered.verified) ||
       count(right.peer) - count(left.peer) ||
-      (left.peer < right.peer ? -1 : 1),
+      compareText(left.peer, right.peer),
   );
   return ranked[0];
 }

@@ -111,6 +111,23 @@ test('the peer that runs the last step sends the result if the coordinator has l
   ]);
 });
 
+test('the peer that has finished the last step sends the result if the coordinator leaves before it has', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n3', 'n3');
+  cluster.holds = effect => effect.kind === 'multicast' && effect.message.body.kind === 'result';
+  cluster.finishAgent(0);
+  cluster.holds = () => false;
+  cluster.join(['n1', 'n2']);
+  cluster.settle();
+  assert.deepEqual(cluster.takeLog(), ['n1 ended reboot n3 true', 'n2 ended reboot n3 true']);
+});
+
+test('of equally suited peers, the first by name runs the device', () => {
+  const cluster = new FencerCluster({ nodes: ['n2', 'n4', 'n1', 'n3'] });
+  cluster.requestFencing('n2', 'n3');
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
+});
+
 test('a peer that joined after the request, and runs the last step, sends the result, too', () => {
   const cluster = new FencerCluster();
   cluster.requestFencing('n3', 'n3');
