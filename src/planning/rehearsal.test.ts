@@ -108,6 +108,15 @@ test('the remedy for a stopped ping starts it, and its plan starts the service',
   assert.match(planText(cib, text).effects.at(-1).text, /^address starts on/);
 });
 
+test('the plan that stops ping also stops the service that needs its attribute', () => {
+  const text = `${NODES}${POWER}${GATEWAY}`;
+  const { effects } = planText(
+    startOnPaper(text, now).cib,
+    text.replace('gateways gateway', '$& meta target-role=Stopped'),
+  );
+  assert.match(effects.at(-1).text, /^address stops on/);
+});
+
 test('the remedy for a lost gateway is the repair of the network, not the deletion of the rule', () => {
   const started = startOnPaper(`node 1: n1\n${POWER}${GATEWAY}`, now).cib;
   const cut = applyEdit(started, { kind: 'restore-connection', node: 'n1', attribute: 'pingd', value: '0' });

@@ -5,7 +5,8 @@ import { CibDraft } from '../injection/cib-draft.ts';
 import { type ExecutedStep, executeGraph } from '../injection/execute.ts';
 import { getAllIds } from '../report/status/resource-properties.ts';
 import { listConnectionTests } from '../scheduler/explain/connectivity.ts';
-import { applyEdit, type Edit } from '../scheduler/explain/edit.ts';
+import { applyEdit } from '../scheduler/explain/edit.ts';
+import { editNodeElements } from '../scheduler/explain/edit-parts.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
@@ -104,21 +105,22 @@ function execute(cluster: Cluster, graph: TransitionGraph): XmlElement {
     failures: [],
     isResource: id => ids.has(id),
   });
-  return steps
-    .flatMap(step => listConsequences(cluster, step))
-    .reduce((edited, edit) => applyEdit(edited, edit) ?? edited, cib);
+  return steps.reduce((edited, step) => applyConsequence(cluster, edited, step) ?? edited, cib);
 }
 
 /** What the daemons and the agents do beside the result of an action. `crm_simulate` leaves it out, as in Pacemaker. */
-function listConsequences(cluster: Cluster, step: ExecutedStep): readonly Edit[] {
+function applyConsequence(cluster: Cluster, cib: XmlElement, step: ExecutedStep): XmlElement | undefined {
   if (step.kind === 'cluster' && step.operation === 'clear_failcount' && step.resource !== undefined)
-    return [{ kind: 'clear-failures', resource: step.resource, node: step.node }];
-  if (step.kind !== 'resource' || step.operation !== 'start') return [];
+    return applyEdit(cib, { kind: 'clear-failures', resource: step.resource, node: step.node });
+  if (step.kind !== 'resource' || !['start', 'stop'].includes(step.operation)) return undefined;
   const { node } = step;
-  return listConnectionTests(cluster, cluster.nodeByName.get(node))
-    .filter(({ resource }) => resource.id === step.resource || getXmlId(resource) === step.resource)
-    .slice(0, 1)
-    .map(({ attribute, fullValue }) => ({ kind: 'restore-connection', node, attribute, value: fullValue }));
+  const test = listConnectionTests(cluster, cluster.nodeByName.get(node)).find(
+    ({ resource }) => resource.id === step.resource || getXmlId(resource) === step.resource,
+  );
+  if (test === undefined) return undefined;
+  return step.operation === 'start'
+    ? applyEdit(cib, { kind: 'restore-connection', node, attribute: test.attribute, value: test.fullValue })
+    : editNodeElements(cib, node, { keepsAttribute: name => name !== test.attribute });
 }
 
 /** A result on paper keeps these attributes of the earlier record, so a changed parameter would cause restart after restart. */

@@ -277,8 +277,8 @@ for (const [protection, running, resource, warning] of [
 }
 
 test('a rule on the attribute of a ping resource is kept, whatever the name of the attribute', () => {
-  const running = `${B}; primitive p ocf:pacemaker:ping params name=uplink; location conn b rule -inf: not_defined uplink or uplink lt 1`;
-  const edit = text => text.replace('name="uplink" value="1"', 'name="uplink" value="0"');
+  const running = `${B}; primitive p ocf:pacemaker:ping params name=uplink; clone ps p; location conn b rule -inf: not_defined uplink or uplink lt 1`;
+  const edit = text => text.replaceAll('name="uplink" value="1"', 'name="uplink" value="0"');
   assert.match(
     formatRemedy({ running, edit }, 'b'),
     /^To change this: repair the network of n\d, so that uplink returns to 1\n[^\n]*$/,
