@@ -12,6 +12,14 @@ import type { XmlElement } from '../xml/element.ts';
 import type { DaemonEnv, FencingEnded } from './daemon-messages.ts';
 import { ruleTime } from './host-clock.ts';
 
+/** The part of a result that an alert reports. A simulated failure has no more than this. */
+type AlertedResult = Pick<ExecutorResult, 'status' | 'exitStatus' | 'startedAt' | 'endedAt'> & {
+  readonly action: Pick<
+    ExecutorResult['action'],
+    'resource' | 'operation' | 'interval' | 'timeout' | 'userData'
+  >;
+};
+
 export type AlertEvent =
   | {
       readonly kind: 'node';
@@ -20,7 +28,7 @@ export type AlertEvent =
       readonly state: 'member' | 'lost' | `unable to save the CIB: ${string}` | 'able to save the CIB again';
     }
   | { readonly kind: 'fencing'; readonly fencing: FencingEnded }
-  | { readonly kind: 'resource'; readonly node: NodeName; readonly result: ExecutorResult }
+  | { readonly kind: 'resource'; readonly node: NodeName; readonly result: AlertedResult }
   | {
       readonly kind: 'attribute';
       readonly node: NodeName;
@@ -62,7 +70,7 @@ const isExpectedProbeResult = (event: AlertEvent): boolean =>
   event.result.action.interval === 0 &&
   event.result.exitStatus === expectedExitStatusOf(event.result);
 
-const expectedExitStatusOf = ({ action }: ExecutorResult): number =>
+const expectedExitStatusOf = ({ action }: AlertedResult): number =>
   parseExpectedExitStatus(action.userData ?? '') ?? OCF.ok;
 
 type Variables = Readonly<Record<string, string | number>>;
@@ -91,7 +99,7 @@ function describeEvent(event: AlertEvent): Variables {
   }
 }
 
-function describeResult(result: ExecutorResult): Variables {
+function describeResult(result: AlertedResult): Variables {
   const { action, status, exitStatus } = result;
   return {
     rsc: action.resource,
@@ -106,7 +114,7 @@ function describeResult(result: ExecutorResult): Variables {
 }
 
 /** After a timeout, the configured timeout: the agent may have needed longer to end. */
-const executionTimeOf = ({ action, status, startedAt, endedAt }: ExecutorResult): Duration | number =>
+const executionTimeOf = ({ action, status, startedAt, endedAt }: AlertedResult): Duration | number =>
   status === EXECUTION.timeout ? action.timeout : endedAt - startedAt;
 
 /** Codes of the C library, negated as in Pacemaker. */

@@ -13,7 +13,6 @@ const EXIT_STATUSES: Readonly<Record<number, string>> = {
   9: 'promoted (failed)',
   190: 'OCF_DEGRADED',
   191: 'promoted (degraded)',
-  193: 'not supported',
 };
 
 export const formatExitStatus = (status: number): string => EXIT_STATUSES[status] ?? 'unknown';

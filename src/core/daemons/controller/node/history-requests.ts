@@ -12,7 +12,7 @@ import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../operati
 import { hostNow } from '../../host-clock.ts';
 import { findGuestRemainder } from '../remote/running-history.ts';
 import type { HistoryRequest } from '../state.ts';
-import { executingNode, type Turn, updateLocal } from '../turn.ts';
+import { executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { withoutRecords, withRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { acknowledgeOrder, deleteResourceHistory, SUCCESS } from './orders.ts';
@@ -61,11 +61,15 @@ function recordSimulatedFailure(turn: Turn, resource: string): void {
     expectedExitStatus: 0,
     run: NO_DC,
   });
+  const action = { resource, operation: 'asyncmon', interval: milliseconds(0), timeout: milliseconds(0) };
+  const { now } = turn.env;
+  sendAlerts(turn, {
+    kind: 'resource',
+    node: turn.env.node.name,
+    result: { action, status: EXECUTION.done, exitStatus: OCF.unknownError, startedAt: now, endedAt: now },
+  });
   const records = createRecords({
-    resource,
-    operation: 'asyncmon',
-    interval: milliseconds(0),
-    timeout: milliseconds(0),
+    ...action,
     transitionKey,
     node: executingNode(turn),
     call: nextCall,
