@@ -351,3 +351,9 @@ test('a record of an earlier executor is kept until a probe finds the resource s
   bench.exit(1, 7);
   assert.ok(bench.takeFullLog().includes('save web deleted'));
 });
+
+test('a request of a later release is logged and ignored', () => {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'teleport' });
+  assert.match(bench.messages.join(), /^warning ignored the request teleport/);
+});

@@ -191,7 +191,25 @@ test('a request for a shutdown is listed until its answer, and delays an upgrade
   assert.equal(bench.list().connections?.[0]?.shutdown, 'requested');
   bench.request({ kind: 'answer-shutdown', node: 'far', isAccepted: true });
   assert.equal(bench.takeRequest('shutdown-answer').isAccepted, true);
+  assert.equal(bench.list().connections?.[0]?.shutdown, 'accepted');
   assert.equal(canBeTakenOver(bench.list()), false);
+});
+
+test('the watchdog timeout of the cluster is sent to the daemon', () => {
+  const bench = openConnection();
+  bench.request({ kind: 'check-watchdog', node: 'far', timeout: milliseconds(10_000) });
+  assert.equal(bench.takeRequest('check').watchdogTimeout, 10_000);
+});
+
+test('a connection is not resumed after the fencing of its node', () => {
+  const bench = openConnection({ version: '1.2', keepsResults: true });
+  bench.advanceTo(30_000);
+  bench.closeLink();
+  assert.match(bench.takeLog().join(), /open-link/);
+  bench.request({ kind: 'node-fenced', node: 'far' });
+  bench.takeLog();
+  bench.advanceTo(200_000);
+  assert.doesNotMatch(bench.takeLog().join(), /open-link/);
 });
 
 function upgrade(): { old: ConnectionBench; successor: ConnectionBench } {
