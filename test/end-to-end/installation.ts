@@ -1,6 +1,6 @@
 /**
- * An installation of the project in a temporary folder, to test upgrades. Its two versions are the same code, run from the
- * source or from the bundles, so that a test can see which version a process runs.
+ * An installation of the project in a temporary folder, to test upgrades. One of its two versions runs from
+ * the source and one from bundles, so that a test can see which version a process runs.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
@@ -14,7 +14,8 @@ export class Installation {
   readonly folder: string;
   #usesBundles: boolean;
 
-  constructor() {
+  /** Starts with the bundles of a release, if its folder is given. Else it starts with the source, and builds the bundles. */
+  constructor(release?: string) {
     this.folder = mkdtempSync(join(tmpdir(), 'installation-'));
     for (const part of INSTALLED_FILES) {
       cpSync(join(PROJECT, part), join(this.folder, part), {
@@ -24,9 +25,12 @@ export class Installation {
       });
     }
     symlinkSync(join(PROJECT, 'node_modules'), join(this.folder, 'node_modules'));
-    execFileSync('sh', [join(this.folder, 'scripts/build')]);
     this.#usesBundles = true;
-    this.switchVersion();
+    if (release === undefined) {
+      execFileSync('sh', [join(this.folder, 'scripts/build')]);
+      this.switchVersion();
+    } else
+      cpSync(join(release, 'dist'), join(this.folder, 'dist'), { recursive: true, verbatimSymlinks: true });
   }
 
   get programFolder(): string {

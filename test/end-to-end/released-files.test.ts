@@ -4,6 +4,8 @@ import { EventEmitter } from 'node:events';
 import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { restoreStatus } from '../../src/core/daemons/cib-manager/saved-status.ts';
+import { readResources } from '../../src/core/daemons/controller/node/history.ts';
 import { FORMAT_VERSIONS } from '../../src/core/model/formats.ts';
 import { pathsOf } from '../../src/core/model/node-paths.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
@@ -11,9 +13,11 @@ import { ProcessRecords } from '../../src/host/agents/process-records.ts';
 import { AttributeStore } from '../../src/host/attribute-store.ts';
 import { readConfigurationFile } from '../../src/host/configuration-file.ts';
 import { CibFolder } from '../../src/host/disk/cib-folder.ts';
+import { EventStore } from '../../src/host/event-store.ts';
 import { ActiveResourceStore } from '../../src/host/executor/active-resource-store.ts';
 import { QUORUM_CONFIGURATION } from '../../src/host/local-bus/hub.ts';
 import { readNodeConfiguration } from '../../src/host/node-configuration.ts';
+import { StatusStore } from '../../src/host/status-store.ts';
 import { withTemporaryFolder } from '../../src/system/temporary-folder.ts';
 import { History } from '../../src/web/history.ts';
 
@@ -63,7 +67,7 @@ for (const commit of readdirSync(SAMPLES)) {
       const files = ['res-Web-IP', 'slow'].map(name => readFileSync(join(node, 'run/begun', name), 'utf8'));
       assert.deepEqual(
         actions,
-        files.map(text => JSON.parse(text)),
+        files.map(text => JSON.parse(text)).map(({ version: _, ...action }) => action),
       );
       // The record gets the id of this process, which has another start time: no process of this machine may be killed.
       const [record = ''] = readdirSync(join(node, 'run/actions'));
@@ -86,6 +90,37 @@ test(
     assert.deepEqual(attributes, readFile());
     store.save(attributes);
     assert.deepEqual(readFile(), { version: FORMAT_VERSIONS['saved attributes'], attributes });
+  }),
+);
+
+test(
+  '19510635: the lineage, the saved status, the attributes and the events open whole',
+  withSample('19510635', node => {
+    const paths = pathsOf(node);
+    const { cib, lineage } = new CibFolder(paths.cibFolder).load();
+    const mark = { term: 1798351309067, writes: 42 };
+    assert.deepEqual(lineage, {
+      ...mark,
+      cluster: '64eda0eb46f802a0',
+      voters: ['pannier'],
+      changed: mark,
+      confirmed: mark,
+    });
+    const status = new StatusStore({ path: paths.statusFolder, ...WITHOUT_PROBLEM }).read();
+    assert.deepEqual([...readResources(status).keys()].sort(), ['res-Web-IP', 'slow']);
+    const restored = restoreStatus({ cib, lineage: { ...lineage, writes: 0 } }, status);
+    assert.equal(restored.lineage.writes, 42);
+    assert.match(formatXml(restored.cib), /<ticket_state id="site" granted="true"/);
+    const saved = JSON.parse(readFileSync(join(paths.attributeFolder, 'attributes.json'), 'utf8'));
+    assert.deepEqual(
+      new AttributeStore({ path: paths.attributeFolder, ...WITHOUT_PROBLEM }).read(),
+      saved.attributes,
+    );
+    const lines = readFileSync(join(paths.eventFolder, 'events.jsonl'), 'utf8').trim().split('\n');
+    assert.deepEqual(
+      new EventStore(paths.eventFolder, assert.fail).read().map(({ id }) => id),
+      lines.map(line => JSON.parse(line).id),
+    );
   }),
 );
 

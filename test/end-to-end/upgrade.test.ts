@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { buildRelease, RELEASES } from '../lab/releases.ts';
 import { Installation } from './installation.ts';
 import { OperationJournal } from './operation-journal.ts';
 import { RunningDemo } from './running-demo.ts';
@@ -9,20 +11,31 @@ import { RunningDemo } from './running-demo.ts';
 const GRACE_PERIOD_MS = 10_000;
 const EXECUTOR_RESTART_MS = 5000;
 
-test('replacing pacemakerd on all nodes does not interrupt services', { timeout: 240_000 }, async context => {
-  const installation = new Installation();
-  const demo = await RunningDemo.start({ programs: installation.programFolder });
-  try {
-    await replacePacemakerds({ context, demo, installation });
-  } catch (error) {
-    context.diagnostic(demo.readLogs());
-    throw error;
-  } finally {
-    await demo.stop();
-    demo.remove();
-    installation.remove();
-  }
-});
+const hasRelease =
+  spawnSync('git', ['cat-file', '-e', RELEASES['0.2.0']], { cwd: import.meta.dirname }).status === 0;
+const options = {
+  timeout: 480_000,
+  skip: !hasRelease && 'this copy of the project lacks the commit of 0.2.0',
+};
+
+test(
+  'an upgrade from 0.2.0, and a restart of pacemakerd, do not interrupt services',
+  options,
+  async context => {
+    const installation = new Installation(buildRelease(RELEASES['0.2.0']));
+    const demo = await RunningDemo.start({ programs: installation.programFolder });
+    try {
+      await replacePacemakerds({ context, demo, installation });
+    } catch (error) {
+      context.diagnostic(demo.readLogs());
+      throw error;
+    } finally {
+      await demo.stop();
+      demo.remove();
+      installation.remove();
+    }
+  },
+);
 
 async function replacePacemakerds({
   context,
@@ -53,6 +66,10 @@ async function replacePacemakerds({
     const dc = await demo.findDc();
     const webServer = demo.findWebServer();
     assert.ok(webServer !== undefined);
+    assert.match(
+      await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
+      /name="dc-version" value="[^"]*0\.2\.0/,
+    );
     installation.switchVersion();
     const statistics = await journal.expectNoInterruption(async () => {
       for (const node of [...demo.nodes.filter(name => name !== dc), dc]) {

@@ -1,0 +1,1 @@
+c7aa3d9b49142f32afdf2be8023c58a4
