@@ -130,12 +130,9 @@ function computeTransition({ name, state, store, saved }: Process, input: Input)
   };
 }
 
-const NO_SNAPSHOTS = [] as const;
-
 /** Removes what only saves messages or time, and the numbers of stores, of which one runs at a time. */
 const dropDetails = (state: manager.State, savesStatus: boolean): manager.State => ({
   ...state,
-  snapshots: NO_SNAPSHOTS,
   savedStatus: savesStatus ? state.savedStatus : undefined,
   unshared: undefined,
   droppedChanges: undefined,

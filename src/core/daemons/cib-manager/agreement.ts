@@ -11,7 +11,6 @@ import { isConfigured } from '../../cib/configured.ts';
 import { fingerprintOf } from '../../cib/digest.ts';
 import { type Lineage, rankOf } from '../../cib/lineage.ts';
 import { applyPatchset } from '../../cib/patchset/apply.ts';
-import { createPatchset } from '../../cib/patchset/create.ts';
 import { versionOf } from '../../cib/version.ts';
 import type { CibMessage, Position } from '../../messages/cib.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -21,7 +20,7 @@ import { isPermitted } from '../client-access.ts';
 import { hostNow } from '../host-clock.ts';
 import { reportDroppedChanges } from './dropped-changes.ts';
 import { describeConflict, listNodes, selectCandidates } from './identity.ts';
-import { clearStatus, keepBackup, mustPersist, replaceCib, saveSnapshot } from './local-cib.ts';
+import { keepBackup, mustPersist, replaceCib } from './local-cib.ts';
 import type { Agreed, AwaitingCib, Request, RoundResult, View } from './state.ts';
 import { findTermRequest } from './survivors.ts';
 import { concludeLineage } from './term.ts';
@@ -158,7 +157,12 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
   );
   const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
   if (positions.get(turn.env.node.name)?.fingerprint === fingerprint) {
-    if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, positions, fingerprint);
+    if (holders[0] === turn.env.node.name)
+      sendCibToOthers(
+        turn,
+        round,
+        view.peers.filter(peer => !holders.includes(peer)),
+      );
     startAgreement(turn, result);
     return;
   }
@@ -209,37 +213,11 @@ function answerDuringRefusal(turn: Turn, message: string): void {
   });
 }
 
-/** Corosync carries each message to all nodes, so peers that need the same data share one. */
-function sendCibToOthers(turn: Turn, round: string, positions: Positions, fingerprint: string): void {
-  const outdated = [...positions].filter(([, position]) => position.fingerprint !== fingerprint);
-  const groups = Map.groupBy(outdated, ([, position]) => findPatchsetBase(turn, position));
-  for (const [base, peers] of groups) {
-    const patchset = base && createPatchset(base, getCib(turn));
-    if (patchset !== undefined) patchsetResults.set(patchset, getCib(turn));
-    const message: CibMessage =
-      patchset === undefined
-        ? { kind: 'document', round, cib: getCib(turn) }
-        : { kind: 'patchset', round, patchset };
-    if (peers.length > 1 && (patchset === undefined || groups.size === 1)) multicast(turn, message);
-    else for (const [name] of peers) send(turn, name, message);
-  }
-}
-
-/**
- * The sender's CIB for each patchset. In the simulator, where all nodes share one process, the receiver continues with
- * the same object, so that results cached by document are shared.
- */
-const patchsetResults = new WeakMap<XmlElement, XmlElement>();
-
-/** The peer's CIB, if this node has a snapshot of it: complete, or without status as it was on the peer's disk. */
-function findPatchsetBase(turn: Turn, { version, fingerprint }: Position): XmlElement | undefined {
-  for (const { cib } of turn.state.snapshots.toReversed()) {
-    const { adminEpoch, epoch } = versionOf(cib);
-    if (adminEpoch !== version.adminEpoch || epoch !== version.epoch) continue;
-    const base = [cib, clearStatus(cib)].find(element => fingerprintOf(element) === fingerprint);
-    if (base !== undefined) return base;
-  }
-  return undefined;
+/** Corosync carries each message to all nodes, so several peers share one. */
+function sendCibToOthers(turn: Turn, round: string, receivers: readonly NodeName[]): void {
+  const message = { kind: 'document', round, cib: getCib(turn) } as const;
+  if (receivers.length > 1) multicast(turn, message);
+  else for (const name of receivers) send(turn, name, message);
 }
 
 export function handleDocument(turn: Turn, round: string, cib: XmlElement): void {
@@ -249,6 +227,7 @@ export function handleDocument(turn: Turn, round: string, cib: XmlElement): void
   adoptPeerCib(turn, cib, agreement);
 }
 
+/** Only 0.2.0 sends a patchset in the place of its CIB. */
 export function handlePatchset(turn: Turn, round: string, patchset: XmlElement): void {
   const { agreement } = turn.state;
   if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
@@ -259,7 +238,7 @@ export function handlePatchset(turn: Turn, round: string, patchset: XmlElement):
     startRound(turn);
     return;
   }
-  adoptPeerCib(turn, patchsetResults.get(patchset) ?? result, agreement);
+  adoptPeerCib(turn, result, agreement);
 }
 
 /**
@@ -311,7 +290,6 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     reportedProblem: undefined,
   };
   updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
-  saveSnapshot(turn, agreement);
   resetWriteTargets(turn);
   turn.effects.push({
     kind: 'announce',
@@ -341,21 +319,13 @@ export function sendCheckIfDue(turn: Turn): void {
   multicast(turn, { kind: 'check', round, applied, fingerprint: fingerprintOf(getCib(turn)) });
 }
 
-export function handleCheck(
-  turn: Turn,
-  from: NodeName,
-  {
-    round,
-    applied,
-    fingerprint,
-  }: { readonly round: string; readonly applied: number; readonly fingerprint: string },
-): void {
+type Check = Extract<CibMessage, { readonly kind: 'check' }>;
+
+/** A write that arrives before the check causes another check. */
+export function handleCheck(turn: Turn, from: NodeName, { round, applied, fingerprint }: Check): void {
   const agreed = getAgreed(turn);
-  if (agreed?.round !== round) return;
-  const snapshot = turn.state.snapshots.findLast(
-    snapshot => snapshot.round === round && snapshot.applied === applied,
-  );
-  if (snapshot === undefined || fingerprintOf(snapshot.cib) === fingerprint) return;
+  if (agreed?.round !== round || agreed.applied !== applied || fingerprintOf(getCib(turn)) === fingerprint)
+    return;
   const text = `the local CIB differs from that of ${from} after the same writes: starting a new agreement`;
   log(turn, 'err', text, { round, writes: applied });
   startRound(turn);

@@ -12,6 +12,7 @@ import {
 } from '../../../testing/cib-cluster.ts';
 import { instant } from '../../base/time.ts';
 import { emptyCib } from '../../cib/empty.ts';
+import { createPatchset } from '../../cib/patchset/create.ts';
 import { versionOf } from '../../cib/version.ts';
 import { element, withAttribute } from '../../xml/element.ts';
 import * as manager from './cib-manager.ts';
@@ -168,29 +169,6 @@ test('a refused write is answered with the reason and changes nothing', () => {
   });
 });
 
-test('a node that rejoins after a short absence receives a patchset', () => {
-  const cluster = startCibCluster(4);
-  const [, , third] = cluster.nodes as readonly [Node, Node, Node];
-  cluster.setPartitions([cluster.nodes.slice(0, 2).map(({ name }) => name), [third.name]]);
-  cluster.settle();
-  cluster.request(firstNode(cluster), 1, addNode('x'));
-  cluster.settle();
-  const kinds: string[] = [];
-  const perform = cluster.perform.bind(cluster);
-  cluster.perform = (node, effect) => {
-    if (effect.kind === 'send' && effect.message.to === 'cib') kinds.push(effect.message.body.kind);
-    perform(node, effect);
-  };
-  cluster.setPartitions([cluster.nodes.map(({ name }) => name)]);
-  cluster.settle();
-  assert.deepEqual(
-    kinds.filter(kind => kind === 'document' || kind === 'patchset'),
-    ['patchset'],
-  );
-  assertSameCib(cluster);
-  assert.ok(hasMatch(third.state.cib, "//node[@id='x']"));
-});
-
 test('the CIB of a majority wins over that of a minority with a higher epoch', () => {
   const cluster = startCibCluster(5);
   const [, , third] = cluster.nodes as readonly [Node, Node, Node];
@@ -236,38 +214,13 @@ test('the periodic check detects a corrupted CIB and replaces it', () => {
   cluster.settle();
   const { state } = third;
   const corrupted = withAttribute(state.cib ?? emptyCib(), 'dc-uuid', 'wrong');
-  const snapshots = state.snapshots.map((snapshot, index) =>
-    index === state.snapshots.length - 1 ? { ...snapshot, cib: corrupted } : snapshot,
-  );
-  third.state = { ...state, cib: corrupted, snapshots };
+  third.state = { ...state, cib: corrupted };
   cluster.now += 61_000;
   assert.ok((manager.deadline(coordinator.state) ?? Number.POSITIVE_INFINITY) <= cluster.now);
   cluster.step(coordinator, { kind: 'tick' });
   cluster.settle();
   assertSameCib(cluster);
   assert.ok(!hasMatch(third.state.cib, '/cib[@dc-uuid]'), 'the CIB of the other nodes wins');
-});
-
-test('a node requests the full CIB if a patchset does not produce the expected one', () => {
-  const cluster = startCibCluster(9);
-  const [, , third] = cluster.nodes as readonly [Node, Node, Node];
-  cluster.setPartitions([cluster.nodes.slice(0, 2).map(({ name }) => name), [third.name]]);
-  cluster.settle();
-  cluster.request(firstNode(cluster), 1, addNode('x'));
-  cluster.settle();
-  const perform = cluster.perform.bind(cluster);
-  cluster.perform = (node, effect) => {
-    if (effect.kind !== 'send' || effect.message.to !== 'cib' || effect.message.body.kind !== 'patchset') {
-      perform(node, effect);
-      return;
-    }
-    const body = { ...effect.message.body, patchset: element('diff', { format: 2 }) };
-    perform(node, { ...effect, message: { to: 'cib', body } });
-  };
-  cluster.setPartitions([cluster.nodes.map(({ name }) => name)]);
-  cluster.settle();
-  assertSameCib(cluster);
-  assert.ok(hasMatch(third.state.cib, "//node[@id='x']"));
 });
 
 test('the CIB with the highest admin_epoch wins', () => {
@@ -380,3 +333,33 @@ test('a peer answers the requests of all nodes for its progress with one report,
   }
   assert.deepEqual(sent, ['n1 progress']);
 });
+
+for (const isCorrect of [true, false]) {
+  test(`a node ${isCorrect ? 'applies the patchset of 0.2.0' : 'requests the full CIB after a wrong patchset'}`, () => {
+    const cluster = startCibCluster(9);
+    const [first, second, third] = cluster.nodes;
+    cluster.setPartitions([[first.name, second.name], [third.name]]);
+    cluster.request(first, 1, addNode('x'));
+    cluster.settle();
+    const patchset = isCorrect
+      ? createPatchset(third.state.cib, first.state.cib)
+      : element('diff', { format: 2 });
+    let documents = 0;
+    const perform = cluster.perform.bind(cluster);
+    cluster.perform = (node, effect) => {
+      const { kind, round } = effect.message?.body ?? {};
+      if (kind === 'document') documents += 1;
+      const isReplaced = kind === 'document' && documents === 1;
+      perform(
+        node,
+        isReplaced
+          ? { ...effect, message: { to: 'cib', body: { kind: 'patchset', round, patchset } } }
+          : effect,
+      );
+    };
+    cluster.setPartitions([cluster.nodes.map(({ name }) => name)]);
+    cluster.settle();
+    assertSameCib(cluster);
+    assert.deepEqual([documents, third.state.needsFullCib], [isCorrect ? 1 : 2, false]);
+  });
+}

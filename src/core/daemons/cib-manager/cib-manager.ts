@@ -1,5 +1,6 @@
 /**
- * Keeps this node's copy of the CIB identical to the copies of all other nodes. Invariants:
+ * Keeps this node's copy of the CIB identical to the copies of all other nodes; docs/cib-agreement.md describes the protocol.
+ * Invariants:
  *
  * 1. The CIB changes only when a write arrives in the cluster's total order, or when a round ends with the CIB of another
  *    peer. Writes that arrive without an agreement are deferred, in their order. So all peers have the same CIB.

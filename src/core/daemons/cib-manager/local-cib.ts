@@ -20,9 +20,6 @@ import type { Agreed } from './state.ts';
 import type { Turn } from './turn.ts';
 import { getAgreed, getCib, log, updateAgreed } from './turn.ts';
 
-/** A peer that missed no more messages with writes than this gets a patchset instead of the full CIB. */
-const MAX_SNAPSHOTS = 128;
-
 export function replaceCib(turn: Turn, after: XmlElement): void {
   const before = getCib(turn);
   updateState(turn, { cib: after });
@@ -48,13 +45,6 @@ export function announceChange(turn: Turn, before: XmlElement): void {
   const after = getCib(turn);
   if (isEqual(before, after)) return;
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', before, after } });
-}
-
-export function saveSnapshot(turn: Turn, { round, applied }: Agreed): void {
-  const { snapshots } = turn.state;
-  const recent =
-    snapshots.length >= MAX_SNAPSHOTS ? snapshots.slice(snapshots.length - MAX_SNAPSHOTS + 1) : snapshots;
-  updateState(turn, { snapshots: [...recent, { round, applied, cib: getCib(turn) }] });
 }
 
 const EMPTY_STATUS = element('status');

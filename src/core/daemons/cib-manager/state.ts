@@ -35,7 +35,6 @@ export interface State {
   readonly expectedWriters: { readonly count: number; readonly until: Instant } | undefined;
   /** Writes received without an agreement, in their order; applied after the next agreement. */
   readonly deferredWrites: readonly { readonly from: NodeName; readonly write: CibWriteMessage }[];
-  readonly snapshots: readonly Snapshot[];
   readonly storing: PendingStore | undefined;
   /** Why this node's disk cannot store the CIB, see `storage.ts`. */
   readonly storageProblem: { readonly reason: string; readonly retryAt: Instant } | undefined;
@@ -155,12 +154,6 @@ interface AwaitedReport {
   readonly target: Target;
 }
 
-interface Snapshot {
-  readonly round: string;
-  readonly applied: number;
-  readonly cib: XmlElement;
-}
-
 export type Requester =
   | { readonly kind: 'client'; readonly client: ClientId; readonly request: number }
   | { readonly kind: 'daemon'; readonly name: DaemonName; readonly request: number };
@@ -205,7 +198,6 @@ export const INITIAL_STATE: State = {
   pending: new Map(),
   unsent: [],
   deferredWrites: [],
-  snapshots: [],
   nextCall: 1,
   nextEffect: 1,
   cib: undefined,

@@ -18,7 +18,7 @@ import { checkWrite, describeError } from './check-write.ts';
 import { isDaemon } from './daemon-identities.ts';
 import { recordUnsharedChanges } from './dropped-changes.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
-import { announceChange, mustPersist, saveSnapshot, storeCibIfNeeded } from './local-cib.ts';
+import { announceChange, mustPersist, storeCibIfNeeded } from './local-cib.ts';
 import { refuseMaintenanceEnd } from './maintenance.ts';
 import { isReporter } from './progress.ts';
 import type { Agreed, PendingWrite, Request, State, Target } from './state.ts';
@@ -161,8 +161,7 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
     else recordSeries(turn, from, messages.slice(i, i + series.length), series);
     i += series?.length ?? 1;
   }
-  if (writes.length > 0) saveSnapshot(turn, expectDefined(getAgreed(turn), 'the agreement'));
-  if (getCib(turn) !== before && turn.state.checkAt === undefined)
+  if (writes.length > 0 && turn.state.checkAt === undefined)
     updateState(turn, { checkAt: addDuration(turn.env.now, CHECK_DELAY) });
   announceChange(turn, before);
   recordUnsharedChanges(turn);
