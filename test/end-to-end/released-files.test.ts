@@ -4,7 +4,7 @@ import { EventEmitter } from 'node:events';
 import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { restoreStatus } from '../../src/core/daemons/cib-manager/saved-status.ts';
+import { restoreStatus } from '../../src/core/daemons/cib-manager/storage/saved-status.ts';
 import { readResources } from '../../src/core/daemons/controller/node/history.ts';
 import { FORMAT_VERSIONS } from '../../src/core/model/formats.ts';
 import { pathsOf } from '../../src/core/model/node-paths.ts';

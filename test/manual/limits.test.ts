@@ -4,7 +4,7 @@ import { PAGES, readFile } from './pages.ts';
 
 /** The file in `src` and the constant for each row of the table. */
 const CONSTANTS = {
-  'characters of the CIB, with the status': 'core/daemons/cib-manager/check-write.ts MAX_CIB_LENGTH',
+  'characters of the CIB, with the status': 'core/daemons/cib-manager/writes/check-write.ts MAX_CIB_LENGTH',
   'characters of one request': 'core/messages/client.ts MAX_REQUEST_LENGTH',
   'bytes of an input file, also after decompression': 'core/base/encoding.ts MAX_INPUT_BYTES',
   'levels of nested elements in the CIB': 'core/xml/printable.ts MAX_LEVELS',
@@ -12,7 +12,7 @@ const CONSTANTS = {
   'characters of a regular expression': 'core/base/pattern.ts MAX_LENGTH',
   'elements that one XPath query visits': 'core/xml/xpath/work.ts MAX_WORK',
   'characters of all node attributes': 'core/daemons/attributes/table.ts MAX_TABLE_LENGTH',
-  'changes that wait on one node': 'core/daemons/cib-manager/write.ts MAX_UNSENT',
+  'changes that wait on one node': 'core/daemons/cib-manager/writes/write.ts MAX_UNSENT',
   'clients of one `pacemakerd`': 'host/ipc/client-listener.ts MAX_CLIENTS',
   'open requests of one client': 'host/ipc/client-listener.ts MAX_OPEN_REQUESTS',
   'bytes that a client has not read': 'host/ipc/line-channel.ts MAX_BACKLOG_BYTES',

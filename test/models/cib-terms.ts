@@ -13,8 +13,8 @@
  */
 import { expectDefined } from '../../src/core/base/assert.ts';
 import { compareMarks, lastChangeOf } from '../../src/core/cib/lineage.ts';
-import { selectCandidates } from '../../src/core/daemons/cib-manager/identity.ts';
-import { rankPeers } from '../../src/core/daemons/cib-manager/winner.ts';
+import { selectCandidates } from '../../src/core/daemons/cib-manager/agreement/identity.ts';
+import { rankPeers } from '../../src/core/daemons/cib-manager/agreement/winner.ts';
 import type { Position } from '../../src/core/messages/cib.ts';
 import { element, idOf, walk, type XmlElement } from '../../src/core/xml/element.ts';
 import { type Process, startProcess, stepProcess, type Unique, uniqueDisk } from './cib-terms-nodes.ts';

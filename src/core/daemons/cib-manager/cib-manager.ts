@@ -29,15 +29,12 @@ import type {
   PeerEvent,
   Tick,
 } from '../daemon-messages.ts';
-import * as agreement from './agreement.ts';
-import { endWaiting } from './batch.ts';
-import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from './confirmation.ts';
+import { recordConfirmation, scheduleConfirmation, sendConfirmationIfDue } from './agreement/confirmation.ts';
+import { publishDroppedChanges } from './agreement/dropped-changes.ts';
+import * as agreement from './agreement/round.ts';
+import { refuseOverdueWrites } from './agreement/survivors.ts';
+import { finalizeTerm } from './agreement/term.ts';
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
-import { publishDroppedChanges } from './dropped-changes.ts';
-import { addMissingStatus, finishStore } from './local-cib.ts';
-import { handleProgressRequest, recordProgress, reportProgress, requestProgressIfDue } from './progress.ts';
-import { replyToWrites } from './replies.ts';
-import { findSavedCib, restoreStatus, saveStatus } from './saved-status.ts';
 import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
 import {
   checkDiskHasCaughtUp,
@@ -45,11 +42,19 @@ import {
   clearStorageProblem,
   failStore,
   storageDeadline,
-} from './storage.ts';
-import { refuseOverdueWrites } from './survivors.ts';
-import { finalizeTerm } from './term.ts';
+} from './storage/disk.ts';
+import { addMissingStatus, finishStore } from './storage/local-cib.ts';
+import { findSavedCib, restoreStatus, saveStatus } from './storage/saved-status.ts';
 import { getCib, log, type Effect as ManagerEffect, type Turn } from './turn.ts';
-import { handleRequest, receiveWrites, sendUnsentWrites } from './write.ts';
+import { endWaiting } from './writes/batch.ts';
+import {
+  handleProgressRequest,
+  recordProgress,
+  reportProgress,
+  requestProgressIfDue,
+} from './writes/progress.ts';
+import { replyToWrites } from './writes/replies.ts';
+import { handleRequest, receiveWrites, sendUnsentWrites } from './writes/write.ts';
 
 export type State = ManagerState;
 export type Effect = ManagerEffect;

@@ -1,4 +1,4 @@
-/** The numbered invariants of `cib-manager.ts`, `batch.ts`, `storage.ts` and `term.ts` that need a precise order of events. */
+/** The numbered invariants of `cib-manager.ts`, `batch.ts`, `storage/disk.ts` and `term.ts` that need a precise order of events. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

@@ -36,7 +36,7 @@ export interface State {
   /** Writes received without an agreement, in their order; applied after the next agreement. */
   readonly deferredWrites: readonly { readonly from: NodeName; readonly write: CibWriteMessage }[];
   readonly storing: PendingStore | undefined;
-  /** Why this node's disk cannot store the CIB, see `storage.ts`. */
+  /** Why this node's disk cannot store the CIB, see `storage/disk.ts`. */
   readonly storageProblem: { readonly reason: string; readonly retryAt: Instant } | undefined;
   /** A store has failed or takes long, and the disk has not caught up since. */
   readonly isDiskLate: boolean;

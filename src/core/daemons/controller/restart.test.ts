@@ -9,7 +9,7 @@ import {
 import { nodeName, resourceId } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
 import { element } from '../../xml/element.ts';
-import { clearStatus } from '../cib-manager/local-cib.ts';
+import { clearStatus } from '../cib-manager/storage/local-cib.ts';
 import { formatState } from './client-requests.ts';
 
 test('a restart of pacemakerd starts, stops and fences nothing, and loses no result', () => {

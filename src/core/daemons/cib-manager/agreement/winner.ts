@@ -1,7 +1,7 @@
-import { compareText } from '../../base/text.ts';
-import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
-import type { Position } from '../../messages/cib.ts';
-import type { NodeName } from '../../model/names.ts';
+import { compareText } from '../../../base/text.ts';
+import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../../cib/lineage.ts';
+import type { Position } from '../../../messages/cib.ts';
+import type { NodeName } from '../../../model/names.ts';
 
 export type Positions = ReadonlyMap<NodeName, Position>;
 

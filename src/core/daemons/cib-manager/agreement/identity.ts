@@ -7,14 +7,14 @@
  *    earlier release gets it when all nodes are present.
  * 3. Nodes that are split from their cluster by a new node list become another cluster.
  */
-import { md5Of } from '../../cib/digest.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { isNamed } from '../../cluster/node-identity.ts';
-import { hasMajority } from '../../cluster/votes.ts';
-import type { Position } from '../../messages/cib.ts';
-import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
-import { attribute, type XmlElement } from '../../xml/element.ts';
-import type { View } from './state.ts';
+import { md5Of } from '../../../cib/digest.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { isNamed } from '../../../cluster/node-identity.ts';
+import { hasMajority } from '../../../cluster/votes.ts';
+import type { Position } from '../../../messages/cib.ts';
+import { isSameNodeName, type NodeName, nodeName } from '../../../model/names.ts';
+import { attribute, type XmlElement } from '../../../xml/element.ts';
+import type { View } from '../state.ts';
 import { type Positions, rankPeers } from './winner.ts';
 
 type Peer = readonly [NodeName, Position];

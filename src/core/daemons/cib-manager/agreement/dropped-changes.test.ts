@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, hasMatch, startCibCluster } from '../../../testing/cib-cluster.ts';
-import { formatTrailer, parseTrailer } from '../../cib/files/trailer.ts';
-import { attribute, element, walk } from '../../xml/element.ts';
+import { addNode, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import { formatTrailer, parseTrailer } from '../../../cib/files/trailer.ts';
+import { attribute, element, walk } from '../../../xml/element.ts';
 
 const modify = (section: string, part) => ({
   ...{ kind: 'cib', operation: 'modify', section, allowCreate: true },

@@ -4,15 +4,22 @@
  *
  * 1. The result is exactly the CIB that `performCall` makes of these writes one by one, so nodes of all releases agree.
  */
-import { memoize } from '../../base/memoize.ts';
-import { fingerprintOf } from '../../cib/digest.ts';
-import { mergeElement } from '../../cib/merge.ts';
-import { versionOf } from '../../cib/version.ts';
-import type { CibRequest, ClientIdentity } from '../../messages/client.ts';
-import { elementAt, reuseEqualBranches, updateElementAt } from '../../xml/edit.ts';
-import { attribute, element, idOf, withAttribute, withChildren, type XmlElement } from '../../xml/element.ts';
-import type { TreePath } from '../../xml/select.ts';
-import { isDaemon } from './daemon-identities.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { fingerprintOf } from '../../../cib/digest.ts';
+import { mergeElement } from '../../../cib/merge.ts';
+import { versionOf } from '../../../cib/version.ts';
+import type { CibRequest, ClientIdentity } from '../../../messages/client.ts';
+import { elementAt, reuseEqualBranches, updateElementAt } from '../../../xml/edit.ts';
+import {
+  attribute,
+  element,
+  idOf,
+  withAttribute,
+  withChildren,
+  type XmlElement,
+} from '../../../xml/element.ts';
+import type { TreePath } from '../../../xml/select.ts';
+import { isDaemon } from '../daemon-identities.ts';
 
 export interface HistoryWrite {
   readonly nodeId: string;

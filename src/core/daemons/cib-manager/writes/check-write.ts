@@ -2,11 +2,11 @@
  * Checks a client's write on this node's CIB before it is sent. Every node applies it, so an error in this program would
  * stop all of them at once.
  */
-import type { CibOutcome } from '../../cib/call.ts';
-import type { ClientReply } from '../../messages/client.ts';
-import type { XmlElement } from '../../xml/element.ts';
-import { estimateLength } from '../../xml/length.ts';
-import { findDepthProblem } from '../../xml/printable.ts';
+import type { CibOutcome } from '../../../cib/call.ts';
+import type { ClientReply } from '../../../messages/client.ts';
+import type { XmlElement } from '../../../xml/element.ts';
+import { estimateLength } from '../../../xml/length.ts';
+import { findDepthProblem } from '../../../xml/printable.ts';
 
 /** Each node needs some seconds to process a CIB of this length: to validate, send, save and schedule it. */
 const MAX_CIB_LENGTH = 32 * 1024 * 1024;

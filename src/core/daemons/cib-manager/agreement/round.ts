@@ -5,26 +5,22 @@
  * of them sends it to the others.
  */
 
-import { assert, expectDefined } from '../../base/assert.ts';
-import { updateState } from '../../base/turn.ts';
-import { isConfigured } from '../../cib/configured.ts';
-import { fingerprintOf } from '../../cib/digest.ts';
-import { type Lineage, rankOf } from '../../cib/lineage.ts';
-import { applyPatchset } from '../../cib/patchset/apply.ts';
-import { versionOf } from '../../cib/version.ts';
-import type { CibMessage, Position } from '../../messages/cib.ts';
-import type { NodeName } from '../../model/names.ts';
-import { reuseEqualBranches } from '../../xml/edit.ts';
-import type { XmlElement } from '../../xml/element.ts';
-import { isPermitted } from '../client-access.ts';
-import { hostNow } from '../host-clock.ts';
-import { reportDroppedChanges } from './dropped-changes.ts';
-import { describeConflict, listNodes, selectCandidates } from './identity.ts';
-import { keepBackup, mustPersist, replaceCib } from './local-cib.ts';
-import type { Agreed, AwaitingCib, Request, RoundResult, View } from './state.ts';
-import { findTermRequest } from './survivors.ts';
-import { concludeLineage } from './term.ts';
-import type { Turn } from './turn.ts';
+import { assert, expectDefined } from '../../../base/assert.ts';
+import { updateState } from '../../../base/turn.ts';
+import { isConfigured } from '../../../cib/configured.ts';
+import { fingerprintOf } from '../../../cib/digest.ts';
+import { type Lineage, rankOf } from '../../../cib/lineage.ts';
+import { applyPatchset } from '../../../cib/patchset/apply.ts';
+import { versionOf } from '../../../cib/version.ts';
+import type { CibMessage, Position } from '../../../messages/cib.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { reuseEqualBranches } from '../../../xml/edit.ts';
+import type { XmlElement } from '../../../xml/element.ts';
+import { isPermitted } from '../../client-access.ts';
+import { hostNow } from '../../host-clock.ts';
+import type { Agreed, AwaitingCib, Request, RoundResult, View } from '../state.ts';
+import { keepBackup, mustPersist, replaceCib } from '../storage/local-cib.ts';
+import type { Turn } from '../turn.ts';
 import {
   getAgreed,
   getCib,
@@ -34,9 +30,13 @@ import {
   send,
   sendReply,
   updateAgreed,
-} from './turn.ts';
+} from '../turn.ts';
+import { applyWrites } from '../writes/write.ts';
+import { reportDroppedChanges } from './dropped-changes.ts';
+import { describeConflict, listNodes, selectCandidates } from './identity.ts';
+import { findTermRequest } from './survivors.ts';
+import { concludeLineage } from './term.ts';
 import { type Positions, rankPeers } from './winner.ts';
-import { applyWrites } from './write.ts';
 
 export function handleView(turn: Turn, view: View): void {
   const { view: previousView, agreement } = turn.state;

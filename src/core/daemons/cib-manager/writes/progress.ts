@@ -7,15 +7,15 @@
  * one only when that has returned: the slower Corosync is, the fewer reports it gets.
  */
 
-import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { peerCan } from '../../cluster/protocol.ts';
-import { hasMajority } from '../../cluster/votes.ts';
-import type { Progress } from '../../messages/cib.ts';
-import type { NodeName } from '../../model/names.ts';
-import type { Agreed, Target, View } from './state.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, multicast, send, updateAgreed } from './turn.ts';
+import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { peerCan } from '../../../cluster/protocol.ts';
+import { hasMajority } from '../../../cluster/votes.ts';
+import type { Progress } from '../../../messages/cib.ts';
+import type { NodeName } from '../../../model/names.ts';
+import type { Agreed, Target, View } from '../state.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, multicast, send, updateAgreed } from '../turn.ts';
 
 /** Longest wait for a reply to a write before all peers are asked for their progress. */
 const REPORT_PATIENCE = milliseconds(100);

@@ -4,13 +4,13 @@
  * 1. The node of the client keeps the ids of the changed objects, on disk, until a majority has its CIB. If they are dropped,
  *    it saves its CIB in a file, and names both in the log and in a node attribute, which the history and the health show.
  */
-import { updateState } from '../../base/turn.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { DROPPED_CHANGES } from '../../model/dropped-changes.ts';
-import { attribute, child, element, idOf, walk, type XmlElement } from '../../xml/element.ts';
-import { DAEMON_IDENTITIES } from './daemon-identities.ts';
-import { isEqual, keepBackup } from './local-cib.ts';
-import { getAgreed, getCib, log, type Turn } from './turn.ts';
+import { updateState } from '../../../base/turn.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { DROPPED_CHANGES } from '../../../model/dropped-changes.ts';
+import { attribute, child, element, idOf, walk, type XmlElement } from '../../../xml/element.ts';
+import { DAEMON_IDENTITIES } from '../daemon-identities.ts';
+import { isEqual, keepBackup } from '../storage/local-cib.ts';
+import { getAgreed, getCib, log, type Turn } from '../turn.ts';
 
 /** Of the newest changes. */
 const MAX_IDS = 50;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { instant } from '../../base/time.ts';
-import type { XmlElement } from '../../xml/element.ts';
-import { parseXml } from '../../xml/parse.ts';
+import { instant } from '../../../base/time.ts';
+import type { XmlElement } from '../../../xml/element.ts';
+import { parseXml } from '../../../xml/parse.ts';
 import { explainUnsafeMaintenanceEnd } from './maintenance.ts';
 
 interface Situation {

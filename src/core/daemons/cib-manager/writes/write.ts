@@ -1,31 +1,31 @@
 /** Writes are multicast to all peers and applied by each in the same order. `progress.ts` answers them. */
 
-import { expectDefined } from '../../base/assert.ts';
-import { withEntry, withoutEntry } from '../../base/map-edits.ts';
-import { addDuration, seconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { type CibOutcome, refuse } from '../../cib/call.ts';
-import type { WriteContext } from '../../cib/finalize-change.ts';
-import { performCall } from '../../cib/perform-call.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import type { CibWriteMessage } from '../../messages/cib.ts';
-import type { NodeName } from '../../model/names.ts';
-import type { XmlElement } from '../../xml/element.ts';
-import { userOf } from '../client-access.ts';
-import { hostNow, ruleTime } from '../host-clock.ts';
+import { expectDefined } from '../../../base/assert.ts';
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { type CibOutcome, refuse } from '../../../cib/call.ts';
+import type { WriteContext } from '../../../cib/finalize-change.ts';
+import { performCall } from '../../../cib/perform-call.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import type { CibWriteMessage } from '../../../messages/cib.ts';
+import type { NodeName } from '../../../model/names.ts';
+import type { XmlElement } from '../../../xml/element.ts';
+import { userOf } from '../../client-access.ts';
+import { hostNow, ruleTime } from '../../host-clock.ts';
+import { recordUnsharedChanges } from '../agreement/dropped-changes.ts';
+import { countWrite } from '../agreement/term.ts';
+import { isDaemon } from '../daemon-identities.ts';
+import type { Agreed, PendingWrite, Request, State, Target } from '../state.ts';
+import { refuseUnsavableChange } from '../storage/disk.ts';
+import { announceChange, mustPersist, storeCibIfNeeded } from '../storage/local-cib.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, getCib, log, multicast, sendReply, updateAgreed } from '../turn.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
-import { isDaemon } from './daemon-identities.ts';
-import { recordUnsharedChanges } from './dropped-changes.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
-import { announceChange, mustPersist, storeCibIfNeeded } from './local-cib.ts';
 import { refuseMaintenanceEnd } from './maintenance.ts';
 import { isReporter } from './progress.ts';
-import type { Agreed, PendingWrite, Request, State, Target } from './state.ts';
-import { refuseUnsavableChange } from './storage.ts';
-import { countWrite } from './term.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, getCib, log, multicast, sendReply, updateAgreed } from './turn.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;

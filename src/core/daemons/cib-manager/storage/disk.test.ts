@@ -9,9 +9,9 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { seconds } from '../../base/time.ts';
-import * as manager from './cib-manager.ts';
+} from '../../../../testing/cib-cluster.ts';
+import { seconds } from '../../../base/time.ts';
+import * as manager from '../cib-manager.ts';
 
 /** Fills the disks, and lets each node notice it. */
 function fillDisks(cluster: CibCluster, nodes: readonly Node[]): void {

@@ -1,11 +1,11 @@
 /** This node's copy of the CIB, in memory and on disk. */
 
-import { assert } from '../../base/assert.ts';
-import { memoize } from '../../base/memoize.ts';
-import { updateState } from '../../base/turn.ts';
-import { compareMarks } from '../../cib/lineage.ts';
-import { compareVersions, versionOf } from '../../cib/version.ts';
-import { isEqualTree } from '../../xml/edit.ts';
+import { assert } from '../../../base/assert.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { updateState } from '../../../base/turn.ts';
+import { compareMarks } from '../../../cib/lineage.ts';
+import { compareVersions, versionOf } from '../../../cib/version.ts';
+import { isEqualTree } from '../../../xml/edit.ts';
 import {
   attribute,
   child,
@@ -13,12 +13,12 @@ import {
   withAttribute,
   withChildren,
   type XmlElement,
-} from '../../xml/element.ts';
-import type { EffectId } from '../contract.ts';
-import { hostNow } from '../host-clock.ts';
-import type { Agreed } from './state.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, getCib, log, updateAgreed } from './turn.ts';
+} from '../../../xml/element.ts';
+import type { EffectId } from '../../contract.ts';
+import { hostNow } from '../../host-clock.ts';
+import type { Agreed } from '../state.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, getCib, log, updateAgreed } from '../turn.ts';
 
 export function replaceCib(turn: Turn, after: XmlElement): void {
   const before = getCib(turn);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, addStatus, hasMatch, startCibCluster } from '../../../testing/cib-cluster.ts';
-import { element } from '../../xml/element.ts';
-import { deadline } from './cib-manager.ts';
+import { addNode, addStatus, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';
+import { element } from '../../../xml/element.ts';
+import { deadline } from '../cib-manager.ts';
 
 const setTicket = (granted: boolean) => ({
   ...{ kind: 'cib', operation: 'modify', section: 'status', allowCreate: true },

@@ -6,19 +6,19 @@
  *    has none, and neither has an outdated node whose `pacemakerd` is the first to start.
  */
 
-import { memoize } from '../../base/memoize.ts';
-import { addDuration, type Instant, seconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { readClusterOptions } from '../../cib/cluster-options.ts';
-import { findNodeState, isConfirmedManually, isReturning } from '../../cib/node-state.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { hasMajority } from '../../cluster/votes.ts';
-import type { NodeName } from '../../model/names.ts';
-import { findHistoryElement } from '../../operation-history/node-history.ts';
-import { attribute, walk, type XmlElement } from '../../xml/element.ts';
-import { hostNow } from '../host-clock.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, getCib, log, refusePendingWrites } from './turn.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { readClusterOptions } from '../../../cib/cluster-options.ts';
+import { findNodeState, isConfirmedManually, isReturning } from '../../../cib/node-state.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { hasMajority } from '../../../cluster/votes.ts';
+import type { NodeName } from '../../../model/names.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
+import { hostNow } from '../../host-clock.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, getCib, log, refusePendingWrites } from '../turn.ts';
 
 /** Longest wait of a client's write for a term. Agents also write, within a timeout of 20 s. */
 const TERM_PATIENCE = seconds(15);

@@ -8,16 +8,16 @@
  * | no quorum, or have never had a term | is provisional | is answered |
  */
 
-import { assert } from '../../base/assert.ts';
-import { memoize } from '../../base/memoize.ts';
-import { updateState } from '../../base/turn.ts';
-import type { ClientReply } from '../../messages/client.ts';
+import { assert } from '../../../base/assert.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { updateState } from '../../../base/turn.ts';
+import type { ClientReply } from '../../../messages/client.ts';
+import { findTermRequest, isStatusContested, listBlockingNodes } from '../agreement/survivors.ts';
+import type { Agreed, PendingWrite, Target } from '../state.ts';
+import { describeUnsavableWrites } from '../storage/disk.ts';
+import { getAgreed, sendReply, type Turn } from '../turn.ts';
 import { expectWriters } from './batch.ts';
 import { isSafe, scheduleProgressRequest } from './progress.ts';
-import type { Agreed, PendingWrite, Target } from './state.ts';
-import { describeUnsavableWrites } from './storage.ts';
-import { findTermRequest, isStatusContested, listBlockingNodes } from './survivors.ts';
-import { getAgreed, sendReply, type Turn } from './turn.ts';
 
 const WITHOUT_QUORUM =
   'This change is provisional: the partition has no quorum. It is dropped if other nodes have continued without this one';

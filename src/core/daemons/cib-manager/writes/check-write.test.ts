@@ -9,10 +9,10 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import type { CibRequest } from '../../messages/client.ts';
-import { element, type XmlElement } from '../../xml/element.ts';
+} from '../../../../testing/cib-cluster.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import type { CibRequest } from '../../../messages/client.ts';
+import { element, type XmlElement } from '../../../xml/element.ts';
 
 const failFor = (id: string) => (cib: XmlElement) => {
   if (hasMatch(cib, `//node[@id='${id}']`)) throw new RangeError('too long');

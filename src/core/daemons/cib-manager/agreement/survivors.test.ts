@@ -6,11 +6,11 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { rankOf, UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
-import type { CibRequest } from '../../messages/client.ts';
-import { element, type XmlElement } from '../../xml/element.ts';
-import { deadline } from './cib-manager.ts';
+} from '../../../../testing/cib-cluster.ts';
+import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
+import type { CibRequest } from '../../../messages/client.ts';
+import { element, type XmlElement } from '../../../xml/element.ts';
+import { deadline } from '../cib-manager.ts';
 
 const modify = (section: string, ...children: XmlElement[]): CibRequest => ({
   ...{ kind: 'cib', operation: 'modify', section, allowCreate: true },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { instant } from '../../base/time.ts';
-import type { Position } from '../../messages/cib.ts';
-import { nodeName } from '../../model/names.ts';
+import { instant } from '../../../base/time.ts';
+import type { Position } from '../../../messages/cib.ts';
+import { nodeName } from '../../../model/names.ts';
 import { rankPeers } from './winner.ts';
 
 const position = (fingerprint: string, changes: Partial<Position> = {}): Position => ({

@@ -2,9 +2,9 @@
  * Every node saves the history of each remote node. Its holder can lose its power while the others restart `pacemakerd`, and
  * no probe finds a service that is deleted by then, or a start that is still running.
  */
-import { findLastHistory, readRemoteStates, SAVED_HISTORY } from '../../cib/remote-states.ts';
-import { child, element, idOf, withChildren, type XmlElement } from '../../xml/element.ts';
-import type { Turn } from './turn.ts';
+import { findLastHistory, readRemoteStates, SAVED_HISTORY } from '../../../cib/remote-states.ts';
+import { child, element, idOf, withChildren, type XmlElement } from '../../../xml/element.ts';
+import type { Turn } from '../turn.ts';
 
 /** Each by itself, so that the cost of a result does not grow with the number of remote nodes. */
 export function saveRemoteHistories(turn: Turn, before: XmlElement, after: XmlElement): void {

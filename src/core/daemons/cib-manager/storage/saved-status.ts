@@ -9,13 +9,13 @@
  *    disk nor `/run` has. Until the disk has a new term or configuration, the status keeps its rank with the previous one.
  */
 
-import { updateState } from '../../base/turn.ts';
-import { formatTrailer, parseTrailer } from '../../cib/files/trailer.ts';
-import type { Lineage } from '../../cib/lineage.ts';
-import { isRemoteState, readRemoteState } from '../../cib/remote-states.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { versionOf } from '../../cib/version.ts';
-import { isEqualTree } from '../../xml/edit.ts';
+import { updateState } from '../../../base/turn.ts';
+import { formatTrailer, parseTrailer } from '../../../cib/files/trailer.ts';
+import type { Lineage } from '../../../cib/lineage.ts';
+import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { versionOf } from '../../../cib/version.ts';
+import { isEqualTree } from '../../../xml/edit.ts';
 import {
   attribute,
   child,
@@ -23,11 +23,11 @@ import {
   withAttribute,
   withChildren,
   type XmlElement,
-} from '../../xml/element.ts';
+} from '../../../xml/element.ts';
+import type { StoredCib } from '../state.ts';
+import type { Turn } from '../turn.ts';
 import { clearStatus, mustPersist } from './local-cib.ts';
 import { addSavedHistory, saveRemoteHistories } from './saved-remote-histories.ts';
-import type { StoredCib } from './state.ts';
-import type { Turn } from './turn.ts';
 
 const NAME = 'cluster';
 const COPY = 'unstored';

@@ -3,14 +3,14 @@
  * maintenance the cluster would start them on other nodes, too, because a node that has left in order counts as stopped.
  */
 
-import type { Instant } from '../../base/time.ts';
-import type { CibFailure } from '../../cib/call.ts';
-import { readClusterOptions } from '../../cib/cluster-options.ts';
-import { hasLeftCleanly } from '../../cib/node-state.ts';
-import { sectionOf } from '../../cib/sections.ts';
-import { findHistoryElement } from '../../operation-history/node-history.ts';
-import { mayBeActive, readOperationRecords } from '../../operation-history/operation-record.ts';
-import { attribute, child, childrenNamed, walk, type XmlElement } from '../../xml/element.ts';
+import type { Instant } from '../../../base/time.ts';
+import type { CibFailure } from '../../../cib/call.ts';
+import { readClusterOptions } from '../../../cib/cluster-options.ts';
+import { hasLeftCleanly } from '../../../cib/node-state.ts';
+import { sectionOf } from '../../../cib/sections.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import { mayBeActive, readOperationRecords } from '../../../operation-history/operation-record.ts';
+import { attribute, child, childrenNamed, walk, type XmlElement } from '../../../xml/element.ts';
 
 interface CibChange {
   readonly before: XmlElement;

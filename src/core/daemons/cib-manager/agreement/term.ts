@@ -9,16 +9,16 @@
  * late, its node saves both steps under `/run` (`saved-status.ts`). Peers with quorum but without a majority: see `survivors.ts`.
  */
 
-import type { Instant } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../cib/lineage.ts';
-import type { Position } from '../../messages/cib.ts';
+import type { Instant } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../../cib/lineage.ts';
+import type { Position } from '../../../messages/cib.ts';
+import type { RoundResult, View } from '../state.ts';
+import { storeCibIfNeeded } from '../storage/local-cib.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, updateAgreed } from '../turn.ts';
+import { areEnough, hasFinalTerm } from '../writes/progress.ts';
 import { createIdentity, selectIdentity } from './identity.ts';
-import { storeCibIfNeeded } from './local-cib.ts';
-import { areEnough, hasFinalTerm } from './progress.ts';
-import type { RoundResult, View } from './state.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, updateAgreed } from './turn.ts';
 import type { Positions } from './winner.ts';
 
 interface Round {

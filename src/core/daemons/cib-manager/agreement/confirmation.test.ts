@@ -7,8 +7,8 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { deadline } from './cib-manager.ts';
+} from '../../../../testing/cib-cluster.ts';
+import { deadline } from '../cib-manager.ts';
 
 const has = (node: Node, id: string) => hasMatch(node.state.cib, `//node[@id='${id}']`);
 

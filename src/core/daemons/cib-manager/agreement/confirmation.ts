@@ -7,15 +7,15 @@
  * 2. Shortly after the confirmation, all peers have this record on disk.
  */
 
-import { assert } from '../../base/assert.ts';
-import { addDuration, milliseconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { compareMarks } from '../../cib/lineage.ts';
-import type { Progress } from '../../messages/cib.ts';
-import { storeCibIfNeeded } from './local-cib.ts';
-import { isSafe, readOwnProgress } from './progress.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, multicast } from './turn.ts';
+import { assert } from '../../../base/assert.ts';
+import { addDuration, milliseconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { compareMarks } from '../../../cib/lineage.ts';
+import type { Progress } from '../../../messages/cib.ts';
+import { storeCibIfNeeded } from '../storage/local-cib.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, multicast } from '../turn.ts';
+import { isSafe, readOwnProgress } from '../writes/progress.ts';
 
 /** The record costs a message and a store, which a series of changes shares. */
 const CONFIRMATION_DELAY = milliseconds(250);

@@ -9,14 +9,14 @@
  * 4. The DC sees each result that has waited: a write that could replace or delete it follows in the next message.
  */
 
-import { assert } from '../../base/assert.ts';
-import { addDuration, earliest, type Instant, milliseconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { estimateLength } from '../../xml/length.ts';
+import { assert } from '../../../base/assert.ts';
+import { addDuration, earliest, type Instant, milliseconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { estimateLength } from '../../../xml/length.ts';
+import type { Request } from '../state.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed } from '../turn.ts';
 import { readHistoryWrite } from './history-series.ts';
-import type { Request } from './state.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed } from './turn.ts';
 
 /** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
 const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };

@@ -5,15 +5,15 @@
  *    until the disk works again. It does not count for a client's change, which is refused if too few disks remain.
  */
 
-import { addDuration, type Instant, seconds } from '../../base/time.ts';
-import { updateState } from '../../base/turn.ts';
-import { performCall } from '../../cib/perform-call.ts';
-import type { EffectId } from '../contract.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { updateState } from '../../../base/turn.ts';
+import { performCall } from '../../../cib/perform-call.ts';
+import type { EffectId } from '../../contract.ts';
+import type { Agreed, Request, State, View } from '../state.ts';
+import type { Turn } from '../turn.ts';
+import { getAgreed, getCib, log, sendReply } from '../turn.ts';
+import { areEnough, listFailingPeers } from '../writes/progress.ts';
 import { mustPersist, startStore } from './local-cib.ts';
-import { areEnough, listFailingPeers } from './progress.ts';
-import type { Agreed, Request, State, View } from './state.ts';
-import type { Turn } from './turn.ts';
-import { getAgreed, getCib, log, sendReply } from './turn.ts';
 
 /** Time between attempts to store the CIB. */
 const RETRY_INTERVAL = seconds(5);

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addNode, assertSameCib, CibCluster, hasMatch, type Node } from '../../../testing/cib-cluster.ts';
-import { emptyCib } from '../../cib/empty.ts';
-import { element, withChildren } from '../../xml/element.ts';
+import { addNode, assertSameCib, CibCluster, hasMatch, type Node } from '../../../../testing/cib-cluster.ts';
+import { emptyCib } from '../../../cib/empty.ts';
+import { element, withChildren } from '../../../xml/element.ts';
 
 let nextRequest = 1;
 

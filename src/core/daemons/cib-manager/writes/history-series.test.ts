@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Random } from '../../base/random.ts';
-import { performCall } from '../../cib/perform-call.ts';
-import { element } from '../../xml/element.ts';
-import { formatXml } from '../../xml/format.ts';
-import { xpathOfResource } from '../controller/node/history.ts';
-import { DAEMON_IDENTITIES } from './daemon-identities.ts';
+import { Random } from '../../../base/random.ts';
+import { performCall } from '../../../cib/perform-call.ts';
+import { element } from '../../../xml/element.ts';
+import { formatXml } from '../../../xml/format.ts';
+import { xpathOfResource } from '../../controller/node/history.ts';
+import { DAEMON_IDENTITIES } from '../daemon-identities.ts';
 import { applyHistorySeries } from './history-series.ts';
 
 const identity = DAEMON_IDENTITIES.controller;

@@ -6,8 +6,8 @@ import {
   hasMatch,
   type Node,
   startCibCluster,
-} from '../../../testing/cib-cluster.ts';
-import { rankOf, UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
+} from '../../../../testing/cib-cluster.ts';
+import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
 
 test('a term on a single disk does not outrank the writes of a later majority whose clocks are behind', () => {
   const cluster = startCibCluster(1);
