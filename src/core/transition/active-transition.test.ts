@@ -180,3 +180,32 @@ test('a stop before an unfencing does not wait for a probe after it', () => {
     transition = succeed(next, id);
   }
 });
+
+/** Gives the actions of a graph these operations, by their numbers. A notification is one after the other actions. */
+const withOperations = (source: TransitionGraph, operations: Record<number, string>): TransitionGraph => ({
+  ...source,
+  synapses: source.synapses.map(synapse => ({
+    ...synapse,
+    actions: synapse.actions.map(action => ({
+      ...action,
+      operation: operations[action.id] ?? action.operation,
+      attributes: [['CRM_meta_notify_type', 'post']],
+    })),
+  })),
+});
+
+test('after a failed start, its notifications are sent, and no dependent resource starts despite its priority', () => {
+  const script = '1 -\n2 1 p\n3 2 p!\n4 3 !\n5 3,4 p!\n6 2 !\n7 5 !';
+  const clone = withOperations(graph(script), { 2: 'running', 3: 'notify', 4: 'notify', 5: 'notified' });
+  const failed = recordResult(select(beginTransition(clone)).next, 1, { failed: true });
+  const notifying = select(abortActions(failed, { priority: 1, completion: 'restart', reason: 'failure' }));
+  assert.equal(notifying.started, '4');
+  const end = select(succeed(notifying.next, 4));
+  assert.deepEqual([end.started, end.verdict], ['', 'incomplete']);
+});
+
+test('a resource whose history is deleted for a new agent starts only in the next transition', () => {
+  const deleting = select(beginTransition(withOperations(graph('1 -\n2 1'), { 1: 'delete' })));
+  assert.equal(deleting.started, '1');
+  assert.equal(select(succeed(deleting.next, 1)).started, '');
+});

@@ -2,7 +2,8 @@
  * A running transition: which actions of its graph have ended, and which may start next. Invariants:
  *
  * 1. A synapse fires when all its inputs have ended and none of them failed.
- * 2. After an abort, synapses with a lower priority do not fire. Running actions are completed.
+ * 2. After an abort, synapses with a lower priority do not fire. Running actions are completed, and the notifications
+ *    after them are sent even if they fail: an agent may have prepared itself in the notification before them.
  * 3. A transition ends when no action is running and no synapse can fire.
  * 4. A graph can have inputs that are not in the graph, because the scheduler found them impossible (as Pacemaker's
  *    does). An activating action with such an input counts as failed from the start. A stop does not wait for it: the
@@ -10,6 +11,8 @@
  * 5. An instance that is restarted because of an ordering is promoted only by the next transition, but this graph
  *    already has its monitor for the Promoted role. That monitor counts as failed from the start, too.
  * 6. A stop does not wait for a probe or a connection that waits for it, although the graph can order it so (`loops.ts`).
+ * 7. After a change of a resource's agent, the graph deletes its history and starts it. That start counts as failed from the
+ *    start, too: the service of the new agent may be active somewhere, and only the next transition has its probes.
  */
 import { memoize } from '../base/memoize.ts';
 import { OCF } from '../model/operation-status.ts';
@@ -71,8 +74,9 @@ export function beginTransition(
     inputs: synapse.inputs.flatMap(({ id }) => positions.get(id) ?? []),
   }));
   const phases = new Uint8Array(actions.length);
+  const deletions = new Set(actions.filter(({ operation }) => operation === 'delete').map(({ id }) => id));
   for (const { inputs, actions } of graph.synapses) {
-    if (inputs.every(({ id }) => positions.has(id))) continue;
+    if (inputs.every(({ id }) => positions.has(id) && !deletions.has(id))) continue;
     for (const { id, operation } of actions) {
       if (ACTIVATING_OPERATIONS.has(operation)) phases[positions.get(id) ?? 0] = PHASE.failed;
     }
@@ -152,8 +156,12 @@ function fireSynapses(
   let hasConfirmedPseudo = false;
   let isHeldByLimit = false;
   let batchSize = running.filter(countsForBatch).length;
-  for (const { synapse, actions, inputs } of index.synapses) {
-    if (synapse.priority < abortPriority || !isDue(index, phases, actions, inputs)) continue;
+  for (const entry of index.synapses) {
+    const { synapse, actions, inputs } = entry;
+    const isRegular = synapse.priority >= abortPriority && isDue(index, phases, actions, inputs);
+    if (!isRegular && !leadsToNotification(entry, phases, abortPriority)) continue;
+    // An event that fires only for the notifications counts as failed, so that no other action follows it.
+    const eventPhase = isRegular ? PHASE.confirmed : PHASE.failed;
     const isLimited = batch > 0 && batchSize >= batch;
     if (isLimited && synapse.actions.some(countsForBatch)) isHeldByLimit = true;
     else if (!synapse.actions.every(action => action.kind === 'pseudo_event' || hasRoom(action, running)))
@@ -161,9 +169,11 @@ function fireSynapses(
     else {
       for (const position of actions) {
         const action = index.actions[position] as GraphAction;
-        phases[position] = action.kind === 'pseudo_event' ? PHASE.confirmed : PHASE.running;
-        if (action.kind === 'pseudo_event') hasConfirmedPseudo = true;
-        else {
+        if (action.kind === 'pseudo_event') {
+          phases[position] = eventPhase;
+          hasConfirmedPseudo = true;
+        } else {
+          phases[position] = PHASE.running;
           running.push(action);
           selected.push(action);
           batchSize += Number(countsForBatch(action));
@@ -172,6 +182,28 @@ function fireSynapses(
     }
   }
   return { hasConfirmedPseudo, isHeldByLimit };
+}
+
+/** The pseudo events at the end of the actions of a group or clone. */
+const CLOSING_EVENTS: ReadonlySet<string> = new Set(['running', 'stopped', 'promoted', 'demoted']);
+
+/** After an abort: whether a waiting synapse is a notification after actions that have ended in any way, or an event between the two. */
+function leadsToNotification(
+  { synapse, actions, inputs }: GraphIndex['synapses'][number],
+  phases: Uint8Array,
+  abortPriority: number,
+): boolean {
+  const [action] = synapse.actions;
+  if (abortPriority === 0 || action === undefined) return false;
+  const isOnTheWay =
+    action.operation === 'notify'
+      ? getActionAttribute(action, 'CRM_meta_notify_type') === 'post'
+      : CLOSING_EVENTS.has(action.operation);
+  return (
+    isOnTheWay &&
+    actions.every(position => phases[position] === PHASE.waiting) &&
+    inputs.every(position => isEnded(phases[position]))
+  );
 }
 
 /** Fencing never waits for the end of other actions: the services of the lost node are away until then. */
