@@ -2,13 +2,17 @@
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { lastRecordId } from '../../../operation-history/format-record.ts';
 import {
+  isDiscovery,
+  isFailure,
+  isLastFailure,
   isMigration,
   isPending,
-  type OperationRecord,
+  OperationRecord,
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
-import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
 import type { History, ResourceHistory } from '../state.ts';
 
@@ -20,8 +24,27 @@ export function withRecords(
   newRecords: readonly OperationRecord[],
 ): History {
   const records = new Map(history.get(resource)?.records);
-  for (const record of newRecords) records.set(record.id ?? '', record);
+  for (const record of newRecords) {
+    const proof = record.operation === 'demote' ? findProofOfRecovery(records, resource) : undefined;
+    if (proof !== undefined) records.set(proof.id ?? '', proof);
+    records.set(record.id ?? '', record);
+  }
   return withEntry(history, resource, { agent, records });
+}
+
+/**
+ * For the scheduler, a promotion ends an earlier failure, but a demotion does not. So the record of such a promotion must
+ * outlast the demotion, under an id of its own: otherwise the demoted instance would be restarted for the old failure.
+ */
+function findProofOfRecovery(
+  records: ResourceHistory['records'],
+  resource: string,
+): OperationRecord | undefined {
+  const last = records.get(lastRecordId(resource));
+  if (last?.operation !== 'promote' || isPending(last) || isFailure(last)) return undefined;
+  const failure = [...records.values()].find(isLastFailure);
+  if (failure === undefined || failure.call > last.call || isDiscovery(failure)) return undefined;
+  return new OperationRecord(withAttribute(last.xml, 'id', last.operationKey));
 }
 
 export function withLock(history: History, resource: string, lock: string): History {

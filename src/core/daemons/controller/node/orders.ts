@@ -157,11 +157,8 @@ const isMigratedInstance = (turn: Turn, order: ResourceOrder): boolean =>
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
   const { resource, operation } = order;
   const { CRM_meta_op_target_rc: _expected, ...parameters } = order.attributes;
-  const agent = {
-    standard: resource.class,
-    ...(resource.provider === undefined ? {} : { provider: resource.provider }),
-    type: resource.type,
-  };
+  const { class: standard, provider, type } = selectAgent(turn, order);
+  const agent = { standard, ...(provider === undefined ? {} : { provider }), type };
   return {
     asker: 'controller',
     call: turn.state.local.nextCall,
@@ -174,6 +171,19 @@ export function createExecutorAction(turn: Turn, order: ResourceOrder): Executor
     parameters: operation === 'stop' ? stopParameters(turn, resource.id, parameters) : parameters,
     userData: order.transitionKey,
   };
+}
+
+/** The operations that end a service, with their notifications. */
+const ENDING_OPERATIONS: ReadonlySet<string> = new Set(['demote', 'stop', 'notify']);
+
+/** After a change of a resource's agent, the order names the new one. Only the old one can stop the service that it has started. */
+function selectAgent(turn: Turn, { operation, resource }: ResourceOrder): ResourceHistory['agent'] {
+  const history = turn.state.local.history?.get(resource.id);
+  return history !== undefined &&
+    ENDING_OPERATIONS.has(operation) &&
+    mayBeActive([...history.records.values()])
+    ? history.agent
+    : resource;
 }
 
 /** A resource is stopped with the parameters that it was started with. Meta-attributes are those of the order. */

@@ -90,7 +90,13 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
     newHistory = withoutRecords(newHistory, resource, ({ operation }) => operation === 'migrate_to');
   }
   if (replacesLastRecord(action) && !superseded) {
-    newHistory = withoutRecords(newHistory, resource, isSuperseded);
+    // `withRecords` may have set the record of a promotion aside for this demotion.
+    const kept = action.operation === 'demote' ? 'promote' : undefined;
+    newHistory = withoutRecords(
+      newHistory,
+      resource,
+      record => isSuperseded(record) && record.operation !== kept,
+    );
   }
   newHistory = withRecords(newHistory, resource, agentOf(action), records);
   const lock = findShutdownLock(turn, result);
