@@ -2,14 +2,14 @@
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { findRemedy } from '../../core/rehearsal/find-remedy.ts';
 import { answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
-import { getNodeHealth } from '../../core/report/status/node-text.ts';
-import { getActiveNodes, isDisabled } from '../../core/report/status/resource-properties.ts';
+import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
-import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import type { NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { element } from '../../core/xml/element.ts';
 import { printAnswers } from '../shared/explanation.ts';
-import { type CommandContext, getRootResource, getSelectedNode, getSelectedResource } from './context.ts';
+import { checkResource } from './checks.ts';
+import { type CommandContext, getSelectedNode, getSelectedResource } from './context.ts';
 
 export function explainResources(context: CommandContext): ExitCode {
   const { status, values, report } = context;
@@ -42,14 +42,6 @@ export function explainResources(context: CommandContext): ExitCode {
   );
   report.xml(element('reason', {}, [element('resources', {}, resourceElements)]));
   return 'ok';
-}
-
-/** The `node-health-strategy` if it bans all resources from the node. */
-function getHealthStrategy(status: ClusterStatus, node: NodeStatus | undefined): string | undefined {
-  const { strategy } = status.options.health;
-  return node !== undefined && strategy !== 'none' && getNodeHealth(node, status.options) === 'red'
-    ? strategy
-    : undefined;
 }
 
 /** Prints the explanation for each part of a resource. Suggests changes only for a selected resource. */
@@ -96,24 +88,7 @@ function printCheck(
   const running = node === undefined ? activeNodes.length > 0 : activeNodes.includes(node);
   const nodeText = node === undefined ? '' : ` on host ${node.name}`;
   report.line(`Resource ${resource.id} is ${running ? '' : 'not '}running${nodeText}`);
-  const root = getRootResource(resource);
-  const { id, shutdownLock } = root;
-  const isStopped = isDisabled(root) || isDisabled(resource);
-  const isUnmanaged = !root.flags.managed;
-  const healthStrategy = getHealthStrategy(status, node);
-  if (isStopped) report.line(`Configuration specifies '${id}' should remain stopped`);
-  if (isUnmanaged) report.line(`Configuration prevents cluster from stopping or starting unmanaged '${id}'`);
-  if (shutdownLock !== undefined)
-    report.line(`'${id}' is locked to node ${shutdownLock.node.name} because of shutdown`);
-  if (healthStrategy !== undefined) {
-    report.line(`'${id}' cannot run on unhealthy nodes due to node-health-strategy='${healthStrategy}'`);
-  }
-  const checkElement = element('check', {
-    id,
-    remain_stopped: isStopped || undefined,
-    unmanaged: isUnmanaged || undefined,
-    'locked-to': shutdownLock?.node.name,
-    unhealthy: healthStrategy === undefined ? undefined : true,
-  });
-  return { id: resource.id, running, checkElement };
+  const { lines, xml } = checkResource(status, resource, node);
+  for (const line of lines) report.line(line);
+  return { id: resource.id, running, checkElement: xml };
 }
