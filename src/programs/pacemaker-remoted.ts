@@ -3,6 +3,7 @@ import { parseEnv } from 'node:util';
 import { parsePort, REMOTE_PORT } from '../core/messages/remote.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
+import { REMOTE_SERVICE } from '../host/agents/environment.ts';
 import type { Log } from '../host/log.ts';
 import type { NodeConfiguration } from '../host/node-configuration.ts';
 import { readRemotePort } from '../host/remote-port.ts';
@@ -64,6 +65,7 @@ function loadContainerSettings(mode: string | undefined): void {
 
 /** Does not resolve: the process ends after a signal. */
 async function runRemoted(): Promise<never> {
+  process.env.PCMK_service = REMOTE_SERVICE;
   const folder = process.env[NODE_FOLDER_VARIABLE];
   const configuration: NodeConfiguration = {
     paths: pathsOf(folder),

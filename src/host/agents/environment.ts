@@ -17,6 +17,9 @@ export interface EnvironmentSettings {
   readonly usesHostLog?: boolean;
 }
 
+/** `PCMK_service` on a remote node. Its agents must not expect Corosync. */
+export const REMOTE_SERVICE = 'pacemaker-remoted';
+
 const EXCLUDED_VARIABLES = /^(?:NODE_|npm_|INIT_CWD$|OCF_RES|OCF_CHECK_LEVEL$)/;
 
 /** Variables for agents of all standards. */
@@ -31,7 +34,10 @@ export function commonEnvironment({
     if (value !== undefined && !EXCLUDED_VARIABLES.test(name)) environment[name] = value;
   }
   const path = environment.PATH ?? '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
-  const cluster = { cluster_type: 'corosync', quorum_type: 'corosync', mcp: 'true' };
+  const isRemote = inherited.PCMK_service === REMOTE_SERVICE;
+  const cluster: Environment = isRemote
+    ? {}
+    : { cluster_type: 'corosync', quorum_type: 'corosync', mcp: 'true' };
   return {
     ...environment,
     // Agents parse the output of other programs.
@@ -41,7 +47,7 @@ export function commonEnvironment({
     HA_LOGFACILITY: environment.HA_LOGFACILITY ?? 'daemon',
     HA_logfacility: environment.HA_logfacility ?? 'daemon',
     ...(usesHostLog ? logEnvironment(inherited) : {}),
-    PCMK_service: 'pacemaker-execd',
+    PCMK_service: isRemote ? REMOTE_SERVICE : 'pacemaker-execd',
     HA_SBIN_DIR: commandFolder,
     HA_RSCTMP: stateFolder,
     PATH: path.split(':').includes(commandFolder) ? path : `${commandFolder}:${path}`,

@@ -24,7 +24,7 @@ export class Executor {
   readonly #links = new Map<number, Link>();
   #program: Program | undefined;
 
-  constructor(host: Host, reply: (reply: ExecutorReply) => void) {
+  constructor(host: Host, reply: (reply: ExecutorReply) => void, environment = host.settings) {
     this.#host = host;
     this.#reply = reply;
     const { folder } = host.world;
@@ -42,7 +42,7 @@ export class Executor {
     const post = (event: ExecutorEvent) => host.schedule(1, () => this.process.handle(event));
     const folders = { ocfRoot: folder, project: join(folder, 'none'), initScripts: folder, fence: [folder] };
     const secretFolder = join(folder, 'none');
-    this.#agents = new AgentRunner({ ...settings, folders, secretFolder, environment: host.settings, post });
+    this.#agents = new AgentRunner({ ...settings, folders, secretFolder, environment, post });
     this.#alerts = new AlertRunner({ ...settings, ocfRoot: OCF_ROOT, inherited: host.settings }, post);
     const remotePort = readRemotePort(host.settings, { write: () => undefined });
     this.process = host.createProcess(

@@ -1,6 +1,7 @@
 /** `pacemaker-remoted` on a simulated host. */
 import * as remoted from '../../../src/core/daemons/remoted/remoted.ts';
 import type { RemoteRequest } from '../../../src/core/messages/remote.ts';
+import { REMOTE_SERVICE } from '../../../src/host/agents/environment.ts';
 import { readHostProperties } from '../../../src/host/host-properties.ts';
 import { readRemotePort } from '../../../src/host/remote-port.ts';
 import type { Process } from '../../../src/sim/world/process.ts';
@@ -33,7 +34,10 @@ export class Remoted {
     );
     this.clients = new Clients(host.world.time, event => this.#process.handle(event));
     this.#process.handle({ kind: 'started' });
-    this.#executor = new Executor(host, reply => this.#process.handle({ kind: 'executor-reply', reply }));
+    this.#executor = new Executor(host, reply => this.#process.handle({ kind: 'executor-reply', reply }), {
+      ...host.settings,
+      PCMK_service: REMOTE_SERVICE,
+    });
   }
 
   accept(link: Link): void {
