@@ -38,6 +38,10 @@ interface Recognizer {
 
 const CHANGING_OPERATIONS = /^(start|stop|promote|demote|migrate_to|migrate_from)$/;
 
+/** The resource is promoted or degraded, or the monitor was cancelled. The words differ between the releases. */
+const HARMLESS_OUTCOMES =
+  /^(?:promoted|master)\b(?! \(failed)|degraded|might fail soon|^cancelled|\(exit status 8\)/i;
+
 function readOperation(
   line: LogLine,
   {
@@ -47,9 +51,13 @@ function readOperation(
     duration,
   }: Readonly<Record<'operation' | 'resource' | 'outcome' | 'duration', string>>,
 ): Details | undefined {
-  const isFailure = line.level === 'warning' || line.level === 'error';
-  if (!CHANGING_OPERATIONS.test(operation) && !isFailure) return undefined;
-  const ok = /^ok\b/.test(outcome) && !isFailure;
+  const ok = /^ok\b/i.test(outcome);
+  if (!CHANGING_OPERATIONS.test(operation)) {
+    // Pacemaker logs a failed monitor as a notice. It calls the first check of a resource a probe.
+    const isPacemakerMonitor = operation === 'monitor' && line.daemon === 'pacemaker-controld';
+    const isUnexpected = isPacemakerMonitor || line.level === 'warning' || line.level === 'error';
+    if (ok || !isUnexpected || HARMLESS_OUTCOMES.test(outcome)) return undefined;
+  }
   return { kind: 'operation', resource, operation, ok, begin: instant(line.time - Number(duration)) };
 }
 

@@ -61,3 +61,30 @@ Dec 17 13:00:31.000 c pacemaker-execd [1] (main) 	notice: start of web: ok (exit
 Dec 17 13:00:32.000 b pacemakerd [2] (controller) 	info: transition 8 is complete`);
   assert.equal(story.match(/away .*/g)?.join('; '), 'away     web: 30.0 s, until 13:00:31');
 });
+
+test('the results in the logs of Pacemaker 2 and 3 tell a failed monitor from a healthy one', () => {
+  const formatResult = (second, operation, outcome) =>
+    `Dec 17 00:00:0${second} a pacemaker-controld [2] (log) \tnotice: Result of ${operation} operation for db on a: ${outcome} | call=1\n`;
+  for (const [ok, promoted, stopped] of [
+    ['ok', 'promoted', 'not running'],
+    ['OK', 'Promoted', 'Not running'],
+  ]) {
+    const healthy = [
+      ['probe', stopped],
+      ['monitor', ok],
+      ['monitor', promoted],
+      ['monitor', 'Cancelled'],
+    ];
+    assert.equal(tellStory(healthy.map(result => formatResult(0, ...result)).join('')), '');
+    const story = tellStory(
+      formatResult(1, 'monitor', stopped) + formatResult(2, 'stop', ok) + formatResult(5, 'start', ok),
+    );
+    assert.match(story, /what {5}Result of monitor .*away {5}db: 4.0 s/s);
+  }
+});
+
+test('a probe that finds a running service is no failure', () => {
+  const log =
+    'Dec 17 13:00:01.000 a pacemaker-execd [1] (main) \twarning: monitor of web: ok (exit status 0) after 18 ms';
+  assert.equal(tellStory(log), '');
+});
