@@ -351,7 +351,7 @@ async function deleteAttributes(context: CommandContext): Promise<ExitCode> {
   const { scope } = location;
   const pairs = findSelectedNvpairs(context);
   if (values.pattern === undefined) getOnlyPair(context, pairs);
-  const type = scope === 'nodes' || scope === 'status' ? 'attribute' : 'option';
+  const type = scope === 'crm_config' || scope === 'tickets' ? 'option' : 'attribute';
   for (const { id, name } of pairs) {
     await session.changeCib({ operation: 'delete', xpath: `//nvpair[@id='${id}']` });
     // Pacemaker prints only an id that it had to look up.
