@@ -2,6 +2,7 @@
 import type { AcceptedDifference } from './scenario.ts';
 
 const ABSENT = /^\(absent\)$/;
+const EXIT_REASON = / exit-?reason$|^text Failed Resource Actions$/;
 export const LAST_CHANGE =
   /^cib cib update-(?:client|user|origin)$|^xml summary\/last_change \w+$|^text Cluster Summary\/Last change$/;
 
@@ -68,6 +69,34 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     fact: /_last_failure_0 \w+\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,
     pacemaker: ABSENT,
   },
+  {
+    row: 'record of the last failure',
+    fact: /_last_failure_0 (?!monitor)\w+\] op-secure-(?:params|digest)$/,
+  },
+  {
+    row: 'Exit reason of an agent that fails or times out',
+    fact: EXIT_REASON,
+    pacemaker: /Resource agent did not complete within/,
+    ours: /Agent did not complete within/,
+  },
+  {
+    row: 'Exit reason of an agent that fails or times out',
+    fact: EXIT_REASON,
+    pacemaker: /: No such file or directory/,
+    ours: /agent \S+ is not installed/,
+  },
+  { row: 'exit reason of a failed migration', fact: /migrate_(?:to|from).* exit-?reason$/, pacemaker: /^$/ },
+  {
+    row: 'exit reason of a failed migration',
+    fact: /^text Failed Resource Actions$/,
+    ours: /migrate_\w+ on \w+ returned '[\w ]+' \(planned fault\)/,
+  },
+  {
+    row: '`crm_resource --cleanup` and `--refresh`: output',
+    fact: /^command \d+ cleaned$/,
+    pacemaker: ABSENT,
+    ours: /^Cleaned up all resources on/,
+  },
   { row: '`crm_resource --fail`', fact: /_last_failure_0 asyncmon\] op-digest$/ },
   {
     row: '`crm_mon`: a resource in maintenance (2.1 only)',
@@ -75,4 +104,17 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     pacemaker: /unmanaged\)/,
     ours: /maintenance\)/,
   },
+  {
+    row: 'parameters of a stop after a failed start',
+    step: /-(?:fails-to-start|times-out)\/|^drawn-/,
+    fact: /^call \S+ \S+ stop=0#2 OCF_RESKEY_setting$/,
+  },
+  {
+    row: 'parameters of a stop after a failed start',
+    step: /-(?:fails-to-start|times-out)\/|^drawn-/,
+    fact: /_last_0 stop\] op-digest$/,
+  },
+  { row: 'environment of agents', fact: /^call .* PCMK_LOG(?:FILE|FACILITY)$/, ours: ABSENT },
+  { row: 'environment of agents', fact: /^call .* (?:HA|PCMK)_(?:mcp|quorum_type)$/, pacemaker: ABSENT },
+  { row: 'texts that 3.0 has reworded', fact: / rc_text$/, pacemaker: /^OK$/, ours: /^ok$/ },
 ];

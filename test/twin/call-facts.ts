@@ -6,6 +6,8 @@ import { maskText, maskValue } from './mask.ts';
 import { readInterval } from './perform.ts';
 
 const CHANGES = /^(?:start|stop|promote|demote|migrate_to|migrate_from)$/;
+/** Variables that only the systemd of Debian 13 sets. */
+const NEWER_SYSTEMD = /^(?:MEMORY_PRESSURE_\w+|USER)$/;
 const ALERT_KEYS = ['node', 'rsc', 'task', 'interval', 'rc', 'attribute_name', 'attribute_value'];
 
 export function addCallFacts(facts: Facts, calls: readonly Call[], cib: XmlElement | undefined): void {
@@ -65,10 +67,9 @@ function readCall({ environment, input }: Call): Readonly<Record<string, string>
   const isAnonymous = environment.OCF_RESKEY_CRM_meta_globally_unique === 'false';
   const lines = input.split('\n').filter(line => line !== '');
   return Object.fromEntries([
-    ...Object.entries(environment).map(([name, value]) => [
-      name,
-      maskValue(name, isAnonymous ? maskInstances(name, value) : value),
-    ]),
+    ...Object.entries(environment)
+      .filter(([name]) => !NEWER_SYSTEMD.test(name))
+      .map(([name, value]) => [name, maskValue(name, isAnonymous ? maskInstances(name, value) : value)]),
     ...lines.map(line => `input ${maskText(line)}`.split(/=(.*)/, 2)),
   ]);
 }

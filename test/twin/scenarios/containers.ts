@@ -1,5 +1,5 @@
 /** Events in the life of groups and clones, beyond those in lives.ts. */
-import type { Scenario } from '../scenario.ts';
+import type { AcceptedDifference, Scenario } from '../scenario.ts';
 
 const define = (id: string, more = '') => `primitive ${id} ocf:twin:Service ${more} op monitor interval=1h`;
 const setMeta = (name: string, value: string) =>
@@ -98,5 +98,13 @@ export const scenarios: readonly Scenario[] = [
       crm_attribute --promotion=a --node node2 --update 5
       @activate node1 a promoted
       + crm_resource --refresh --resource c --node node1`,
+  },
+];
+
+export const accepted: readonly AcceptedDifference[] = [
+  {
+    row: 'a demotion after the recovery from a failure',
+    step: /^promotable-has-a-follower\/3$/,
+    fact: /\[a_promote_0 promote\]$|\[promote 0\]$|resource\[a\]#2 failed$|^text (?:Full List of Resources|Operations\/node2\/a)$/,
   },
 ];

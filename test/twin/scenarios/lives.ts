@@ -133,6 +133,24 @@ export const scenarios: readonly Scenario[] = Object.entries(KINDS).flatMap(([na
 const RESTART = { row: '`crm_resource --restart`', step: /-is-restarted\// };
 
 export const accepted: readonly AcceptedDifference[] = [
+  // Pacemaker takes the instance for promoted, because its history still has the monitor of that role.
+  {
+    row: 'record of a cancelled monitor',
+    step: /^promotable-fails-to-stop\/1$/,
+    fact: /resource\[a\] role$|^text Full List of Resources$/,
+    pacemaker: /Promoted/,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    step: /^promotable-fails-to-start\/1$/,
+    fact: /^calls node1 a actions$/,
+    ours: /^demote=0, stop=0, start=1, stop=0$/,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    step: /^promotable-fails-to-start\/1$/,
+    fact: /demote_0|_last_failure_0 \w+\]$|\[(?:demote 7|start 1)\]$|failure\[a_start_0|^text (?:Operations\/node1\/a|Failed Resource Actions)$/,
+  },
   {
     ...RESTART,
     fact: /^command 0 output$/,

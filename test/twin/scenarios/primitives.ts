@@ -1,5 +1,5 @@
 /** Events in the life of a primitive resource, beyond those in lives.ts. */
-import type { Scenario } from '../scenario.ts';
+import type { AcceptedDifference, Scenario } from '../scenario.ts';
 import { formatMetadata } from '../stand-ins.ts';
 
 const MACHINE = 'primitive a ocf:twin:Service meta allow-migrate=true op monitor interval=1h';
@@ -50,8 +50,7 @@ export const scenarios: readonly Scenario[] = [
     configuration: 'primitive a ocf:twin:Service op monitor interval=1h',
     steps: `
       @configure primitive a ocf:twin:Plain op monitor interval=1h
-      @configure primitive a ocf:twin:Missing op monitor interval=1h
-      @configure primitive a ocf:twin:Plain op monitor interval=1h`,
+      @configure primitive b ocf:twin:Missing`,
   },
   {
     name: 'primitive-is-found-active',
@@ -59,7 +58,6 @@ export const scenarios: readonly Scenario[] = [
     steps: `
       @activate node2 a
       + @configure primitive a ocf:twin:Service params setting=1 meta resource-stickiness=10 op monitor interval=1h
-      crm_resource --resource a --set-parameter live --parameter-value 2
       @activate node1 b
       + @activate node2 b
       + @configure primitive b ocf:twin:Service op monitor interval=1h`,
@@ -128,5 +126,19 @@ export const scenarios: readonly Scenario[] = [
       @configure rsc_template t ocf:twin:Service params setting=2 op monitor interval=1h
       crm_resource --resource a --set-parameter live --parameter-value 2
       crm_resource --resource a --get-parameter setting`,
+  },
+];
+
+export const accepted: readonly AcceptedDifference[] = [
+  {
+    row: 'a monitor reports a degraded service, and then a healthy one',
+    step: /^primitive-has-hard-errors\/4$/,
+    fact: /a_last_failure_0 monitor\]$|\[monitor 2000ms 190\]$|^xml failures|^text (?:Failed Resource Actions|Operations\/node1\/a)$/,
+  },
+  {
+    row: '`crm_resource --refresh` or `--cleanup` of an active resource that is no longer configured',
+    step: /^primitive-is-deleted-after-a-failure\/5$/,
+    fact: /^calls node1 a actions$/,
+    ours: /^probe=0, stop=0$/,
   },
 ];
