@@ -264,3 +264,11 @@ test('after a second migration, the source is not active while its stop has no r
   for (const stateOfB of [ONLINE, LOST])
     assert.deepEqual(activeOn(readStatus({ resources: PRIMITIVE, a, b, stateOfB }), 'r'), ['a']);
 });
+
+test('a pending start on a lost node does not repeat the start of a resource that needs no fencing', () => {
+  const resources = `${PRIMITIVE.replace('/>', '>')}<meta_attributes id="m">${option('requires', 'quorum')}</meta_attributes></primitive>`;
+  const b = history(record('start', 193, -1).replace('op-status="0"', 'op-status="-1"'));
+  const isPending = (stateOfB: string) =>
+    readStatus({ resources, b, stateOfB }).resourceById.get('r').flags.startPending;
+  assert.deepEqual([isPending(ONLINE), isPending(LOST)], [true, false]);
+});

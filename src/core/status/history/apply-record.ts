@@ -226,7 +226,8 @@ function applyPending(result: EvaluatedResult): void {
   const mayHaveArrived =
     operation === 'migrate_from' && (sourceMovedOn(result) || wasTargetOverlooked(result));
   if (operation === 'start' || mayHaveArrived) {
-    resource.flags.startPending = true;
+    // Without the need for a fencing, it may run elsewhere already. That start must not be repeated.
+    if (!node.unclean || resource.flags.needsFencing) resource.flags.startPending = true;
     setActive(resource);
   } else if (operation === 'promote') {
     resource.role = 'Promoted';
