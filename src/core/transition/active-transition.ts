@@ -14,6 +14,7 @@
  * 7. After a change of a resource's agent, the graph deletes its history and starts it. That start counts as failed from the
  *    start, too: the service of the new agent may be active somewhere, and only the next transition has its probes.
  */
+import { assert } from '../base/assert.ts';
 import { memoize } from '../base/memoize.ts';
 import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
@@ -134,6 +135,8 @@ export function selectActions(activeTransition: ActiveTransition, limits: Limits
   let pass = fireSynapses(activeTransition, phases, running, selected, limits);
   const isUnchanged = !pass.hasConfirmedPseudo && selected.length === 0;
   while (pass.hasConfirmedPseudo) pass = fireSynapses(activeTransition, phases, running, selected, limits);
+  for (const { id } of selected)
+    assert(getActionPhase(activeTransition, id) === 'waiting', 'an action starts once');
   const next = isUnchanged ? activeTransition : { ...activeTransition, phases };
   const isBusy = running.length > 0 || pass.isHeldByLimit;
   return { activeTransition: next, actions: selected, verdict: getVerdict(next, isBusy) };

@@ -1,4 +1,5 @@
 /** Joins the rest of a running transition and the independent part of a new graph to one transition. */
+import { assert } from '../base/assert.ts';
 import {
   type ActiveTransition,
   beginTransition,
@@ -63,6 +64,10 @@ export function addRunningActions(
   actions: readonly GraphAction[],
 ): ActiveTransition {
   const { synapses } = transition.graph;
+  assert(
+    !actions.some(({ id }) => transition.index.positions.has(id)),
+    'an added action has an id of its own',
+  );
   const added = actions.map((action, i) => ({
     id: synapses.length + i,
     priority: 0,

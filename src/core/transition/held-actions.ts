@@ -13,7 +13,7 @@
  * 7. A held fencing, unfencing or shutdown holds the new actions that would hold it in turn. Otherwise two services that
  *    restart alternately could delay it for ever.
  */
-import { expectDefined } from '../base/assert.ts';
+import { assert, expectDefined } from '../base/assert.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { getActionAttribute, getFencingAction, isProbe } from './active-transition.ts';
@@ -60,6 +60,11 @@ export function findHeldActions(
   for (const [lock, rivals] of findRivals(synapses, { locks, held, taken }))
     hold(rivals, expectDefined(taken.get(lock), `the cause of ${lock}`));
   holdWaiting();
+  for (const lock of taken.keys())
+    assert(
+      waiting.get(lock)?.every(synapse => held.has(synapse)) !== false,
+      'no action starts that needs a taken lock',
+    );
   return new Map([...held].flatMap(([{ actions }, cause]) => actions.map(({ id }) => [id, cause] as const)));
 }
 

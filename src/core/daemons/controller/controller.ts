@@ -34,6 +34,7 @@ import type {
   Tick,
 } from '../daemon-messages.ts';
 import { ruleTime } from '../host-clock.ts';
+import { assertState } from './assertions.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { handleReturnedOrders } from './dc/dispatch.ts';
@@ -136,6 +137,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
     continueWork(turn);
   }
   saveHistory(turn);
+  assertState(turn);
   return [turn.state, turn.effects];
 }
 

@@ -8,6 +8,7 @@
  * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
  *    action of an aborted transition.
  */
+import { assert } from '../../../base/assert.ts';
 import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
@@ -111,6 +112,10 @@ export function carryActions(
   const synapses = appendSynapses(open, independent);
   const running = getRunningActions(previous).map(({ id }) => id);
   const begun = beginTransition({ ...graph, synapses }, putMonitorsLast, running);
+  assert(
+    running.every(id => carried.has(id) && findAction(begun, id) === findAction(previous, id)),
+    'each running action is carried on with its id',
+  );
   const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
   const adopted = new Map([...dcState.adopted].filter(([, id]) => carried.has(id)));
   updateDcState(turn, {

@@ -14,6 +14,7 @@ import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/name
 import { formatTransitionKey } from '../../../operation-history/transition-key.ts';
 import { getActionAttribute, returnActions } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
+import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { findServingPeer } from '../remote/conditions.ts';
@@ -40,7 +41,9 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
   const activeTransition = turn.state.dcState?.activeTransition;
   if (activeTransition === undefined || actions.length === 0) return;
   const messages = new Map<NodeName, Orders>();
+  assertCurrentCib(turn.state);
   for (const action of actions) {
+    assertDispatch(turn.state, action);
     if (isWaitingForFirstRun(turn.state.cib, action)) {
       completeAction(turn, action.id, { failed: false });
       continue;

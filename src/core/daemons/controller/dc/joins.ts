@@ -8,6 +8,7 @@
  * 4. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
  *    (`node-states.ts`). Only a confirmed join ends or renews the limit: a restart of its `pacemakerd` does not.
  */
+import { assert } from '../../../base/assert.ts';
 import { formatDuration } from '../../../base/duration-text.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
@@ -131,6 +132,7 @@ export function continueJoins(turn: Turn): boolean {
 
 /** Returns whether the scheduler waits for the confirmation. */
 function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): boolean {
+  assert(turn.state.dcState && !isBeingFenced(turn.state.dcState, name), 'no node joins during its fencing');
   const awaitedUntil = isDeferred ? addDuration(turn.env.now, JOIN_WAIT) : findEndOfWait(turn, name);
   if (isDeferred) resumeJoinLimits(turn, [name]);
   setJoin(turn, name, { id, phase: 'accepted', awaitedUntil });

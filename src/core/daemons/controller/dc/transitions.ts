@@ -9,6 +9,7 @@
  * 4. A transition with actions is followed by another scheduler run, until there is nothing left to do.
  */
 
+import { assert } from '../../../base/assert.ts';
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { addFencedInstances } from '../../../cib/fenced-instances.ts';
@@ -25,6 +26,7 @@ import type { TransitionGraph } from '../../../transition/graph.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
+import { assertCurrentCib } from '../assertions.ts';
 import { isDelayedAction } from '../long-delay.ts';
 import type { ControllerState, DcState } from '../state.ts';
 import { log, send, type Turn, updateDcState } from '../turn.ts';
@@ -160,6 +162,7 @@ function finishTransition(
   activeTransition: ActiveTransition,
   verdict: 'complete' | 'incomplete' | 'terminated',
 ): void {
+  assert(getRunningActions(activeTransition).length === 0, 'a transition ends after its running actions');
   const { carried = [], computing } = turn.state.dcState ?? {};
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
   updateDcState(turn, {
@@ -216,6 +219,9 @@ function runScheduler(turn: Turn): void {
   if (reason !== undefined) adoptActionsOfAbsentNodes(turn);
   const { dcState, cib, nextEffect } = turn.state;
   if (reason === undefined || dcState === undefined || cib === undefined) return;
+  assertCurrentCib(turn.state);
+  assert(!isWriting(turn.state.pendingWrites), 'the scheduler gets the present node states');
+  assert(dcState.computing === undefined, 'the scheduler computes one transition at a time');
   const { activeTransition, notBefore } = dcState;
   const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
   const intervalStart = instant(Math.max(notBefore, turn.env.now - PROMPT_RUNS * SCHEDULER_INTERVAL));

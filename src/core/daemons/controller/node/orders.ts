@@ -1,5 +1,6 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 
+import { assert } from '../../../base/assert.ts';
 import { withEntry } from '../../../base/map-edits.ts';
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
@@ -121,6 +122,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
   requestMetadata(turn, action);
+  assert(local.executor === 'ready', 'the operations of the executor are known before it gets another');
   sendToExecutor(turn, { kind: 'execute', action });
 }
 

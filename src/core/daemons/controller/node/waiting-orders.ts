@@ -4,11 +4,13 @@
  * A reload waits for the metadata of its agent (`metadata.ts`).
  */
 
+import { assert } from '../../../base/assert.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeName } from '../../../model/names.ts';
 import { isReload } from '../../../operation-history/format-record.ts';
+import { NO_DC } from '../../../operation-history/transition-key.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
 import { findServingPeer, isConnectionBusy } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
@@ -63,6 +65,14 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
       return void rejectOrder(turn, waitingOrder, 'the agent cannot apply the change without a restart');
   }
   if (waitingOrder.isQueued && countFreeSlots(turn.state, order) <= 0) return waitingOrder;
+  assert(
+    turn.state.dc !== undefined || order.transitionKey.endsWith(NO_DC),
+    'an order ends with the term of its DC',
+  );
+  assert(
+    !isWrittenAhead(order.operation) || record?.isConfirmed,
+    'an activation follows its confirmed record',
+  );
   executeOrder(turn, order);
   return undefined;
 }
