@@ -78,10 +78,10 @@ function addFeatures(xml: XmlElement, features: Features): XmlElement {
 }
 
 function addLongAction(xml: XmlElement, settings: Settings): XmlElement {
-  const { longAction } = settings;
-  if (longAction === undefined) return xml;
   if (xml.name === 'primitive')
-    return attribute(xml, 'id') === longAction.id ? withLongTimeout(xml, longAction.operation) : xml;
+    return (settings.longActions ?? [])
+      .filter(({ id }) => id === attribute(xml, 'id'))
+      .reduce((primitive, { operation }) => withLongTimeout(primitive, operation), xml);
   return withChildren(
     xml,
     xml.children.map(child => addLongAction(child, settings)),
@@ -89,17 +89,17 @@ function addLongAction(xml: XmlElement, settings: Settings): XmlElement {
 }
 
 export function withLongTimeout(primitive: XmlElement, name: string): XmlElement {
-  const op = element('op', {
-    id: `${attribute(primitive, 'id')}-${name}`,
-    name,
-    interval: '0',
-    timeout: LONG_TIMEOUT,
-  });
+  const id = `${attribute(primitive, 'id')}-${name}`;
+  const change = (operations: XmlElement): XmlElement => {
+    const op =
+      operations.children.find(child => attribute(child, 'id') === id) ??
+      element('op', { id, name, interval: '0' });
+    const others = operations.children.filter(child => child !== op);
+    return withChildren(operations, [...others, withAttribute(op, 'timeout', LONG_TIMEOUT)]);
+  };
   return withChildren(
     primitive,
-    primitive.children.map(child =>
-      child.name === 'operations' ? withChildren(child, [...child.children, op]) : child,
-    ),
+    primitive.children.map(child => (child.name === 'operations' ? change(child) : child)),
   );
 }
 

@@ -7,7 +7,7 @@ import { NO_FAILURES } from './world/agents.ts';
 function runDrill(drill: string, bug?: Bug) {
   const adjust = settings => ({
     ...settings,
-    ...{ drill, longAction: undefined, faults: {}, clients: {}, faultDuration: 1000, watchdogs: false },
+    ...{ drill, longActions: [], faults: {}, clients: {}, faultDuration: 1000, watchdogs: false },
     agents: { ...settings.agents, ...NO_FAILURES },
     quorum: { votes: [1, 1, 1], option: 'none' },
   });
@@ -38,4 +38,13 @@ test('the drill with a lost node fails if a service is back later than predicted
   assert.ok(verdicts['failover-time'].judged > 0);
   const bug = blockScheduler(({ world }) => world.nodes.some(({ isInstalled }) => !isInstalled));
   assert.equal(runDrill('failover-time', bug).violation?.checker, 'failover-time');
+});
+
+test('the drill with failing services fails if other work waits for them', () => {
+  const { violation, verdicts } = runDrill('failing-services');
+  assert.deepEqual([violation, verdicts['long-actions']], [undefined, { judged: 1 }]);
+  const bug = blockScheduler(({ world }) =>
+    world.nodes.some(({ supervisor }) => supervisor?.process.state.controller.shutdown !== undefined),
+  );
+  assert.match(runDrill('failing-services', bug).violation?.text, /the shutdown of n\d does not end/);
 });

@@ -7,7 +7,7 @@ import { answerLines, describeAnswer } from '../core/report/explanation/answer.t
 import { explain } from '../core/scheduler/explain/explain.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
-import { element, type XmlElement } from '../core/xml/element.ts';
+import { element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { sendToNode } from './clients.ts';
 import { primitiveElement, withLongTimeout } from './configuration.ts';
 import type { AgentRun } from './world/agents.ts';
@@ -23,8 +23,13 @@ export function runDrill(world: World, random: Random): void {
   const runs = new Runs(world);
   world.addChecker(runs);
   world.note(`drill ${drill}`);
-  if (drill === 'long-action') checkRecoveryDuringLongAction(world, random, runs);
-  else checkFailoverTime(world, random, runs);
+  const check = {
+    'long-action': checkRecoveryDuringLongAction,
+    'failover-time': checkFailoverTime,
+    'failing-services': checkWorkBesideFailures,
+    'renamed-service': checkRenaming,
+  }[drill];
+  check(world, random, runs);
 }
 
 /** The agents that have started and ended since the begin of a drill. */
@@ -216,6 +221,92 @@ function askWhy(world: World, resource: string, delayMs: number): string {
   return explanations
     .flatMap(explanation => answerLines(describeAnswer(explanation), { scores: false }))
     .join(' ');
+}
+
+// Services that fail for ever
+
+/** The starts never end together, so one of them is always running. */
+const FAILING_STARTS_MS: Readonly<Record<string, number>> = { shop: 31_000, wiki: 47_000 };
+/** Work waits for one start, and for the one that its own plan repeats. */
+const MAX_WAIT_MS = 120_000;
+
+/** Two services die after each start. Meanwhile another one recovers, all nodes are unfenced again, and a node shuts down. */
+function checkWorkBesideFailures(world: World, random: Random, runs: Runs): void {
+  const expect = (work: string, isDone: () => boolean) => {
+    if (!runUntil(world, MAX_WAIT_MS + getDelays(world), isDone))
+      world.fail('long-actions', `while two services restart in turns, ${work} does not end`);
+  };
+  world.findDuration = ({ service, action }) =>
+    (action === 'start' && FAILING_STARTS_MS[service]) || QUICK_AGENT_MS;
+  const killer = new Checker();
+  killer.actionEnded = ({ service, action }) => {
+    if (action === 'start' && service in FAILING_STARTS_MS)
+      world.queue.schedule(1, () => crash(world, service));
+  };
+  world.addChecker(killer);
+  const failing = Object.keys(FAILING_STARTS_MS).map(id => withLongTimeout(createService(id), 'start'));
+  configure(world, { resources: [createService('bystander'), ...failing] });
+  // Failures from before the drill can keep all nodes in standby.
+  if (!runUntil(world, 30_000, () => runs.findEnd('bystander start') !== undefined)) return;
+  world.queue.runFor(random.within(2000, 60_000));
+  runs.clear();
+  crash(world, 'bystander');
+  expect('the recovery of a third one', () => runs.findEnd('bystander start') !== undefined);
+  if (world.settings.unfencing && !world.settings.watchdogs && world.settings.fenceDevices === 'one') {
+    const unfenced = new Set<string>();
+    const { on } = world.powerSwitches;
+    Object.assign(world.powerSwitches, {
+      on: (name: NodeName) => {
+        unfenced.add(name);
+        on(name);
+      },
+    });
+    const pair = element('nvpair', { id: 'fencing-params-key', name: 'key', value: 'new' });
+    const parameters = element('instance_attributes', { id: 'fencing-params' }, [pair]);
+    configure(world, { resources: [element('primitive', { id: 'fencing' }, [parameters])] });
+    expect('the unfencing', () => unfenced.size === world.nodes.length);
+  }
+  const leaving = listDispensable(world).filter(node => node === findDc(world) || random.chance(0.3));
+  if (leaving.length === 0) return;
+  const node = random.pick(leaving);
+  world.notifyCheckers(checker => checker.faultInjected('stop-node'));
+  node.supervisor?.handle({ kind: 'shut-down' });
+  expect(`the shutdown of ${node.member.name}`, () => node.supervisor === undefined);
+  world.verdicts.judge('long-actions');
+}
+
+// A renamed service
+
+/** A service gets another id during or after its start, and may be disabled at first. The checkers count its copies. */
+function checkRenaming(world: World, random: Random, runs: Runs): void {
+  const durations: Readonly<Record<string, number>> = {
+    start: random.pick([3000, 60_000]),
+    stop: random.pick([100, 15_000]),
+  };
+  world.findDuration = ({ service, action }) => (service === 'named' && durations[action]) || QUICK_AGENT_MS;
+  const define = (id: string) => withLongTimeout(createService(id), 'start');
+  configure(world, { resources: [define('named')] });
+  if (!runUntil(world, 30_000, () => runs.findNode('named start') !== undefined)) return;
+  world.queue.runFor(random.below(10_000));
+  if (random.chance(0.3)) findDc(world)?.endSupervisor(false);
+  runUntil(world, 30_000, () => world.isComplete && findDc(world) !== undefined);
+  const setRole = (value: string) => {
+    const pair = element('nvpair', { id: 'named-role', name: 'target-role', value });
+    return element('meta_attributes', { id: 'named-roles' }, [pair]);
+  };
+  const renamed = define('named-renamed');
+  const input = withChildren(renamed, [...renamed.children, setRole(random.pick(['Started', 'Stopped']))]);
+  sendToNode(
+    world.node(0),
+    { kind: 'cib', operation: 'replace', xpath: "//primitive[@id='named']", input },
+    () => {},
+  );
+  world.queue.runFor(random.below(20_000));
+  configure(world, { resources: [element('primitive', { id: 'named-renamed' }, [setRole('Started')])] });
+  world.queue.runFor(100_000);
+  waitUntilIdle(world);
+  if (world.truth.activeOn('named').size !== 1) world.fail('long-actions', 'a renamed service does not run');
+  world.verdicts.judge('long-actions');
 }
 
 // The predicted failover time

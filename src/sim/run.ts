@@ -17,8 +17,10 @@ import { DispatchChecker, FailCountChecker, MonitorChecker } from './checkers/op
 import { Outages } from './checkers/outages.ts';
 import { Plans } from './checkers/plans.ts';
 import { findRecoveryProblems } from './checkers/recovery.ts';
+import { RepeatedOrderChecker } from './checkers/repeated-orders.ts';
 import { SettledChecker } from './checkers/settled.ts';
 import { DcChecker } from './checkers/single-dc.ts';
+import { TicketChecker } from './checkers/tickets.ts';
 import { UnjustifiedFencingChecker } from './checkers/unjustified-fencing.ts';
 import { UnjustifiedStopChecker } from './checkers/unjustified-stop.ts';
 import { Clients } from './clients.ts';
@@ -142,6 +144,8 @@ class Simulation {
     world.addChecker(this.#exactFailCountChecker);
     world.addChecker(new DcChecker(world));
     world.addChecker(new DispatchChecker(world));
+    world.addChecker(new RepeatedOrderChecker(world));
+    world.addChecker(new TicketChecker(world, facts.plans));
     world.addChecker(new GroupOrderChecker(world, settings.resources));
     world.addChecker(new AgentInputChecker(world));
     world.addChecker(new UnjustifiedFencingChecker(world, facts));

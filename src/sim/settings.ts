@@ -6,7 +6,7 @@
 import { Random } from '../core/base/random.ts';
 import type { NetworkTimes } from './corosync/network.ts';
 import type { QuorumSettings } from './corosync/quorum.ts';
-import { drawLongActions, type LongAction } from './long-actions.ts';
+import { type Drill, drawLongActions, type LongAction } from './long-actions.ts';
 import type { RemoteSettings } from './remote/settings.ts';
 import type { AgentBehaviour } from './world/agents.ts';
 import type { FencingBehaviour } from './world/fence-devices.ts';
@@ -193,10 +193,10 @@ export interface Settings {
   readonly features: Features;
   readonly resources: readonly ResourceSpec[];
   readonly constraints: readonly ConstraintSpec[];
-  /** Until the repair, this operation of a primitive takes minutes. */
-  readonly longAction?: LongAction | undefined;
+  /** Until the repair, these operations take minutes. */
+  readonly longActions?: readonly LongAction[];
   /** The experiment on the settled cluster, see `drills.ts`. */
-  readonly drill?: 'long-action' | 'failover-time' | undefined;
+  readonly drill?: Drill | undefined;
   /** Only with `--remotes`. */
   readonly remotes?: RemoteSettings;
 }

@@ -84,7 +84,7 @@ function createSettings(seed: number, nodes: number | undefined): Settings {
       'crash-pacemakerd': 1,
     },
     faultInterval: 20_000,
-    longAction: undefined,
+    longActions: [],
     watchdogs: false,
     fabricFencing: false,
     encodeMessages: false,

@@ -44,7 +44,6 @@ export class ScriptedCluster extends SteeredCluster {
       duration: 1000 * (this.durations.get(`${service} ${action}`) ?? 0.1),
       monitorFailureShare: Number(this.failing.has(service) && Number(parameters.CRM_meta_interval) > 0),
     });
-    world.serviceOf = resource => resource.replace(/(?::\d+|-renamed)$/, '');
     const watcher = new Checker();
     watcher.powerSwitchedOff = target => void this.fenced.push(target);
     watcher.actionStarted = run => {

@@ -120,11 +120,10 @@ export class ExclusivityChecker extends Checker {
 
   #fail(service: string, text: string, nodes: readonly NodeName[]): void {
     const { settings, now, verdicts } = this.#world;
-    const { longAction } = settings;
     const families = new Families(settings);
-    // Each partition can have begun the long action, and the family waits for it.
-    const isHeld = longAction !== undefined && families.of(longAction.id) === families.of(service);
-    const since = now - MERGE_MS - (isHeld ? longAction.durationMs : 0);
+    // Each partition can have begun the long actions, and the family waits for them.
+    const awaited = settings.longActions?.filter(({ id }) => families.of(id) === families.of(service)) ?? [];
+    const since = awaited.reduce((time, { durationMs }) => time - durationMs, now - MERGE_MS);
     const hadNoQuorum = nodes.some(node => this.#quorumLosses.hasLossBetween(node, since, now));
     if (settings.noQuorumPolicy === 'ignore' && hadNoQuorum) verdicts.excuse('quorum-ignored');
     else this.#world.fail('exclusivity', `${service} ${text}`);

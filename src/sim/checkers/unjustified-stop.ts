@@ -258,7 +258,10 @@ export class UnjustifiedStopChecker extends Checker {
 
   #recordObject(object: XmlElement): void {
     const id = attribute(object, 'id') ?? '';
-    if (['primitive', 'group', 'clone', 'bundle'].includes(object.name)) this.#change(id);
+    // Resources that need an unfencing restart when their node is unfenced with other parameters.
+    if (id === 'fencing' && this.#world.settings.unfencing)
+      for (const { member } of this.#world.nodes) this.#add(member.name, 'evacuated-node');
+    else if (['primitive', 'group', 'clone', 'bundle'].includes(object.name)) this.#change(id);
     else if (object.name === 'rsc_location') {
       const resource = id.replace('cli-prefer-', '');
       if (this.#isConnection(resource)) return;

@@ -77,7 +77,7 @@ export function addRemotes(settings: Settings): Settings {
   const supported: Settings = {
     ...settings,
     remotes,
-    longAction: undefined,
+    longActions: [],
     drill: undefined,
     // The remote hosts have power switches only, and no size.
     watchdogs: false,

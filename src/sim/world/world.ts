@@ -68,10 +68,10 @@ export class World {
   readonly keptPoweredOff = new Set<number>();
   /** The duration of an agent's run in milliseconds, if it is not drawn. */
   findDuration = ({ service, action }: AgentRun): number | undefined => {
-    const { id, operation, durationMs } = this.settings.longAction ?? {};
-    return !this.#isRepaired && action === operation && stripInstanceNumber(service) === id
-      ? durationMs
-      : undefined;
+    const longActions = this.#isRepaired ? [] : (this.settings.longActions ?? []);
+    return longActions.find(
+      ({ id, operation }) => action === operation && stripInstanceNumber(service) === id,
+    )?.durationMs;
   };
   /** Replaces the typical duration of a fence agent that switches a node off. */
   fencingDuration: number | undefined;
@@ -197,10 +197,10 @@ export class World {
       : fencing;
   }
 
-  /** The service of a resource: instances of an anonymous clone are the same service on different nodes. */
+  /** The service of a resource: instances of an anonymous clone are the same service, and so are `ID` and `ID-renamed`. */
   serviceOf(resource: string): string {
     const { features, resources } = this.settings;
-    const service = stripInstanceNumber(resource);
+    const service = stripInstanceNumber(resource).replace(/-renamed$/, '');
     const isUnique =
       features.isCloneUnique && resources.some(spec => spec.kind === 'clone' && spec.child.id === service);
     return isUnique ? resource : service;
