@@ -1,5 +1,6 @@
 /** Experiments on the settled cluster at the end of a simulation. No other fault disturbs them, so that they can measure times. */
 import type { Random } from '../core/base/random.ts';
+import { lookUp } from '../core/base/table.ts';
 import { hasMajority } from '../core/cluster/votes.ts';
 import type { NodeName } from '../core/model/names.ts';
 import { predictFailovers } from '../core/rehearsal/failover-times.ts';
@@ -237,7 +238,7 @@ function checkWorkBesideFailures(world: World, random: Random, runs: Runs): void
       world.fail('long-actions', `while two services restart in turns, ${work} does not end`);
   };
   world.findDuration = ({ service, action }) =>
-    (action === 'start' && FAILING_STARTS_MS[service]) || QUICK_AGENT_MS;
+    (action === 'start' && lookUp(FAILING_STARTS_MS, service)) || QUICK_AGENT_MS;
   const killer = new Checker();
   killer.actionEnded = ({ service, action }) => {
     if (action === 'start' && service in FAILING_STARTS_MS)
