@@ -79,6 +79,16 @@ test('the plan of a corrected parameter has the start after the failure is clear
   );
 });
 
+test('a resource that an assumed failure has moved away does not return', () => {
+  const web = 'primitive web Dummy params fake=1 meta migration-threshold=1 op monitor interval=10s';
+  const { cib } = startOnPaper(`${NODES}${POWER}${web}\nlocation home web 100: n2`, now);
+  const { effects } = createPlan({ cib, now }, cib, { assumptions: { failedResources: ['web'] } });
+  assert.deepEqual(
+    effects.map(effect => effect.text),
+    ['web is recovered on n3'],
+  );
+});
+
 const GATEWAY = `primitive gateway ocf:pacemaker:ping params host_list="192.0.2.1 192.0.2.2" multiplier=100
 clone gateways gateway
 primitive address Dummy

@@ -4,13 +4,14 @@ import { memoize } from '../base/memoize.ts';
 import { listInactive } from '../health/problems.ts';
 import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
-import { NO_INJECTIONS } from '../injection/inject.ts';
+import { NO_INJECTIONS, parseInjectedResult } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
+import { readOperationRecords } from '../operation-history/operation-record.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
-import type { XmlElement } from '../xml/element.ts';
+import { withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
 import { findFencingObstacle } from './impossible-fencing.ts';
 import { groupNodes } from './node-groups.ts';
 import { type SettledCluster, settle } from './settle.ts';
@@ -63,7 +64,25 @@ export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Ass
       ),
     ],
   };
-  return injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib;
+  const injected = new CibDraft(
+    injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib,
+  );
+  for (const operation of injections.operations) restoreDigest(injected, draft, operation);
+  return injected.toCib();
+}
+
+/** An injected result has no parameters. The scheduler would take them for changed, and clear the failure. */
+function restoreDigest(after: CibDraft, before: CibDraft, specification: string): void {
+  const result = parseInjectedResult(specification);
+  if ('problem' in result) return;
+  const { node, resource, interval } = result;
+  const earlier = before.getHistory(node, resource);
+  const history = after.getHistory(node, resource);
+  if (earlier === undefined || history === undefined) return;
+  const digest = readOperationRecords(earlier).findLast(record => record.interval === interval)?.digest;
+  const restore = (record: XmlElement): XmlElement =>
+    earlier.children.includes(record) ? record : withAttributes(record, { 'op-digest': digest });
+  after.setHistory(node, resource, withChildren(history, history.children.map(restore)));
 }
 
 const stopConnection = (cib: XmlElement, { name }: NodeStatus): XmlElement =>
