@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { test } from 'node:test';
 import { PAGES } from './pages.ts';
 
@@ -23,9 +23,10 @@ test('each link to a section leads to a heading', () => {
   assert.deepEqual(broken, []);
 });
 
-test('the README links to every page', () => {
+test('the index links to every page', () => {
   const unlinked = [...PAGES.keys()].filter(
-    path => path !== 'README.md' && !PAGES.get('README.md').includes(`](${path})`),
+    path =>
+      !path.endsWith('README.md') && !PAGES.get('docs/README.md').includes(`](${relative('docs', path)})`),
   );
   assert.deepEqual(unlinked, []);
 });

@@ -115,6 +115,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/daemons/fencer',
   ],
   'core/rehearsal': [
+    'core/operation-history',
     'core/health',
     'core/base',
     'core/xml',
