@@ -115,6 +115,7 @@ class Simulation {
   readonly #monitorChecker: MonitorChecker;
   readonly #settledChecker: SettledChecker;
   readonly #historyChecker: HistoryChecker;
+  readonly #explanationChecker: ExplanationChecker;
   readonly #firstTerms: FirstTerms;
   readonly #remotes: RemoteScenario | undefined;
 
@@ -154,7 +155,8 @@ class Simulation {
     world.addChecker(this.#monitorChecker);
     this.#historyChecker = new HistoryChecker(world, copyLimitsOf(settings));
     world.addChecker(this.#historyChecker);
-    world.addChecker(new ExplanationChecker(world));
+    this.#explanationChecker = new ExplanationChecker(world);
+    world.addChecker(this.#explanationChecker);
   }
 
   run(): void {
@@ -183,6 +185,9 @@ class Simulation {
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
     this.#expectNone('history', this.#historyChecker.findProblems());
+    // These two check statements about a resource, and a renamed service is two resources.
+    if (this.#settings.drill === 'renamed-service')
+      for (const checker of [this.#historyChecker, this.#explanationChecker]) world.removeChecker(checker);
     runDrill(world, this.#random.fork());
   }
 
