@@ -1,19 +1,30 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { addVerdicts, CAUSES, EXCUSES, formatVerdicts, Verdicts } from './verdicts.ts';
+import {
+  ASSUMPTIONS,
+  addVerdicts,
+  CAUSES,
+  EXCUSES,
+  formatVerdicts,
+  IMPRECISIONS,
+  OPEN_FAULTS,
+  Verdicts,
+} from './verdicts.ts';
 
 const manual = readFileSync(new URL('../../../docs/simulation.md', import.meta.url), 'utf8');
 
 /** The first two columns of the table in a section. */
 function readTable(heading: string) {
-  const section = manual.split('\n## ').find(text => text.startsWith(`${heading}\n`)) ?? '';
+  const section = manual.split(/\n#+ /).find(text => text.startsWith(`${heading}\n`)) ?? '';
   return Object.fromEntries([...section.matchAll(/^\| `(\S+)` \| (\S+) \| \S/gm)].map(row => row.slice(1)));
 }
 
 test('the manual lists exactly the causes and the excuses of the checkers', () => {
   assert.deepEqual(readTable('Causes'), CAUSES);
-  assert.deepEqual(readTable('Excuses'), EXCUSES);
+  assert.deepEqual(readTable('Assumptions'), ASSUMPTIONS);
+  assert.deepEqual(readTable('Imprecise checkers'), IMPRECISIONS);
+  assert.deepEqual(readTable('Open faults'), OPEN_FAULTS);
 });
 
 test('the simulator uses each cause and each excuse', () => {

@@ -32,46 +32,56 @@ export const CAUSES = {
   'new-node': 'unjustified-stop',
 } as const;
 
-/** The checker of each excuse. `settings`: the simulator does not draw such a configuration. */
-export const EXCUSES = {
+/** The checker of each case in which no product can do better, or the administrator has asked for it. */
+export const ASSUMPTIONS = {
   'restart-after-separation': 'unjustified-fencing',
   rebalancing: 'unjustified-stop',
   'quorum-ignored': 'exclusivity',
-  'leave-after-power-loss': 'exclusivity',
-  'forgotten-start': 'exclusivity',
   'quorum-passed': 'durability',
   'mutual-fencing': 'durability',
   'lost-disks': 'durability',
   'lost-disk-and-clocks': 'durability',
+  'unreachable-service': 'constraint-order',
+  'blocked-group': 'constraint-order',
+  'cut-off-node': 'group-order',
+  'departed-node': 'attributes',
+  'unknown-parameters': 'agent-input',
+  'pending-fencing': 'joins',
+  'interrupted-transition': 'explanations',
+} as const;
+
+/** The checker of each case that is no fault, but that the checker cannot tell from one. */
+export const IMPRECISIONS = {
+  'leave-after-power-loss': 'exclusivity',
   'empty-cib': 'durability',
   'several-copies': 'constraint-order',
-  'optional-ordering': 'constraint-order',
-  'unreachable-service': 'constraint-order',
-  'unrecorded-service': 'constraint-order',
-  'blocked-group': 'constraint-order',
   'uncertain-member': 'group-order',
-  'cut-off-node': 'group-order',
-  'incomplete-cluster': 'attributes',
-  'departed-node': 'attributes',
   'disturbed-count': 'fail-counts',
   'repeated-monitor': 'single-dispatch',
-  'unknown-parameters': 'agent-input',
+  'late-failure': 'settling',
+} as const;
+
+/** The checker of each fault that the product still has. `settings`: the simulator does not draw such a configuration. */
+export const OPEN_FAULTS = {
+  'forgotten-start': 'exclusivity',
+  'optional-ordering': 'constraint-order',
+  'unrecorded-service': 'constraint-order',
+  'incomplete-cluster': 'attributes',
   'earlier-connection': 'agent-input',
-  'pending-fencing': 'joins',
   'two-first-terms': 'joins',
   'watchdog-without-quorum': 'history',
   'incomplete-migration': 'history',
   'delayed-report': 'history',
-  'late-failure': 'settling',
   'forgotten-service': 'settling',
   'foreign-cib': 'recovery',
   'blocked-start': 'recovery',
-  'interrupted-transition': 'explanations',
   'unique-instances': 'settings',
   'oscillating-placement': 'settings',
   'blocked-promotable': 'settings',
   'ignored-demotion': 'settings',
 } as const;
+
+export const EXCUSES = { ...ASSUMPTIONS, ...IMPRECISIONS, ...OPEN_FAULTS };
 
 export type Cause = keyof typeof CAUSES;
 export type Excuse = keyof typeof EXCUSES;
