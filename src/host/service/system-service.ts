@@ -60,7 +60,7 @@ export class SystemService {
     return resetHost;
   }
 
-  /** A node continues without its disk, see `core/daemons/cib-manager/storage.ts`. */
+  /** A node continues without its disk, see `core/daemons/cib-manager/storage/disk.ts`. */
   #prepareDataFolder(folder: string, account: ClusterAccount): void {
     try {
       prepareFolders([folder], account);
