@@ -24,10 +24,14 @@ export const refusalExitCode = (refusal: Refusal): ExitCode => REFUSALS[refusal]
 
 /**
  * Pacemaker's error message for a refusal, printed after `Error performing operation:`. Pacemaker has none that fits
- * `failed`: the message of the reply, if it has one, is printed instead. For an invalid request it is added.
+ * `failed`: the message of the reply, if it has one, is printed instead. For an invalid request or a timeout it is added.
  */
 export function refusalMessage(refusal: Refusal, message = ''): string {
   const [, text] = REFUSALS[refusal];
   if (message === '' || message === text) return text;
-  return refusal === 'failed' ? message : refusal === 'invalid' ? `${text} (${message})` : text;
+  return refusal === 'failed'
+    ? message
+    : refusal === 'invalid' || refusal === 'timeout'
+      ? `${text} (${message})`
+      : text;
 }

@@ -121,7 +121,7 @@ test('the revocation of a ticket is not confirmed while the others restart with 
   assert.equal(locate(), '');
 });
 
-test('an outdated node of two whose pacemakerd starts first does not displace confirmed changes', () => {
+test('an outdated node of two whose pacemakerd starts first does not displace confirmed changes', async () => {
   const {
     cluster,
     world,
@@ -138,9 +138,10 @@ test('an outdated node of two whose pacemakerd starts first does not displace co
   stop(survivor);
   outdated.startSupervisor();
   run(1);
-  assert.match(
-    cluster.request(outdated, addOptions('late')).message,
-    RegExp(`waits for ${survivor.member.name}`),
+  const connection = { request: async body => cluster.request(outdated, body) };
+  await assert.rejects(
+    withCib('crm_attribute', { connection }, session => session.changeCib(addOptions('late'))),
+    RegExp(`waits for ${survivor.member.name}.*stonith_admin --confirm`),
   );
   survivor.startSupervisor();
   run(20);

@@ -319,7 +319,8 @@ async function fenceHost(
   const reply = await withFencer(context, session => session.request(request));
   if (reply.ok) return 'ok';
   report.error(reply.message, { bare: true });
-  throw operationError(refusalExitCode(reply.refusal), refusalMessage(reply.refusal, reply.message));
+  const reason = reply.refusal === 'timeout' ? '' : reply.message;
+  throw operationError(refusalExitCode(reply.refusal), refusalMessage(reply.refusal, reason));
 }
 
 async function confirmFencing(context: CommandContext): Promise<ExitCode> {
