@@ -71,7 +71,7 @@ export const PRIMITIVE_OPTIONS = [
     values: ['block', 'stop_only', 'stop_start', 'stop_unexpected'],
     default: 'stop_start',
     summary: 'Reaction if the resource is active on more nodes than allowed',
-    help: 'block: leave the resource as it is. stop_only: stop all instances and keep them stopped. stop_start: stop all instances, then start one. stop_unexpected: stop all instances except the one on the assigned node.',
+    help: 'block: leave the resource as it is. stop_only: stop all instances and keep them stopped until the next event or recheck. stop_start: stop all instances, then start one. stop_unexpected: stop all instances except the one on the assigned node.',
   },
   {
     name: 'allow-migrate',

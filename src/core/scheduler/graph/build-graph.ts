@@ -65,8 +65,12 @@ export function buildGraph(
     settings: buildSettings(cluster, transition),
     synapses: actions.map(buildSynapse),
     ...(recheckAt === undefined ? {} : { recheckAt }),
+    ...(actions.some(isStopWithoutRestart) ? { isFinal: true } : {}),
   };
 }
+
+const isStopWithoutRestart = ({ task, resource }: Action): boolean =>
+  task === 'stop' && resource?.status.multipleActive === 'stop_only' && resource.activeOn.length > 1;
 
 function buildSettings(cluster: Cluster, transition: number): Record<string, string> {
   const { options, recheckAt } = cluster.status;

@@ -183,7 +183,8 @@ function finishTransition(
   if (activeTransition.completion === 'restart')
     requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
   else if (hasHeldActions) requestTransition(turn, 'the long actions have ended');
-  else if (verdict !== 'terminated' && hasRunActions(activeTransition)) requestFollowUp(turn);
+  else if (verdict !== 'terminated' && hasRunActions(activeTransition) && !activeTransition.graph.isFinal)
+    requestFollowUp(turn);
   scheduleRecheck(turn, activeTransition);
 }
 
