@@ -109,3 +109,18 @@ test('a deleted service is stopped, although the holder has lost its power while
   assert.ok(cluster.run(60).includes(`stop ${SERVICE} r1`));
   assert.equal(child(cluster.state().xml, SAVED_HISTORY), undefined);
 });
+
+test('a node in maintenance whose daemon is killed is connected again, and fenced only if that fails', () => {
+  const cluster = new RemoteCluster();
+  const pair = '<nvpair id="m" name="maintenance" value="true"/>';
+  cluster.configure(
+    'nodes',
+    `<node id="r1" uname="r1" type="remote"><instance_attributes id="i">${pair}</instance_attributes></node>`,
+  );
+  cluster.run(5);
+  cluster.host().endDaemon(1000);
+  assert.deepEqual(cluster.run(30), [`probe ${SERVICE} r1`]);
+  assert.equal(cluster.state().isConnected, true);
+  for (const { index } of cluster.world.nodes) cluster.host().cuts.set(index, Number.POSITIVE_INFINITY);
+  assert.equal(cluster.run(150)[0], 'fenced r1');
+});

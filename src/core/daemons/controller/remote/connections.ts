@@ -1,5 +1,6 @@
 /** Follows the executor's connections to remote nodes, and passes its replies about a remote node to that node's state. */
 
+import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type {
   ConnectionListing,
   ExecutorAction,
@@ -13,7 +14,9 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { isRecurring } from '../../../operation-history/operation-record.ts';
 import { withoutRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
+import { createLocalOrder } from '../node/local-probes.ts';
 import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';
+import { acceptOrder } from '../node/waiting-orders.ts';
 import type { Connection } from '../state.ts';
 import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { writeCertificateExpiries } from './certificates.ts';
@@ -33,6 +36,7 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
   const node = findNode(reply);
   if (node === undefined) {
     if (reply.kind === 'listed') handleListings(turn, reply.connections);
+    if (reply.kind === 'result' && stopInsteadOfFailure(turn, reply.result)) return;
     if (reply.kind === 'result') followResult(turn, reply.result);
     handleReply(turn, reply);
     return;
@@ -106,6 +110,23 @@ function handleChange(turn: Turn, name: NodeName, change: ConnectionChange): voi
   }
   log(turn, 'warning', `lost the connection to the node ${name}: ${change.reason}`);
   updateConnection(turn, name, { isLost: true });
+}
+
+/**
+ * A failed monitor would get the node fenced at once. In maintenance its daemon may restart under running services, so the
+ * connection is only stopped. The node is fenced if the next start fails.
+ */
+function stopInsteadOfFailure(turn: Turn, result: ExecutorResult): boolean {
+  const { action, status } = result;
+  const hasFailed = status === EXECUTION.error || status === EXECUTION.timeout;
+  if (!hasFailed || !isRecurring(action) || !isConnectionAgent(action.agent)) return false;
+  const { cib, local } = turn.state;
+  if (local.executor !== 'ready' || readRemoteStates(cib).get(action.resource)?.isInMaintenance !== true)
+    return false;
+  acknowledge(turn, [result]);
+  acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
+  acceptOrder(turn, createLocalOrder(turn, action, { operation: 'stop', expectedExitStatus: OCF.ok }));
+  return true;
 }
 
 function followResult(turn: Turn, { action, status, exitStatus, daemon }: ExecutorResult): void {
