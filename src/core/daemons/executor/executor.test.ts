@@ -357,3 +357,16 @@ test('a request of a later release is logged and ignored', () => {
   bench.request({ kind: 'teleport' });
   assert.match(bench.messages.join(), /^warning ignored the request teleport/);
 });
+
+test('only the result of a recurring operation has the time of its change', () => {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'execute', action: createAction(1, 'start') });
+  bench.request({ kind: 'execute', action: createAction(2, 'monitor', { interval: 1000 }) });
+  bench.exit(1, 0);
+  bench.advanceTo(300);
+  bench.exit(2, 0);
+  assert.deepEqual(
+    bench.state.unacknowledged.map(({ changedAt }) => changedAt),
+    [undefined, 300],
+  );
+});

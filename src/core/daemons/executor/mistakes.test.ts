@@ -133,3 +133,10 @@ test('an exit status that OCF does not define is reported as 1, with the number 
   assert.deepEqual(report(127), [1, 'exit status 127: a command of the agent was not found']);
   assert.deepEqual(report(190), [190, undefined]);
 });
+
+test('the log names the signal that has ended the action meta-data', () => {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'metadata', asker: 'controller', request: 1, agent: createAction(1, 'start').agent });
+  bench.feed({ kind: 'exited', effect: 1, signal: 'SEGV', stdout: '', stderr: '' });
+  assert.match(bench.messages.join(), /meta-data was ended by signal SEGV/);
+});
