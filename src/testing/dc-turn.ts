@@ -1,8 +1,12 @@
+import { assert } from '../core/base/assert.ts';
 import { Random } from '../core/base/random.ts';
 import { type Instant, instant } from '../core/base/time.ts';
+import { updateState } from '../core/base/turn.ts';
 import { createDcState, type DcState, INITIAL_STATE } from '../core/daemons/controller/state.ts';
 import { type Turn, updateDcState } from '../core/daemons/controller/turn.ts';
 import { nodeId, nodeName } from '../core/model/names.ts';
+import type { XmlElement } from '../core/xml/element.ts';
+import { parseXml } from '../core/xml/parse.ts';
 import { TEST_HOST } from './host-properties.ts';
 
 export const [a, b] = [nodeName('a'), nodeName('b')];
@@ -28,4 +32,31 @@ export function createDcTurn(changes: Partial<DcState> = {}): Turn {
   };
   updateDcState(turn, changes);
   return turn;
+}
+
+/** The same turn, later and without its effects so far. */
+export const advance = (turn: Turn, ms: number): Turn => ({
+  ...turn,
+  env: { ...turn.env, now: instant(turn.env.now + ms) },
+  effects: [],
+  messagesToSelf: [],
+});
+
+/** The messages of the controller to other nodes. */
+export const listSent = ({ effects }: Turn) =>
+  effects.flatMap(effect => (effect.kind === 'send' ? [effect.message.body] : []));
+
+/** The writes to the CIB. */
+export const listWrites = ({ effects }: Turn) =>
+  effects.flatMap(effect =>
+    effect.kind === 'send-to-cib' && effect.body.kind === 'cib-write' ? [effect.body] : [],
+  );
+
+export function setCib(turn: Turn, status: string, configuration = ''): XmlElement {
+  const parsed = parseXml(
+    `<cib><configuration>${configuration}</configuration><status>${status}</status></cib>`,
+  );
+  assert(parsed.ok, 'the CIB of the test is XML');
+  updateState(turn, { cib: parsed.root, cibAgreed: true });
+  return parsed.root;
 }

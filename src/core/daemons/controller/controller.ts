@@ -1,16 +1,10 @@
 /**
  * The controller elects the DC and joins it. On the DC it runs the transitions (`dc/`); on every node it carries out the
- * DC's orders and records their results (`node/`, `migration/`), also for remote nodes (`remote/`). Invariants:
+ * DC's orders and records their results (`node/`, `migration/`), also for remote nodes (`remote/`). docs/controller.md describes the
+ * protocol. Each file has the invariants of its part, and `assertions.ts` checks them. One invariant spans all parts:
  *
- * 1. Resources of a lost node are recovered elsewhere only after the fencer has confirmed that the node was fenced
- *    (`dc/fencing.ts`).
- * 2. Two DCs never act at the same time. A DC's term ends at the place in the total order of messages at which a vote,
- *    another DC's offer or the DC's own departure arrives. A node carries out orders of its present DC only.
- * 3. A partition without quorum has transitions, too: the scheduler reads `have-quorum` from the CIB and applies
- *    `no-quorum-policy`. It does not run before the CIB has the present value.
- * 4. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
+ * 1. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
  *    when that write is durable.
- * 5. A start, promotion or migration runs only after the CIB has confirmed its pending record (`node/write-ahead.ts`).
  */
 
 import { unreachable } from '../../base/assert.ts';

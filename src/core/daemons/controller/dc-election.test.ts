@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { a, b, createDcTurn, NOW } from '../../../testing/dc-turn.ts';
+import { a, b, createDcTurn, NOW, setCib } from '../../../testing/dc-turn.ts';
 import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { EMPTY_VIEW } from '../../cluster/view.ts';
@@ -9,6 +9,7 @@ import {
   announceNode,
   handleJoinOffer,
   handleVote,
+  resignIfDown,
   startElection,
   startElectionIfDue,
 } from './dc-election.ts';
@@ -60,4 +61,18 @@ test('dc-deadtime begins with the first membership', () => {
   updateState(turn, { view });
   announceNode(turn);
   assert.equal(turn.state.dcDeadline, NOW + 20_000);
+});
+
+test('a DC without an executor that is recorded as down votes as a new node, once another node has joined', () => {
+  const resign = (expected: string, phase: string) => {
+    const turn = createDcTurn({ joins: new Map([[b, { id: 1, phase }]]) });
+    setCib(turn, `<node_state id="1" uname="a" expected="${expected}"/>`);
+    turn.state = { ...turn.state, startedAt: 0, joinLimits: new Map([['a', 'overdue']]) };
+    resignIfDown(turn);
+    return turn.effects.find(({ message }) => message?.body.kind === 'vote')?.message.body.uptime;
+  };
+  assert.deepEqual(
+    [resign('down', 'confirmed'), resign('member', 'confirmed'), resign('down', 'offered')],
+    [0, undefined, undefined],
+  );
 });

@@ -2,7 +2,7 @@
  * Which node is the DC, as seen by this node. Invariants:
  *
  * 1. A vote, or a second DC, ends the current DC's term at that place in the total order of messages. Until the
- *    election is over there is no DC, and orders of the previous one are not started.
+ *    election is over there is no DC, and no node starts an order of the previous one. So two DCs never act at once.
  * 2. A starting node waits for a DC's offer until `dc-deadtime` is over, or until all expected nodes have announced
  *    that they have no DC.
  * 3. A candidate accepts no offer, and votes again. The offer can be from a DC whose term has ended since, and then the

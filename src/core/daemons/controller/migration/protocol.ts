@@ -4,15 +4,13 @@
  *
  * 1. Before the source's agent starts, both nodes have recorded the migration in their histories: first the source a
  *    pending `migrate_to`, in answer to it the target a pending `migrate_from` with the same transition key. If one of
- *    the histories is lost, the other one still shows that the resource may be active on the target.
- * 2. The source records a migration only when no other operation of the resource is running there.
- * 3. If the target does not answer in time, or if the source's record is deleted meanwhile, the migration has not
- *    started, and the source withdraws its record.
- * 4. Until `migrate_to` has ended, no result on the target proves that the resource is absent: it may still arrive.
- * 5. When `migrate_to` has ended, or when its record is gone, the target deletes the results that it recorded during the
+ *    the histories is lost, the other one still shows that the resource may be active on the target. Without an
+ *    answer in time, the source withdraws its record like any other (`node/write-ahead.ts`).
+ * 2. Until `migrate_to` has ended, no result on the target proves that the resource is absent: it may still arrive. So
+ *    when `migrate_to` has ended, or when its record is gone, the target deletes the results that it recorded during the
  *    migration. The DC then probes the resource there. It does not probe resources that are not configured any more: for
  *    such a resource the pending `migrate_from` stays, and makes the scheduler stop it.
- * 6. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
+ * 3. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
  *    times, and the nodes' clocks may differ.
  *
  * `node/waiting-orders.ts` implements the source, and `target.ts` the target.

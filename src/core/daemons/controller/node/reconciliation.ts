@@ -9,12 +9,11 @@
  *       because the older CIB of another partition has prevailed.
  * 2. A result that the history already has is acknowledged and not recorded again, so that no failure counts twice.
  * 3. The history of a resource with a shutdown lock stays until the resource is started.
- * 4. A recurring operation that the executor does not run is deleted from the history, so that the DC schedules it again.
+ * 4. The history and the executor have the same recurring operations. A record without an operation is deleted, so that the
+ *    DC schedules it again. An operation without a record is cancelled, because the scheduler would never do that.
  * 5. Running and queued operations have pending records.
  * 6. A resource that may be active and has no history is probed by this node itself: if it is not configured either, the DC
  *    would never probe it.
- * 7. A recurring operation without a record is cancelled: the scheduler would not cancel it when the resource changes its
- *    role. This happens if the history could not be saved, or an older CIB has prevailed.
  */
 
 import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.ts';
