@@ -117,4 +117,25 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   { row: 'environment of agents', fact: /^call .* PCMK_LOG(?:FILE|FACILITY)$/, ours: ABSENT },
   { row: 'environment of agents', fact: /^call .* (?:HA|PCMK)_(?:mcp|quorum_type)$/, pacemaker: ABSENT },
   { row: 'texts that 3.0 has reworded', fact: / rc_text$/, pacemaker: /^OK$/, ours: /^ok$/ },
+  {
+    row: 'author of the last change',
+    fact: LAST_CHANGE,
+    pacemaker: /\bcrm_attribute\b/,
+    ours: /\bcrm_standby\b/,
+  },
+  {
+    row: '`record-pending=false` and `migrate_to` (2.1 only)',
+    fact: / migrate_to=.* OCF_RESKEY_CRM_meta_record_pending$/,
+    ours: /^true$/,
+  },
+  {
+    row: '`#feature-set` of a joining node (2.1 only)',
+    fact: /^cib .*nvpair\[status-\d-\.feature-set\]$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: '`#feature-set` of a joining node (2.1 only)',
+    fact: /^xml .* (?:mixed_version|feature_set)$|^text Cluster Summary\/Current DC$/,
+    pacemaker: /^true$|^<3\.15\.1$|MIXED-VERSION/,
+  },
 ];

@@ -78,7 +78,12 @@ function adapt(original: XmlElement): XmlElement {
   const read = (name: string) => attribute(original, name) ?? '';
   if (original.name === 'date_expression')
     return element('expression', { id: idOf(original), attribute: '#uname', operation: 'defined' });
-  const isOmitted = (child: XmlElement) => OMITTED_SETTINGS.test(attribute(child, 'name') ?? '');
+  // Since 3.0, `clone-node-max` alone makes a clone unique, and a missing score attribute no longer bans a node.
+  const isUnique = original.children.some(child => attribute(child, 'name') === 'globally-unique');
+  const isOmitted = (child: XmlElement) => {
+    const name = attribute(child, 'name') ?? '';
+    return OMITTED_SETTINGS.test(name) || (name === 'clone-node-max' && !isUnique);
+  };
   const changes = {
     ...(read('provider') === 'pacemaker' && { provider: 'twin' }),
     ...(/^(?:Dummy|Stateful)$/.test(read('type')) && { type: 'Service' }),
@@ -88,6 +93,7 @@ function adapt(original: XmlElement): XmlElement {
       interval: INTERVALS[read('interval')],
       'interval-origin': undefined,
     }),
+    ...(read('score-attribute') !== '' && { 'score-attribute': undefined, score: '20' }),
     ...(read('on-fail') === 'fence' && { 'on-fail': 'block' }),
     ...(read('loss-policy') === 'fence' && { 'loss-policy': 'stop' }),
   };
@@ -115,7 +121,7 @@ function drawStep(random: RandomSource, resource: GeneratedResource, configurati
     `crm_resource --ban --resource ${id} --node ${node}`,
     `crm_resource --move --resource ${id} --node ${node}`,
     `crm_resource --refresh --resource ${id}`,
-    `crm_resource --fail --resource ${primitive} --node ${node}`,
+    `@fail ${node} ${primitive} probe 1\n+ crm_resource --refresh --resource ${id} --node ${node}`,
     `@fail ${node} ${primitive} start 1\n+ ${setParameter('setting')}\n@repair\n+ crm_resource --cleanup`,
     `@crash ${node} ${primitive} unnoticed\n+ crm_resource --refresh --node ${node}`,
     `crm_standby --node ${node} --update on\ncrm_standby --node ${node} --update off`,

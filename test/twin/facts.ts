@@ -2,7 +2,14 @@
  * Normalises an observation to facts. Each fact belongs to an object, such as a call or an element, so that a missing object
  * is one difference. The names of objects begin with `command`, `calls`, `call`, `order`, `cib`, `xml`, `text` or `host`.
  */
-import { attribute, attributePairs, type XmlElement } from '../../src/core/xml/element.ts';
+import {
+  attribute,
+  attributePairs,
+  idOf,
+  walk,
+  withAttribute,
+  type XmlElement,
+} from '../../src/core/xml/element.ts';
 import { addCallFacts } from './call-facts.ts';
 import type { CommandResult, Observation } from './cluster.ts';
 import { parseDocument } from './configuration.ts';
@@ -44,7 +51,7 @@ function addCommand(facts: Facts, name: string, { status, output, errors }: Comm
 
 /** Elements whose children are in the order in which they were written or found. */
 const UNORDERED_PARENTS =
-  /^(?:status|node_state|lrm_resources?|node_history|node|resource_history|failures|fence_history|operations|crm_config|cluster_property_set)$/;
+  /^(?:status|node_state|lrm_resources?|node_history|node|resource_history|failures|bans|fence_history|operations|crm_config|cluster_property_set)$/;
 const KEYS = ['id', 'name', 'op_key', 'node', 'task', 'interval', 'rc', 'action', 'target'];
 /** Their ids say everything. */
 const CONTAINERS = /^(?:lrm|lrm_resources|transient_attributes|configuration|pacemaker-result)$/;
@@ -66,11 +73,24 @@ function nameElement(element: XmlElement): string {
     return `lrm_rsc_op[${attribute(element, 'id')} ${attribute(element, 'operation')}]`;
   const id = attribute(element, element.name === 'node_state' ? 'uname' : 'id');
   const keys =
-    id !== undefined && !/^(?:node|operation)$/.test(element.name)
+    id !== undefined && !/^(?:node|operation|ban)$/.test(element.name)
       ? [id]
       : KEYS.map(key => attribute(element, key));
   const text = keys.filter(key => key !== undefined).join(' ');
   return text === '' ? element.name : `${element.name}[${text}]`;
+}
+
+/** `crm_mon` lists the instances of an anonymous clone in the order in which it has found them. */
+function sortInstances(parent: XmlElement): readonly XmlElement[] {
+  if (parent.name !== 'clone' || attribute(parent, 'unique') !== 'false') return parent.children;
+  const findNode = (instance: XmlElement) =>
+    [...walk(instance)].flatMap(element => (element.name === 'node' ? attribute(element, 'name') : []))[0] ??
+    'stopped';
+  return parent.children
+    .toSorted((left, right) => findNode(left).localeCompare(findNode(right)))
+    .map((child, index) =>
+      child.name === 'group' ? withAttribute(child, 'id', idOf(child)?.replace(/\d+$/, `${index}`)) : child,
+    );
 }
 
 function addElement(
@@ -92,12 +112,12 @@ function addElement(
     !UNORDERED_PARENTS.test(element.name) &&
     !/^(?:cib|summary|pacemaker-result)$/.test(element.name);
   if (isOrdered && element.children.length > 1)
-    fields['(order)'] = element.children.map(nameElement).join(' ');
+    fields['(order)'] = sortInstances(element).map(nameElement).join(' ');
   // An empty container is as good as none.
   const isContainer = CONTAINERS.test(element.name) || (isStatus && element.name === 'instance_attributes');
   if (!isContainer) facts.set(path, fields);
   const prefix = isContainer ? parentPath : `${path}/`.replace(/^cib cib\/$/, 'cib ');
-  for (const child of element.children)
+  for (const child of sortInstances(element))
     addElement(
       facts,
       isOutdated(child, element.children) ? `${prefix}outdated ` : prefix,

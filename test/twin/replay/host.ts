@@ -21,7 +21,7 @@ export class Host {
   readonly index: number;
   readonly member: Member;
   /** The environment of its daemons. */
-  readonly settings: Readonly<Record<string, string>>;
+  settings: Readonly<Record<string, string>>;
   readonly services = new Map<string, 'started' | 'promoted'>();
   readonly #role: 'member' | 'remote' | 'guest';
   disk: Pick<Extract<SupervisorEvent, { kind: 'started' }>, 'cib' | 'lineage' | 'events'>;
@@ -98,6 +98,9 @@ export class Host {
 
   startDaemons(): void {
     this.startCorosync();
+    // As from systemd. By it, the first run of a monitor after a restart differs from the runs before.
+    if (this.daemon === undefined)
+      this.settings = { ...this.settings, INVOCATION_ID: String(this.world.countEvent()) };
     this.daemon ??= this.#role === 'member' ? new Pacemakerd(this) : new Remoted(this);
   }
 

@@ -40,7 +40,7 @@ export function listUnobserved(scenario: Scenario): readonly Omit<AcceptedDiffer
       verb === 'look' ? { step: new RegExp(`/${step}$`), fact: new RegExp(`^command ${index}\\b`) } : [],
     ),
   );
-  const fromSystemd = /^call .* (?:LANG|INVOCATION_ID|JOURNAL_STREAM|SYSTEMD_EXEC_PID|SBD_\w+)$/;
+  const fromSystemd = /^call .* (?:LANG|JOURNAL_STREAM|SYSTEMD_EXEC_PID|SBD_\w+)$/;
   return [{ fact: /^host$/ }, { fact: fromSystemd, ours: /^\(absent\)$/ }, ...looks];
 }
 
