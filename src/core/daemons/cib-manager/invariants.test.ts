@@ -1,4 +1,4 @@
-/** The numbered invariants of `cib-manager.ts`, `batch.ts`, `storage/disk.ts` and `term.ts` that need a precise order of events. */
+/** The numbered invariants of `cib-manager.ts`, `batch.ts`, and `term.ts` that need a precise order of events. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -9,7 +9,7 @@ import {
   type Node,
   startCibCluster,
 } from '../../../testing/cib-cluster.ts';
-import { walk } from '../../xml/element.ts';
+import { element, walk } from '../../xml/element.ts';
 
 function start(count = 3) {
   const cluster = startCibCluster(1, count);
@@ -33,7 +33,7 @@ test('manager 1: the sender applies its write only when it arrives, after an ear
   assertSameCib(cluster);
 });
 
-test('manager 2: writes that arrive during a round are applied after it, in their order', () => {
+test('manager 1: writes that arrive during a round are applied after it, in their order', () => {
   const { cluster, first, second, third } = start();
   cluster.step(first, { kind: 'message', from: first.name, body: { kind: 'round', round: 'next' } });
   for (const node of [second, third])
@@ -50,7 +50,7 @@ test('manager 2: writes that arrive during a round are applied after it, in thei
   );
 });
 
-test('manager 3: without quorum, a write is answered as provisional when every peer has stored it', () => {
+test('manager 2: without quorum, a write is answered as provisional when every peer has stored it', () => {
   const { cluster, first, second } = start(5);
   const names = cluster.nodes.map(({ name }) => name);
   cluster.setPartitions([names.slice(0, 2), names.slice(2)]);
@@ -65,7 +65,7 @@ test('manager 3: without quorum, a write is answered as provisional when every p
   assert.match(cluster.replies.get(1).provisional, /provisional: the partition has no quorum/);
 });
 
-test('manager 3: a write of an earlier round is answered only when the new peers have stored it', () => {
+test('manager 2: a write of an earlier round is answered only when the new peers have stored it', () => {
   const { cluster, first, third } = start();
   cluster.request(first, 1, addNode('x'));
   cluster.settleMessages();
@@ -78,7 +78,7 @@ test('manager 3: a write of an earlier round is answered only when the new peers
   assert.deepEqual(cluster.replies.get(1), { ok: true });
 });
 
-test('manager 5: one store runs at a time, and the next one has all writes that arrived meanwhile', () => {
+test('manager 3: one store runs at a time, and the next one has all writes that arrived meanwhile', () => {
   const { cluster, first, writeAsDaemon } = start();
   for (const request of [1, 2, 3]) {
     writeAsDaemon(first, request, addNode(`x${request}`));
@@ -132,4 +132,43 @@ test('term 2: a node keeps a tentative term when it adopts the CIB of a minority
   cluster.settle();
   assert.ok(has(fourth.disk.cib, 'minority'));
   assert.equal(fourth.disk.lineage?.term, term);
+});
+
+const listBatches = (node: Node) =>
+  node.inbox.flatMap(({ message: { body } }) => (body.kind === 'writes' ? [body.writes.length] : []));
+
+test("batch 2: a client's write waits for the answer to an earlier one, but not for that to a daemon", () => {
+  for (const isDaemon of [false, true]) {
+    const { cluster, first, second, writeAsDaemon } = start();
+    if (isDaemon) writeAsDaemon(first, 1, addNode('x'));
+    else cluster.request(first, 1, addNode('x'));
+    cluster.deliver(first);
+    cluster.request(first, 2, addNode('y'));
+    assert.deepEqual(listBatches(second), isDaemon ? [1, 1] : [1]);
+  }
+});
+
+test('batch 4: a write that replaces or deletes a delayed result follows in the next message', () => {
+  const replace = (id: string) => ({
+    ...{ kind: 'cib', operation: 'replace', input: element('lrm_resource', { id }) },
+    xpath: `/cib/status/node_state[@id='1']/lrm/lrm_resources/lrm_resource[@id='${id}']`,
+  });
+  const deletion = { kind: 'cib', operation: 'delete', xpath: '/cib/status/node_state' };
+  for (const [next, length] of [
+    [replace('db'), 1],
+    [deletion, 1],
+    [replace('web'), 2],
+    [addStatus('x'), 2],
+  ]) {
+    const { cluster, first, second, writeAsDaemon } = start();
+    cluster.step(first, {
+      kind: 'cib-write',
+      from: 'controller',
+      request: 1,
+      body: replace('db'),
+      sendBy: cluster.now + 500,
+    });
+    writeAsDaemon(first, 2, next);
+    assert.deepEqual(listBatches(second), [length]);
+  }
 });

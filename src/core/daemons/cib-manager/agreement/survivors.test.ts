@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   addNode,
-  type CibCluster,
+  CibCluster,
   hasMatch,
   type Node,
   startCibCluster,
 } from '../../../../testing/cib-cluster.ts';
+import { emptyCib } from '../../../cib/empty.ts';
 import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
 import type { CibRequest } from '../../../messages/client.ts';
-import { element, type XmlElement } from '../../../xml/element.ts';
+import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import { deadline } from '../cib-manager.ts';
 
 const modify = (section: string, ...children: XmlElement[]): CibRequest => ({
@@ -234,4 +235,56 @@ test('nor without fencing, or if it has no record of the others: it confirms whe
   cluster.settle();
   assert.deepEqual(cluster.replies.get(2), { ok: true });
   assert.ok(hasMatch(second.disk.cib, "//node[@id='new']"));
+});
+
+const JOINED = { crmd: 'online', join: 'member', expected: 'member' };
+const NO_STARTUP_FENCING = setOption('startup-fencing', 'false');
+
+/** The absent node of two: its `node_state`, whether its host is up, the configuration, and what the survivor makes of it. */
+for (const [title, state, isUp, requests, verdict] of [
+  ['was ordered to exit', { ...JOINED, expected: 'down' }, true, [DEVICE], 'off'],
+  [
+    'was lost while it returned',
+    { crmd: 'online', join: 'down', expected: 'down' },
+    false,
+    [DEVICE],
+    'active',
+  ],
+  ['restarts', JOINED, true, [DEVICE], 'active'],
+  ['restarts, without fencing', JOINED, true, [], 'active'],
+  ['has not returned from a restart, without fencing', { ...JOINED, crmd: 'offline' }, true, [], 'off'],
+  ['is lost, without fencing', JOINED, false, [], 'off'],
+  ['was never seen', {}, false, [DEVICE], 'active'],
+  ['was never seen, without fencing', {}, false, [], 'off'],
+  ['was never seen, without startup-fencing', {}, false, [DEVICE, NO_STARTUP_FENCING], 'off'],
+  ['runs only Corosync', {}, true, [DEVICE], 'unheard'],
+]) {
+  test(`an absent node that ${title} is ${verdict}`, () => {
+    const cluster = startCibCluster(1, 2);
+    const [first, last] = cluster.nodes;
+    const status = modify('status', element('node_state', { id: 'n2', uname: 'n2', ...state }));
+    for (const [i, body] of [addNode('old'), ...requests, status].entries())
+      cluster.request(first, 100 + i, body);
+    cluster.settle();
+    Object.assign(cluster, { allHaveQuorum: true, hostsHaveQuorum: isUp });
+    cluster.stop(last);
+    cluster.writeAsDaemon(first, 1, addNode('x'));
+    cluster.settle();
+    const { provisional } = cluster.daemonReplies.get(1);
+    assert.equal(first.state.agreement.hasOwnTerm ? 'off' : provisional ? 'active' : 'unheard', verdict);
+  });
+}
+
+test('a survivor with a CIB from Pacemaker starts the first term only for a change', () => {
+  const cluster = new CibCluster(1, 2);
+  const [first] = cluster.nodes;
+  first.disk = { cib: withAttribute(emptyCib(), 'epoch', '5') };
+  cluster.allHaveQuorum = true;
+  cluster.start(first);
+  cluster.settle();
+  assert.equal(first.state.lineage.term, 0);
+  cluster.request(first, 1, addNode('x'));
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(1), { ok: true });
+  assert.ok(first.disk.lineage.term > 0 && first.disk.lineage.cluster !== undefined);
 });

@@ -73,3 +73,9 @@ test('a higher term loses if it lacks a confirmed change, but not if that change
 test('a term that an earlier release has stored counts as changed', () => {
   assert.equal(selectOf({ lineage: { term: 2, writes: 0 } }, confirmed), 'a');
 });
+
+test('of two CIBs that rank alike, every node selects the one with more updates, and then the higher fingerprint', () => {
+  assert.equal(selectOf({}, { version: { adminEpoch: 0, epoch: 5, numUpdates: 3 } }), 'b');
+  assert.equal(selectOf({}, {}), 'a');
+  assert.equal(selectOf({ fingerprint: '0' }, {}), 'b');
+});
