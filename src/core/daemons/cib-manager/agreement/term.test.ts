@@ -8,6 +8,7 @@ import {
   startCibCluster,
 } from '../../../../testing/cib-cluster.ts';
 import { rankOf, UNKNOWN_LINEAGE } from '../../../cib/lineage.ts';
+import { element } from '../../../xml/element.ts';
 
 test('a term on a single disk does not outrank the writes of a later majority whose clocks are behind', () => {
   const cluster = startCibCluster(1);
@@ -53,4 +54,33 @@ test('each majority stores a higher term, first as tentative and then as final',
   assert.ok(term > before.term);
   cluster.settle();
   assert.deepEqual(rankOf(first.disk.lineage ?? UNKNOWN_LINEAGE), { term, writes: 0 });
+});
+
+test('each history that has changed counts as a write, but only in a term of the peers', () => {
+  const cluster = startCibCluster(1);
+  const [first, second, third] = cluster.nodes;
+  const writeHistories = (...ids: string[]) => {
+    const { writes } = first.state.lineage;
+    for (const id of ids) {
+      const lrm = element('lrm', { id: '1' }, [
+        element('lrm_resources', {}, [element('lrm_resource', { id })]),
+      ]);
+      const input = element('status', {}, [element('node_state', { id: '1', uname: 'n1' }, [lrm])]);
+      cluster.writeAsDaemon(first, 1, {
+        kind: 'cib',
+        operation: 'modify',
+        section: 'status',
+        allowCreate: true,
+        input,
+      });
+    }
+    cluster.settle();
+    return [first.state.lineage.writes - writes, first.state.pending.size];
+  };
+  cluster.request(first, 1, addNode('old'));
+  cluster.settle();
+  assert.deepEqual(writeHistories('a', 'b', 'c', 'a'), [3, 0]);
+  for (const node of [second, third]) cluster.stop(node);
+  cluster.settle();
+  assert.deepEqual(writeHistories('d', 'e'), [0, 0]);
 });

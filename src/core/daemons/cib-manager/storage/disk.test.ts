@@ -4,7 +4,7 @@ import {
   addNode,
   addStatus,
   assertSameCib,
-  type CibCluster,
+  CibCluster,
   firstNode,
   hasMatch,
   type Node,
@@ -103,4 +103,10 @@ test('a disk that does not answer counts as failed until it has finished', () =>
   assert.match(second.state.storageProblem?.reason ?? '', /has not answered for 30 s/);
   cluster.settle();
   assert.equal(second.state.storageProblem, undefined);
+});
+
+test('the problems of reading the disk are logged', () => {
+  const cluster = new CibCluster(1, 1);
+  cluster.step(firstNode(cluster), { kind: 'started', problems: ['cib.xml is damaged'] });
+  assert.deepEqual(firstNode(cluster).log, ['cib.xml is damaged']);
 });
