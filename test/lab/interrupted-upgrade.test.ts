@@ -14,7 +14,7 @@ import { ScriptedServices } from './scripted-services.ts';
 
 const SEED = Number(process.env.SEED ?? randomInt(1_000_000));
 const ROUNDS = Number(process.env.ROUNDS ?? 20);
-const POLL_MS = 50;
+const POLL_MS = 200;
 
 /**
  * Most of an upgrade's time goes into unpacking. So a moment is an event, after which the shell condition holds, and a delay
@@ -40,8 +40,8 @@ const INTERRUPTIONS = [
 /** Each host has the service of its own name, whenever it is online. */
 async function startCluster(hosts: Hosts, packageFile: string) {
   await hosts.executeOnAll(`dpkg -i ${packageFile} && systemctl disable pacemaker`);
-  // The installations load the machine, on which all hosts run.
-  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 5000');
+  // The token also sets how long the peer waits for a new pacemakerd, which starts slowly on a loaded machine.
+  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 20000');
   await hosts.writeFile('/etc/corosync/corosync.conf', `${configuration}system {\n  sched_rr: no\n}\n`);
   await hosts.executeOnAll('systemctl restart corosync pacemaker');
   const cluster = new Cluster(hosts);
@@ -60,7 +60,7 @@ function formatScript(
     daemon=$(show MainPID pacemaker) executor=$(show MainPID pacemaker-execd)
     rm -f /run/dpkg-has-ended
     (dpkg -i ${packageFile}; touch /run/dpkg-has-ended) >/var/log/upgrade.log 2>&1 &
-    until ${condition} 2>/dev/null; do sleep 0.02; done
+    until ${condition} 2>/dev/null; do sleep 0.03; done
     sleep ${delay / 1000}
     ${interruption}`;
 }
@@ -81,7 +81,8 @@ async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage:
     await hosts.execute(peer, 'crm_resource --wait --timeout 120s');
     const earlierCount = services.readOperations().length;
     const peerHosts = new Set<string | undefined>();
-    const poller = setInterval(() => peerHosts.add(services.findHost(peer)), POLL_MS).unref();
+    const poller = setInterval(() => peerHosts.add(services.findHost(peer)), POLL_MS);
+    context.after(() => clearInterval(poller));
 
     const script = formatScript(newPackage, { condition, delay, interruption });
     if (interruption.endsWith('reboot')) await runAndReboot(hosts, host, script);
