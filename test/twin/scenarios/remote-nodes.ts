@@ -98,6 +98,15 @@ export const scenarios: readonly Scenario[] = [
       crm_attribute --node node3 --name maintenance --delete`,
   ),
   onRemote(
+    'daemon-is-killed-in-maintenance',
+    // Pacemaker's daemon can need many seconds before it listens.
+    `${connection().replace('timeout=10s', 'timeout=100s')}${FENCING}`,
+    `crm_attribute --node node3 --name maintenance --update true
+      node3: @shell systemctl kill --signal=KILL pacemaker_remote; systemctl restart pacemaker_remote
+      + @wait 5
+      + @until node3.*Started`,
+  ),
+  onRemote(
     'tools',
     connection(),
     `node3: attrd_updater --name color --update red
