@@ -44,6 +44,7 @@ export class RepeatedOrderChecker extends Checker {
     const orders = this.#findOrders(name);
     const last = orders.get(resource);
     orders.set(resource, { operation, call, hasEnded: false });
+    if (operation === 'monitor') this.#endMigrations(resource);
     if (!CHANGES.has(operation) || userData.endsWith(NO_DC)) return;
     if (last?.operation !== operation || (last.hasEnded && operation === 'stop')) return;
     const when = last.hasEnded ? 'after its success' : 'while it is running';
@@ -62,6 +63,15 @@ export class RepeatedOrderChecker extends Checker {
     if (isFailedResult(result) || (call === last.call && result.status === EXECUTION.cancelled))
       orders.delete(resource);
     else if (call === last.call) orders.set(resource, { ...last, hasEnded: true });
+  }
+
+  /** The outcome of a finished `migrate_to` is on its target, so a probe there replaces it. */
+  #endMigrations(resource: string): void {
+    for (const { member } of this.#world.nodes) {
+      const orders = this.#findOrders(member.name);
+      const last = orders.get(resource);
+      if (last?.operation === 'migrate_to' && last.hasEnded) orders.delete(resource);
+    }
   }
 
   #findOrders(node: NodeName): Map<string, LastOrder> {
