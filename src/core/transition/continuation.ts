@@ -24,7 +24,11 @@ export function listOpenSynapses(transition: ActiveTransition): readonly Synapse
       synapse =>
         hasPhase(synapse, 'running') || (hasPhase(synapse, 'waiting') && synapse.priority >= abortPriority),
     )
-    .map(synapse => ({ ...synapse, inputs: synapse.inputs.filter(({ id }) => unmet.has(id)) }));
+    // A notification can be running although its input has failed.
+    .map(synapse => ({
+      ...synapse,
+      inputs: hasPhase(synapse, 'running') ? [] : synapse.inputs.filter(({ id }) => unmet.has(id)),
+    }));
   const successors = Map.groupBy(
     synapses.flatMap(synapse => synapse.inputs.map(({ id }) => ({ id, synapse }))),
     ({ id }) => id,

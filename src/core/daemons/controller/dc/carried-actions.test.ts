@@ -94,3 +94,14 @@ test('after an abort, the scheduler runs when the running actions have lasted 1 
   requestTransition(turn, 'a change');
   assert.deepEqual([findRun(advance(turn, 999)), findRun(advance(turn, 1000))], [undefined, 'change']);
 });
+
+test('a notification that runs after a failed action is carried on', () => {
+  const synapses = [create(1, 'db', 'stop'), create(2, 'db', 'notify', 1)];
+  const turn = createBusyTurn();
+  updateDcState(turn, {
+    activeTransition: beginTransition({ id: 1, settings: {}, synapses }, undefined, [1, 2]),
+  });
+  completeAction(turn, 1, { failed: true });
+  startNext(turn);
+  assert.deepEqual(listPhases(turn), ['db_notify_0 running', 'web_start_0 waiting']);
+});

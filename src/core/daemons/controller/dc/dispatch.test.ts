@@ -17,7 +17,8 @@ function dispatch(action: GraphAction, { clusterDelay = '60s', isPeerLost = fals
     synapses: [{ id: 0, priority: 0, actions: [action], inputs: [] }],
   };
   const { activeTransition } = selectActions(beginTransition(graph), { batch: 0, hasRoom: () => true });
-  const turn = createDcTurn({ activeTransition });
+  const turn = createDcTurn({ activeTransition, joins: new Map([[b, { id: 1, phase: 'confirmed' }]]) });
+  updateState(turn, { cibAgreed: true });
   const view = { ...turn.state.view, members: new Map([[a, nodeId('1')]]), peers: new Set([a]) };
   if (isPeerLost) updateState(turn, { view });
   dispatchActions(turn, [action]);
