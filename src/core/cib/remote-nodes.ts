@@ -13,12 +13,8 @@ export const isRemoteAgent = (xml: XmlElement): boolean =>
   equalsIgnoringCase(attribute(xml, 'provider'), 'pacemaker');
 
 /** The option that makes a resource, usually a virtual machine, a guest node. */
-export const isGuestOption = (xml: XmlElement): boolean =>
+const isGuestOption = (xml: XmlElement): boolean =>
   xml.name === 'nvpair' && attribute(xml, 'name') === 'remote-node';
-
-/** The resource of a bundle runs on a guest node for each container. */
-export const isBundleWithResource = (xml: XmlElement): boolean =>
-  xml.name === 'bundle' && xml.children.some(({ name }) => name === 'primitive');
 
 /** Names of the configured remote and guest nodes, without those of bundles. */
 export function listConfiguredRemoteNodes(cib: XmlElement | undefined): readonly NodeName[] {
