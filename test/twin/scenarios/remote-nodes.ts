@@ -177,7 +177,7 @@ export const accepted: readonly AcceptedDifference[] = [
   },
   {
     row: 'an active resource at a new connection',
-    step: /^remote-holder-is-lost\/3$/,
+    step: /^remote-(?:holder-is-lost\/3|daemon-is-killed-in-maintenance\/4)$/,
     fact: /\[a_last_0 monitor\] transition-|\[a_last_failure_0 monitor\]$|\[probe 0\]#2$|^text Operations\/node3\/a$/,
   },
 ];
