@@ -9,6 +9,7 @@ import type { GraphSink } from '../model/methods.ts';
 import { mergeOrigins } from '../model/origins.ts';
 import type { Relation } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
+import { awaitProbes } from '../order/await-probes.ts';
 import { belongsInGraph, isInputInGraph } from '../order/inputs.ts';
 import { describeAction, describeInput, findMaintenanceChanges } from './describe-action.ts';
 
@@ -26,8 +27,10 @@ export function selectActions(cluster: Cluster): readonly Action[] {
     setFlag(ensurePseudoAction(cluster, 'maintenance_nodes'), ACTION.alwaysInGraph);
   }
   for (let i = cluster.actions.length - 1; i >= 0; i -= 1) graph.add(cluster.actions[i] as Action);
-  if (cluster.status.nodes.some(hasOwnStatus)) addLateInputs(graph.actions);
-  return graph.actions;
+  if (!cluster.status.nodes.some(hasOwnStatus)) return graph.actions;
+  addLateInputs(graph.actions);
+  const completion = awaitProbes(cluster, graph.actions);
+  return completion === undefined ? graph.actions : [...graph.actions, completion];
 }
 
 /** A notification can become required only when its clone is added, after the actions of other resources that wait for it. */
