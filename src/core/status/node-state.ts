@@ -25,7 +25,8 @@ function getPeerTime(state: XmlElement): number {
   return Math.max(parseInteger(text) ?? 0, 0);
 }
 
-const isShutdownRequested = (node: NodeDraft): boolean => (node.attributes.get('shutdown') ?? '0') !== '0';
+export const isShutdownRequested = ({ attributes }: Pick<NodeStatus, 'attributes'>): boolean =>
+  (attributes.get('shutdown') ?? '0') !== '0';
 
 /** Reads the `node_state` of a cluster node. For a remote node it reads only whether the node has been fenced. */
 export function readNodeState(draft: Draft, nodeState: XmlElement): void {

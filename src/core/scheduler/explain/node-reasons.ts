@@ -12,12 +12,16 @@ export function nodeStateReasons(node: Node): readonly Reason[] {
   if (node.unclean) reasons.push(uncleanReason(node), ...fencingObstacles(node));
   else if (node.pending) reasons.push({ kind: 'node-pending', node: name, undo: [online] });
   else if (!node.online) reasons.push({ kind: 'node-offline', node: name, undo: [online] });
-  if (node.online && node.shutdown) {
-    reasons.push({ kind: 'node-shutdown', node: name, undo: [{ kind: 'cancel-shutdown', node: name }] });
-  }
+  if (node.online && node.shutdown) reasons.push(shutdownReason(node));
   if (!node.pending) reasons.push(...standbyReasons(node));
   return [...reasons, ...maintenanceReasons(node)];
 }
+
+export const shutdownReason = ({ name }: Node): Reason => ({
+  kind: 'node-shutdown',
+  node: name,
+  undo: [{ kind: 'cancel-shutdown', node: name }],
+});
 
 function uncleanReason(node: Node): Reason {
   const { name, cluster } = node;

@@ -5,6 +5,7 @@
  */
 import { compareRoles } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
+import { isShutdownRequested } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
 import type { Colocation } from '../model/constraints.ts';
@@ -20,6 +21,7 @@ import {
   awaitedFencingReasons,
   maintenanceReasons,
   nodeStateReasons,
+  shutdownReason,
   standbyReasons,
 } from './node-reasons.ts';
 import { describeOrder, getActionRef } from './orders.ts';
@@ -99,6 +101,7 @@ function explainUnavailable(inquiry: Inquiry, node: Node): readonly Reason[] {
   if (node.status.kind === 'cluster') return nodeStateReasons(node);
   const reasons = [...standbyReasons(node), ...maintenanceReasons(node)];
   if (node.online && !node.unclean && !node.shutdown) return reasons;
+  if (node.status.online && isShutdownRequested(node)) return [...reasons, shutdownReason(node)];
   const carrier = node.connection?.launcher ?? node.connection;
   const connection = { kind: 'remote-connection', node: node.name } as const;
   if (carrier === undefined) return [...reasons, connection];

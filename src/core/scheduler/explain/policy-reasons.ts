@@ -1,10 +1,12 @@
 import { parseRole } from '../../model/role.ts';
+import { isShutdownRequested } from '../../status/node-state.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
 import { type Edit, setOption } from './edit.ts';
 import { clearHistory, failedOperationReasons } from './failure-reasons.ts';
 import { fencingObstacles } from './fencing-obstacles.ts';
+import { shutdownReason } from './node-reasons.ts';
 import { getMetaOwnerId, getNames } from './plan-queries.ts';
 import type { Reason } from './reason.ts';
 
@@ -45,6 +47,8 @@ export function targetRoleReasons(resource: Resource): readonly Reason[] {
   if (status.nextRole !== 'Stopped') return [];
   const targetRole = status.meta.get('target-role');
   if (targetRole !== undefined && parseRole(targetRole) === 'Stopped') return [targetRoleReason(resource)];
+  const remote = resource.flags.remoteConnection ? cluster.nodeByName.get(id) : undefined;
+  if (remote !== undefined && isShutdownRequested(remote)) return [shutdownReason(remote)];
   const because = cluster.nodes.flatMap(node => failedOperationReasons(resource, node));
   return [{ kind: 'failure-policy', resource: id, because }];
 }
