@@ -1,6 +1,7 @@
 /** A client's copy of the record of events, as the entries of the API and the page. */
 import { formatVersion } from '../core/cib/version.ts';
 import { findCreationTime } from '../core/events/coverage.ts';
+import { listDurations } from '../core/events/durations.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { EMPTY_RECORD, mergeEvents } from '../core/events/record.ts';
 import type { Durations } from '../core/rehearsal/timeline.ts';
@@ -41,10 +42,15 @@ export class Journal {
 
   /** The last duration of each successful operation. */
   get durations(): Durations {
-    const actions = this.entries.flatMap(entry => entry.actions).filter(({ failure }) => failure === '');
-    return Object.fromEntries(
-      actions.map(({ resource, operation, durationMs }) => [`${resource} ${operation}`, durationMs]),
-    );
+    const actions = this.entries
+      .flatMap(entry => entry.actions)
+      .filter(({ operation, failure }) => failure === '' && operation !== 'notify');
+    return {
+      ...Object.fromEntries(
+        actions.map(({ resource, operation, durationMs }) => [`${resource} ${operation}`, durationMs]),
+      ),
+      ...listDurations(this.#record.events),
+    };
   }
 
   /** A decision names the version of its CIB. */

@@ -102,6 +102,8 @@ const FACT = variants('kind', {
     executionStatus: number(),
     exitStatus: number(),
     exitReason: optional(TEXT),
+    /** Of the operation `notify`: `post-promote`. */
+    notification: optional(TEXT),
     durationMs: number(),
     /** The service is not available anywhere since then. */
     awaySince: optional(TIME),

@@ -2,6 +2,7 @@
 import type { Instant } from '../base/time.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent } from './event.ts';
+import { describeEvent } from './sentences.ts';
 
 export interface RecordedIncident {
   readonly begin: Instant;
@@ -44,6 +45,8 @@ export function isCause(event: ClusterEvent): boolean {
 const MAX_PAUSE_MS = 30_000;
 /** An agent can set a promotion score, for example, a while after the cluster has settled. */
 const MAX_SEQUEL_DELAY_MS = 60_000;
+/** The last writes of an incident can arrive just after the scheduler has found nothing to do. */
+const MAX_ECHO_MS = 2000;
 const MAX_REBOOT_MS = 10 * 60_000;
 
 interface Group {
@@ -60,7 +63,20 @@ function continues({ events, lostNodes, phase }: Group, event: ClusterEvent): bo
     return pause < MAX_REBOOT_MS;
   if (isCause(event))
     return phase !== 'settled' && pause < (phase === 'acting' ? MAX_REBOOT_MS : MAX_PAUSE_MS);
-  return phase === 'acting' || pause < MAX_SEQUEL_DELAY_MS;
+  if (phase === 'acting') return true;
+  return pause < (phase === 'waiting' || mayFollow(events, event) ? MAX_SEQUEL_DELAY_MS : MAX_ECHO_MS);
+}
+
+/**
+ * Whether an event can be a late effect of an incident that has settled. A decision then needs an event before it: otherwise its
+ * cause is one without an event, such as a date or an attribute in a rule.
+ */
+function mayFollow(events: readonly ClusterEvent[], event: ClusterEvent): boolean {
+  if (event.kind === 'decision') return events.findLast(({ kind }) => kind !== 'input')?.kind !== 'settled';
+  if (!isScore(event)) return true;
+  const texts = event.kind === 'configuration' ? event.summaries : describeEvent(event);
+  const words = new Set(texts.flatMap(text => text.split(' ')));
+  return events.some(earlier => earlier.kind === 'result' && words.has(earlier.resource));
 }
 
 function addEvent(group: Group, event: ClusterEvent): void {

@@ -183,7 +183,8 @@ function describeResult(event: EventOfKind<'result'>): string {
     return operation === 'probe'
       ? `${resource} was found running on ${node}`
       : `${resource} works again on ${node}`;
-  const verb = SUCCESSES.get(operation) ?? `completed its ${operation} on`;
+  const task = event.notification === undefined ? operation : `${event.notification} notification`;
+  const verb = SUCCESSES.get(operation) ?? `completed its ${task} on`;
   return `${resource} ${verb} ${node} (${formatElapsed(durationMs)})`;
 }
 

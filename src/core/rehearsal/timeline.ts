@@ -3,6 +3,7 @@
 import { lookUp } from '../base/table.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
+import { getActionAttribute } from '../transition/active-transition.ts';
 import type { GraphAction, Synapse } from '../transition/graph.ts';
 import { getExecutedGraph } from './executed-graph.ts';
 
@@ -25,7 +26,7 @@ export interface PlannedAction extends TimedAction {
   readonly after: readonly number[];
 }
 
-/** Past durations in milliseconds, by `RESOURCE OPERATION`. */
+/** Past durations in milliseconds, by `RESOURCE OPERATION`, or by the kind of a notification: `db post-promote`. */
 export type Durations = Readonly<Record<string, number>>;
 
 /** End of an action. A pseudo action ends with its inputs, and stands for them. */
@@ -74,8 +75,13 @@ function describeAction(
 ): Omit<TimedAction, 'startMs'> {
   const { operation, operationKey, internalOperationKey: key = operationKey } = action;
   const resource = action.resource?.id ?? '';
-  const measured = lookUp(durations, `${resource} ${operation}`) ?? findDuration(status, action);
-  const timeout = action.attributes.find(([name]) => name === 'CRM_meta_timeout')?.[1];
+  const getMeta = (name: string) => getActionAttribute(action, `CRM_meta_${name}`);
+  const notification = `${getMeta('notify_type')}-${getMeta('notify_operation')}`;
+  const measured =
+    (operation === 'notify' ? lookUp(durations, `${resource} ${notification}`) : undefined) ??
+    lookUp(durations, `${resource} ${operation}`) ??
+    findDuration(status, action);
+  const timeout = getMeta('timeout');
   const durationMs = measured ?? (isChanging(action) ? Number(timeout ?? status.options.fencingTimeout) : 0);
   return {
     key,

@@ -1,8 +1,9 @@
-/** Events for the agents of this node: one that takes unusually long, and the output of one that has failed. */
+/** Events for the agents of this node: one that takes unusually long, a slow notification, and the output of one that has failed. */
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
+import { EXECUTION } from '../../model/operation-status.ts';
 import { isFailure } from '../../operation-history/operation-record.ts';
 import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
 import { hostNow } from '../host-clock.ts';
@@ -12,6 +13,8 @@ import { type RunningAction, reportFact, type State, type Turn, toPrintableLine 
 const MIN_SLOW_MS = 10_000;
 /** An operation is slow after this multiple of its last duration, or after half of its timeout. */
 const SLOW_FACTOR = 3;
+/** Shorter notifications hardly prolong a downtime, and there are many. */
+const MIN_NOTIFICATION_MS = 500;
 const MAX_OUTPUT_LINES = 10;
 const MAX_OUTPUTS = 50;
 
@@ -31,12 +34,37 @@ export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
   if (action.asker !== 'controller') return;
   if (action.interval === 0)
     updateState(turn, { running: running.filter(other => other.action.call !== action.call) });
+  if (action.operation === 'notify') reportNotification(turn, result);
   const transitionKey = action.userData ?? '';
   const expectedExitStatus = parseExpectedExitStatus(transitionKey) ?? 0;
   if (!isFailure({ executionStatus, exitStatus, expectedExitStatus })) return;
   const lines = [result.output, result.errorOutput].flatMap(text => selectLastLines(text ?? ''));
   const others = outputs.filter(output => output.transitionKey !== transitionKey).slice(1 - MAX_OUTPUTS);
   updateState(turn, { outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
+}
+
+/** The CIB has no record of a notification. A quick one is an event only if it outdates a slow one. */
+function reportNotification(turn: Turn, result: ExecutorResult): void {
+  const { action, status: executionStatus, exitStatus, startedAt, endedAt } = result;
+  if (executionStatus !== EXECUTION.done) return;
+  const { resource, operation, parameters } = action;
+  const node = parameters.CRM_meta_on_node ?? turn.env.node.name;
+  const notification = `${parameters.CRM_meta_notify_type}-${parameters.CRM_meta_notify_operation}`;
+  const durationMs = Math.floor(endedAt - startedAt);
+  const last = turn.state.record.events.findLast(
+    event =>
+      event.kind === 'result' &&
+      event.notification === notification &&
+      event.resource === resource &&
+      event.node === node,
+  );
+  if (Math.max(durationMs, last?.kind === 'result' ? last.durationMs : 0) < MIN_NOTIFICATION_MS) return;
+  const subject = { resource, operation, node, notification };
+  reportFact(
+    turn,
+    { kind: 'result', ...subject, outcome: 'ok', executionStatus, exitStatus, durationMs },
+    { isUrgent: false },
+  );
 }
 
 /** The executor has hidden the secrets. The exit reason is in the event of the result. */

@@ -7,9 +7,17 @@ import { updateState } from '../../base/turn.ts';
 import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
+import type { ActiveTransition } from '../../transition/active-transition.ts';
 import { hasJoined } from './nodes.ts';
+import { createHeldTest, hasProbes, isConfirmed } from './provisional.ts';
 import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
-import { type OpenDecision, reportFact, type Turn, toPrintableLine } from './state.ts';
+import {
+  type OpenDecision,
+  reportFact,
+  type Turn,
+  toPrintableLine,
+  type UnreportedTransition,
+} from './state.ts';
 
 /** For one subject; a clone has some for each instance. */
 const MAX_OPEN_DECISIONS = 64;
@@ -26,15 +34,53 @@ const isRepetition = (earlier: Decision, later: Decision): boolean =>
   ((earlier.action === later.action && earlier.from === later.from && earlier.to === later.to) ||
     (later.action === 'start' && findTarget(earlier) === later.to));
 
-export function reportDecisions(turn: Turn, transition: number): void {
-  const { computation, decided } = turn.state;
+export function noteTransition(turn: Turn, transition: number): void {
+  const { computation } = turn.state;
   if (computation?.result === undefined) return;
-  const { graph, decisions: all = [], problems } = computation.result;
+  const { version, result } = computation;
+  const { graph, problems } = result;
   for (const problem of problems) {
     const level = turn.state.problems.includes(problem) ? 'info' : 'warning';
     turn.effects.push({ kind: 'log', level, text: problem.replace(/^warning: /, '') });
   }
-  const subjects = new Set(all.flatMap(({ subjects }) => subjects));
+  const unreported = { transition, version, result, awaitsProbes: hasProbes(graph), inputFile: undefined };
+  updateState(turn, { computation: undefined, unreported, problems });
+}
+
+/** The decisions of a transition with probes wait until these have confirmed them. `active` is the transition of the DC. */
+export function reportConfirmedDecisions(turn: Turn, active: ActiveTransition | undefined): void {
+  const { unreported } = turn.state;
+  if (unreported === undefined) return;
+  const transition = active?.graph.id === unreported.transition ? active : undefined;
+  const isDue = !unreported.awaitsProbes || (transition !== undefined && isConfirmed(transition));
+  if (isDue || transition === undefined) updateState(turn, { unreported: undefined });
+  if (isDue) reportDecisions(turn, unreported, transition);
+}
+
+export function noteInput(turn: Turn, transition: number, file: string): void {
+  const { unreported, recordedTransition } = turn.state;
+  if (transition === recordedTransition)
+    reportFact(turn, { kind: 'input', transition, file }, { isUrgent: false });
+  else if (transition === unreported?.transition)
+    updateState(turn, { unreported: { ...unreported, inputFile: file } });
+}
+
+function reportDecisions(
+  turn: Turn,
+  { transition, version, result, inputFile }: UnreportedTransition,
+  active: ActiveTransition | undefined,
+): void {
+  const { decided } = turn.state;
+  const { graph, decisions: planned = [] } = result;
+  const isHeld = createHeldTest(graph, active);
+  const all = planned.map(decision => ({
+    ...decision,
+    subjects: decision.subjects.filter(subject => !isHeld(decision, subject)),
+  }));
+  const held = new Set(
+    planned.flatMap(decision => decision.subjects.filter(subject => isHeld(decision, subject))),
+  );
+  const subjects = new Set(planned.flatMap(({ subjects }) => subjects));
   const dropped = [...decided].flatMap(([subject, open]) =>
     subjects.has(subject) ? [] : open.filter(entry => isUnused(turn, entry)),
   );
@@ -49,14 +95,12 @@ export function reportDecisions(turn: Turn, transition: number): void {
     entry =>
       decided.get(entry.subject)?.find(({ decision }) => isRepetition(decision, entry.decision)) ?? entry,
   );
-  updateState(turn, {
-    computation: undefined,
-    decided: Map.groupBy(open, ({ subject }) => subject),
-    problems,
-  });
+  const kept = [...held].flatMap(subject => decided.get(subject) ?? []);
+  updateState(turn, { decided: Map.groupBy(new Set([...kept, ...open]), ({ subject }) => subject) });
   if (decisions.length > 0) {
     updateState(turn, { recordedTransition: transition });
-    reportFact(turn, { kind: 'decision', transition, cibVersion: computation.version, decisions });
+    reportFact(turn, { kind: 'decision', transition, cibVersion: version, decisions });
+    if (inputFile !== undefined) noteInput(turn, transition, inputFile);
   }
   if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event')))
     reportEnd(turn);

@@ -13,13 +13,14 @@ import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { formatVersion } from '../../cib/version.ts';
 import type { ClientIdentity } from '../../messages/client.ts';
+import type { ActiveTransition } from '../../transition/active-transition.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { SupervisorEffect, SupervisorEvent } from '../contract.ts';
 import type { Announcement, CommonEffect, DaemonEnv, EventOf } from '../daemon-messages.ts';
 import { findSlowDeadline, noteActionEnd, noteActionStart, reportSlowActions } from './actions.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { observeConfiguration } from './configuration.ts';
-import { followDecisions, reportDecisions } from './decisions.ts';
+import { followDecisions, noteInput, noteTransition, reportConfirmedDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
 import {
   markAsPresent,
@@ -53,6 +54,8 @@ export interface Event {
   /** Of the client, if the input is a request. */
   readonly identity: ClientIdentity | undefined;
   readonly dc: string | undefined;
+  /** After the step, if this node is the DC. */
+  readonly transition: ActiveTransition | undefined;
   /** By how much the clock of the host was set before this step. */
   readonly clockStep: number;
 }
@@ -67,6 +70,7 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
     reportFact(turn, { kind: 'clock', stepMs: Math.round(event.clockStep) });
   handleInput(turn, event);
   for (const effect of event.effects) observeEffect(turn, effect);
+  reportConfirmedDecisions(turn, event.transition);
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
   followDecisions(turn, turn.observed);
   reportSlowActions(turn);
@@ -84,12 +88,13 @@ export const dropPendingWork = (state: State): State => ({
   ...state,
   outbox: undefined,
   backlog: undefined,
+  unreported: undefined,
   running: [],
 });
 
 function handleInput(turn: Turn, event: Event): void {
   const { input } = event;
-  const { computation, arrivals, recordedTransition } = turn.state;
+  const { computation, arrivals } = turn.state;
   switch (input.kind) {
     case 'started':
       addToRecord(turn, input.events ?? [], { isSaved: true });
@@ -119,12 +124,7 @@ function handleInput(turn: Turn, event: Event): void {
         updateState(turn, { computation: { ...computation, result: input.result } });
       return;
     case 'input-saved':
-      if (input.transition === recordedTransition)
-        reportFact(
-          turn,
-          { kind: 'input', transition: input.transition, file: input.file },
-          { isUrgent: false },
-        );
+      noteInput(turn, input.transition, input.file);
       return;
     default:
   }
@@ -159,7 +159,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       return;
     case 'publish':
       if (effect.topic === 'transition' && attribute(effect.body, 'state') === 'active')
-        reportDecisions(turn, Number(attribute(effect.body, 'id')));
+        noteTransition(turn, Number(attribute(effect.body, 'id')));
       return;
     case 'exit':
     case 'panic':

@@ -34,6 +34,16 @@ export interface OpenDecision {
   readonly hasBegun: boolean;
 }
 
+/** A transition that has begun, and whose decisions are not in the record yet. */
+export interface UnreportedTransition {
+  readonly transition: number;
+  /** Of the CIB that the scheduler has read. */
+  readonly version: string;
+  readonly result: ComputedTransition;
+  readonly awaitsProbes: boolean;
+  readonly inputFile: string | undefined;
+}
+
 export interface State {
   readonly record: EventRecord;
   /** Observed here, and not in the record yet. */
@@ -56,6 +66,7 @@ export interface State {
   readonly goneNodes: ReadonlySet<string>;
   /** The version of the CIB of the last scheduler run, and its result. */
   readonly computation: { readonly version: string; readonly result?: ComputedTransition } | undefined;
+  readonly unreported: UnreportedTransition | undefined;
   /** The decisions of the last transition, by subject. */
   readonly decided: ReadonlyMap<string, readonly OpenDecision[]>;
   /** The scheduler's warnings for the last transition. */
@@ -82,6 +93,7 @@ export const INITIAL_STATE: State = {
   lastSeen: new Map(),
   goneNodes: new Set(),
   computation: undefined,
+  unreported: undefined,
   decided: new Map(),
   problems: [],
   recordedTransition: undefined,

@@ -85,6 +85,7 @@ function stepDaemons(state: State, event: Event, env: Env): readonly [State, rea
     effects: daemonEffects,
     identity,
     dc: currentState.controller.dc,
+    transition: currentState.controller.dcState?.activeTransition,
     clockStep,
   };
   const [recordedState, recorderEffects] = stepRecorder(currentState, observation, env);
