@@ -7,8 +7,8 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
+import { type ClockOffset, findClockDifference, PRINT_TIME, runWithClock } from '../hosts/clock-offset.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
-import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { reportTiming } from './cluster-timing.ts';
 import { verifyDraft } from './configure/commit.ts';
@@ -74,11 +74,9 @@ const CHECK_SCRIPT = `for unit in corosync pacemaker; do
 done
 echo "configuration $(cat /etc/corosync/corosync.conf /etc/corosync/authkey 2>/dev/null | sha256sum)"
 echo "version $(pacemakerd --version | head -n 1)"
-echo "time $(date +%s)"
 echo "disk $(df --output=pcent /var/lib/pacemaker | tail -n 1 | tr -dc 0-9)"
 corosync-cfgtool -s | sed -n 's/^LINK ID \\([0-9]*\\).*/\\1/; t keep; s/.*nodeid: *\\([0-9]*\\):.*disconnected.*/\\1/; t show; b; :keep; h; b; :show; G; s/\\n/ /; s/^/disconnected /; p'`;
 
-const MAX_CLOCK_DIFFERENCE_SECONDS = 5;
 const MAX_DISK_PERCENT = 95;
 
 /** Checks all hosts in corosync.conf. */
@@ -86,8 +84,10 @@ async function checkHosts(session: Session, corosync: Section): Promise<boolean>
   const nodes = readNodes(corosync);
   const hosts = await findClusterHosts(session, nodes);
   const names = hosts.map(({ name }) => name);
-  const script = `${CHECK_SCRIPT}${createFencingTest(names)}`;
-  const results = await runOnHosts(session, hosts, { script, timeoutSeconds: 90 });
+  const script = `${PRINT_TIME}\n${CHECK_SCRIPT}${createFencingTest(names)}\n${PRINT_TIME}`;
+  const results = await Promise.all(
+    hosts.map(host => runWithClock(session, host, { script, timeoutSeconds: 90 })),
+  );
   let ok = true;
   const checks: HostCheck[] = [];
   for (const [index, host] of hosts.entries()) {
@@ -96,7 +96,7 @@ async function checkHosts(session: Session, corosync: Section): Promise<boolean>
       ok = session.error(
         `cannot connect to ${host.name} over ssh${result === undefined ? '' : `: ${describeFailure(result)}`}`,
       );
-    } else checks.push({ host, lines: result.output.split('\n') });
+    } else checks.push({ host, lines: result.output.split('\n'), clockOffset: result.clockOffset });
   }
   const getNodeName = (id: string) => names[nodes.findIndex(node => String(node.id) === id)] ?? id;
   for (const check of checks) ok = checkHost(session, check, getNodeName) && ok;
@@ -108,6 +108,7 @@ async function checkHosts(session: Session, corosync: Section): Promise<boolean>
 interface HostCheck {
   readonly host: ClusterHost;
   readonly lines: readonly string[];
+  readonly clockOffset: ClockOffset;
 }
 
 const listValues = ({ lines }: HostCheck, key: string): readonly string[] =>
@@ -141,8 +142,8 @@ function compareHosts(session: Session, [first, ...others]: readonly HostCheck[]
       ok = session.error(`corosync.conf or authkey differ between ${names}; see "crm corosync diff"`);
     }
     if (differs('version')) session.warn(`${names} have different versions of Pacemaker`);
-    const difference = Math.abs(Number(listValues(check, 'time')[0]) - Number(listValues(first, 'time')[0]));
-    if (difference > MAX_CLOCK_DIFFERENCE_SECONDS) {
+    const difference = findClockDifference(check.clockOffset, first.clockOffset);
+    if (difference !== undefined) {
       session.warn(`the clocks of ${names} differ by ${difference} s`);
     }
   }

@@ -4,8 +4,8 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
+import { type ClockOffset, findClockDifference, runWithClock } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { waitForNodes } from './cluster-state.ts';
 import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
@@ -13,11 +13,10 @@ import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
 /** A host that may become a node. */
 export interface CandidateHost extends ClusterHost {
   readonly facts: HostFacts;
+  readonly clockOffset: ClockOffset;
 }
 
 const START_TIMEOUT_SECONDS = 60;
-/** Larger differences confuse administrators who compare logs, and rules with dates. */
-const MAX_CLOCK_DIFFERENCE_SECONDS = 5;
 
 /** Reads the facts of this host (`undefined`) and others. Prints the errors. */
 export async function inspectHosts(
@@ -28,10 +27,10 @@ export async function inspectHosts(
   const hosts = await Promise.all(
     targets.map(async target => {
       const node = { name: target ?? 'this host', ...(target === undefined ? {} : { host: target }) };
-      const result = await runOnHost(session, node, FACTS_COMMAND);
+      const result = await runWithClock(session, node, FACTS_COMMAND);
       if (result.status !== 0) ok = session.error(`${node.name}: ${describeFailure(result)}`);
-      const facts = parseFacts(result, Date.now() / 1000);
-      return { ...node, name: facts.name, facts };
+      const facts = parseFacts(result);
+      return { ...node, name: facts.name, facts, clockOffset: result.clockOffset };
     }),
   );
   return ok ? hosts : undefined;
@@ -41,7 +40,7 @@ export async function inspectHosts(
 export function checkHosts(session: Session, hosts: readonly CandidateHost[]): boolean {
   let ok = true;
   const [first] = hosts;
-  for (const [index, { name, facts }] of hosts.entries()) {
+  for (const [index, { name, facts, clockOffset }] of hosts.entries()) {
     const missing = ['systemctl', 'corosync', 'pacemakerd'].filter(
       program => !facts.programs.includes(program),
     );
@@ -53,9 +52,9 @@ export function checkHosts(session: Session, hosts: readonly CandidateHost[]): b
     if (facts.version !== first.facts.version) {
       session.warn(`${name} has ${facts.version}, ${first.name} has ${first.facts.version}`);
     }
-    const difference = Math.abs(facts.clockOffset - first.facts.clockOffset);
-    if (difference > MAX_CLOCK_DIFFERENCE_SECONDS) {
-      session.warn(`the clocks of ${name} and ${first.name} differ by ${Math.round(difference)} s; use NTP`);
+    const difference = findClockDifference(clockOffset, first.clockOffset);
+    if (difference !== undefined) {
+      session.warn(`the clocks of ${name} and ${first.name} differ by ${difference} s; use NTP`);
     }
   }
   return ok;

@@ -1,5 +1,6 @@
 /** What the set-up of a cluster has to know about a host. */
 import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
+import { PRINT_TIME } from '../hosts/clock-offset.ts';
 
 export interface InterfaceAddress {
   readonly device: string;
@@ -14,8 +15,6 @@ export interface HostFacts {
   readonly addresses: readonly InterfaceAddress[];
   /** The addresses of the ssh connection: of this host, and of the one that it was opened from. */
   readonly connection?: { readonly own: string; readonly client: string };
-  /** Seconds by which the clock of the host is ahead of that of this one. */
-  readonly clockOffset: number;
   /** Names of the installed programs, of those that a cluster needs. */
   readonly programs: readonly string[];
   /** Units that run, of those of the cluster. */
@@ -31,7 +30,7 @@ export interface HostFacts {
 }
 
 const SCRIPT = `echo "name $(uname -n)"
-echo "time $(date +%s.%N)"
+${PRINT_TIME}
 echo "connection $SSH_CONNECTION"
 ip -o addr show up scope global | grep -Ev ' (secondary|temporary|deprecated|tentative) ' | while read -r _ device _ address _; do
   echo "address $device $address"; done
@@ -40,13 +39,13 @@ for unit in corosync pacemaker; do systemctl --quiet is-active $unit 2>/dev/null
 echo "version $(pacemakerd --version 2>/dev/null | head -n 1)"
 echo "platform $(systemd-detect-virt 2>/dev/null)"
 [ ! -e /dev/ipmi0 ] || echo ipmi
+${PRINT_TIME}
 echo configuration
 cat /etc/corosync/corosync.conf 2>/dev/null || :`;
 
 export const FACTS_COMMAND: HostCommand = { script: SCRIPT, timeoutSeconds: 30 };
 
-/** `now`: seconds since 1970, by the clock of this host. */
-export function parseFacts({ output }: HostResult, now: number): HostFacts {
+export function parseFacts({ output }: HostResult): HostFacts {
   const end = output.indexOf('\nconfiguration\n');
   const lines = output.slice(0, end).split('\n');
   const listValues = (key: string) =>
@@ -54,7 +53,6 @@ export function parseFacts({ output }: HostResult, now: number): HostFacts {
   const [client = '', , own = ''] = (listValues('connection')[0] ?? '').split(' ');
   return {
     name: listValues('name')[0] ?? '',
-    clockOffset: Number(listValues('time')[0]) - now,
     addresses: listValues('address').map(text => {
       const [, device = '', address = '', length] = /^(\S+) (.+)\/(\d+)$/.exec(text) ?? [];
       return { device, address, prefixLength: Number(length) };

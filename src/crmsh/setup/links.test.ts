@@ -10,7 +10,7 @@ function createHost(name: string, addresses: readonly string[], client?: string)
     ...(client === undefined ? [] : [`connection ${client} 50000 203.0.113.9 22`]),
     ...addresses.map(address => `address ${address}`),
   ];
-  return parseFacts({ status: 0, output: `${lines.join('\n')}\nconfiguration\n`, errors: '' }, 0);
+  return parseFacts({ status: 0, output: `${lines.join('\n')}\nconfiguration\n`, errors: '' });
 }
 
 const DEFAULTS = { interfaces: [], usesIpv6: false };
