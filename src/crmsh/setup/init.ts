@@ -5,6 +5,7 @@ import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
@@ -60,6 +61,7 @@ export async function initializeCluster(session: Session, options: InitOptions):
   if (!(await checkCorosyncConfiguration(session, hosts, files.configuration))) return false;
   const results = await Promise.all(hosts.map(host => installNode(session, host, files)));
   if (results.includes(false) || !(await waitForCluster(session, hosts))) return false;
+  await setStickiness(session);
   if (options.quorumDevice !== undefined) {
     const { addQuorumDevice } = await import('./quorum-device.ts');
     if (!(await addQuorumDevice(session, options.quorumDevice))) return false;
@@ -87,6 +89,18 @@ async function findHosts(
   for (const name of names) if (!(await ensureAccess(session, name))) return undefined;
   const others = await inspectHosts(session, names);
   return others === undefined ? undefined : [own, ...others];
+}
+
+/** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
+async function setStickiness(session: Session): Promise<void> {
+  // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
+  const script =
+    'crm_attribute --type rsc_defaults --set-name rsc-options --name resource-stickiness --update 1';
+  const result = await session.io.runCommand({ script, timeoutSeconds: 60 });
+  if (result.status === 0) return;
+  session.warn(
+    `cannot set a stickiness: ${describeFailure(result)}; type "crm configure rsc_defaults resource-stickiness=1"`,
+  );
 }
 
 async function createAdminAddress(session: Session, address: string): Promise<boolean> {
