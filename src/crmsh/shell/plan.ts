@@ -8,10 +8,12 @@ import { join } from 'node:path';
 import { diffLines } from 'diff';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
+import { listDurations } from '../../core/events/durations.ts';
+import { decodeEvents } from '../../core/messages/recorder.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
-import { isChanging } from '../../core/rehearsal/timeline.ts';
+import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import { child, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
@@ -22,6 +24,7 @@ import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
+import { checkBeforeWrite } from '../agents/before-write.ts';
 import { waitIfRequested } from '../commands/tool.ts';
 import { Session } from './session.ts';
 
@@ -42,9 +45,10 @@ export async function planCommand(
   const cib = await session.queryCib();
   const changed = cib && (await runOnCopy(session, cib, runCommand));
   if (cib === undefined || !changed) return false;
-  const plan = createPlan({ cib, ...hostTime() }, changed);
+  const plan = createPlan({ cib, ...hostTime() }, changed, { durations: await queryDurations(session) });
   for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
   if (plan.problems.length > 0) return false;
+  await checkBeforeWrite(session, { before: cib, after: changed });
   const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
   if (token !== plan.token) {
     printPlan(session, plan);
@@ -60,6 +64,12 @@ export async function planCommand(
   if (!reply.ok) return session.error(`the cluster refused the change: ${reply.message}`);
   session.draft = undefined;
   return waitIfRequested(session);
+}
+
+/** The CIB lacks the durations of notifications and of earlier operations. A file, or a user with few rights, has only the CIB. */
+async function queryDurations(session: Session): Promise<Durations> {
+  const reply = await session.request({ kind: 'events', operation: 'query' });
+  return reply.ok ? listDurations(decodeEvents(reply.output)) : {};
 }
 
 /** Returns the changed CIB, or false after an error. */

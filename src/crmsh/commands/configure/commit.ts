@@ -1,3 +1,4 @@
+import { sectionOf } from '../../../core/cib/sections.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
@@ -58,6 +59,7 @@ export async function commitDraft(
     }
     session.info('committing the configuration despite its errors');
   }
+  if (!(await confirmChange(session, draft, isForced))) return false;
   if (!(await sendPatchset(session, patchset, isForced))) return false;
   session.draft = undefined;
   return waitIfRequested(session);
@@ -76,7 +78,22 @@ export async function changeConfiguration(
   draft.cib = result.cib;
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
+  if (!(await confirmChange(session, draft, session.options.force))) return false;
   return (await sendPatchset(session, patchset, false)) && waitIfRequested(session);
+}
+
+/** Only a terminal gets a question. A script keeps its exit status, and gets the warnings. */
+async function confirmChange(
+  session: Session,
+  { original, cib }: Draft,
+  isForced: boolean,
+): Promise<boolean> {
+  const isSame = (name: 'resources' | 'alerts') => sectionOf(original, name) === sectionOf(cib, name);
+  if (isSame('resources') && isSame('alerts')) return true;
+  const { checkBeforeWrite } = await import('../../agents/before-write.ts');
+  if (await checkBeforeWrite(session, { before: original, after: cib })) return true;
+  if (isForced || !session.io.isTerminal || session.promptUser === undefined) return true;
+  return (await session.confirm('Change the parameters anyway')) || session.error('nothing was changed');
 }
 
 async function sendPatchset(session: Session, patchset: XmlElement, isForced: boolean): Promise<boolean> {

@@ -38,8 +38,11 @@ type Action = keyof typeof ACTION_OPTIONS;
 /** Time for ssh and `crm_resource`, in addition to the timeout of the action. */
 const MARGIN_SECONDS = 30;
 
-const listInstances = (status: ClusterStatus, id: string): readonly ResourceStatus[] =>
+export const listInstances = (status: ClusterStatus, id: string): readonly ResourceStatus[] =>
   status.resources.flatMap(getPrimitives).filter(instance => getConfiguredId(instance) === id);
+
+export const runValidation = (session: Session, cib: XmlElement, primitive: Primitive): Promise<HostResult> =>
+  runAction({ session, cib, host: THIS_HOST }, primitive, 'validate-all');
 
 export function validateResource(session: Session, cib: XmlElement, primitive: Primitive): Promise<boolean> {
   if (primitive.agent.standard !== 'stonith')
@@ -128,7 +131,7 @@ async function reportAction(trial: Trial, primitive: Primitive, action: Action):
   return true;
 }
 
-const formatOutput = ({ output, errors }: HostResult): string => `${output}${errors}`.trim();
+export const formatOutput = ({ output, errors }: HostResult): string => `${output}${errors}`.trim();
 
 /** The draft is the standard input, so that no password appears in a list of processes. */
 function runAction({ session, cib, host }: Trial, primitive: Primitive, action: Action): Promise<HostResult> {
