@@ -35,7 +35,9 @@ function refresh(cluster, request, probeMs) {
   const decisions = cluster
     .readEvents('node2')
     .slice(known)
-    .flatMap(event => (event.kind === 'decision' ? describeEvent(event) : []));
+    .flatMap(event => (event.kind === 'decision' ? describeEvent(event) : []))
+    // A fence device is no service: its probe finds nothing after a refresh, and it is registered again.
+    .filter(text => !text.startsWith('will start pdu on'));
   return [...calls, ...decisions];
 }
 

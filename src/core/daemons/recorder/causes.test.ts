@@ -15,7 +15,9 @@ const listDecisions = events =>
   events.flatMap(event => (event.kind === 'decision' ? describeEvent(event) : []));
 
 test('a switchover announces no start of the instance that is being demoted, and records its slow notifications', () => {
-  const cluster = new RecordedCluster('clone db-clone db meta promotable=true clone-max=2 notify=true\n');
+  const cluster = new RecordedCluster();
+  cluster.change('clone db-clone db meta promotable=true clone-max=2 notify=true');
+  cluster.run(5000);
   const known = cluster.readEvents('node2').length;
   cluster.misbehave('db', 'demote', 'node1', { duration: 6000 });
   cluster.change('location cli-prefer-db db-clone role=Promoted inf: node2');

@@ -9,7 +9,7 @@ import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
 import { hasJoined } from './nodes.ts';
-import { createHeldTest, hasProbes, isConfirmed } from './provisional.ts';
+import { createProvisionalTest, hasProbes, isConfirmed, listRunningChanges } from './provisional.ts';
 import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
 import {
   type OpenDecision,
@@ -43,18 +43,33 @@ export function noteTransition(turn: Turn, transition: number): void {
     const level = turn.state.problems.includes(problem) ? 'info' : 'warning';
     turn.effects.push({ kind: 'log', level, text: problem.replace(/^warning: /, '') });
   }
-  const unreported = { transition, version, result, awaitsProbes: hasProbes(graph), inputFile: undefined };
+  const unreported = {
+    transition,
+    version,
+    result,
+    awaitsProbes: hasProbes(graph),
+    running: new Set<number>(),
+    inputFile: undefined,
+  };
   updateState(turn, { computation: undefined, unreported, problems });
 }
 
-/** The decisions of a transition with probes wait until these have confirmed them. `active` is the transition of the DC. */
+/** The decisions of a transition with probes wait until these have confirmed them, or their actions begin. `active` is the transition of the DC. */
 export function reportConfirmedDecisions(turn: Turn, active: ActiveTransition | undefined): void {
   const { unreported } = turn.state;
   if (unreported === undefined) return;
   const transition = active?.graph.id === unreported.transition ? active : undefined;
-  const isDue = !unreported.awaitsProbes || (transition !== undefined && isConfirmed(transition));
-  if (isDue || transition === undefined) updateState(turn, { unreported: undefined });
-  if (isDue) reportDecisions(turn, unreported, transition);
+  if (!unreported.awaitsProbes || (transition !== undefined && isConfirmed(transition))) {
+    updateState(turn, { unreported: undefined });
+    reportDecisions(turn, { ...unreported, awaitsProbes: false }, transition);
+  } else if (transition === undefined) {
+    updateState(turn, { unreported: undefined });
+  } else {
+    const running = listRunningChanges(transition);
+    if (running.every(id => unreported.running.has(id))) return;
+    updateState(turn, { unreported: { ...unreported, running: new Set(running) } });
+    reportDecisions(turn, unreported, transition);
+  }
 }
 
 export function noteInput(turn: Turn, transition: number, file: string): void {
@@ -67,18 +82,18 @@ export function noteInput(turn: Turn, transition: number, file: string): void {
 
 function reportDecisions(
   turn: Turn,
-  { transition, version, result, inputFile }: UnreportedTransition,
+  { transition, version, result, awaitsProbes, inputFile }: UnreportedTransition,
   active: ActiveTransition | undefined,
 ): void {
-  const { decided } = turn.state;
+  const { decided, recordedTransition } = turn.state;
   const { graph, decisions: planned = [] } = result;
-  const isHeld = createHeldTest(graph, active);
+  const isProvisional = createProvisionalTest(graph, active, { awaitsProbes });
   const all = planned.map(decision => ({
     ...decision,
-    subjects: decision.subjects.filter(subject => !isHeld(decision, subject)),
+    subjects: decision.subjects.filter(subject => !isProvisional(decision, subject)),
   }));
-  const held = new Set(
-    planned.flatMap(decision => decision.subjects.filter(subject => isHeld(decision, subject))),
+  const provisional = new Set(
+    planned.flatMap(decision => decision.subjects.filter(subject => isProvisional(decision, subject))),
   );
   const subjects = new Set(planned.flatMap(({ subjects }) => subjects));
   const dropped = [...decided].flatMap(([subject, open]) =>
@@ -95,12 +110,12 @@ function reportDecisions(
     entry =>
       decided.get(entry.subject)?.find(({ decision }) => isRepetition(decision, entry.decision)) ?? entry,
   );
-  const kept = [...held].flatMap(subject => decided.get(subject) ?? []);
+  const kept = [...provisional].flatMap(subject => decided.get(subject) ?? []);
   updateState(turn, { decided: Map.groupBy(new Set([...kept, ...open]), ({ subject }) => subject) });
   if (decisions.length > 0) {
     updateState(turn, { recordedTransition: transition });
     reportFact(turn, { kind: 'decision', transition, cibVersion: version, decisions });
-    if (inputFile !== undefined) noteInput(turn, transition, inputFile);
+    if (inputFile !== undefined && recordedTransition !== transition) noteInput(turn, transition, inputFile);
   }
   if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event')))
     reportEnd(turn);

@@ -2,6 +2,7 @@
  * Some decisions of the scheduler are provisional. A resource counts as stopped until its probe, and also during its demotion or
  * stop. The DC does not act on such a decision, so the record must not announce it.
  */
+import { memoize } from '../../base/memoize.ts';
 import type { Decision } from '../../events/event.ts';
 import {
   type ActiveTransition,
@@ -17,40 +18,47 @@ const isChange = ({ kind, operation }: GraphAction): boolean =>
 
 export const hasProbes = ({ synapses }: TransitionGraph): boolean => listActions(synapses).some(isProbe);
 
-/** Whether the probes have confirmed the plan, or the transition changes something without them. */
-export function isConfirmed(transition: ActiveTransition): boolean {
-  const running = getRunningActions(transition);
-  if (running.some(isChange)) return true;
-  if (transition.abortPriority > 0 || running.some(isProbe)) return false;
-  // A probe can wait for a free place on its node.
-  return (
-    running.length > 0 &&
-    !transition.index.actions.some(
-      action => getActionPhase(transition, action.id) === 'waiting' && isProbe(action),
-    )
-  );
-}
+/** The ids of the running actions that change a resource or fence a node. */
+export const listRunningChanges = (transition: ActiveTransition): readonly number[] =>
+  getRunningActions(transition)
+    .filter(isChange)
+    .map(({ id }) => id);
 
-const listChanges = (actions: readonly GraphAction[]) =>
-  Map.groupBy(actions.filter(isChange), ({ resource }) => resource?.id);
+/** Whether all probes have ended with the result that the scheduler has expected. */
+export const isConfirmed = (transition: ActiveTransition): boolean =>
+  transition.abortPriority === 0 &&
+  !getRunningActions(transition).some(isProbe) &&
+  !transition.index.actions.some(
+    action => getActionPhase(transition, action.id) === 'waiting' && isProbe(action),
+  );
+
+const groupChanges = memoize(({ synapses }: TransitionGraph) =>
+  Map.groupBy(listActions(synapses).filter(isChange), ({ resource }) => resource?.id),
+);
 
 /**
- * Returns a test for decisions that have none of their actions in the transition, because these wait for a long action. The
- * scheduler runs again after that one.
+ * Returns a test for the provisional decisions of a graph. A decision is provisional if the transition has none of its
+ * actions, because these wait for a long action: the scheduler runs again after that one. While probes are open, it is also
+ * provisional until one of its actions has begun.
  */
-export function createHeldTest(
+export function createProvisionalTest(
   graph: TransitionGraph,
   transition: ActiveTransition | undefined,
+  { awaitsProbes }: { readonly awaitsProbes: boolean },
 ): (decision: Decision, subject: string) => boolean {
-  const planned = listChanges(listActions(graph.synapses));
-  const started = listChanges(transition?.index.actions ?? []);
+  const isCertain = ({ resource, operation, node }: GraphAction): boolean =>
+    transition !== undefined &&
+    (groupChanges(transition.graph).get(resource?.id) ?? []).some(
+      other =>
+        other.operation === operation &&
+        other.node?.name === node?.name &&
+        (!awaitsProbes || getActionPhase(transition, other.id) !== 'waiting'),
+    );
   return ({ from, to, isBlocked }, subject) => {
-    const actions =
-      planned.get(subject)?.filter(({ node }) => node?.name === from || node?.name === to) ?? [];
-    const isStarted = ({ operation, node }: GraphAction): boolean =>
-      started
-        .get(subject)
-        ?.some(other => other.operation === operation && other.node?.name === node?.name) === true;
-    return isBlocked !== true && actions.length > 0 && !actions.some(isStarted);
+    if (isBlocked) return awaitsProbes;
+    const actions = (groupChanges(graph).get(subject) ?? []).filter(
+      ({ node }) => node?.name === from || node?.name === to,
+    );
+    return actions.length > 0 && !actions.some(isCertain);
   };
 }

@@ -41,6 +41,8 @@ export interface UnreportedTransition {
   readonly version: string;
   readonly result: ComputedTransition;
   readonly awaitsProbes: boolean;
+  /** The ids of the changes that were running at its last event. */
+  readonly running: ReadonlySet<number>;
   readonly inputFile: string | undefined;
 }
 
