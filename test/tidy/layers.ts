@@ -59,6 +59,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/model',
     'core/cib',
     'core/operation-history',
+    'core/transition',
     'core/events',
     'core/messages',
     'core/crm-language',

@@ -9,8 +9,8 @@ import type { GraphSink } from '../model/methods.ts';
 import { mergeOrigins } from '../model/origins.ts';
 import type { Relation } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
-import { awaitProbes } from '../order/await-probes.ts';
 import { belongsInGraph, isInputInGraph } from '../order/inputs.ts';
+import { waitForProbes } from '../order/wait-for-probes.ts';
 import { describeAction, describeInput, findMaintenanceChanges } from './describe-action.ts';
 
 /** Adds the actions of a resource and its children to the graph. */
@@ -29,7 +29,7 @@ export function selectActions(cluster: Cluster): readonly Action[] {
   for (let i = cluster.actions.length - 1; i >= 0; i -= 1) graph.add(cluster.actions[i] as Action);
   if (!cluster.status.nodes.some(hasOwnStatus)) return graph.actions;
   addLateInputs(graph.actions);
-  const completion = awaitProbes(cluster, graph.actions);
+  const completion = waitForProbes(cluster, graph.actions);
   return completion === undefined ? graph.actions : [...graph.actions, completion];
 }
 

@@ -14,7 +14,7 @@ import type { Resource } from '../model/resource.ts';
 import { getTopResource } from '../model/tree.ts';
 
 /** Adds inputs to the actions of a finished graph. Returns the pseudo-action that joins the probes, if it is needed. */
-export function awaitProbes(cluster: Cluster, actions: readonly Action[]): Action | undefined {
+export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Action | undefined {
   const { quorate, options } = cluster.status;
   if (!quorate && options.noQuorumPolicy !== 'ignore') return undefined;
   const departures = actions.filter(isDeparture);
