@@ -1,6 +1,6 @@
 /**
  * Loaded by `node --import`: removes the rule that `REMOVED_RULE` names from the CIB manager, by replacing one text of a
- * source file, and `also` a second one that would hide its absence. A model that passes without a rule does not check that rule.
+ * source file, and `also` a text of `replies.ts` that would hide its absence. A model that passes without a rule does not check that rule.
  */
 import assert from 'node:assert/strict';
 import { registerHooks } from 'node:module';
@@ -21,6 +21,7 @@ const RULES = {
     file: 'survivors.ts',
     from: '!view.quorate || view.hasMajority ||',
     to: 'true ||',
+    also: ['view.quorate ? WITHOUT_TERM', 'view.quorate ? undefined'],
   },
   // Both halves start a term before one has fenced the other.
   'term-before-fencing': {
@@ -61,9 +62,13 @@ const { file, from, to, also = ['', ''] } = RULES[process.env.REMOVED_RULE];
 registerHooks({
   load: (url, context, nextLoad) => {
     const loaded = nextLoad(url, context);
-    if (!url.includes('/cib-manager/') || !url.endsWith(`/${file}`)) return loaded;
-    const parts = String(loaded.source).split(from);
+    if (!url.includes('/cib-manager/')) return loaded;
+    const source = url.endsWith('/replies.ts')
+      ? String(loaded.source).replace(...also)
+      : String(loaded.source);
+    if (!url.endsWith(`/${file}`)) return { ...loaded, source };
+    const parts = source.split(from);
     assert.equal(parts.length, 2, `${file} must contain this text once: ${from}`);
-    return { ...loaded, source: parts.join(to).replace(...also) };
+    return { ...loaded, source: parts.join(to) };
   },
 });
