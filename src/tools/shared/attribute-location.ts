@@ -41,8 +41,8 @@ const SECTIONS: Readonly<Record<Scope, string>> = {
 const DEFAULT_SETS: Readonly<Record<Exclude<Scope, 'nodes' | 'status'>, readonly [tag: string, id: string]>> =
   {
     crm_config: ['cluster_property_set', 'cib-bootstrap-options'],
-    rsc_defaults: ['meta_attributes', 'rsc-options'],
-    op_defaults: ['meta_attributes', 'op-options'],
+    rsc_defaults: ['meta_attributes', 'rsc_defaults-options'],
+    op_defaults: ['meta_attributes', 'op_defaults-options'],
     tickets: ['instance_attributes', 'status-tickets'],
   };
 
