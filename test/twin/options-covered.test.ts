@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OPTIONS } from '../../src/core/model/options/registry.ts';
+import { loadTopics } from './scenario.ts';
+
+/** Options whose effect no twin run can show, each with the reason. */
+const UNOBSERVABLE: Readonly<Record<string, string>> = {
+  'dc-version': 'The DC writes it, and each scenario observes that; its value differs by design.',
+  'election-timeout': 'It passes only if a controller hangs during an election.',
+  'join-integration-timeout':
+    'It passes only if a controller hangs during its join, which is a listed difference.',
+  'join-finalization-timeout': 'Like join-integration-timeout.',
+  'cluster-ipc-limit':
+    "It limits the queues of Pacemaker's CIB manager. pacemaker-ts accepts it without an effect.",
+  'fencing-watchdog-timeout': 'Lab hosts have no watchdog. test/guests runs it on emulated computers.',
+  'fence-remote-without-quorum': "It is new in Pacemaker 3.0.1, which is later than Debian's releases.",
+  'interval-origin':
+    "Its effect depends on the time of the run. Pacemaker's scheduler cases compare it at fixed times.",
+  name: 'It is the first word of each operation.',
+};
+
+const scenarios = [...(await loadTopics()).values()].flatMap(topic => topic.scenarios);
+const words = new Set(
+  scenarios.flatMap(({ configuration, steps }) => `${configuration} ${steps}`.split(/[^\w-]+/)),
+);
+const options = [...OPTIONS.cluster, ...OPTIONS.resource, ...OPTIONS.operation];
+
+test('each cluster option, meta attribute and operation attribute is named by a scenario', () => {
+  const missing = options
+    .filter(({ name, aliases = [] }) => ![name, ...aliases].some(word => words.has(word)))
+    .map(({ name }) => name)
+    .filter(name => !Object.hasOwn(UNOBSERVABLE, name));
+  assert.deepEqual(missing, []);
+});
+
+test('each reason belongs to an option', () => {
+  const names = options.map(({ name }) => name);
+  assert.deepEqual(
+    Object.keys(UNOBSERVABLE).filter(name => !names.includes(name)),
+    [],
+  );
+});
