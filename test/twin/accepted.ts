@@ -138,4 +138,32 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     fact: /^xml .* (?:mixed_version|feature_set)$|^text Cluster Summary\/Current DC$/,
     pacemaker: /^true$|^<3\.15\.1$|MIXED-VERSION/,
   },
+  {
+    row: 'a node that must unfence itself',
+    step: /^drawn-/,
+    fact: /fence_event\[on \w+\] (?:client|origin)$/,
+  },
+  {
+    row: '`crm_resource --cleanup` and `--refresh`: output',
+    step: /^drawn-57\//,
+    fact: /^command 0 cleaned$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: 'history of a migration after a join',
+    step: /^drawn-(?:39|52|80)\/[3-9]$/,
+    fact: /\[node1\].*(?:_last_0 (?:monitor|stop)|migrate_to(?: 0)?|\[stop 0)\]$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: 'history of a migration after a join',
+    step: /^drawn-80\/[56]$/,
+    fact: /^text Operations\/node1\/rsc[12]$/,
+  },
+  {
+    row: 'record of the last failure',
+    step: /^drawn-(?:78\/4|100\/2)$/,
+    fact: /^calls node1 \w+ actions$|^order stop \w+ node1 before start \w+ node1$/,
+    ours: /^reload-agent=0$|^\(absent\)$/,
+  },
 ];

@@ -51,7 +51,7 @@ function addCommand(facts: Facts, name: string, { status, output, errors }: Comm
 
 /** Elements whose children are in the order in which they were written or found. */
 const UNORDERED_PARENTS =
-  /^(?:status|node_state|lrm_resources?|node_history|node|resource_history|failures|bans|fence_history|operations|crm_config|cluster_property_set)$/;
+  /^(?:status|node_state|lrm_resources?|node_history|node|resource_history|failures|bans|tickets|resource|fence_history|operations|crm_config|cluster_property_set)$/;
 const KEYS = ['id', 'name', 'op_key', 'node', 'task', 'interval', 'rc', 'action', 'target'];
 /** Their ids say everything. */
 const CONTAINERS = /^(?:lrm|lrm_resources|transient_attributes|configuration|pacemaker-result)$/;

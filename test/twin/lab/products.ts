@@ -52,7 +52,7 @@ export function selectOurs(packages: string | undefined, folder: string): Produc
         file,
       ]);
       const removal = role === 'remote' ? 'dpkg --remove --force-depends pacemaker && ' : '';
-      return `rm -f /usr/sbin/crm /var/lib/man-db/auto-update; ${removal}dpkg --install ${file}`;
+      return `rm -f /usr/sbin/crm /var/lib/man-db/auto-update; ${removal}dpkg --install --no-triggers --force-unsafe-io ${file}`;
     }
     const { listFiles } = await import('../../../packaging/file-list.ts');
     const { stageFiles } = await import('../../../packaging/staging.ts');

@@ -131,6 +131,12 @@ export const scenarios: readonly Scenario[] = [
 
 export const accepted: readonly AcceptedDifference[] = [
   {
+    row: 'a resource gets another agent',
+    step: /^primitive-gets-another-agent\/1$/,
+    fact: /^calls node1 a actions$/,
+    ours: /^stop=0, probe=7, start=0$/,
+  },
+  {
     row: 'a monitor reports a degraded service, and then a healthy one',
     step: /^primitive-has-hard-errors\/4$/,
     fact: /a_last_failure_0 monitor\]$|\[monitor 2000ms 190\]$|^xml failures|^text (?:Failed Resource Actions|Operations\/node1\/a)$/,
