@@ -5,7 +5,7 @@ import type { FaultKind, Settings } from './settings.ts';
 import { NO_FAILURES } from './world/agents.ts';
 
 /** The history of three nodes with working agents. */
-function simulate(changes: Partial<Settings>): string {
+function simulate(changes: Partial<Settings>, seed = 2): string {
   const lines: string[] = [];
   const adjust = (settings: Settings): Settings => ({
     ...settings,
@@ -15,7 +15,7 @@ function simulate(changes: Partial<Settings>): string {
     fencing: { duration: 300, slowShare: 0, hangShare: 0, failureShare: 0, lostReplyShare: 0 },
     ...changes,
   });
-  const { violation } = run({ seed: 2, nodes: 3, adjust, print: line => lines.push(line) });
+  const { violation } = run({ seed, nodes: 3, adjust, print: line => lines.push(line) });
   assert.equal(violation, undefined);
   return lines.join('\n');
 }
@@ -36,10 +36,10 @@ for (const [fault, trace] of TRACES) {
 }
 
 test('a start takes effect after its executor has ended, and the cluster recovers', () => {
+  // The stop of the recovery can come first, and cancel the start.
+  const changes = { faults: { 'orphan-agents': 3, 'end-service': 3 }, faultInterval: 2000 };
   assert.ok(
-    /takes effect without its executor/.test(
-      simulate({ faults: { 'orphan-agents': 3, 'end-service': 3 }, faultInterval: 2000 }),
-    ),
+    [3, 2, 4, 5, 6, 7].some(seed => /takes effect without its executor/.test(simulate(changes, seed))),
   );
 });
 

@@ -105,3 +105,10 @@ test('a notification that runs after a failed action is carried on', () => {
   startNext(turn);
   assert.deepEqual(listPhases(turn), ['db_notify_0 running', 'web_start_0 waiting']);
 });
+
+test('the end of an action that nothing waits for causes no further scheduler run', () => {
+  const turn = createBusyTurn();
+  completeAction(turn, 3, { failed: false });
+  startNext(turn);
+  assert.equal(findRun(turn), undefined);
+});

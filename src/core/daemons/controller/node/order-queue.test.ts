@@ -122,3 +122,22 @@ test('the results of a node with a queue wait as long as it has been busy, unles
   );
   assert.deepEqual(delays, [250, 4001]);
 });
+
+test('when its queue is empty, a node sends the results that have waited', () => {
+  const turn = createNodeTurn();
+  const hasFlushed = () => turn.effects.some(({ body }) => body?.kind === 'cib-flush');
+  queue(turn, 'pqr');
+  assert.equal(hasFlushed(), false);
+  updateLocal(turn, { running: new Map() });
+  continueOrderQueue(turn);
+  assert.equal(hasFlushed(), true);
+});
+
+test('a node that has begun starts records the next ones in a larger group', () => {
+  const turn = createNodeTurn();
+  queue(turn, 'abcdefgh', { operation: 'start' });
+  assert.equal(turn.state.local.waitingOrders.length, 2);
+  updateLocal(turn, { waitingOrders: [] });
+  continueOrderQueue(turn);
+  assert.equal(turn.state.local.waitingOrders.length, 4);
+});
