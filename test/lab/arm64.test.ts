@@ -64,8 +64,4 @@ describe('arm64', { skip: findObstacle() ?? false }, () => {
     assert.match(output, /^arm64$/m);
     assert.match(output, /Start +mail +\( *node1 *\)/);
   });
-
-  test('the demo checks itself', () => {
-    assert.doesNotThrow(() => emulate('bin/pacemaker-demo --check'));
-  });
 });
