@@ -1,3 +1,4 @@
+import { listBlockedBehind } from '../assign/held-connection.ts';
 import { listAddends } from '../assign/score-sums.ts';
 import type { Colocation, Location, Ticket } from '../model/constraints.ts';
 import type { Node } from '../model/node.ts';
@@ -153,6 +154,8 @@ function ruleReasons(place: Place, rule: ScoreRule, part: ScorePart): readonly R
       const undo = setOption('shutdown-lock', 'false');
       return [{ kind: 'shutdown-lock', ...part, lockedTo: resource.shutdownLock?.node.name, undo: [undo] }];
     }
+    case 'held-connection':
+      return [{ kind: 'held-connection', ...part, blocked: listBlockedBehind(resource).map(({ id }) => id) }];
     case 'target-role':
       return targetRoleReasons(resource);
     case 'no-capacity': {

@@ -28,6 +28,7 @@ import {
   listThisWithColocations,
   listWithThisColocations,
 } from '../assign/colocations.ts';
+import { holdConnection } from '../assign/held-connection.ts';
 import {
   addNodeScore,
   findBestCandidate,
@@ -96,7 +97,7 @@ function chooseNode(resource: Resource, prefer: Node | undefined, stopIfFail: bo
     assignTo(resource, findCurrentNode(resource)?.defaultCandidate, { force: true, stopIfFail });
   } else if (options.stopAll) {
     assignTo(resource, undefined, { force: true, stopIfFail });
-  } else {
+  } else if (!holdConnection(resource)) {
     assignToBestNode(resource, prefer, stopIfFail);
   }
 }
