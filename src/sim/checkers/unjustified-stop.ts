@@ -55,6 +55,8 @@ export class UnjustifiedStopChecker extends Checker {
   readonly #causes = new Map<Family | NodeName, Map<Cause, number>>();
   /** Until when a family counts as running on a node. */
   readonly #locations = new Map<Family, Map<NodeName, number>>();
+  /** Until when the move of a connection changes the load of the cluster nodes. */
+  #connectionMoveEnd = -1;
   readonly #failedCalls = new Set<string>();
   readonly #failedFamilies = new Set<Family>();
   /** Nodes that a failure may keep in standby. */
@@ -108,9 +110,10 @@ export class UnjustifiedStopChecker extends Checker {
   }
 
   #isRebalancing({ service, node }: AgentRun): boolean {
-    const { launcher } = this.#world.findRemoteHost(node) ?? {};
+    const host = this.#world.findRemoteHost(node);
     const isAtHome = service === residentOf(node);
-    if (launcher === undefined && (this.#families.of(service).isPinned || isAtHome)) return false;
+    if (host?.launcher === undefined && (this.#families.of(service).isPinned || isAtHome)) return false;
+    if (host === undefined && this.#connectionMoveEnd >= this.#idleTime) return true;
     return [...this.#causes.values()].some(causes => [...causes.values()].some(end => end >= this.#idleTime));
   }
 
@@ -264,9 +267,11 @@ export class UnjustifiedStopChecker extends Checker {
     else if (['primitive', 'group', 'clone', 'bundle'].includes(object.name)) this.#change(id);
     else if (object.name === 'rsc_location') {
       const resource = id.replace('cli-prefer-', '');
-      if (this.#isConnection(resource)) return;
-      this.#families.of(resource).isPinned = false;
-      this.#change(resource);
+      if (this.#isConnection(resource)) this.#connectionMoveEnd = this.#idleTime + IDLE_MS;
+      else {
+        this.#families.of(resource).isPinned = false;
+        this.#change(resource);
+      }
     } else if (object.name === 'node') {
       const node = this.#world.nodes.find(({ member }) => member.id === id);
       // The request may be lost again when partitions merge, so that both of its values take effect.
@@ -275,7 +280,7 @@ export class UnjustifiedStopChecker extends Checker {
     }
   }
 
-  /** Neither a move nor a refresh of a connection stops a service. */
+  /** Neither a move nor a refresh of a connection stops a service of its remote node. */
   #isConnection(resource: string): boolean {
     return this.#world.findRemoteHost(resource) !== undefined;
   }
