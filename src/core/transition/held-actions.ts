@@ -215,7 +215,7 @@ function findAwaitedByNodeAction(action: GraphAction): string {
   return `${action.operation === 'stonith' ? 'agents' : 'resources'} on ${action.node?.name}`;
 }
 
-export const isFencing = (action: GraphAction): boolean =>
+const isFencing = (action: GraphAction): boolean =>
   action.kind === 'crm_event' && action.operation === 'stonith' && getFencingAction(action) !== 'on';
 
 /** The node of the action, the one with its connection, and both ends of a migration. */
