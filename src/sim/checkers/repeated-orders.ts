@@ -45,6 +45,8 @@ export class RepeatedOrderChecker extends Checker {
     const last = orders.get(resource);
     orders.set(resource, { operation, call, hasEnded: false });
     if (operation === 'monitor') this.#endMigrations(resource);
+    // A fenced node stops its services itself. No DC has ordered that, so the order of one is no repetition.
+    if (userData.endsWith(NO_DC)) orders.delete(resource);
     if (!CHANGES.has(operation) || userData.endsWith(NO_DC)) return;
     if (last?.operation !== operation || (last.hasEnded && operation === 'stop')) return;
     const when = last.hasEnded ? 'after its success' : 'while it is running';
