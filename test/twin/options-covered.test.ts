@@ -14,8 +14,6 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
     "It limits the queues of Pacemaker's CIB manager. pacemaker-ts accepts it without an effect.",
   'fencing-watchdog-timeout': 'Lab hosts have no watchdog. test/guests runs it on emulated computers.',
   'fence-remote-without-quorum': "It is new in Pacemaker 3.0.1, which is later than Debian's releases.",
-  'interval-origin':
-    "Its effect depends on the time of the run. Pacemaker's scheduler cases compare it at fixed times.",
   name: 'It is the first word of each operation.',
 };
 

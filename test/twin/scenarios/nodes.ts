@@ -118,6 +118,16 @@ export const scenarios: readonly Scenario[] = [
       @start node2`,
   },
   {
+    name: 'node-shutdown-with-notifications',
+    configuration: `primitive a ocf:twin:Service op monitor interval=1h meta allow-migrate=true
+      primitive b ocf:twin:Service params scores="node1:5,node2:9" op monitor interval=1h op monitor interval=2h role=Promoted
+      clone database b meta promotable=true notify=true
+      location a-place a 100: node2`,
+    steps: `
+      @stop node2
+      @start node2`,
+  },
+  {
     name: 'node-cluster-restart',
     configuration: SERVICES,
     steps: `
@@ -167,4 +177,10 @@ export const accepted: readonly AcceptedDifference[] = [
     ours: /\b(?:crmd|hacluster)\b/,
   },
   { row: '`join` of a lost node', fact: /node_state\[\w+\] join$/, pacemaker: /^member$/, ours: /^down$/ },
+  {
+    row: 'a node leaves after its shutdown',
+    step: /^node-shutdown-with-notifications\/1$/,
+    fact: /^calls node1 b actions$/,
+    ours: /^pre-demote=0, post-demote=0, pre-stop=0, post-stop=0, (?:pre-promote=0, ){2,3}promote=0, post-promote=0$/,
+  },
 ];

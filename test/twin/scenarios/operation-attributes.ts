@@ -41,6 +41,15 @@ export const scenarios: readonly Scenario[] = [
       crm_resource -r b --meta -p target-role -v Stopped`,
   },
   {
+    name: 'operation-interval-origin',
+    nodes: 1,
+    // The next run of each monitor is nearly always hours or days away. A service has only one monitor, since in
+    // Pacemaker a second one can wait behind the delayed one, and time out.
+    configuration: `${service('a', 'op monitor interval=480h interval-origin=2020-07-01')}
+      ${service('b', 'op monitor interval=P20D interval-origin=2020-07-01')}`,
+    steps: '@wait 2',
+  },
+  {
     name: 'operation-record-pending',
     nodes: 1,
     configuration: `${service('a', 'op start record-pending=true meta target-role=Stopped')}
@@ -97,6 +106,14 @@ export const scenarios: readonly Scenario[] = [
       @crash node2 a
       + @until a.*Started node1`,
   },
+  {
+    name: 'operation-defaults-by-rule',
+    nodes: 1,
+    configuration: `${service('a', 'op monitor interval=1h')}
+      primitive b ocf:twin:Plain op monitor interval=1h`,
+    steps: `
+      cibadmin --modify --allow-create --scope configuration --xml-text '<configuration><op_defaults><meta_attributes id="slow"><rule id="slow-rule" score="INFINITY"><rsc_expression id="slow-agent" type="Plain"/><op_expression id="slow-name" name="monitor"/></rule><nvpair id="slow-timeout" name="timeout" value="90s"/></meta_attributes></op_defaults></configuration>'`,
+  },
 ];
 
 export const accepted: readonly AcceptedDifference[] = [
@@ -111,5 +128,17 @@ export const accepted: readonly AcceptedDifference[] = [
     step: /^operation-start-delay\/2$/,
     fact: /resource\[b\] pending$|\[monitor 3600000ms 193\]$|^text Full List of Resources$/,
     pacemaker: /Monitoring|^present$/,
+  },
+  {
+    row: 'an `interval` with days in ISO 8601',
+    step: /^operation-interval-origin\//,
+    fact: /\[b\]\/outdated \w+\[(?:b_monitor_|monitor )(?:1641600000|1728000000)(?: monitor|ms 193)\]$/,
+  },
+  {
+    row: 'an `interval` with days in ISO 8601',
+    step: /^operation-interval-origin\//,
+    fact: /^text Operations\/node1\/b$/,
+    pacemaker: /interval="1641600000ms"/,
+    ours: /interval="1728000000ms"/,
   },
 ];
