@@ -7,6 +7,7 @@ const RECORDS_BY_SUBJECT = {
     'pacemaker-controld-2580013b',
   ],
   '`pacemaker-controld --version` (2.1 only)': ['pacemaker-controld-257ae755'],
+  'a node that does not complete its join': ['pacemaker-controld-fbd987d4'],
   'a damaged CIB file or patchset': ['crm_verify-205484d7', 'crm_verify-2c91b33f', 'cibadmin-351e4d57'],
   '`crm_mon` cannot read the CIB file, or may not': [
     'crm_mon-1f68201c',
