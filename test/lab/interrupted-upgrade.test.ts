@@ -74,7 +74,9 @@ async function interruptUpgrades(hosts: Hosts, context: TestContext, oldPackage:
   for (let round = 0; round < ROUNDS; round += 1) {
     const [host, peer] = random.shuffle(hosts.names);
     const { name, condition, maxDelay } = events[round % events.length];
-    const [delay, interruption] = [random.below(maxDelay), random.pick(INTERRUPTIONS)];
+    // Until dpkg has configured the package, a reload would be that of the old unit, and no second upgrade can run.
+    const interruptions = name === 'dpkg has started' ? INTERRUPTIONS.slice(0, -1) : INTERRUPTIONS;
+    const [delay, interruption] = [random.below(maxDelay), random.pick(interruptions)];
     const moment = `${host}, ${delay} ms after ${name}: ${interruption}`;
     process.stdout.write(`${round + 1}. ${moment}\n`);
     for (const node of hosts.names) await services.waitUntilActive(node, { on: node });
