@@ -25,7 +25,7 @@ export const scenarios: readonly Scenario[] = [
     steps: `
       @fail node1 a start hang
       + crm_resource -r a --meta -d target-role
-      + @until Timed Out
+      + @until Timed [Oo]ut
       crm_attribute --type op_defaults --name timeout --update 2min
       ${change('b-monitor-1h', 'timeout="15"')}`,
   },
