@@ -17,7 +17,7 @@ const DIFFERING_SEEDS: Readonly<Record<string, readonly number[]>> = {
     [70],
   'the record of a monitor for the role Stopped stays after a shutdown or a join': [39, 58],
   'crm_mon names the clone, not its primitive, for a ban of that primitive': [16],
-  'the cause is not known yet': [42, 51, 75, 78, 80, 88, 91, 93, 94, 99],
+  'the cause is not known yet': [51, 75, 88, 91, 93, 99],
 };
 
 const scenarios = drawScenarios(1, RECORDED_SEEDS);
