@@ -1,9 +1,9 @@
 /**
- * An installation of the project in a temporary folder, to test upgrades. One of its two versions runs from
- * the source and one from bundles, so that a test can see which version a process runs.
+ * An installation of the project in a temporary folder, with two versions, to test upgrades. The second one is the bundles of
+ * the project.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -12,9 +12,8 @@ const INSTALLED_FILES = ['bin', 'src', 'agents', 'schema', 'scripts', 'docs', 'p
 
 export class Installation {
   readonly folder: string;
-  #usesBundles: boolean;
 
-  /** Starts with the bundles of a release, if its folder is given. Else it starts with the source, and builds the bundles. */
+  /** Starts with the bundles of a release, if its folder is given, and else with the source. */
   constructor(release?: string) {
     this.folder = mkdtempSync(join(tmpdir(), 'installation-'));
     for (const part of INSTALLED_FILES) {
@@ -25,11 +24,9 @@ export class Installation {
       });
     }
     symlinkSync(join(PROJECT, 'node_modules'), join(this.folder, 'node_modules'));
-    this.#usesBundles = true;
-    if (release === undefined) {
-      execFileSync('sh', [join(this.folder, 'scripts/build')]);
-      this.switchVersion();
-    } else
+    execFileSync('sh', [join(this.folder, 'scripts/build')]);
+    this.switchVersion();
+    if (release !== undefined)
       cpSync(join(release, 'dist'), join(this.folder, 'dist'), { recursive: true, verbatimSymlinks: true });
   }
 
@@ -39,14 +36,18 @@ export class Installation {
 
   /** The program file of a daemon that is started now. */
   programOf(daemon: 'pacemakerd' | 'pacemaker-execd'): string {
-    return join(this.folder, this.#usesBundles ? `dist/${daemon}.cjs` : `src/programs/${daemon}.ts`);
+    const hasBundles = existsSync(join(this.folder, 'dist'));
+    return join(this.folder, hasBundles ? `dist/${daemon}.cjs` : `src/programs/${daemon}.ts`);
   }
 
   /** Installs the other version. Running processes are not affected. */
   switchVersion(): void {
-    const [from, to] = this.#usesBundles ? ['dist', 'dist.other'] : ['dist.other', 'dist'];
-    renameSync(join(this.folder, from), join(this.folder, to));
-    this.#usesBundles = !this.#usesBundles;
+    const move = (from: string, to: string): void => {
+      if (existsSync(join(this.folder, from))) renameSync(join(this.folder, from), join(this.folder, to));
+    };
+    move('dist', 'dist.moving');
+    move('dist.other', 'dist');
+    move('dist.moving', 'dist.other');
   }
 
   remove(): void {

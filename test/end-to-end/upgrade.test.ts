@@ -56,10 +56,9 @@ async function replacePacemakerds({
       () => (demo.findDaemon(node, 'pacemakerd') ?? oldProcess) !== oldProcess,
     );
   };
-  const restartPacemakerd = async (node: string, signal: NodeJS.Signals): Promise<string> => {
+  const restartPacemakerd = async (node: string, signal: NodeJS.Signals): Promise<void> => {
     await replaceProcess(node, signal);
     await demo.waitUntil('the cluster is idle', () => demo.isSettled());
-    return demo.programOf(demo.findDaemon(node, 'pacemakerd') ?? 0);
   };
 
   await context.test('an upgrade replaces both daemons, the DC last', async () => {
@@ -73,13 +72,18 @@ async function replacePacemakerds({
     installation.switchVersion();
     const statistics = await journal.expectNoInterruption(async () => {
       for (const node of [...demo.nodes.filter(name => name !== dc), dc]) {
-        assert.equal(await restartPacemakerd(node, 'SIGHUP'), installation.programOf('pacemakerd'));
-        await demo.waitUntil('the installed executor runs', () => {
-          const executor = demo.findDaemon(node, 'pacemaker-execd') ?? 0;
-          return demo.programOf(executor) === installation.programOf('pacemaker-execd');
-        });
+        const oldExecutor = demo.findDaemon(node, 'pacemaker-execd');
+        await restartPacemakerd(node, 'SIGHUP');
+        await demo.waitUntil(
+          'the installed executor runs',
+          () => (demo.findDaemon(node, 'pacemaker-execd') ?? oldExecutor) !== oldExecutor,
+        );
       }
     }, EXECUTOR_RESTART_MS);
+    assert.doesNotMatch(
+      await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
+      /name="dc-version" value="[^"]*0\.2\.0/,
+    );
     assert.deepEqual(demo.findWebServer(), webServer);
     context.diagnostic(
       `${statistics.monitors} monitors, ${statistics.maxPause.toFixed(0)} ms between two at most`,
@@ -122,9 +126,7 @@ async function replacePacemakerds({
   await context.test('a failure of pacemakerd on the DC', async () => {
     const webServer = demo.findWebServer();
     assert.ok(webServer !== undefined);
-    await journal.expectNoInterruption(
-      async () => void (await restartPacemakerd(await demo.findDc(), 'SIGKILL')),
-    );
+    await journal.expectNoInterruption(async () => restartPacemakerd(await demo.findDc(), 'SIGKILL'));
     assert.deepEqual(demo.findWebServer(), webServer);
   });
 }
