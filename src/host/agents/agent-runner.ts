@@ -258,9 +258,12 @@ export class AgentRunner {
   }
 }
 
-/** With CRLF, `env` does not find the interpreter (127), and a shell refuses an option in the first line (2). */
+/**
+ * With CRLF, `env` does not find the interpreter (127, or 126 if PATH has an unreadable folder), and a shell refuses an
+ * option in the first line (2).
+ */
 function addHeaderMistake(result: ExitResult, { path }: Program): ExitResult {
-  const mistake = result.status === 2 || result.status === 127 ? findHeaderMistake(path) : undefined;
+  const mistake = [2, 126, 127].includes(result.status ?? 0) ? findHeaderMistake(path) : undefined;
   return mistake === undefined
     ? result
     : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };
