@@ -42,7 +42,10 @@ async function upgradeHost(hosts: Hosts, host: string, packageFile: string): Pro
 
 /** Without the properties that the DC sets, such as its version. */
 const readConfiguration = async (hosts: Hosts, host: string): Promise<string> =>
-  (await hosts.execute(host, 'cibadmin -Q -o configuration')).replace(/.*name="dc-version".*\n/, '');
+  (await hosts.execute(host, 'cibadmin -Q -o configuration')).replace(
+    /.*name="(?:dc-version|cluster-name)".*\n/g,
+    '',
+  );
 
 for (const count of [3, 2]) {
   testOnHosts(
