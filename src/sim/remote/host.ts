@@ -20,7 +20,7 @@ export class RemoteHost {
   /** Until these virtual times. */
   frozenUntil = 0;
   wrongKeyUntil = 0;
-  /** What has happened here before this time is in no status that the cluster has; see `status-age.ts`. */
+  /** No status of the cluster has the events of this host before this time; see `status-age.ts`. */
   knownSince = 0;
   /** Until when the host is cut from a cluster node, by its index. */
   readonly cuts = new Map<number, number>();

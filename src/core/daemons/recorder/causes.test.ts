@@ -1,4 +1,4 @@
-/** The record announces only what the cluster then does, and tells each effect with its own cause. */
+/** The record has only the decisions that the cluster carries out, and each effect with its own cause. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Checker } from '../../../sim/world/checker.ts';

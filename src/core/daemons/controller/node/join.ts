@@ -30,7 +30,7 @@ export function continueJoin(turn: Turn): void {
   }
 }
 
-/** What the DC needs to know of an action. The parameters can be large or secret. */
+/** The fields of an action that the DC needs. The parameters can be large or secret. */
 const REPORTED = /^CRM_meta_(?:interval|timeout|start_delay|on_fail|migrate_source|migrate_target)$/;
 
 /** Also the orders that wait for their record. The queue is empty: each step of a join returns its orders. */
