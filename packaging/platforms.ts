@@ -22,7 +22,7 @@ export function findProcessor(): Processor {
   );
 }
 
-/** glibc: what Node.js needs. Functions of later versions are optional: see `src/host/agents/posix-spawn.ts`. */
+/** The oldest glibc on which Node.js runs. Functions of later versions are optional: see `src/host/agents/posix-spawn.ts`. */
 export const MINIMUM_VERSIONS = { corosync: '3.1', glibc: '2.28', systemd: '249' };
 
 /** The libraries that Node.js links and that the programs load, with Debian's packages. rpm finds packages by these names. */

@@ -57,7 +57,7 @@ const clearsFailures = ({ graph }: Schedule): boolean =>
   graph.synapses.some(({ actions }) => actions.some(({ operation }) => operation === 'clear_failcount'));
 
 export interface Rehearsal {
-  /** The given transitions, and those that follow them. */
+  /** The given transitions and their follow-up transitions. */
   readonly transitions: readonly Schedule[];
   /** The schedule for the CIB after all of them. It has only changes that cannot be made. */
   readonly end: Schedule;
@@ -108,7 +108,7 @@ function execute(cluster: Cluster, graph: TransitionGraph): XmlElement {
   return steps.reduce((edited, step) => applyConsequence(cluster, edited, step) ?? edited, cib);
 }
 
-/** What the daemons and the agents do beside the result of an action. `crm_simulate` leaves it out, as in Pacemaker. */
+/** Applies the side effects of an action: cleared failures, and the attribute of `ping`. `crm_simulate` has none, as in Pacemaker. */
 function applyConsequence(cluster: Cluster, cib: XmlElement, step: ExecutedStep): XmlElement | undefined {
   if (step.kind === 'cluster' && step.operation === 'clear_failcount' && step.resource !== undefined)
     return applyEdit(cib, { kind: 'clear-failures', resource: step.resource, node: step.node });

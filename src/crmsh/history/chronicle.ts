@@ -9,7 +9,7 @@ import { describeRecord } from './record.ts';
 import { type Chronicle, describeLogs } from './story.ts';
 
 export interface JoinedChronicle extends Chronicle {
-  /** What the chronicle may lack. Only without a note does an empty chronicle mean that nothing has happened. */
+  /** A note for each possible gap in the chronicle. Only without a note does an empty chronicle mean that nothing has happened. */
   readonly notes: readonly string[];
 }
 

@@ -14,7 +14,7 @@ interface PackageManager {
   readonly tools: string;
   /** Prints the word for the distribution's package with the name `$1`, where that name alone means our alias. */
   readonly selectOriginal: string;
-  /** Changes nothing, and downloads what the installation needs. The packages are `"$@"`. */
+  /** Changes nothing, and downloads the files for the installation. The packages are `"$@"`. */
   readonly simulate: string;
   readonly install: string;
   readonly installAliases: string;

@@ -3,7 +3,7 @@ import type { SimNode } from '../world/node.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * Since when the cluster has had its status without a gap. A node loses the status with its power or when it is stopped, and
+ * The time since which the cluster has had its status without a gap. A node loses the status with its power or when it is stopped, and
  * gets that of its peers. Only the status shows what runs on a remote node.
  */
 export class StatusAge extends Checker {
