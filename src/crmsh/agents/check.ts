@@ -28,14 +28,18 @@ export async function checkChangedAgents(
   severity: Finding['severity'],
 ): Promise<boolean> {
   if (session.options.checkFrequency !== 'always') return true;
+  return reportFindings(session, compareCibs(before, after).primitives, severity);
+}
+
+/** The draft of a change, and its new and changed primitives. */
+function compareCibs(
+  before: XmlElement,
+  after: XmlElement,
+): { readonly change: Draft; readonly primitives: readonly Primitive[] } {
   const change = new Draft(before);
   change.cib = after;
   const ids = new Set(change.listChangedObjects().map(({ id }) => id));
-  return reportFindings(
-    session,
-    listPrimitives(after).filter(({ id }) => ids.has(id)),
-    severity,
-  );
+  return { change, primitives: listPrimitives(after).filter(({ id }) => ids.has(id)) };
 }
 
 /** Warns about the findings that a change of single attributes adds. The command succeeds, as it does in crmsh. */
@@ -44,13 +48,11 @@ export async function warnAboutChange(
   { before, after }: { readonly before: XmlElement; readonly after: XmlElement },
 ): Promise<void> {
   if (session.options.checkFrequency === 'never') return;
-  const change = new Draft(before);
-  change.cib = after;
-  const ids = new Set(change.listChangedObjects().map(({ id }) => id));
+  const { change, primitives } = compareCibs(before, after);
   const format = ({ object, message }: Finding): string => `${object}: ${message}`;
   const known = new Set(new Draft(before).check({ isCommit: false }).map(format));
   const warnings = change.check({ isCommit: true }).map(format);
-  for (const primitive of listPrimitives(after).filter(({ id }) => ids.has(id))) {
+  for (const primitive of primitives) {
     const check = await createCheck(session, primitive);
     const describe = (checked: Primitive) =>
       check(checked).map(problem => format({ ...problem, object: checked.id }));
