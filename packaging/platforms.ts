@@ -1,4 +1,4 @@
-/** Host requirements of the packages. docs/installation.md names the distributions that meet them. */
+/** Host requirements of the packages. docs/start/installation.md names the distributions that meet them. */
 import { lookUp } from '../src/core/base/table.ts';
 
 export interface Processor {

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
+/** Runs the commands of `docs/start/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/agents.md`, and `crm ra test` with Debian's agents and with systemd. */
+/** Runs the commands of `docs/operating/agents.md`, and `crm ra test` with Debian's agents and with systemd. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { SHARED_DISK, waitUntil } from './hosts.ts';
@@ -27,7 +27,7 @@ testOnHosts('debugging agents', 1, async (hosts, context) => {
   for (const [name, lines] of Object.entries(UNITS))
     await hosts.writeFile(`/etc/systemd/system/${name}.service`, `[Service]\n${lines}\n`);
 
-  for (const command of readCommands('agents.md')) {
+  for (const command of readCommands('operating/agents.md')) {
     const output = await run(command);
     context.diagnostic(`${command}\n${output}`);
     for (const [pattern, expected] of EXPECTED_OUTPUTS)

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of `docs/replicated-database.md` while a client writes, causes failures, and compares the history with
+ * Runs the commands of `docs/operating/replicated-database.md` while a client writes, causes failures, and compares the history with
  * what the client has seen.
  */
 import assert from 'node:assert/strict';
@@ -38,7 +38,7 @@ const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
 /** The commands of the page, in the parts that begin with a comment such as `# on node1`. */
 function readParts(): readonly { hosts: readonly string[]; commands: string[] }[] {
   const parts = [];
-  for (const line of readCommands('replicated-database.md')) {
+  for (const line of readCommands('operating/replicated-database.md')) {
     if (line.startsWith('# on ')) parts.push({ hosts: line.match(/node\d/g) ?? NODES, commands: [] });
     // The hosts have no package archive.
     else if (!line.startsWith('apt-get')) parts.at(-1).commands.push(line);

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/fencing.md` on three hosts, with Debian's `sbd` and `fence_sbd`. */
+/** Runs the commands of `docs/operating/fencing.md` on three hosts, with Debian's `sbd` and `fence_sbd`. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
@@ -38,7 +38,7 @@ test('the manual page about fencing', { skip, timeout: 1_800_000 }, async contex
       'crm configure primitive job ocf:heartbeat:Dummy && crm configure location first job inf: node1',
     );
     let startedAt: string | undefined;
-    for (const command of readCommands('fencing.md').map(adapt)) {
+    for (const command of readCommands('operating/fencing.md').map(adapt)) {
       const start = Date.now();
       const output = await run(`${command} 2>&1`);
       context.diagnostic(`${((Date.now() - start) / 1000).toFixed(1)} s: ${command}\n${output}`);

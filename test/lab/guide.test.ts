@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/three-servers.md` on three hosts. */
+/** Runs the commands of `docs/start/three-servers.md` on three hosts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
@@ -24,7 +24,7 @@ test('the guide for three servers', { skip, timeout: 900_000 }, async context =>
     await hosts.allowSsh();
     const packageFile = buildPackage(hosts.sharedFolder, '0.0.1');
     await hosts.executeOnAll(`cp ${packageFile} /root/pacemaker-ts.deb`);
-    const commands = readCommands('three-servers.md').map(adapt);
+    const commands = readCommands('start/three-servers.md').map(adapt);
     assert.ok(commands.length > 15);
     let hasCluster = false;
     for (const command of commands) {

@@ -63,7 +63,7 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
   test('the package contains the manual and the licences of its libraries', async () => {
     const folder = '/usr/share/doc/pacemaker-ts';
     const files = await run(`dpkg-deb --contents ${deb}`);
-    assert.ok(files.includes(`${folder}/docs/security.md`));
+    assert.ok(files.includes(`${folder}/docs/operating/security.md`));
     const licences = await run(
       `dpkg-deb --fsys-tarfile ${deb} | tar xO .${folder}/third-party-licenses | grep ^====`,
     );

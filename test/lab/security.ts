@@ -1,10 +1,10 @@
-/** The accounts of a host of a running cluster: the commands of `docs/security.md`, and logins with the real PAM. */
+/** The accounts of a host of a running cluster: the commands of `docs/operating/security.md`, and logins with the real PAM. */
 import assert from 'node:assert/strict';
 import type { Hosts } from './hosts.ts';
 import { readCommands } from './manual.ts';
 
 export async function checkManual(hosts: Hosts, host: string): Promise<void> {
-  for (const command of readCommands('security.md')) await hosts.execute(host, command);
+  for (const command of readCommands('operating/security.md')) await hosts.execute(host, command);
   assert.equal(await hosts.succeeds(host, 'runuser -u alice -- /usr/sbin/crm_standby -v on'), false);
   assert.equal(await hosts.succeeds(host, 'runuser -u nobody -- /usr/sbin/cibadmin --query'), false);
   assert.doesNotMatch(await hosts.execute(host, 'cibadmin --query'), /a-long-password/);

@@ -1,4 +1,4 @@
-/** Runs the commands of `docs/two-nodes.md` and `docs/explanations.md`. */
+/** Runs the commands of `docs/operating/two-nodes.md` and `docs/operating/explanations.md`. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
@@ -14,7 +14,7 @@ testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts
     'crm configure primitive web ocf:heartbeat:Dummy && crm_resource --wait && cibadmin -Q >/root/cib.xml',
   );
 
-  for (const command of readCommands('explanations.md')) {
+  for (const command of readCommands('operating/explanations.md')) {
     // An idle cluster plans no action.
     const output = await run(`cd /root; ${command}\n${command.includes('--why-action') ? 'true' : ''}`);
     context.diagnostic(`${command}\n${output}`);
@@ -26,7 +26,7 @@ testOnHosts('the manual pages about two nodes and explanations', 2, async (hosts
   await waitUntil('node1 is the DC', async () => /Current DC: node1/.test(await run('crm_mon -1 || true')));
   assert.match(await run('crm_mon -1'), /partition WITHOUT quorum.*node2: UNCLEAN/s);
   assert.equal(await cluster.findNodeOf('web'), undefined);
-  for (const command of readCommands('two-nodes.md')) await run(command);
+  for (const command of readCommands('operating/two-nodes.md')) await run(command);
   await waitUntil('web runs on node1', async () => (await cluster.findNodeOf('web')) === 'node1');
 
   await run('crm_attribute -n precious -v 1');

@@ -47,7 +47,7 @@ function readConstant(place: string): number {
 }
 
 test('the table of limits has the values of the code', () => {
-  const rows = [...PAGES.get('docs/limits.md').matchAll(/^\| (.*?) \| (\d.*?) \|/gm)];
+  const rows = [...PAGES.get('docs/reference/limits.md').matchAll(/^\| (.*?) \| (\d.*?) \|/gm)];
   assert.deepEqual(
     rows.map(([, subject, limit]) => [subject, multiply(limit.split(' '))]),
     Object.entries(CONSTANTS).map(([subject, place]) => [subject, readConstant(place)]),

@@ -8,7 +8,7 @@ const listNames = (text: string, pattern: RegExp) =>
 test('the page on monitoring lists all metrics', () => {
   const source = readFile('src/web/gauges.ts') + readFile('src/web/metrics.ts');
   assert.deepEqual(
-    listNames(PAGES.get('docs/monitoring.md'), /^\| `(pacemaker_\w+)`/gm),
+    listNames(PAGES.get('docs/operating/monitoring.md'), /^\| `(pacemaker_\w+)`/gm),
     listNames(source, /'(pacemaker_\w+)'/g),
   );
 });

@@ -1,4 +1,4 @@
-/** The command `npm run twin`: see docs/twin-runs.md. */
+/** The command `npm run twin`: see docs/internals/twin-runs.md. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

@@ -1,4 +1,4 @@
-/** The format of scenarios. docs/twin-runs.md explains it. */
+/** The format of scenarios. docs/internals/twin-runs.md explains it. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -31,7 +31,7 @@ export interface Scenario {
 
 /** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
 export interface AcceptedDifference {
-  /** The first cell of a row in docs/differences.md. */
+  /** The first cell of a row in docs/reference/differences.md. */
   readonly row: string;
   /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
   readonly step?: RegExp;

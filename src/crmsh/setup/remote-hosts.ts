@@ -193,7 +193,7 @@ async function awaitConnection(session: Session, { name, container }: RemoteNode
   session.writeLine(`${name} is online as a ${container === undefined ? 'remote' : 'guest'} node`);
   if (listUnfenceableNodes(status).some(({ node }) => node === name))
     session.warn(
-      `no device can fence ${name}, so its services are not recovered after its failure; see docs/remote-nodes.md`,
+      `no device can fence ${name}, so its services are not recovered after its failure; see docs/operating/remote-nodes.md`,
     );
   return true;
 }

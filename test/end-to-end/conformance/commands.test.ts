@@ -54,8 +54,8 @@ test('the commands answer like those of Pacemaker', { skip: skipWithoutConforman
   assert.deepEqual(differences.map(describeVerdict), [], `new differences; see "node ${CHECKER} --show ID"`);
 });
 
-test('each known difference has a row in docs/differences.md', () => {
-  const rows = readFileSync(join(import.meta.dirname, '../../../docs/differences.md'), 'utf8');
+test('each known difference has a row in docs/reference/differences.md', () => {
+  const rows = readFileSync(join(import.meta.dirname, '../../../docs/reference/differences.md'), 'utf8');
   assert.deepEqual(
     Object.values(KNOWN_DIFFERENCES).filter(subject => !rows.includes(`\n| ${subject} |`)),
     [],

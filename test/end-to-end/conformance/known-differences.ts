@@ -1,4 +1,4 @@
-/** Records whose answer differs from Pacemaker's, by the subject of their row in docs/differences.md. Delete a record as soon as it agrees. */
+/** Records whose answer differs from Pacemaker's, by the subject of their row in docs/reference/differences.md. Delete a record as soon as it agrees. */
 const RECORDS_BY_SUBJECT = {
   'adding a year to a date': ['iso8601-4153cef3', 'iso8601-4501e2f4', 'iso8601-ed734c88'],
   '`pacemakerd --features` and the version of the daemons': [

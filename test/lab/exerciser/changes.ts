@@ -87,7 +87,7 @@ async function installPackage({ hosts }: Target, host: string, packageFile: stri
   const outdated = (await hosts.execute(host, executor).catch(() => '')).trim();
   const install = () => hosts.succeeds(host, `dpkg -i ${packageFile}`);
   await waitUntil(`${packageFile} is installed on ${host}`, install, 180_000);
-  // As docs/upgrades.md requires. A busy executor is replaced later.
+  // As docs/operating/upgrades.md requires. A busy executor is replaced later.
   const isReplaced = `[ "$(${executor})" != "${outdated}" ] && systemctl is-active pacemaker-execd`;
   await waitUntil('the executor is replaced', () => hosts.succeeds(host, isReplaced), 20_000).catch(() => {});
 }

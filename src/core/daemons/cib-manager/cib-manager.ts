@@ -1,5 +1,5 @@
 /**
- * Keeps this node's copy of the CIB identical to the copies of all other nodes; docs/cib-agreement.md describes the protocol.
+ * Keeps this node's copy of the CIB identical to the copies of all other nodes; docs/internals/cib-agreement.md describes the protocol.
  * Invariants:
  *
  * 1. The CIB changes only when a write arrives in the cluster's total order, or when a round ends with the CIB of another

@@ -1,6 +1,6 @@
 /**
  * The controller elects the DC and joins it. On the DC it runs the transitions (`dc/`); on every node it carries out the
- * DC's orders and records their results (`node/`, `migration/`), also for remote nodes (`remote/`). docs/controller.md describes the
+ * DC's orders and records their results (`node/`, `migration/`), also for remote nodes (`remote/`). docs/internals/controller.md describes the
  * protocol. Each file has the invariants of its part, and `assertions.ts` checks them. One invariant spans all parts:
  *
  * 1. The result of an operation is written to the CIB before the DC acts on it, and it is acknowledged to the executor
