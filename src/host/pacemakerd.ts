@@ -44,6 +44,8 @@ export interface PacemakerdOptions {
   readonly runCommand: (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
   /** Stops all services of this node at once, without running their agents. Returns only if this is impossible. */
   readonly stopServicesAtOnce: () => void;
+  /** Called again and again while no executor can be reached. */
+  readonly requestExecutor: () => void;
   /** Ends the process after pending replies are sent. */
   readonly exit: (outcome: ExitOutcome) => void;
 }
@@ -162,6 +164,7 @@ export class Pacemakerd {
     this.#executor = new ExecutorConnection(paths.executorSocket, {
       connected: () => this.#loop.post({ kind: 'executor-connected' }),
       disconnected: () => this.#loop.post({ kind: 'executor-disconnected' }),
+      unreachable: this.#options.requestExecutor,
       reply: reply => this.#loop.post({ kind: 'executor-reply', reply }),
       log: (level, text) => this.#options.log.write(level, text),
     });

@@ -69,10 +69,13 @@ async function stopRunning(folder: string | undefined): Promise<ExitCode> {
 async function runPacemakerd(folder: string | undefined): Promise<never> {
   const configuration = readNodeConfiguration(folder);
   const { log, system } = await startService('pacemakerd', configuration);
+  const keeper = system?.startExecutorKeeper();
   const stopServicesAtOnce =
     system?.continueAsClusterUser() ?? (() => killNodeProcesses(configuration.folder as string));
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log);
+  // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
+  if ((await system?.waitForPredecessor()) === false) process.exit(exitNumber('ok'));
   const daemon = new Pacemakerd({
     configuration,
     cluster,
@@ -81,8 +84,10 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     validate: cib => validator.check(cib),
     runCommand: runTool,
     stopServicesAtOnce,
-    exit: outcome => {
+    requestExecutor: () => keeper?.requestExecutor(),
+    exit: async outcome => {
       process.exitCode = exitNumber(EXIT_CODES[outcome]);
+      await keeper?.close();
       // Gives pending replies one turn of the event loop to be sent.
       setImmediate(() => {
         if (outcome === 'fatal') cluster.endMembership?.();

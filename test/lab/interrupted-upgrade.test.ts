@@ -40,8 +40,7 @@ const INTERRUPTIONS = [
 /** Each host has the service of its own name, whenever it is online. */
 async function startCluster(hosts: Hosts, packageFile: string) {
   await hosts.executeOnAll(`dpkg -i ${packageFile} && systemctl disable pacemaker`);
-  // The token also sets how long the peer waits for a new pacemakerd, which starts slowly on a loaded machine.
-  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 20000');
+  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 5000');
   await hosts.writeFile('/etc/corosync/corosync.conf', `${configuration}system {\n  sched_rr: no\n}\n`);
   await hosts.executeOnAll('systemctl restart corosync pacemaker');
   const cluster = new Cluster(hosts);
@@ -120,6 +119,60 @@ async function runAndReboot(hosts: Hosts, host: string, script: string): Promise
   const hasBooted = () => hosts.succeeds(host, '! test -e /run/not-rebooted && systemctl start dbus');
   await waitUntil(`${host} has booted`, hasBooted, 240_000);
 }
+
+testOnHosts(
+  'the worst moments of an upgrade, made long by settings of the units',
+  2,
+  async (hosts, context) => {
+    const { cluster, services } = await startCluster(hosts, buildPresentPackage(hosts));
+    const run = (command: string) => hosts.execute('node1', command);
+    const readDaemon = () => run('systemctl show -P MainPID pacemaker');
+    const check = (title: string, settings: Record<string, string>, body: () => Promise<unknown>) =>
+      context.test(title, async () => {
+        await run(
+          'rm -rf /run/systemd/system/pacemaker*.d; systemctl daemon-reload; systemctl start pacemaker',
+        );
+        await cluster.waitUntilOnline();
+        await services.waitUntilActive('node1', { on: 'node1' });
+        await run('crm_resource --wait --timeout 120s');
+        for (const [unit, lines] of Object.entries(settings))
+          await hosts.writeFile(`/run/systemd/system/${unit}.service.d/test.conf`, `[Service]\n${lines}\n`);
+        await run('systemctl daemon-reload');
+        await body();
+        assert.deepEqual(hosts.readFencedHosts(), []);
+      });
+
+    const slowDaemon = '/usr/local/bin/slow-pacemakerd';
+    await hosts.writeFile(slowDaemon, 'sleep 25\nexec /usr/sbin/pacemakerd\n');
+    const slowStart = { pacemaker: `ExecStart=\nExecStart=/bin/sh ${slowDaemon}` };
+    await check('the old pacemakerd serves until a slow new one has loaded', slowStart, async () => {
+      const [daemon, operations] = [await readDaemon(), services.readOperations()];
+      await run('systemctl reload pacemaker && crm_resource --wait --timeout 120s');
+      assert.notEqual(await readDaemon(), daemon);
+      assert.deepEqual(services.readOperations(), operations);
+    });
+
+    const brokenStart = { pacemaker: 'ExecStart=\nExecStart=/bin/false' };
+    await check('the old pacemakerd stays if the new one cannot start', brokenStart, async () => {
+      const daemon = await readDaemon();
+      assert.equal(await hosts.succeeds('node1', 'systemctl reload pacemaker'), false);
+      assert.equal(await readDaemon(), daemon);
+    });
+
+    const noExecutor = {
+      pacemaker: 'ExecReload=\nExecReload=/bin/sleep 60',
+      'pacemaker-execd': 'RestartSec=1h',
+    };
+    await check('a stop that kills the reload gets an executor', noExecutor, async () => {
+      await run(`systemctl reload --no-block pacemaker
+      until [ "$(systemctl show -P ControlPID pacemaker)" != 0 ]; do sleep 0.1; done
+      kill -KILL $(systemctl show -P MainPID pacemaker-execd); systemctl stop pacemaker`);
+      assert.notEqual(services.findHost('node1'), 'node1');
+      assert.equal(await run('pidof pacemakerd pacemaker-execd; pgrep -x service-control || true'), '');
+      await services.waitUntilActive('node1', { on: 'node2' });
+    });
+  },
+);
 
 testOnHosts(`a host is stopped at ${ROUNDS} moments of an upgrade from 0.2.0`, 2, (hosts, context) =>
   interruptUpgrades(hosts, context, sharePackage(hosts, buildReleasedPackage('0.2.0'))),

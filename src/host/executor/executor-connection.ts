@@ -21,6 +21,8 @@ const BOOKKEEPING: ReadonlySet<string> = new Set(['ping', 'pong', 'acknowledge']
 export interface ConnectionHandlers {
   readonly connected: () => void;
   readonly disconnected: () => void;
+  /** The connection has ended, or an attempt to connect has failed. */
+  readonly unreachable?: () => void;
   readonly reply: (reply: ExecutorReply) => void;
   readonly log: Log['write'];
 }
@@ -182,6 +184,7 @@ export class ExecutorConnection {
   #handleClose(): void {
     if (this.#isClosed) return;
     this.#reportDisconnection();
+    this.#handlers.unreachable?.();
     const delay = this.#refusal === undefined ? RETRY_MS : RETRY_AFTER_REFUSAL_MS;
     this.#retryTimer = setTimeout(() => this.#connect(), delay);
   }

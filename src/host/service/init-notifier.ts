@@ -2,6 +2,7 @@
  * Reports the state of a daemon to systemd: when it is ready, and that its event loop is alive. Does nothing under other init
  * systems.
  */
+import { sendSignal } from '../../system/process-table.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
 
@@ -9,19 +10,41 @@ import { linuxNumbers } from './linux-numbers.ts';
 const WATCHDOG_FRACTION = 0.3;
 
 /** Variables that are addressed to this process only. Agents must not inherit them. */
-const VARIABLES = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG_PID'] as const;
+const VARIABLES = ['NOTIFY_SOCKET', 'WATCHDOG_USEC', 'WATCHDOG_PID', 'PACEMAKER_RELOAD_PID'] as const;
+const RELOAD_POLL_MS = 500;
 
 export class InitNotifier {
   readonly #descriptor: number | undefined;
+  /** The process of `packaging/service-control`, if a reload has started this daemon. */
+  readonly #reloadPid: number | undefined;
 
   constructor(environment: NodeJS.ProcessEnv) {
-    const { NOTIFY_SOCKET: path, WATCHDOG_USEC: microseconds } = environment;
+    const { NOTIFY_SOCKET: path, WATCHDOG_USEC: microseconds, PACEMAKER_RELOAD_PID: reloadPid } = environment;
     for (const name of VARIABLES) delete environment[name];
     if (path === undefined) return;
     this.#descriptor = connectSocket(path);
+    this.#reloadPid = reloadPid === undefined ? undefined : Number(reloadPid);
     // Not only when the daemon is ready: during a reload, the watchdog also runs while a new `pacemakerd` starts.
     if (microseconds !== undefined)
       setInterval(() => this.#send('WATCHDOG=1'), (Number(microseconds) / 1000) * WATCHDOG_FRACTION).unref();
+  }
+
+  get isStartedBySystemd(): boolean {
+    return this.#descriptor !== undefined;
+  }
+
+  /**
+   * A reload ends the previous `pacemakerd` only when this one has loaded its program, and then sends SIGUSR2. Resolves with
+   * `false` if the reload ends without that. Without a reload, it resolves at once.
+   */
+  waitForPredecessor(): Promise<boolean> {
+    const reloadPid = this.#reloadPid;
+    if (reloadPid === undefined) return Promise.resolve(true);
+    const { promise, resolve } = Promise.withResolvers<boolean>();
+    const timer = setInterval(() => sendSignal(reloadPid, 0) || resolve(false), RELOAD_POLL_MS);
+    process.once('SIGUSR2', () => resolve(true));
+    this.#send(`STATUS=process ${process.pid} is loaded`);
+    return promise.finally(() => clearInterval(timer));
   }
 
   /** Ends `systemctl start`. The text ends `systemctl reload`: packaging/service-control waits for it. */

@@ -5,6 +5,7 @@ import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
 import { allowGroup } from '../corosync/access.ts';
 import type { Log } from '../log.ts';
+import { ExecutorKeeper } from './executor-keeper.ts';
 import { parseResetOptions, prepareHostReset } from './host-reset.ts';
 import { InitNotifier } from './init-notifier.ts';
 import {
@@ -41,6 +42,15 @@ export class SystemService {
       }
     }
     this.log = openSystemLog({ daemon, environment: process.env, owner: this.account });
+  }
+
+  /** Must precede `continueAsClusterUser`. */
+  startExecutorKeeper(): ExecutorKeeper | undefined {
+    return this.#notifier.isStartedBySystemd ? ExecutorKeeper.start(this.log) : undefined;
+  }
+
+  waitForPredecessor(): Promise<boolean> {
+    return this.#notifier.waitForPredecessor();
   }
 
   ready(): void {
