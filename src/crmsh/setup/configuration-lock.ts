@@ -8,8 +8,9 @@ import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareText } from '../../core/base/text.ts';
+import { formatDocument, type Section } from '../../core/corosync/document.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
-import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { type ClusterHost, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -55,6 +56,21 @@ export async function withConfigurationLock(
     clearInterval(renewal);
     await runOnLocked(RELEASE);
   }
+}
+
+/** For a change that was checked and confirmed with `document`. It is refused if the file has changed since. */
+export function withUnchangedConfiguration(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  document: Section,
+  change: () => Promise<boolean>,
+): Promise<boolean> {
+  return withConfigurationLock(session, hosts, async () => {
+    const present = await readCorosyncConfiguration(session);
+    if (present === undefined) return false;
+    if (formatDocument(present) === formatDocument(document)) return change();
+    return session.error('another command has just changed corosync.conf; nothing was changed: try again');
+  });
 }
 
 async function takeLock(session: Session, host: ClusterHost, owner: string): Promise<boolean> {

@@ -12,6 +12,7 @@ import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { withUnchangedConfiguration } from './configuration-lock.ts';
 import { distributeConfiguration } from './reconfigure.ts';
 import { ensureAccess } from './ssh-access.ts';
 
@@ -55,12 +56,21 @@ export async function addQuorumDevice(session: Session, device: QuorumDevice): P
   const checks = await runOnHosts(session, hosts, { script: PREPARE_SCRIPT });
   if (!reportFailures(session, hosts, checks, 'use a quorum device')) return false;
   if (device.tls !== 'off' && !(await createCertificates(session, document, device.host))) return false;
-  if (!(await distributeConfiguration(session, hosts, setQuorumDevice(document, device)))) return false;
+  if (!(await replaceConfiguration(session, hosts, document, setQuorumDevice(document, device))))
+    return false;
   const starts = await runOnHosts(session, hosts, { script: START_SCRIPT });
   if (!reportFailures(session, hosts, starts, 'start corosync-qdevice')) return false;
   session.writeLine(`${device.host} is the quorum device. "corosync-quorumtool" shows the votes.`);
   return true;
 }
+
+const replaceConfiguration = (
+  session: Session,
+  hosts: readonly ClusterHost[],
+  before: Section,
+  after: Section,
+): Promise<boolean> =>
+  withUnchangedConfiguration(session, hosts, before, () => distributeConfiguration(session, hosts, after));
 
 /** The tool of Corosync copies the certificates to the nodes over ssh. */
 async function createCertificates(session: Session, document: Section, server: string): Promise<boolean> {
@@ -97,7 +107,7 @@ export async function deleteQuorumDevice(session: Session): Promise<boolean> {
   if (!hasQuorumDevice(document)) return session.error('the cluster has no quorum device');
   const hosts = await findClusterHosts(session, readNodes(document));
   if (!(await confirmDeletion(session, hosts, findQuorumDeviceHost(document)))) return false;
-  if (!(await distributeConfiguration(session, hosts, removeQuorumDevice(document)))) return false;
+  if (!(await replaceConfiguration(session, hosts, document, removeQuorumDevice(document)))) return false;
   const results = await runOnHosts(session, hosts, { script: STOP_SCRIPT });
   return reportFailures(session, hosts, results, 'stop corosync-qdevice');
 }

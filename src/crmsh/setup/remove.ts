@@ -1,12 +1,18 @@
 /** `crm cluster remove`: takes nodes out of the cluster. */
 
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
-import { formatDocument } from '../../core/corosync/document.ts';
+import { formatDocument, type Section } from '../../core/corosync/document.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import { findClusterHosts, findNodePosition, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import {
+  type ClusterHost,
+  findClusterHosts,
+  findNodePosition,
+  readCorosyncConfiguration,
+} from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { withUnchangedConfiguration } from './configuration-lock.ts';
 import { uninstallNode } from './install-node.ts';
 import { distributeConfiguration } from './reconfigure.ts';
 
@@ -46,6 +52,23 @@ async function removeOneNode(
   }
   const isReachable =
     isLocal || (await runOnHost(session, host, { script: 'true', timeoutSeconds: 20 })).status === 0;
+  return withUnchangedConfiguration(session, isReachable ? hosts : others, document, () =>
+    applyRemoval(session, { host, isReachable, others, changed }),
+  );
+}
+
+interface Removal {
+  readonly host: ClusterHost;
+  readonly isReachable: boolean;
+  readonly others: readonly ClusterHost[];
+  /** corosync.conf without the host. */
+  readonly changed: Section;
+}
+
+async function applyRemoval(
+  session: Session,
+  { host, isReachable, others, changed }: Removal,
+): Promise<boolean> {
   if (isReachable) {
     if (!(await uninstallNode(session, host))) return false;
   } else {

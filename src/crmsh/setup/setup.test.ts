@@ -149,7 +149,7 @@ test('remove stops a node, and deletes it from corosync.conf and the CIB', async
   assert.deepEqual(readNodesOn('node3'), ['1 node1', '3 node3']);
   assert.ok(isTwoNodeOn('node1'));
   assert.ok(!hosts.files.has(`node2:${COROSYNC_CONF}`));
-  assert.equal(hosts.commands.at(-1), "node1: crm_node --force --remove 'node2'");
+  assert.ok(hosts.commands.includes("node1: crm_node --force --remove 'node2'"));
   assert.ok(!(await crm('remove', '-y', 'node1')));
   assert.match(takeErrors(), /node1 is this host/);
 });
@@ -181,6 +181,20 @@ test('hosts that join at the same time, through different members, each get an e
     for (const host of ['node1', 'node2', 'node3', 'node4'])
       assert.deepEqual(first.readNodesOn(host), ['1 node1', '2 node2', '3 node3', '4 node4']);
     assert.match(fourth.takeErrors() + fourth.takeOutput(), /waiting for a command on /);
+  }));
+
+test('of two removals at the same time, one is refused, and corosync.conf lacks only the other node', () =>
+  withTemporaryFolder(async lockFolder => {
+    const files = new Map();
+    const [first, second] = [1, 2].map(() => createBench('node1', { files, lockFolder }));
+    assert.ok(await first.crm('init', '-N', 'node2', '-N', 'node3'));
+    const results = await Promise.all([
+      first.crm('remove', '-y', 'node2'),
+      second.crm('remove', '-y', 'node3'),
+    ]);
+    assert.deepEqual(results, [true, false]);
+    assert.match(second.takeErrors(), /another command has just changed corosync.conf; nothing was changed/);
+    for (const host of ['node1', 'node3']) assert.deepEqual(first.readNodesOn(host), ['1 node1', '3 node3']);
   }));
 
 test('the lock of a killed join expires, and a failed join releases its lock', () =>
