@@ -124,6 +124,11 @@ test('the status can be limited to a node, a resource or a tag', () => {
   assert.match(formatText(['resources'], { onlyResource: 'nothing' }), /No active resources/);
 });
 
+test('a ban of a cloned resource names its clone', () => {
+  const cib = CIB.replace(/<primitive id="web"[^>]*>/, '<clone id="webs">$&</clone>');
+  assert.match(formatStatusText(createOptions(['bans'], {}, cib)), /ban\tprevents webs from running on n2/);
+});
+
 test('every part of the status has its own section', () => {
   assert.equal(
     formatText(['attributes', 'failcounts', 'failures', 'fencing-failed', 'tickets', 'bans']),

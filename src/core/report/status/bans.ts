@@ -7,16 +7,27 @@ import {
   lastConstraintFirst,
 } from '../simulation/location-scores.ts';
 import { formatNodeName } from './node-text.ts';
+import { getTopResource } from './resource-properties.ts';
 import { isShown, type View } from './view.ts';
 
 /** Location constraints that ban resources from nodes, the last one in the configuration first. */
 function findBans(status: ClusterStatus, view: View): readonly LocationScore[] {
-  return lastConstraintFirst(findLocationScores(status)).filter(({ id, resource, score }) => {
+  const scores = findLocationScores(status).map(score => ({
+    ...score,
+    resource: findBannedResource(status, score.resource),
+  }));
+  return lastConstraintFirst(scores).filter(({ id, resource, score }) => {
     const of = status.resourceById.get(resource);
     return (
       score < 0 && id.startsWith(view.banPrefix ?? '') && (of === undefined || isShown(status, of, view))
     );
   });
+}
+
+/** A constraint for a cloned resource applies to its clone. */
+function findBannedResource({ resourceById }: ClusterStatus, id: string): string {
+  const instance = resourceById.has(id) ? undefined : resourceById.get(`${id}:0`);
+  return instance === undefined ? id : getTopResource(instance).id;
 }
 
 export function banOutline(status: ClusterStatus, view: View): readonly Outline[] {
