@@ -45,6 +45,20 @@ export function isValidLevel(level: XmlElement): boolean {
   return isValidIndex && readDevices(level).length > 0 && formatTarget(level) !== undefined;
 }
 
+/** Such a level matches no node. */
+export function hasInvalidPattern(level: XmlElement): boolean {
+  const pattern = attribute(level, 'target-pattern');
+  return pattern !== undefined && parsePattern(pattern) === undefined;
+}
+
+export const describeInvalidPatterns = (cib: XmlElement): readonly (readonly [XmlElement, string])[] =>
+  childrenNamed(sectionOf(cib, 'fencing-topology') ?? NOTHING, 'fencing-level')
+    .filter(hasInvalidPattern)
+    .map(level => [
+      level,
+      `Ignoring fencing level '${attribute(level, 'id')}' because its target-pattern is not valid, or too long`,
+    ]);
+
 /** Equal for all levels that name their targets in the same way. */
 function formatTarget(level: XmlElement): string | undefined {
   const [node, pattern, name, value] = ['target', 'target-pattern', 'target-attribute', 'target-value'].map(

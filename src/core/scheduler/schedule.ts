@@ -1,3 +1,4 @@
+import { describeInvalidPatterns } from '../cib/fencing-levels.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../status/cluster-status.ts';
 import { getFailCount } from '../status/history/fail-counts.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
@@ -82,6 +83,7 @@ export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule 
   applyFindings(cluster);
   applyHealth(cluster);
   unpackConstraints(cluster);
+  for (const [, message] of describeInvalidPatterns(status.cib)) cluster.problems.push(`error: ${message}`);
   applyNodeCriteria(cluster);
   for (const resource of cluster.resources) resource.methods.createInternalConstraints(resource);
   handleConfigurationChanges(cluster);

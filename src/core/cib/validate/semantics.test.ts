@@ -5,10 +5,11 @@ import { checkSemantics } from './semantics.ts';
 
 const DUMMY = 'class="ocf" provider="heartbeat" type="Dummy"';
 
-const remarks = ({ options = '', resources = '', constraints = '' }): readonly string[] => {
+const remarks = ({ options = '', resources = '', constraints = '', levels = '' }): readonly string[] => {
   const parsed = parseXml(`<cib><configuration>
     <crm_config><cluster_property_set id="s">${options}</cluster_property_set></crm_config>
-    <resources>${resources}</resources><constraints>${constraints}</constraints></configuration></cib>`);
+    <resources>${resources}</resources><constraints>${constraints}</constraints>
+    <fencing-topology>${levels}</fencing-topology></configuration></cib>`);
   assert.ok(parsed.ok);
   return checkSemantics(parsed.root).map(({ element, message }) => `${element ?? '-'}: ${message}`);
 };
@@ -75,4 +76,14 @@ test('a user with the name of a resource does not hide that resource', () => {
     }),
     [],
   );
+});
+
+test('a fencing level with a pattern that cannot be used is reported', () => {
+  const levels = ['node[12]', 'node(', '(n)\\1']
+    .map((pattern, i) => `<fencing-level id="l${i}" index="1" devices="d" target-pattern="${pattern}"/>`)
+    .join('');
+  assert.deepEqual(remarks({ levels }), [
+    "l1: Ignoring fencing level 'l1' because its target-pattern is not valid, or too long",
+    "l2: Ignoring fencing level 'l2' because its target-pattern is not valid, or too long",
+  ]);
 });

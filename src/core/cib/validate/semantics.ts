@@ -2,6 +2,7 @@ import { lookUp } from '../../base/table.ts';
 import { parseBoolean } from '../../model/boolean.ts';
 import { findOption, isValidOptionValue } from '../../model/options/registry.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../xml/element.ts';
+import { describeInvalidPatterns } from '../fencing-levels.ts';
 import { type IdIndex, idIndexOf } from '../id-index.ts';
 import { sectionOf } from '../sections.ts';
 import { findIgnoredDemotion } from './ignored-demotion.ts';
@@ -22,6 +23,7 @@ export interface Finding {
 export const checkSemantics = (cib: XmlElement): readonly Finding[] => [
   ...checkOptions(cib),
   ...checkFencing(cib),
+  ...describeInvalidPatterns(cib).map(([level, message]) => createFinding(level, message)),
   ...checkTargetRoles(cib),
   ...checkConstraints(cib),
   ...checkDemotions(cib),

@@ -4,7 +4,7 @@ import { durationBetween } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { isUnrestricted } from '../../cib/access/permissions.ts';
 import { canWriteSection } from '../../cib/access/write-access.ts';
-import { isValidLevel, withoutLevel } from '../../cib/fencing-levels.ts';
+import { hasInvalidPattern, isValidLevel, withoutLevel } from '../../cib/fencing-levels.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, FencerRequest, FencingAction } from '../../messages/client.ts';
 import { isSameNodeName, type NodeName, nodeName, resolveNodeName } from '../../model/names.ts';
@@ -125,6 +125,8 @@ function registerLevel(turn: Turn, level: XmlElement): ClientReply {
       refusal: 'invalid',
       message: 'a fencing level needs a target, devices, and an index from 1 to 9',
     };
+  if (hasInvalidPattern(level))
+    return { ok: false, refusal: 'invalid', message: 'the pattern of the target is not valid, or too long' };
   updateState(turn, { registeredLevels: [...turn.state.registeredLevels, level] });
   return { ok: true };
 }

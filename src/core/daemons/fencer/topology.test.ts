@@ -61,10 +61,11 @@ test('a level without a target or devices, or with an index outside of 1 to 9, i
     level(target, 1),
     level(target, 0, 'a'),
     level(target, 10, 'a'),
+    level({ 'target-pattern': 'n(' }, 1, 'a'),
     level(target, 9, 'a'),
   ];
   for (const level of levels) cluster.sendRequest('n1', { operation: 'register-level', level });
-  assert.deepEqual(cluster.takeAnswers(), ['invalid', 'invalid', 'invalid', 'invalid', 'ok']);
+  assert.deepEqual(cluster.takeAnswers(), ['invalid', 'invalid', 'invalid', 'invalid', 'invalid', 'ok']);
 });
 
 test('a device is verified on a node if its last operation there has succeeded, and was no stop', () => {
