@@ -177,10 +177,4 @@ export const accepted: readonly AcceptedDifference[] = [
     ours: /\b(?:crmd|hacluster)\b/,
   },
   { row: '`join` of a lost node', fact: /node_state\[\w+\] join$/, pacemaker: /^member$/, ours: /^down$/ },
-  {
-    row: 'a node leaves after its shutdown',
-    step: /^node-shutdown-with-notifications\/1$/,
-    fact: /^calls node1 b actions$/,
-    ours: /^pre-demote=0, post-demote=0, pre-stop=0, post-stop=0, (?:pre-promote=0, ){2,3}promote=0, post-promote=0$/,
-  },
 ];

@@ -8,7 +8,7 @@ import { type NodeName, nodeName } from '../../model/names.ts';
 import { attribute, childrenNamed, element } from '../../xml/element.ts';
 import type { EventOf } from '../daemon-messages.ts';
 import { deleteJoins, offerJoin } from './dc/joins.ts';
-import { completeNodeShutdowns, failActionsOn } from './dc/results.ts';
+import { completeNodeShutdowns, failActionsOn, isShutDownByTransition } from './dc/results.ts';
 import { requestTransition } from './dc/transition-requests.ts';
 import { announceNode, startElection, stepElection } from './dc-election.ts';
 import { handleQuorumLoss } from './node/own-fencing.ts';
@@ -97,8 +97,9 @@ function updateDcMembership(
     shutdownOrders: new Map([...dcState.shutdownOrders].filter(([name]) => !joined.includes(name))),
   });
   offerJoin(turn, joined);
+  const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
   // A new member without `pacemakerd` cannot run resources yet: no reason for a transition.
-  if (quorumChanged || joined.length + departed.length + lostNodes.length > 0) {
+  if (quorumChanged || joined.length > 0 || hasUnplannedLoss) {
     requestTransition(turn, 'the membership changed');
   }
 }

@@ -5,6 +5,7 @@
  *    transition.
  * 2. Each result is handled once, even if its history entry is written again.
  * 3. Fencing deletes the target's history and attributes. That does not abort the transition that ordered the fencing.
+ * 4. A node that leaves by an order of the running transition does not abort it either.
  */
 
 import { withoutEntry } from '../../../base/map-edits.ts';
@@ -50,7 +51,7 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         break;
       case 'attributes':
         confirmFailCount(turn, change.node);
-        if (!isFencedByTransition(turn, change.node)) {
+        if (!isFencedByTransition(turn, change.node) && !isShutDownByTransition(turn, change.node)) {
           requestTransition(turn, `attributes of ${change.node} changed`);
         }
         break;
@@ -93,6 +94,19 @@ function isFencedByTransition(turn: Turn, node: string): boolean {
       action.node?.name === node &&
       getFencingAction(action) !== 'on' &&
       getActionPhase(activeTransition, action.id) !== 'waiting',
+  );
+}
+
+/** Whether the node has left by an order of the running transition, which has no unfinished or failed action on it. */
+export function isShutDownByTransition({ state }: Turn, node: string): boolean {
+  const transition = state.dcState?.activeTransition;
+  if (transition === undefined || state.view.peers.has(nodeName(node))) return false;
+  const actions = transition.index.actions.filter(
+    action => action.kind !== 'pseudo_event' && nodeOf(action) === node,
+  );
+  return (
+    actions.some(({ operation }) => operation === 'do_shutdown') &&
+    actions.every(({ id }) => getActionPhase(transition, id) === 'confirmed')
   );
 }
 

@@ -7,6 +7,7 @@ import {
   createRunningBench,
 } from '../../../../testing/controller-fixture.ts';
 import { createDcTurn } from '../../../../testing/dc-turn.ts';
+import type { GraphAction } from '../../../transition/graph.ts';
 import { element } from '../../../xml/element.ts';
 import type { ControllerState } from '../state.ts';
 import { updateDcState } from '../turn.ts';
@@ -156,4 +157,24 @@ test('without quorum, the DC does not start a resource that may be active on a l
   bench.startTransition(createAction(1, 'a', 'start'));
   bench.run(5000);
   assert.deepEqual([bench.graphs, bench.node('a').agentRuns], [[], []]);
+});
+
+/** `r` stops on b, and then starts on a. Node c leaves during the stop. */
+function runWhileNodeLeaves(...events: readonly GraphAction[]): Bench {
+  const bench = new Bench();
+  bench.agent = (node: string) => (node === 'b' ? undefined : 0);
+  bench.startTransition(...events, createAction(2, 'b', 'stop'), createAction(3, 'a', 'start'));
+  bench.run(300);
+  bench.killNode('c');
+  bench.run(300);
+  bench.stepExecutor(bench.node('b'), { kind: 'exited', effect: 1, status: 0, stdout: '', stderr: '' });
+  bench.run(3000);
+  return bench;
+}
+
+test('a transition continues when a node leaves by its order, and is aborted when a node is lost', () => {
+  const ordered = runWhileNodeLeaves(createEvent(1, 'c', 'do_shutdown'));
+  assert.equal(ordered.nodeState('c'), 'false offline down down');
+  assert.deepEqual(ordered.history('a'), ['r_last_0 0:0']);
+  assert.deepEqual(runWhileNodeLeaves().history('a'), []);
 });
