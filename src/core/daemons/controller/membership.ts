@@ -56,7 +56,8 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     stepElection(turn, { kind: 'peers' });
   } else if (turn.state.dcState !== undefined) {
     const quorumChanged = previousView.quorate !== view.quorate;
-    updateDcMembership(turn, { joined, departed, lostNodes, quorumChanged });
+    const hasNewMember = [...view.members.keys()].some(name => !previousView.members.has(name));
+    updateDcMembership(turn, { joined, departed, lostNodes, hasNewMember, quorumChanged });
   } else if (dc === undefined && joined.length > 0) {
     announceNode(turn);
   }
@@ -81,12 +82,13 @@ interface MembershipChange {
   readonly departed: readonly NodeName[];
   /** Nodes that are no members any more. Their `pacemakerd` may have departed earlier. */
   readonly lostNodes: readonly NodeName[];
+  readonly hasNewMember: boolean;
   readonly quorumChanged: boolean;
 }
 
 function updateDcMembership(
   turn: Turn,
-  { joined, departed, lostNodes, quorumChanged }: MembershipChange,
+  { joined, departed, lostNodes, hasNewMember, quorumChanged }: MembershipChange,
 ): void {
   const { dcState } = turn.state;
   if (dcState === undefined) return;
@@ -98,8 +100,9 @@ function updateDcMembership(
   });
   offerJoin(turn, joined);
   const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
-  // A new member without `pacemakerd` cannot run resources yet: no reason for a transition.
-  if (quorumChanged || joined.length > 0 || hasUnplannedLoss) {
+  // A new member without `pacemakerd` cannot run resources yet. The scheduler only has to start its timeout.
+  const startsTimeout = hasNewMember && turn.state.options.nodePendingTimeout > 0;
+  if (quorumChanged || joined.length > 0 || hasUnplannedLoss || startsTimeout) {
     requestTransition(turn, 'the membership changed');
   }
 }

@@ -12,6 +12,8 @@ export interface Options {
   readonly electionTimeout: Duration;
   /** How long a member may be without a confirmed join before it is fenced. */
   readonly joinLimit: Duration;
+  /** How long a new member may be without a `pacemakerd` before it is fenced; 0: no limit. */
+  readonly nodePendingTimeout: Duration;
   readonly recheckInterval: Duration;
   readonly shutdownEscalation: Duration;
   readonly shutdownLock: boolean;
@@ -45,6 +47,7 @@ export function readOptions(cib: XmlElement | undefined, context: RuleContext): 
     dcDeadtime: duration('dc-deadtime'),
     electionTimeout: limit('election-timeout'),
     joinLimit: limit('join-integration-timeout'),
+    nodePendingTimeout: duration('node-pending-timeout'),
     recheckInterval: duration('cluster-recheck-interval'),
     shutdownEscalation: limit('shutdown-escalation'),
     shutdownLock: flag('shutdown-lock'),

@@ -178,3 +178,20 @@ test('a transition continues when a node leaves by its order, and is aborted whe
   assert.deepEqual(ordered.history('a'), ['r_last_0 0:0']);
   assert.deepEqual(runWhileNodeLeaves().history('a'), []);
 });
+
+test('a new member without pacemakerd causes a scheduler run only if node-pending-timeout is set', () => {
+  const countRuns = (value: string) => {
+    const bench = new Bench();
+    const pair = element('nvpair', { id: 'x-p', name: 'node-pending-timeout', value });
+    const input = element('crm_config', {}, [element('cluster_property_set', { id: 'x' }, [pair])]);
+    bench.request('a', { kind: 'cib', operation: 'modify', section: 'crm_config', input, allowCreate: true });
+    bench.killNode('c');
+    bench.run(3000);
+    const runsBefore = bench.schedulerRuns;
+    bench.startExecutor('c');
+    bench.updateMembership();
+    bench.run(3000);
+    return bench.schedulerRuns - runsBefore;
+  };
+  assert.deepEqual([countRuns('0'), countRuns('5s')], [0, 1]);
+});
