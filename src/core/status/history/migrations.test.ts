@@ -5,7 +5,7 @@ import { parseXml } from '../../xml/parse.ts';
 
 const record = (id: string, operation: string, call: number, exitStatus: number, rest = '') =>
   `<lrm_rsc_op id="vm_${id}_0" operation_key="vm_${operation}_0" operation="${operation}" call-id="${call}" rc-code="${exitStatus}"
-    op-status="0" interval="0" last-rc-change="${call}" transition-key="1:1:0:run" transition-magic="0:${exitStatus};1:1:0:run" ${rest}/>`;
+    op-status="0" interval="0" op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" last-rc-change="${call}" transition-key="1:1:0:run" transition-magic="0:${exitStatus};1:1:0:run" ${rest}/>`;
 
 const history = (records: string) =>
   `<lrm><lrm_resources><lrm_resource id="vm" class="ocf" provider="test" type="Vm">${records}</lrm_resource></lrm_resources></lrm>`;
@@ -27,4 +27,37 @@ test('a node that has stopped an instance after its failed migration, and has le
     operations.filter(operation => operation === 'stop' || operation === 'stonith'),
     [],
   );
+});
+
+/** An instance of an anonymous clone has left b, which is in standby, for a. */
+function listActionsAfterMigration(onTarget: string) {
+  const ends = 'migrate_source="b" migrate_target="a"';
+  const onSource = record('last', 'start', 10, 0) + record('migrate_to', 'migrate_to', 20, 0, ends);
+  const member = 'in_ccm="true" crmd="online" join="member" expected="member" incarnation="0/1"';
+  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="1"><configuration><crm_config/>
+    <nodes><node id="1" uname="a"/><node id="3" uname="c"/>
+      <node id="2" uname="b"><instance_attributes id="i"><nvpair id="s" name="standby" value="on"/></instance_attributes></node></nodes>
+    <resources><primitive id="power" class="stonith" type="fence_test"/>
+      <clone id="vms"><meta_attributes id="m"><nvpair id="x" name="clone-max" value="2"/><nvpair id="y" name="allow-migrate" value="true"/></meta_attributes>
+        <primitive id="vm" class="ocf" provider="test" type="Vm"/></clone></resources><constraints/>
+    </configuration><status>
+    <node_state id="1" uname="a" ${member}>${history(record('last', 'stop', 5, 0) + onTarget.replace('/>', ` ${ends}/>`))}</node_state>
+    <node_state id="2" uname="b" ${member}>${history(onSource)}</node_state>
+    <node_state id="3" uname="c" ${member}>${history(record('last', 'stop', 5, 0))}</node_state>
+    </status></cib>`);
+  return schedule({ cib: root, now: 100_000 })
+    .graph.synapses.flatMap(({ actions }) => actions)
+    .filter(({ kind, resource }) => kind === 'rsc_op' && resource.type === 'Vm')
+    .map(({ operation, node }) => `${operation} ${node.name}`)
+    .sort();
+}
+
+test('an instance whose migration was interrupted is stopped on its source, and does not migrate again', () => {
+  const pending = record('migrate_from', 'migrate_from', -1, 193).replace('op-status="0"', 'op-status="-1"');
+  assert.deepEqual(listActionsAfterMigration(pending), ['start a', 'start c', 'stop b']);
+});
+
+test('an instance that has arrived stays, and only its source is stopped', () => {
+  const arrived = record('migrate_from', 'migrate_from', 21, 0);
+  assert.deepEqual(listActionsAfterMigration(arrived), ['start c', 'stop b']);
 });

@@ -111,9 +111,16 @@ function wasResolvedOn({ draft, resource, node, record }: EvaluatedResult, targe
 
 /** After a successful `migrate_to`: the resource has left this node. The target's history shows the result. */
 export function migratedAway(result: EvaluatedResult): void {
-  const { draft, resource, node, record } = result;
+  const { resource, node } = result;
   const migration = migrationOf(result, 'source');
   if (migration === undefined) return;
+  if (resource.historyId !== undefined && hasOwnStatus(node))
+    instanceMigratedAway(result, resource.historyId, migration);
+  else resourceMigratedAway(result, migration);
+}
+
+function resourceMigratedAway(result: EvaluatedResult, migration: Migration): void {
+  const { draft, resource, node, record } = result;
   const hasSourceChanged = hasChangedSince(draft, resource.id, migration.source, record);
   const from = findMigrateFrom(draft, resource.id, migration);
   // An earlier arrival on this node is still recorded, and the final stop may have no result yet.
@@ -144,6 +151,21 @@ export function migratedAway(result: EvaluatedResult): void {
   } else if (!hasSourceChanged) {
     requireRestart(result);
   }
+}
+
+/**
+ * An anonymous clone has another instance for the history of the target, so the migration cannot continue. The source
+ * needs its stop in any case: as a healthy instance it could stay, or get a second `migrate_to`.
+ */
+function instanceMigratedAway(result: EvaluatedResult, id: string, migration: Migration): void {
+  const { draft, resource, node, record } = result;
+  const from = findMigrateFrom(draft, id, migration);
+  const hasArrived = from !== undefined && hasResult(from, OCF.ok);
+  const isResolved = hasChangedSince(draft, id, migration.source, record);
+  resource.role = hasArrived && !isResolved ? 'Stopped' : 'Started';
+  if (isResolved) return;
+  if (hasArrived) resource.danglingMigrations.unshift(node);
+  else requireRestart(result);
 }
 
 /**
