@@ -5,6 +5,7 @@ import { Random } from '../../../base/random.ts';
 import { instant, milliseconds } from '../../../base/time.ts';
 import { nodeId, nodeName } from '../../../model/names.ts';
 import { EXECUTION } from '../../../model/operation-status.ts';
+import { sortByCall } from '../../../operation-history/call-order.ts';
 import { INITIAL_STATE } from '../state.ts';
 import type { Turn } from '../turn.ts';
 import { handleResult } from './results.ts';
@@ -55,4 +56,22 @@ test('the start of a clone instance deletes the records of its failed migration'
   };
   assert.deepEqual(listOperations({}), new Set(['migrate_to', 'start']));
   assert.deepEqual(listOperations({ CRM_meta_clone: '0' }), new Set(['start']));
+});
+
+test('the later result of a monitor sorts last, also within one second and after the clock was set back', () => {
+  const local = { ...INITIAL_STATE.local, history: new Map() };
+  const turn: Turn = { state: { ...INITIAL_STATE, dc, local }, effects: [], env, messagesToSelf: [] };
+  handleResult(turn, { result: 1, action, status: EXECUTION.done, exitStatus: 0, ...times });
+  const monitor = { ...action, call: 2, operation: 'monitor', interval: milliseconds(10_000) };
+  for (const [exitStatus, time] of [
+    [0, 50_100],
+    [7, 50_200],
+    [0, 50_300],
+    [1, 20_000],
+  ]) {
+    const result = { result: time, action: monitor, status: EXECUTION.done, exitStatus };
+    handleResult(turn, { ...result, ...times, changedAt: instant(time) });
+    const records = sortByCall([...turn.state.local.history.get('r').records.values()]);
+    assert.equal(records.at(-1).exitStatus, exitStatus);
+  }
 });

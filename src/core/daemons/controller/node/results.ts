@@ -150,19 +150,21 @@ function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefine
   return findShutdownTime(cib, turn.env.node.id);
 }
 
-/** The results of a recurring operation have one call, so the scheduler orders them by their times. The clock may have been set back. */
-function changeTimeAfterEarlierRuns(
-  { state }: Turn,
-  { resource, call }: ExecutorAction,
-  time: Instant,
-): Instant {
-  const records = [...(state.local.history?.get(resource)?.records.values() ?? [])];
-  const latest = Math.max(0, ...records.map(record => (record.call === call ? (record.lastChange ?? 0) : 0)));
-  return Math.floor(time / 1000) < latest ? instant((latest + 1) * 1000) : time;
+/**
+ * The results of a recurring operation have one call, so the scheduler orders them by their times. A success and a failure
+ * can fall into one second, or the clock may have been set back.
+ */
+function changeTimeAfterEarlierRuns({ state }: Turn, result: ExecutorResult): Instant {
+  const { action, status, exitStatus, startedAt, changedAt = startedAt } = result;
+  const others = [...(state.local.history?.get(action.resource)?.records.values() ?? [])].filter(
+    record =>
+      record.call === action.call && (record.executionStatus !== status || record.exitStatus !== exitStatus),
+  );
+  return instant(Math.max(changedAt, ...others.map(({ lastChange = 0 }) => (lastChange + 1) * 1000)));
 }
 
 function createOperationResult(turn: Turn, result: ExecutorResult): OperationResult {
-  const { action, startedAt, endedAt, queuedAt, changedAt, exitReason } = result;
+  const { action, startedAt, endedAt, queuedAt, exitReason } = result;
   const reloadRules = reloadRulesOf(turn, action.agent);
   return {
     ...action,
@@ -173,7 +175,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     ...(exitReason === undefined ? {} : { exitReason }),
     changedAt:
       action.interval > 0
-        ? changeTimeAfterEarlierRuns(turn, action, changedAt ?? startedAt)
+        ? changeTimeAfterEarlierRuns(turn, result)
         : changeTimeAfterPeers(turn, action, startedAt),
     executionTime: durationBetween(startedAt, endedAt),
     queueTime: durationBetween(queuedAt, startedAt),
