@@ -85,8 +85,6 @@ const SCORE_PARTS = {
     `location constraint ${constraint} limits ${resource} to certain nodes (resource-discovery=exclusive)`,
   'shutdown-lock': ({ resource, lockedTo = 'its node' }) =>
     `${resource} is locked to ${lockedTo}, which was shut down (shutdown-lock=true)`,
-  'held-connection': ({ resource, blocked }) =>
-    `the connection ${resource} cannot move while a resource on its node is blocked (${blocked.join(', ')})`,
   'no-capacity': fact => capacityText(fact),
   'promotion-score': ({ resource, node, score }) =>
     `${resource} has a promotion score of ${formatScoreValue(score)} on ${node}`,

@@ -1,3 +1,4 @@
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -96,6 +97,7 @@ function orderOnRemote(action: Action, node: Node, connection: Resource): void {
       orderAfterStart(connection, action, state === 'failed' ? ORDER.firstImpliesThen : 0);
       break;
     case 'stop':
+      if (state === 'alive' && isBlockedStop(action, node)) break;
       if (state === 'alive') orderBeforeStop(action, connection, ORDER.thenImpliesFirst);
       else if (state === 'failed') {
         fenceNode(connection.cluster, node, {
@@ -112,6 +114,10 @@ function orderOnRemote(action: Action, node: Node, connection: Resource): void {
       orderOther(action, node, { connection, state });
   }
 }
+
+/** A connection that moves must not wait for it: the other services of the node would stop, and could not start again. */
+const isBlockedStop = ({ resource }: Action, node: Node): boolean =>
+  resource?.flags.blocked === true && !resource.flags.managed && hasOwnStatus(node.status);
 
 function orderOther(
   action: Action,

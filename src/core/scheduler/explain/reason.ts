@@ -124,7 +124,6 @@ export interface Facts {
   'not-opted-in': OfResourceOnNode;
   'exclusive-discovery': ScorePart & { readonly constraint: string };
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };
-  'held-connection': ScorePart & { readonly blocked: readonly string[] };
   'no-capacity': ScorePart & {
     /** `free` is what the plan leaves. Without `needed`, the resource alone would fit. */
     readonly amounts: readonly {

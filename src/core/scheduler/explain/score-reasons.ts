@@ -1,4 +1,3 @@
-import { listBlockedBehind } from '../assign/held-connection.ts';
 import { listAddends } from '../assign/score-sums.ts';
 import type { Colocation, Location, Ticket } from '../model/constraints.ts';
 import type { Node } from '../model/node.ts';
@@ -154,8 +153,6 @@ function ruleReasons(place: Place, rule: ScoreRule, part: ScorePart): readonly R
       const undo = setOption('shutdown-lock', 'false');
       return [{ kind: 'shutdown-lock', ...part, lockedTo: resource.shutdownLock?.node.name, undo: [undo] }];
     }
-    case 'held-connection':
-      return [{ kind: 'held-connection', ...part, blocked: listBlockedBehind(resource).map(({ id }) => id) }];
     case 'target-role':
       return targetRoleReasons(resource);
     case 'no-capacity': {

@@ -23,8 +23,6 @@ export type ScoreRule =
   /** A resource inside a container runs only on the guest node of that container. */
   | 'in-container'
   | 'shutdown-lock'
-  /** A connection stays with its holder while a resource on its remote node is blocked. */
-  | 'held-connection'
   /** The target role is Stopped. */
   | 'target-role'
   | 'no-capacity'

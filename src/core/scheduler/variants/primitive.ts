@@ -28,7 +28,6 @@ import {
   listThisWithColocations,
   listWithThisColocations,
 } from '../assign/colocations.ts';
-import { holdConnection } from '../assign/held-connection.ts';
 import {
   addNodeScore,
   findBestCandidate,
@@ -97,7 +96,7 @@ function chooseNode(resource: Resource, prefer: Node | undefined, stopIfFail: bo
     assignTo(resource, findCurrentNode(resource)?.defaultCandidate, { force: true, stopIfFail });
   } else if (options.stopAll) {
     assignTo(resource, undefined, { force: true, stopIfFail });
-  } else if (!holdConnection(resource)) {
+  } else {
     assignToBestNode(resource, prefer, stopIfFail);
   }
 }

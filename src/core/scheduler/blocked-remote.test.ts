@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { instant } from '../../base/time.ts';
-import { parseXml } from '../../xml/parse.ts';
-import { schedule } from '../schedule.ts';
+import { instant } from '../base/time.ts';
+import { parseXml } from '../xml/parse.ts';
+import { schedule } from './schedule.ts';
 
 const EMPTY_DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
 const record = (id, operation, exitStatus) => {
@@ -39,13 +39,17 @@ function listActions(constraint, statusOfStart) {
   return graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
 }
 
-test('a connection stays while a resource on its node is blocked, and the other services continue', () => {
-  for (const constraint of [MOVE, BAN]) assert.deepEqual(listActions(constraint, 1), [], constraint);
+test('a connection moves and the other services continue, also while a resource on its node is blocked', () => {
+  for (const constraint of [MOVE, BAN]) {
+    for (const statusOfStart of [0, 1]) {
+      const actions = listActions(constraint, statusOfStart);
+      assert.ok(actions.includes('r1_migrate_to_0') && actions.includes('r1_stop_0'), actions.join());
+      assert.ok(!actions.includes('web_stop_0') && !actions.includes('db_stop_0'), actions.join());
+    }
+  }
 });
 
-test('a connection moves if no resource on its node is blocked', () => {
-  for (const constraint of [MOVE, BAN]) {
-    const actions = listActions(constraint, 0);
-    assert.ok(actions.includes('r1_migrate_to_0') && !actions.includes('web_stop_0'), actions.join());
-  }
+test('a connection does not stop for good while a resource on its node is blocked', () => {
+  const actions = listActions(BAN + BAN.replaceAll('"a"', '"b"').replace('"ban"', '"ban-b"'), 1);
+  assert.ok(!actions.includes('r1_stop_0'), actions.join());
 });
