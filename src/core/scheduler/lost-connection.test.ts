@@ -20,15 +20,24 @@ const WEB = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
       <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>`;
 
 /** Node b has held the connection to r1 and is joining again, so the connection cannot start yet. */
-function listActions(historyOfRemote, { resources = WEB, onA = record('web', 'monitor', 7) } = {}) {
+function listActions(
+  historyOfRemote,
+  {
+    resources = WEB,
+    onA = record('web', 'monitor', 7),
+    holderJoin = 'down',
+    constraints = '',
+    connection = record('r1', 'start', 0),
+  } = {},
+) {
   const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
     <nodes><node id="a" uname="a"><instance_attributes id="s"><nvpair id="u" name="master-web" value="5"/></instance_attributes></node><node id="b" uname="b"/></nodes><resources>
     <primitive id="fence" class="stonith" type="fence_dummy"/>
     <primitive id="r1" class="ocf" provider="pacemaker" type="remote"/>
     ${resources}
-    </resources><constraints><rsc_location id="l" rsc-pattern="web|c" node="a" score="100"/></constraints></configuration><status>
+    </resources><constraints><rsc_location id="l" rsc-pattern="web|c" node="a" score="100"/>${constraints}</constraints></configuration><status>
     ${nodeState('a', `${MEMBER} join="member"`, record('r1', 'monitor', 7) + onA)}
-    ${nodeState('b', `${MEMBER} join="down"`, record('r1', 'start', 0) + record('web', 'monitor', 7))}
+    ${nodeState('b', `${MEMBER} join="${holderJoin}"`, connection + record('web', 'monitor', 7))}
     ${nodeState('r1', 'remote_node="true" in_ccm="false" expected_up="true" holder=""', historyOfRemote)}
     </status></cib>`);
   const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
@@ -59,4 +68,33 @@ test('a running instance is not promoted while its clone is unknown on a disconn
   const parts = { resources, onA: record('web', 'start', 0) };
   assert.ok(listActions(record('web', 'stop', 0), parts).includes('web_promote_0'));
   assert.ok(!listActions('', parts).includes('web_promote_0'));
+});
+
+test('a resource that has failed on a remote node is stopped if a new connection revokes the fencing', () => {
+  const parts = { holderJoin: 'member', connection: record('r1', 'stop', 0) };
+  const actions = listActions(record('web', 'monitor', 1), {
+    ...parts,
+    resources: WEB.replace('failure-timeout" value="20s', 'resource-stickiness" value="1000'),
+  });
+  assert.ok(
+    actions.includes('r1_start_0') && !actions.some(key => key.startsWith('stonith')),
+    String(actions),
+  );
+  assert.ok(actions.includes('web_stop_0'), String(actions));
+});
+
+test('a move does not wait for the probes behind a failed connection', () => {
+  const waitsForProbes = connection =>
+    listActions('', {
+      holderJoin: 'member',
+      connection,
+      onA: record('web', 'monitor', 7) + record('moved', 'start', 0),
+      resources: `${WEB}<primitive id="moved" class="ocf" provider="pacemaker" type="Dummy"/>`,
+      constraints: `<rsc_location id="n" rsc="moved" node="b" score="INFINITY"/>
+        <rsc_location id="o" rsc="moved" node="r1" score="-INFINITY" resource-discovery="never"/>
+        <rsc_location id="p" rsc="fence" resource-discovery="never">
+          <rule id="q" score="0"><expression id="s" attribute="#uname" operation="defined"/></rule></rsc_location>`,
+    }).includes('probes_complete');
+  assert.equal(waitsForProbes(record('r1', 'start', 0)), true);
+  assert.equal(waitsForProbes(record('r1', 'start', 1)), false);
 });

@@ -109,11 +109,22 @@ export class UnjustifiedStopChecker extends Checker {
     });
   }
 
-  #isRebalancing({ service, node }: AgentRun): boolean {
+  /** Whether the transition of the stop takes a service of the family from a cluster node. */
+  #leavesClusterNode(run: AgentRun): boolean {
+    const family = this.#families.of(run.service);
+    return (this.#plans.findFor(run)?.actions ?? []).some(
+      ({ operation, resource, routerNode }) =>
+        operation === 'stop' && routerNode === undefined && this.#families.of(resource?.id ?? '') === family,
+    );
+  }
+
+  #isRebalancing(run: AgentRun): boolean {
+    const { service, node } = run;
     const host = this.#world.findRemoteHost(node);
     const isAtHome = service === residentOf(node);
     if (host?.launcher === undefined && (this.#families.of(service).isPinned || isAtHome)) return false;
-    if (host === undefined && this.#connectionMoveEnd >= this.#idleTime) return true;
+    if (this.#connectionMoveEnd >= this.#idleTime && (host === undefined || this.#leavesClusterNode(run)))
+      return true;
     return [...this.#causes.values()].some(causes => [...causes.values()].some(end => end >= this.#idleTime));
   }
 

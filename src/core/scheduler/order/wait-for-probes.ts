@@ -21,9 +21,11 @@ export function waitForProbes(cluster: Cluster, actions: readonly Action[]): Act
   if (departures.length === 0) return undefined;
   const uncertain = new Set(cluster.resources.filter(hasInactivePart));
   const probes = actions.filter(
-    ({ task, interval, resource }) =>
+    ({ task, interval, resource, node }) =>
       task === 'monitor' &&
       interval === 0 &&
+      // Behind a failed connection that is blocked or unmanaged, the probe never runs.
+      node?.connection?.flags.failed !== true &&
       resource !== undefined &&
       uncertain.has(getTopResource(resource)),
   );

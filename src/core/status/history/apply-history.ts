@@ -20,7 +20,8 @@ import {
   type ResourceOnNode,
 } from '../draft.ts';
 import { addStop, fenceNode, isGuestNode, markFailed } from '../fencing.ts';
-import type { OnFail } from '../operations.ts';
+import { hasOwnStatus } from '../node-state.ts';
+import { isMoreSevere, type OnFail } from '../operations.ts';
 import { addActiveNode, blockResource } from './active-nodes.ts';
 import { applyRecord } from './apply-record.ts';
 import type { FailureState } from './evaluated-result.ts';
@@ -176,7 +177,7 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
   if (isActive && !node.online && !node.maintenance && resource.flags.managed) {
     fenceForActiveResource(draft, place);
   }
-  const effective: OnFail = node.unclean ? 'ignore' : onFail;
+  const effective = node.unclean ? getReactionBeforeFencing(node, onFail) : onFail;
   applyOnFail(draft, place, { onFail: effective, isActive });
   if (resource.flags.failed && resource.flags.remoteConnection) {
     const remote = draft.nodeByName.get(resource.id);
@@ -198,6 +199,12 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
   ) {
     resource.role = 'Started';
   }
+}
+
+/** The fencing replaces every reaction. But a new connection revokes the fencing of a remote node, and the failure remains. */
+function getReactionBeforeFencing(node: NodeDraft, onFail: OnFail): OnFail {
+  const isRevocable = node.kind === 'remote' && !node.seen && hasOwnStatus(node);
+  return isRevocable && onFail !== 'block' && isMoreSevere(onFail, 'demote') ? 'restart' : 'ignore';
 }
 
 function addKnownNode({ resource, node }: ResourceOnNode): void {

@@ -211,8 +211,14 @@ const ROLE_AFTER: Readonly<Record<string, Role>> = {
 /** Reactions that stay in force until the failure is cleaned up or expires. */
 const LASTING_REACTIONS: ReadonlySet<OnFail> = new Set(['stop', 'ban', 'standby', 'fence']);
 
-function cancelFailures({ resource, failures }: EvaluatedResult): void {
-  if (LASTING_REACTIONS.has(failures.onFail)) return;
+function cancelFailures({ resource, node, record, failures }: EvaluatedResult): void {
+  // `stop` is the reaction of every unmanaged connection, also to a failure from which it had recovered before.
+  const hasReconnected =
+    resource.flags.remoteConnection &&
+    !resource.flags.managed &&
+    record.operation === 'start' &&
+    hasOwnStatus(node);
+  if (LASTING_REACTIONS.has(failures.onFail) && !hasReconnected) return;
   if (failures.onFail === 'reset-remote' && resource.reconnectInterval !== 0) return;
   failures.onFail = 'ignore';
   resource.nextRole = 'Unknown';
