@@ -136,7 +136,7 @@ const dropDetails = (state: manager.State, savesStatus: boolean): manager.State 
   savedStatus: savesStatus ? state.savedStatus : undefined,
   unshared: undefined,
   droppedChanges: undefined,
-  progressRequestAt: undefined,
+  progressRequest: undefined,
   checkAt: undefined,
   expectedWriters: undefined,
   nextEffect: 1,

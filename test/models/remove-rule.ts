@@ -7,7 +7,11 @@ import { registerHooks } from 'node:module';
 
 const RULES = {
   // The CIB of a minority can win by its version.
-  'term-ignored': { file: 'winner.ts', from: '    leftRank.term - rightRank.term ||\n', to: '' },
+  'term-ignored': {
+    file: 'winner.ts',
+    from: 'compareMarks(rankOf(left.lineage), rankOf(right.lineage))',
+    to: 'rankOf(left.lineage).writes - rankOf(right.lineage).writes',
+  },
   // A term counts before a majority has stored it.
   'term-final-at-once': { file: 'term.ts', from: '  if (!isFinal) return false;\n', to: '' },
   // One disk is enough to confirm a change.
@@ -52,7 +56,7 @@ const RULES = {
   // A majority with a restored disk outranks confirmed changes.
   'confirmation-ignored': {
     file: 'winner.ts',
-    from: '      Number(isComplete(left)) - Number(isComplete(right)) ||\n',
+    from: 'Number(isComplete(left)) - Number(isComplete(right)) ||',
     to: '',
   },
 };

@@ -14,6 +14,7 @@ import { earliest, type Instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { emptyCib } from '../../cib/empty.ts';
 import { UNKNOWN_LINEAGE } from '../../cib/lineage.ts';
+import { ensureSection } from '../../cib/sections.ts';
 import { hasMajority } from '../../cluster/votes.ts';
 import type { CibMessage } from '../../messages/cib.ts';
 import type { CibRequest } from '../../messages/client.ts';
@@ -35,17 +36,16 @@ import * as agreement from './agreement/round.ts';
 import { refuseOverdueWrites } from './agreement/survivors.ts';
 import { finalizeTerm } from './agreement/term.ts';
 import { DAEMON_IDENTITIES } from './daemon-identities.ts';
-import { INITIAL_STATE, type State as ManagerState, type View } from './state.ts';
+import { INITIAL_STATE, type State, type View } from './state.ts';
 import {
   checkDiskHasCaughtUp,
   checkStorage,
-  clearStorageProblem,
   failStore,
+  finishStore,
   storageDeadline,
 } from './storage/disk.ts';
-import { addMissingStatus, finishStore } from './storage/local-cib.ts';
 import { findSavedCib, restoreStatus, saveStatus } from './storage/saved-status.ts';
-import { getCib, log, type Effect as ManagerEffect, type Turn } from './turn.ts';
+import { type Effect, getAgreed, getCib, log, type Turn } from './turn.ts';
 import { endWaiting } from './writes/batch.ts';
 import {
   handleProgressRequest,
@@ -56,8 +56,7 @@ import {
 import { replyToWrites } from './writes/replies.ts';
 import { handleRequest, receiveWrites, sendUnsentWrites } from './writes/write.ts';
 
-export type State = ManagerState;
-export type Effect = ManagerEffect;
+export type { Effect, State };
 
 export type Event =
   | EventOf<'started' | 'membership' | 'ring-change' | 'cib-stored' | 'cib-not-stored'>
@@ -119,7 +118,7 @@ export const deadline = (state: State): Instant | undefined =>
   earliest(
     state.sendAt,
     state.checkAt,
-    state.progressRequestAt,
+    state.progressRequest?.at,
     state.termAwaitedUntil,
     state.confirmation?.sendAt,
     storageDeadline(state),
@@ -130,10 +129,9 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'started':
       initializeCib(turn, event);
       break;
-    case 'membership': {
+    case 'membership':
       agreement.handleView(turn, createView(event));
       break;
-    }
     case 'ring-change':
       updateState(turn, { isRingChanging: event.isPending });
       break;
@@ -155,7 +153,6 @@ function handleEvent(turn: Turn, event: Event): void {
       endWaiting(turn);
       break;
     case 'cib-stored':
-      clearStorageProblem(turn, event.effect);
       finishStore(turn, event.effect);
       break;
     case 'cib-not-stored':
@@ -180,14 +177,14 @@ function handleEvent(turn: Turn, event: Event): void {
 function initializeCib(turn: Turn, { cib, lineage, status = [], problems }: EventOf<'started'>): void {
   for (const problem of problems) log(turn, 'err', problem);
   // Until the election, tools would show the DC and the quorum of the time at which the file was written.
-  const loaded = withAttribute(addMissingStatus(cib ?? emptyCib()), 'dc-uuid', undefined);
+  const loaded = withAttribute(ensureSection(cib ?? emptyCib(), 'status'), 'dc-uuid', undefined);
   const stored = { cib: loaded, lineage: (cib && lineage) ?? UNKNOWN_LINEAGE };
   const savedCib = findSavedCib(stored, status);
   const latest = savedCib ?? (cib && stored);
-  updateState(turn, latest === undefined ? stored : restoreStatus(latest, status));
+  const restored = latest === undefined ? stored : restoreStatus(latest, status);
   // The other fields of the lineage are the same on all peers.
-  const { unshared: _, ...shared } = turn.state.lineage;
-  updateState(turn, { lineage: shared, unshared: stored.lineage.unshared });
+  const { unshared: _, ...shared } = restored.lineage;
+  updateState(turn, { cib: restored.cib, lineage: shared, unshared: stored.lineage.unshared });
   updateState(turn, { stored: cib && stored, savedCib, isDiskLate: savedCib !== undefined });
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-changed', after: getCib(turn) } });
   agreement.sendPosition(turn);
@@ -202,31 +199,31 @@ const createView = ({ members, peers, quorate, configuredNodes }: EventOf<'membe
 });
 
 function handleMessage(turn: Turn, from: NodeName, message: CibMessage): void {
+  const isOfAgreement = 'round' in message && message.round === getAgreed(turn)?.round;
   switch (message.kind) {
     case 'writes':
       receiveWrites(turn, from, message.writes);
       break;
     case 'progress':
-      recordProgress(turn, from, message.round, message);
-      recordConfirmation(turn, message);
+      if (!isOfAgreement) break;
+      recordProgress(turn, from, message);
+      recordConfirmation(turn, message.confirmed);
       break;
     case 'progress-request':
-      handleProgressRequest(turn, from, message.round);
+      if (isOfAgreement && from !== turn.env.node.name) handleProgressRequest(turn);
       break;
     case 'round':
       agreement.handleRound(turn, from, message.round);
       break;
     case 'position':
-      agreement.handlePosition(turn, from, message.round, message);
+      agreement.handlePosition(turn, from, message);
       break;
     case 'document':
-      agreement.handleDocument(turn, message.round, message.cib);
-      break;
     case 'patchset':
-      agreement.handlePatchset(turn, message.round, message.patchset);
+      agreement.handlePeerCib(turn, message);
       break;
     case 'check':
-      agreement.handleCheck(turn, from, message);
+      if (isOfAgreement) agreement.handleCheck(turn, from, message);
       break;
     default:
       unreachable(message);

@@ -45,22 +45,12 @@ export interface State {
   /** The content of the disk; absent while unknown. */
   readonly stored: StoredCib | undefined;
   /** The result of the last check in `saved-status.ts`, with its inputs. */
-  readonly savedStatus:
-    | {
-        readonly cib: XmlElement;
-        readonly view: View;
-        readonly lineage: Lineage;
-        readonly content: XmlElement;
-        readonly ranks: ReadonlyMap<string, number>;
-      }
-    | undefined;
+  readonly savedStatus: SavedStatus | undefined;
   readonly nextCall: number;
   readonly nextEffect: EffectId;
   readonly checkAt: Instant | undefined;
   /** All peers are asked for their progress if no write of this node has been answered until then. */
-  readonly progressRequestAt: Instant | undefined;
-  /** Such requests since the last reply. */
-  readonly progressRequests: number;
+  readonly progressRequest: { readonly at: Instant; readonly repetitions: number } | undefined;
   /** Present while writes of clients wait for an absent node, see `survivors.ts`. */
   readonly termAwaitedUntil: Instant | undefined;
   /** A change that is on enough disks, and when the peers get this fact; see `confirmation.ts`. */
@@ -96,24 +86,20 @@ type Agreement =
   /** Waits for the positions of all peers. `round` is absent until the first peer has sent it. */
   | {
       readonly kind: 'collecting';
-      readonly round?: string;
+      readonly round: string | undefined;
       readonly positions: ReadonlyMap<NodeName, Position>;
       /** This node's writes with a lower call number are lost if they do not arrive before its position. */
       readonly firstNewCall: number;
     }
-  | AwaitingCib
+  /** Another peer's CIB won: waits until it arrives. `isForeign`: the local one is not of the winner's cluster. */
+  | (RoundResult & {
+      readonly kind: 'awaiting-cib';
+      readonly fingerprint: string;
+      readonly isForeign: boolean;
+    })
   /** The peers have the CIBs of different clusters, see `identity.ts`. */
   | { readonly kind: 'refused'; readonly reason: string }
   | Agreed;
-
-/** Another peer's CIB won: waits until it arrives. */
-export interface AwaitingCib {
-  readonly kind: 'awaiting-cib';
-  readonly result: RoundResult;
-  readonly fingerprint: string;
-  /** The local CIB is not one of the winner's cluster. */
-  readonly isForeign: boolean;
-}
 
 export interface RoundResult {
   readonly round: string;
@@ -137,21 +123,11 @@ export interface Agreed extends Omit<RoundResult, 'lineage'> {
   /** Number of the last write that the stored CIB includes; -1: the agreed CIB itself is not stored yet. */
   readonly storedUpTo: number;
   readonly progress: ReadonlyMap<NodeName, Progress>;
-  /** Progress that other nodes wait for from this one before they answer their writes. */
-  readonly awaitedReports: readonly AwaitedReport[];
+  /** Progress that a node waits for from this one before it answers its writes. Without `origin`: any peer. */
+  readonly awaitedReports: readonly { readonly origin?: NodeName; readonly target: Target }[];
   /** The last answer to a request for progress, and whether it has yet to arrive here. */
   readonly sharedProgress?: Progress;
   readonly isReportInFlight: boolean;
-  readonly hasReportedTerm: boolean;
-  readonly hasReported: boolean;
-  /** The problem with this node's disk that the peers know. */
-  readonly reportedProblem: string | undefined;
-}
-
-interface AwaitedReport {
-  /** Absent: the report is for all peers. */
-  readonly origin?: NodeName;
-  readonly target: Target;
 }
 
 export type Requester =
@@ -178,13 +154,17 @@ export interface PendingWrite {
   readonly expected?: { readonly before: XmlElement; readonly outcome: CibOutcome };
 }
 
-interface PendingStore {
+interface SavedStatus extends StoredCib {
+  readonly view: View;
+  readonly content: XmlElement;
+  readonly ranks: ReadonlyMap<string, number>;
+}
+
+interface PendingStore extends StoredCib {
   readonly effect: EffectId;
   readonly startedAt: Instant;
   readonly round: string;
   readonly count: number;
-  readonly cib: XmlElement;
-  readonly lineage: Lineage;
   readonly backup: CibBackup | undefined;
 }
 
@@ -208,8 +188,7 @@ export const INITIAL_STATE: State = {
   sendAt: undefined,
   expectedWriters: undefined,
   checkAt: undefined,
-  progressRequestAt: undefined,
-  progressRequests: 0,
+  progressRequest: undefined,
   termAwaitedUntil: undefined,
   isDiskLate: false,
   savedCib: undefined,

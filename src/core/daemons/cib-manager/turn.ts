@@ -6,7 +6,7 @@ import type { NodeName } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { LogLevel, SupervisorEnv } from '../contract.ts';
 import type { CommonEffect, EffectOf } from '../daemon-messages.ts';
-import type { Agreed, PendingWrite, Requester, State } from './state.ts';
+import type { Agreed, PendingWrite, Request, Requester, State } from './state.ts';
 
 export type Effect = CommonEffect | EffectOf<'store-cib' | 'save-status'>;
 
@@ -17,8 +17,10 @@ export const getCib = ({ state }: Turn): XmlElement => expectDefined(state.cib, 
 export const getAgreed = ({ state: { agreement } }: Turn): Agreed | undefined =>
   agreement.kind === 'agreed' ? agreement : undefined;
 
-export function updateAgreed(turn: Turn, agreed: Agreed, changes: Partial<Agreed>): void {
-  updateState(turn, { agreement: { ...agreed, ...changes } });
+export const expectAgreed = (turn: Turn): Agreed => expectDefined(getAgreed(turn), 'the agreement');
+
+export function updateAgreed(turn: Turn, changes: Partial<Agreed>): void {
+  updateState(turn, { agreement: { ...expectAgreed(turn), ...changes } });
 }
 
 export function multicast({ effects }: Turn, body: CibMessage): void {
@@ -43,25 +45,22 @@ export function sendReply(turn: Turn, requester: Requester, reply: ClientReply):
   }
 }
 
-export function refusePendingWrites(
-  turn: Turn,
-  matches: (call: number, pending: PendingWrite) => boolean,
-  message: string,
-): void {
+export const isOfClient = ({ requester }: Pick<Request, 'requester'>): boolean => requester.kind === 'client';
+
+type WriteFilter = (write: PendingWrite, call: number) => boolean;
+
+export function refusePendingWrites(turn: Turn, matches: WriteFilter, message: string): void {
   const pending = new Map(turn.state.pending);
   for (const [call, write] of turn.state.pending) {
-    if (!matches(call, write)) continue;
+    if (!matches(write, call)) continue;
     pending.delete(call);
     sendReply(turn, write.requester, { ok: false, refusal: 'timeout', message });
   }
   updateState(turn, { pending });
 }
 
-export function log(
-  { effects }: Turn,
-  level: LogLevel,
-  text: string,
-  fields?: Readonly<Record<string, string | number | undefined>>,
-): void {
-  effects.push({ kind: 'log', level, text, ...(fields === undefined ? {} : { fields }) });
+type LogFields = Readonly<Record<string, string | number>>;
+
+export function log({ effects }: Turn, level: LogLevel, text: string, fields?: LogFields): void {
+  effects.push({ kind: 'log', level, text, ...(fields && { fields }) });
 }

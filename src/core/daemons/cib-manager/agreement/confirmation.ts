@@ -10,11 +10,9 @@
 import { assert } from '../../../base/assert.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
-import { compareMarks } from '../../../cib/lineage.ts';
-import type { Progress } from '../../../messages/cib.ts';
-import { storeCibIfNeeded } from '../storage/local-cib.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, multicast } from '../turn.ts';
+import { compareMarks, type Mark } from '../../../cib/lineage.ts';
+import { storeCibIfNeeded } from '../storage/disk.ts';
+import { expectAgreed, getAgreed, multicast, type Turn } from '../turn.ts';
 import { isSafe, readOwnProgress } from '../writes/progress.ts';
 
 /** The record costs a message and a store, which a series of changes shares. */
@@ -33,22 +31,18 @@ export function scheduleConfirmation(turn: Turn): void {
 }
 
 export function sendConfirmationIfDue(turn: Turn): void {
-  const agreed = getAgreed(turn);
   const { confirmation } = turn.state;
-  if (agreed === undefined || confirmation === undefined || turn.env.now < confirmation.sendAt) return;
+  if (confirmation === undefined || turn.env.now < confirmation.sendAt) return;
   updateState(turn, { confirmation: undefined });
+  const agreed = expectAgreed(turn);
   const report = { round: agreed.round, ...readOwnProgress(turn, agreed), confirmed: confirmation.change };
-  if (recordConfirmation(turn, report)) multicast(turn, { kind: 'progress', ...report });
+  if (recordConfirmation(turn, report.confirmed)) multicast(turn, { kind: 'progress', ...report });
 }
 
 /** Returns whether the record is new. */
-export function recordConfirmation(
-  turn: Turn,
-  { round, confirmed }: Progress & { readonly round: string },
-): boolean {
+export function recordConfirmation(turn: Turn, confirmed: Mark | undefined): boolean {
   const { lineage } = turn.state;
-  if (confirmed === undefined || getAgreed(turn)?.round !== round) return false;
-  if (compareMarks(confirmed, lineage.confirmed) <= 0) return false;
+  if (confirmed === undefined || compareMarks(confirmed, lineage.confirmed) <= 0) return false;
   updateState(turn, { lineage: { ...lineage, confirmed } });
   storeCibIfNeeded(turn);
   return true;

@@ -24,7 +24,8 @@ export function recordUnsharedChanges(turn: Turn): void {
     updateState(turn, { unshared: [...new Set([...(unshared ?? []), ...ids])].slice(-MAX_IDS) });
 }
 
-const keyOf = (xml: XmlElement): string => `${xml.name} ${idOf(xml)}`;
+const indexChildren = (parent: XmlElement | undefined): ReadonlyMap<string, XmlElement> =>
+  new Map(parent?.children.map(xml => [`${xml.name} ${idOf(xml)}`, xml]));
 
 /** The innermost objects that differ, but only the outermost of a new or deleted one. Of the status, only tickets count. */
 function listChangedIds(before: XmlElement | undefined, after: XmlElement | undefined): readonly string[] {
@@ -33,11 +34,9 @@ function listChangedIds(before: XmlElement | undefined, after: XmlElement | unde
   const id = idOf(xml);
   const isSet = xml.children.some(({ name }) => name === 'nvpair');
   if (id !== undefined && !isSet && (before === undefined || after === undefined)) return [id];
-  const [old, current] = [before, after].map(
-    side => new Map(side?.children.map(part => [keyOf(part), part])),
-  );
-  const keys = new Set([...(old?.keys() ?? []), ...(current?.keys() ?? [])]);
-  const inner = [...keys].flatMap(key => listChangedIds(old?.get(key), current?.get(key)));
+  const [old, current] = [indexChildren(before), indexChildren(after)];
+  const keys = new Set([...old.keys(), ...current.keys()]);
+  const inner = [...keys].flatMap(key => listChangedIds(old.get(key), current.get(key)));
   return inner.length > 0 || id === undefined ? inner : [id];
 }
 
@@ -58,11 +57,8 @@ export function reportDroppedChanges(turn: Turn, peerCib: XmlElement): void {
     return (xml?.name === 'nvpair' && attribute(xml, 'name')) || id;
   });
   const note = `${[...new Set(names)].join(', ')} (saved in ${keepBackup(turn)})`;
-  log(
-    turn,
-    'err',
-    `changes of this node are dropped, because other nodes have continued without it: ${note}`,
-  );
+  const reason = 'other nodes have continued without it';
+  log(turn, 'err', `changes of this node are dropped, because ${reason}: ${note}`);
   updateState(turn, {
     unshared: unshared.filter(id => !dropped.includes(id)),
     droppedChanges: { note: joinNotes(droppedChanges?.note, note) },

@@ -12,23 +12,25 @@ import { fingerprintOf } from '../../../cib/digest.ts';
 import { type Lineage, rankOf } from '../../../cib/lineage.ts';
 import { applyPatchset } from '../../../cib/patchset/apply.ts';
 import { versionOf } from '../../../cib/version.ts';
-import type { CibMessage, Position } from '../../../messages/cib.ts';
+import type { CibMessage } from '../../../messages/cib.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { reuseEqualBranches } from '../../../xml/edit.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { isPermitted } from '../../client-access.ts';
 import { hostNow } from '../../host-clock.ts';
-import type { Agreed, AwaitingCib, Request, RoundResult, View } from '../state.ts';
-import { keepBackup, mustPersist, replaceCib } from '../storage/local-cib.ts';
-import type { Turn } from '../turn.ts';
+import type { Agreed, PendingWrite, Request, RoundResult, View } from '../state.ts';
+import { announceChange, keepBackup, mustPersist } from '../storage/local-cib.ts';
 import {
+  expectAgreed,
   getAgreed,
   getCib,
+  isOfClient,
   log,
   multicast,
   refusePendingWrites,
   send,
   sendReply,
+  type Turn,
   updateAgreed,
 } from '../turn.ts';
 import { applyWrites } from '../writes/write.ts';
@@ -37,6 +39,8 @@ import { describeConflict, listNodes, selectCandidates } from './identity.ts';
 import { findTermRequest } from './survivors.ts';
 import { concludeLineage } from './term.ts';
 import { type Positions, rankPeers } from './winner.ts';
+
+type Message<Kind> = Extract<CibMessage, { readonly kind: Kind }>;
 
 export function handleView(turn: Turn, view: View): void {
   const { view: previousView, agreement } = turn.state;
@@ -54,14 +58,16 @@ export function handleView(turn: Turn, view: View): void {
   else if (view.peers[0] === turn.env.node.name) startRound(turn);
 }
 
-function endAgreement(turn: Turn): void {
-  if (getAgreed(turn) !== undefined) {
+function endAgreement(turn: Turn, round?: string): void {
+  if (getAgreed(turn) !== undefined)
     turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: false } });
-  }
-  updateState(turn, {
-    agreement: { kind: 'collecting', positions: new Map(), firstNewCall: 0 },
-    confirmation: undefined,
-  });
+  const agreement = {
+    kind: 'collecting',
+    round,
+    positions: new Map(),
+    firstNewCall: turn.state.nextCall,
+  } as const;
+  updateState(turn, { agreement, confirmation: undefined });
 }
 
 function startRound(turn: Turn): void {
@@ -73,10 +79,7 @@ export function handleRound(turn: Turn, from: NodeName, round: string): void {
   if (turn.state.agreement.kind === 'none' || !turn.state.view.peers.includes(from)) return;
   // While this node waited for the CIB, the other peers applied the deferred writes.
   if (turn.state.agreement.kind === 'awaiting-cib') dropDeferredWrites(turn);
-  endAgreement(turn);
-  updateState(turn, {
-    agreement: { kind: 'collecting', round, positions: new Map(), firstNewCall: turn.state.nextCall },
-  });
+  endAgreement(turn, round);
   sendPosition(turn);
 }
 
@@ -101,8 +104,9 @@ export function sendPosition(turn: Turn): void {
 
 const hasConfiguration = (cib: XmlElement, { term }: Lineage): boolean => term > 0 || isConfigured(cib);
 
-export function handlePosition(turn: Turn, from: NodeName, round: string, position: Position): void {
+export function handlePosition(turn: Turn, from: NodeName, position: Message<'position'>): void {
   const { agreement, view } = turn.state;
+  const { round } = position;
   if (agreement.kind !== 'collecting' || agreement.round !== round) return;
   const positions = new Map(agreement.positions).set(from, position);
   updateState(turn, { agreement: { ...agreement, positions } });
@@ -110,32 +114,22 @@ export function handlePosition(turn: Turn, from: NodeName, round: string, positi
   if (view.peers.every(peer => positions.has(peer))) concludeRound(turn, round, positions);
 }
 
+const listDeferredCalls = ({ state: { deferredWrites }, env }: Turn): ReadonlySet<number> =>
+  new Set(deferredWrites.filter(({ from }) => from === env.node.name).map(({ write }) => write.call));
+
 function dropDeferredWrites(turn: Turn): void {
-  const { deferredWrites } = turn.state;
-  if (deferredWrites.length === 0) return;
+  const calls = listDeferredCalls(turn);
   updateState(turn, { deferredWrites: [] });
-  const calls = new Set(
-    deferredWrites.filter(({ from }) => from === turn.env.node.name).map(({ write }) => write.call),
-  );
-  refusePendingWrites(
-    turn,
-    call => calls.has(call),
-    'The membership changed: the write may or may not have been applied',
-  );
+  const message = 'The membership changed: the write may or may not have been applied';
+  refusePendingWrites(turn, (_, call) => calls.has(call), message);
 }
 
 /** Messages are totally ordered: a write sent before this node's position arrives before it, or never. */
 function refuseLostWrites(turn: Turn, firstNewCall: number): void {
-  const arrived = new Set(
-    turn.state.deferredWrites
-      .filter(({ from }) => from === turn.env.node.name)
-      .map(({ write }) => write.call),
-  );
-  refusePendingWrites(
-    turn,
-    (call, { target }) => target === undefined && call < firstNewCall && !arrived.has(call),
-    'The write was lost in a change of the membership',
-  );
+  const arrived = listDeferredCalls(turn);
+  const isLost = ({ target }: PendingWrite, call: number) =>
+    target === undefined && call < firstNewCall && !arrived.has(call);
+  refusePendingWrites(turn, isLost, 'The write was lost in a change of the membership');
 }
 
 function concludeRound(turn: Turn, round: string, positions: Positions): void {
@@ -156,24 +150,19 @@ function concludeRound(turn: Turn, round: string, positions: Positions): void {
     'a new term is above all others',
   );
   const holders = view.peers.filter(peer => positions.get(peer)?.fingerprint === fingerprint);
-  if (positions.get(turn.env.node.name)?.fingerprint === fingerprint) {
-    if (holders[0] === turn.env.node.name)
-      sendCibToOthers(
-        turn,
-        round,
-        view.peers.filter(peer => !holders.includes(peer)),
-      );
+  if (holders.includes(turn.env.node.name)) {
+    if (holders[0] === turn.env.node.name) sendCibToOthers(turn, round, holders);
     startAgreement(turn, result);
     return;
   }
   log(turn, 'info', `replacing the local CIB with that of ${winner}`, { round });
   refuseAppliedWrites(turn, 'The write was lost: the CIB of another partition replaced the local one');
   const isForeign = !candidates.has(turn.env.node.name);
-  updateState(turn, { agreement: { kind: 'awaiting-cib', result, fingerprint, isForeign } });
+  updateState(turn, { agreement: { kind: 'awaiting-cib', ...result, fingerprint, isForeign } });
 }
 
 const refuseAppliedWrites = (turn: Turn, message: string): void =>
-  refusePendingWrites(turn, (_, { target }) => target !== undefined, message);
+  refusePendingWrites(turn, ({ target }) => target !== undefined, message);
 
 function refuseAgreement(turn: Turn, reason: string): void {
   log(turn, 'crit', reason);
@@ -186,16 +175,16 @@ function refuseAgreement(turn: Turn, reason: string): void {
 /** Ends each step: survivors start their term by a new round, and an administrator's choice ends a refusal. */
 export function startRoundIfNeeded(turn: Turn): void {
   const { agreement } = turn.state;
-  if (agreement.kind === 'refused') answerDuringRefusal(turn, agreement.reason);
-  const isNeeded =
-    agreement.kind === 'refused'
-      ? turn.state.isChosen
-      : agreement.kind === 'agreed' && !agreement.hasRequestedRound && findTermRequest(turn) !== undefined;
-  if (!isNeeded) return;
-  // The other peers apply writes until the round arrives, and so must this node.
-  if (agreement.kind === 'agreed') updateAgreed(turn, agreement, { hasRequestedRound: true });
-  else endAgreement(turn);
-  startRound(turn);
+  if (agreement.kind === 'refused') {
+    answerDuringRefusal(turn, agreement.reason);
+    if (!turn.state.isChosen) return;
+    endAgreement(turn);
+    startRound(turn);
+  } else if (agreement.kind === 'agreed' && !agreement.hasRequestedRound && findTermRequest(turn)) {
+    // The other peers apply writes until the round arrives, and so must this node.
+    updateAgreed(turn, { hasRequestedRound: true });
+    startRound(turn);
+  }
 }
 
 /** `cibadmin --bump` is the choice because it does no harm if the refusal has just ended. It waits for the agreement. */
@@ -205,7 +194,7 @@ function answerDuringRefusal(turn: Turn, message: string): void {
     body.operation === 'bump' &&
     hasConfiguration(getCib(turn), lineage) &&
     isPermitted(getCib(turn), identity, hostNow(turn.env), () => [body]);
-  const refused = unsent.filter(request => request.requester.kind === 'client' && !isChoice(request));
+  const refused = unsent.filter(request => isOfClient(request) && !isChoice(request));
   for (const { requester } of refused) sendReply(turn, requester, { ok: false, refusal: 'failed', message });
   updateState(turn, {
     unsent: unsent.filter(request => !refused.includes(request)),
@@ -214,47 +203,34 @@ function answerDuringRefusal(turn: Turn, message: string): void {
 }
 
 /** Corosync carries each message to all nodes, so several peers share one. */
-function sendCibToOthers(turn: Turn, round: string, receivers: readonly NodeName[]): void {
+function sendCibToOthers(turn: Turn, round: string, holders: readonly NodeName[]): void {
+  const receivers = turn.state.view.peers.filter(peer => !holders.includes(peer));
   const message = { kind: 'document', round, cib: getCib(turn) } as const;
   if (receivers.length > 1) multicast(turn, message);
   else for (const name of receivers) send(turn, name, message);
 }
 
-export function handleDocument(turn: Turn, round: string, cib: XmlElement): void {
-  const { agreement } = turn.state;
-  if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
-  updateState(turn, { needsFullCib: false });
-  adoptPeerCib(turn, cib, agreement);
-}
-
 /** Only 0.2.0 sends a patchset in the place of its CIB. */
-export function handlePatchset(turn: Turn, round: string, patchset: XmlElement): void {
+export function handlePeerCib(turn: Turn, message: Message<'document' | 'patchset'>): void {
   const { agreement } = turn.state;
-  if (agreement.kind !== 'awaiting-cib' || agreement.result.round !== round) return;
-  const result = applyPatchset(getCib(turn), patchset);
-  if ('refusal' in result || fingerprintOf(result) !== agreement.fingerprint) {
+  if (agreement.kind !== 'awaiting-cib' || agreement.round !== message.round) return;
+  const peerCib = message.kind === 'document' ? message.cib : applyPatchset(getCib(turn), message.patchset);
+  const isWinner = (cib: XmlElement) => fingerprintOf(cib) === agreement.fingerprint;
+  if ('refusal' in peerCib || (message.kind === 'patchset' && !isWinner(peerCib))) {
     log(turn, 'err', 'a patchset did not produce the CIB of the other peers: requesting the full CIB');
     updateState(turn, { needsFullCib: true });
     startRound(turn);
     return;
   }
-  adoptPeerCib(turn, result, agreement);
-}
-
-/**
- * Keeps the local objects of equal branches, because daemons find changes by reference. If attributes are in another
- * order, the fingerprint would differ from that of the peers; then the peer's CIB is used as it is.
- */
-function adoptPeerCib(
-  turn: Turn,
-  peerCib: XmlElement,
-  { result, fingerprint, isForeign }: AwaitingCib,
-): void {
-  if (losesConfiguration(turn, peerCib, isForeign)) keepBackup(turn);
+  if (losesConfiguration(turn, peerCib, agreement.isForeign)) keepBackup(turn);
   reportDroppedChanges(turn, peerCib);
-  const shared = reuseEqualBranches(getCib(turn), peerCib);
-  replaceCib(turn, fingerprintOf(shared) === fingerprint ? shared : peerCib);
-  startAgreement(turn, result);
+  // Daemons find changes by reference, so equal branches keep their local objects, unless the order of their attributes
+  // would change the fingerprint.
+  const before = getCib(turn);
+  const shared = reuseEqualBranches(before, peerCib);
+  updateState(turn, { cib: isWinner(shared) ? shared : peerCib });
+  announceChange(turn, before);
+  startAgreement(turn, agreement);
 }
 
 /** A CIB that is merely outdated has a term, and a lower version than the one that replaces it. */
@@ -265,7 +241,7 @@ function losesConfiguration(turn: Turn, peerCib: XmlElement, isForeign: boolean)
   return isForeign || lineage.term === 0 || versionOf(cib).epoch >= versionOf(peerCib).epoch;
 }
 
-function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
+function startAgreement(turn: Turn, { round, lineage, hasOwnTerm }: RoundResult): void {
   const { stored, deferredWrites } = turn.state;
   const isStored =
     stored !== undefined &&
@@ -275,9 +251,10 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     !mustPersist(stored.cib, getCib(turn));
   const agreement: Agreed = {
     kind: 'agreed',
-    ...result,
+    round,
+    hasOwnTerm,
     hasRequestedRound: false,
-    isTermTentative: result.hasOwnTerm && lineage.previous !== undefined,
+    isTermTentative: hasOwnTerm && lineage.previous !== undefined,
     applied: 0,
     lastPersistentWrite: 0,
     hasChange: false,
@@ -285,26 +262,18 @@ function startAgreement(turn: Turn, { lineage, ...result }: RoundResult): void {
     progress: new Map(),
     awaitedReports: [],
     isReportInFlight: false,
-    hasReportedTerm: false,
-    hasReported: false,
-    reportedProblem: undefined,
   };
-  updateState(turn, { agreement, lineage, isChosen: false, deferredWrites: [] });
+  updateState(turn, { agreement, lineage, isChosen: false, needsFullCib: false, deferredWrites: [] });
   resetWriteTargets(turn);
-  turn.effects.push({
-    kind: 'announce',
-    body: { kind: 'cib-agreed', agreed: true, hasTerm: result.hasOwnTerm },
-  });
+  turn.effects.push({ kind: 'announce', body: { kind: 'cib-agreed', agreed: true, hasTerm: hasOwnTerm } });
   applyWrites(turn, deferredWrites);
 }
 
 /** Writes of an earlier round are part of the agreed CIB: they are safe as soon as enough peers have that. */
 function resetWriteTargets(turn: Turn): void {
   const pending = new Map(turn.state.pending);
-  for (const [call, write] of pending) {
-    if (write.target === undefined) continue;
-    pending.set(call, { ...write, target: { ...write.target, applied: 0, durable: 0 } });
-  }
+  for (const [call, { target, ...write }] of pending)
+    if (target !== undefined) pending.set(call, { ...write, target: { ...target, applied: 0, durable: 0 } });
   updateState(turn, { pending });
 }
 
@@ -319,13 +288,10 @@ export function sendCheckIfDue(turn: Turn): void {
   multicast(turn, { kind: 'check', round, applied, fingerprint: fingerprintOf(getCib(turn)) });
 }
 
-type Check = Extract<CibMessage, { readonly kind: 'check' }>;
-
 /** A write that arrives before the check causes another check. */
-export function handleCheck(turn: Turn, from: NodeName, { round, applied, fingerprint }: Check): void {
-  const agreed = getAgreed(turn);
-  if (agreed?.round !== round || agreed.applied !== applied || fingerprintOf(getCib(turn)) === fingerprint)
-    return;
+export function handleCheck(turn: Turn, from: NodeName, check: Message<'check'>): void {
+  const { round, applied } = expectAgreed(turn);
+  if (check.applied !== applied || check.fingerprint === fingerprintOf(getCib(turn))) return;
   const text = `the local CIB differs from that of ${from} after the same writes: starting a new agreement`;
   log(turn, 'err', text, { round, writes: applied });
   startRound(turn);

@@ -7,7 +7,7 @@
  */
 
 import { memoize } from '../../../base/memoize.ts';
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { readClusterOptions } from '../../../cib/cluster-options.ts';
 import { findNodeState, isConfirmedManually, isReturning } from '../../../cib/node-state.ts';
@@ -17,8 +17,8 @@ import type { NodeName } from '../../../model/names.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, getCib, log, refusePendingWrites } from '../turn.ts';
+import type { PendingWrite } from '../state.ts';
+import { getAgreed, getCib, isOfClient, log, refusePendingWrites, type Turn } from '../turn.ts';
 
 /** Longest wait of a client's write for a term. Agents also write, within a timeout of 20 s. */
 const TERM_PATIENCE = seconds(15);
@@ -49,25 +49,23 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const { view, lineage } = turn.state;
   if (!view.quorate || view.hasMajority || getAgreed(turn)?.hasOwnTerm) return undefined;
   const cib = getCib(turn);
-  const now = hostNow(turn.env);
+  const options = readClusterOptions(cib, { now: hostNow(turn.env) });
+  const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
+  const resources = sectionOf(cib, 'resources');
+  const isFenceable = options.flag('fencing-enabled') && (hasWatchdog || (resources && hasDevice(resources)));
   const stateOf = (name: NodeName) => findNodeState(cib, name);
+  const isUnknown = (name: NodeName) => read(stateOf(name), 'expected') === undefined;
   const absent = view.configuredNodes.map(({ name }) => name).filter(name => !view.peers.includes(name));
   const uncertain = absent.filter(name => !isOff(stateOf(name)));
-  const isActive = (name: NodeName): boolean => {
+  const isActive = (name: NodeName) => {
     const isMember = view.members.includes(name);
-    if (read(stateOf(name), 'expected') === undefined)
-      return (
-        !isMember &&
-        lineage.term > 0 &&
-        canFence(cib, now) &&
-        readClusterOptions(cib, { now }).flag('startup-fencing')
-      );
-    return canFence(cib, now) || (isMember && read(stateOf(name), 'crmd') === 'online');
+    if (isUnknown(name))
+      return !isMember && lineage.term > 0 && isFenceable && options.flag('startup-fencing');
+    return isFenceable || (isMember && read(stateOf(name), 'crmd') === 'online');
   };
   const active = uncertain.filter(isActive);
   if (view.members.length === view.peers.length || !hasMajority(absent, view.configuredNodes)) {
-    const isUnheard = (name: NodeName) =>
-      view.members.includes(name) && read(stateOf(name), 'expected') === undefined;
+    const isUnheard = (name: NodeName) => view.members.includes(name) && isUnknown(name);
     return { active, unheard: uncertain.filter(isUnheard) };
   }
   const withOwnDisk = absent.filter(name => !hasHandedOver(stateOf(name)));
@@ -94,10 +92,8 @@ export const isStatusContested = (turn: Turn): boolean => (findAwaitedNodes(turn
 /** Answers the writes that have waited too long. They stay applied: one of them may repair the fence device. */
 export function refuseOverdueWrites(turn: Turn): void {
   const { pending, termAwaitedUntil: until } = turn.state;
-  const isWaiting = [...pending.values()].some(
-    ({ requester, target }) => requester.kind === 'client' && target,
-  );
-  const nodes = isWaiting && getAgreed(turn) !== undefined ? listBlockingNodes(turn) : [];
+  const isWaiting = (write: PendingWrite) => isOfClient(write) && write.target !== undefined;
+  const nodes = getAgreed(turn) && [...pending.values()].some(isWaiting) ? listBlockingNodes(turn) : [];
   if (nodes.length === 0) {
     if (until !== undefined) updateState(turn, { termAwaitedUntil: undefined });
   } else if (until === undefined) {
@@ -105,11 +101,7 @@ export function refuseOverdueWrites(turn: Turn): void {
     updateState(turn, { termAwaitedUntil: addDuration(turn.env.now, TERM_PATIENCE) });
   } else if (until <= turn.env.now) {
     const message = `The change was applied but is not confirmed: it waits for ${nodes.join(', ')}, whose CIB can replace this one. ${describeWayOut(nodes)}`;
-    refusePendingWrites(
-      turn,
-      (_, { requester, target }) => requester.kind === 'client' && target !== undefined,
-      message,
-    );
+    refusePendingWrites(turn, isWaiting, message);
     updateState(turn, { termAwaitedUntil: undefined });
   }
 }
@@ -127,15 +119,6 @@ const isOff = (state: XmlElement | undefined): boolean =>
 /** Only a node that has left cleanly keeps its history. */
 const hasHandedOver = (state: XmlElement | undefined): boolean =>
   isOff(state) && (findHistoryElement(state) !== undefined || isConfirmedManually(state));
-
-function canFence(cib: XmlElement, now: Instant): boolean {
-  const options = readClusterOptions(cib, { now });
-  const resources = sectionOf(cib, 'resources');
-  const hasWatchdog = Number.parseInt(options.text('fencing-watchdog-timeout') ?? '0', 10) !== 0;
-  return (
-    options.flag('fencing-enabled') && (hasWatchdog || (resources !== undefined && hasDevice(resources)))
-  );
-}
 
 const hasDevice = memoize((resources: XmlElement): boolean =>
   [...walk(resources)].some(resource => attribute(resource, 'class') === 'stonith'),

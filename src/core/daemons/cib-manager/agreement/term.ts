@@ -14,9 +14,8 @@ import { updateState } from '../../../base/turn.ts';
 import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../../cib/lineage.ts';
 import type { Position } from '../../../messages/cib.ts';
 import type { RoundResult, View } from '../state.ts';
-import { storeCibIfNeeded } from '../storage/local-cib.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, updateAgreed } from '../turn.ts';
+import { storeCibIfNeeded } from '../storage/disk.ts';
+import { expectAgreed, getAgreed, type Turn, updateAgreed } from '../turn.ts';
 import { areEnough, hasFinalTerm } from '../writes/progress.ts';
 import { createIdentity, selectIdentity } from './identity.ts';
 import type { Positions } from './winner.ts';
@@ -39,7 +38,6 @@ export function concludeLineage(
     fingerprint === winner.fingerprint && termRequest !== undefined ? [termRequest] : [],
   );
   const hasOwnTerm = view.hasMajority || (view.quorate && requests.length > 0);
-  const result = { round, hasOwnTerm };
   const inherited = mergeLineages(winner, [...candidates.values()]);
   const highestTerm = Math.max(...all.map(({ lineage }) => lineage.term));
   const continued = {
@@ -51,7 +49,7 @@ export function concludeLineage(
   if (view.hasMajority ? !winner.isConfigured : !hasOwnTerm) {
     // A majority may rely on a tentative term of one of these peers.
     const lineage = highestTerm > inherited.term ? { ...continued, term: highestTerm } : inherited;
-    return { ...result, lineage };
+    return { round, hasOwnTerm, lineage };
   }
   // The clocks order two terms whose peers have no disk in common.
   const term = Math.max(highestTerm + 1, ...all.map(({ sentAt }) => sentAt));
@@ -63,7 +61,7 @@ export function concludeLineage(
     ...(cluster === undefined ? {} : { cluster }),
     ...(requests.includes('change') ? { changed: { term, writes: 0 } } : {}),
   };
-  return { ...result, lineage };
+  return { round, hasOwnTerm, lineage };
 }
 
 const listVoters = ({ configuredNodes }: View): Lineage['voters'] & {} =>
@@ -75,23 +73,14 @@ function mergeLineages({ lineage }: Position, candidates: readonly Position[]): 
   const cluster = lineages.find(candidate => candidate.cluster !== undefined)?.cluster;
   const marks = lineages.map(({ confirmed }) => confirmed);
   const confirmed = latestMark(marks.filter(mark => compareMarks(mark, lastChangeOf(lineage)) <= 0));
-  return {
-    ...lineage,
-    ...(cluster === undefined ? {} : { cluster }),
-    ...(confirmed === undefined ? {} : { confirmed }),
-  };
+  return { ...lineage, ...(cluster && { cluster }), ...(confirmed && { confirmed }) };
 }
 
-/** Counts a write in the peers' own term. A new cluster has no lineage until the first change of a client. */
-export function countWrite(
-  turn: Turn,
-  {
-    round,
-    isChange,
-    sentAt,
-  }: { readonly round: string; readonly isChange: boolean; readonly sentAt: Instant },
-): void {
+/** Only writes in the peers' own term count. A new cluster has no lineage until the first change of a client. */
+export function countWrite(turn: Turn, sentAt: Instant, { isChange }: { readonly isChange: boolean }): void {
+  const { round, hasOwnTerm } = expectAgreed(turn);
   const { lineage, view } = turn.state;
+  if (!hasOwnTerm) return;
   if (lineage.term > 0) {
     const mark = { term: lineage.term, writes: lineage.writes + 1 };
     updateState(turn, { lineage: { ...lineage, ...mark, changed: isChange ? mark : lastChangeOf(lineage) } });
@@ -109,14 +98,12 @@ export function finalizeTerm(turn: Turn): boolean {
   if (agreed?.isTermTentative !== true) return false;
   const { view, lineage } = turn.state;
   const holders = view.peers.filter(peer => agreed.progress.get(peer)?.hasTerm);
-  const isFinal =
-    areEnough(holders, view) ||
-    // A peer that had to wait for the CIB has missed the first reports.
-    [...agreed.progress.values()].some(hasFinalTerm);
+  // A peer that had to wait for the CIB has missed the first reports.
+  const isFinal = areEnough(holders, view, []) || [...agreed.progress.values()].some(hasFinalTerm);
   if (!isFinal) return false;
   const { previous: _, ...final } = lineage;
   updateState(turn, { lineage: final, ...(view.hasMajority && { unshared: undefined }) });
-  updateAgreed(turn, agreed, { isTermTentative: false, storedUpTo: -1 });
+  updateAgreed(turn, { isTermTentative: false, storedUpTo: -1 });
   storeCibIfNeeded(turn);
   return true;
 }

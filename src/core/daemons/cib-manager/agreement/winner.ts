@@ -1,5 +1,6 @@
 import { compareText } from '../../../base/text.ts';
-import { compareMarks, type Lineage, lastChangeOf, latestMark, rankOf } from '../../../cib/lineage.ts';
+import { compareMarks, lastChangeOf, latestMark, rankOf } from '../../../cib/lineage.ts';
+import { compareVersions } from '../../../cib/version.ts';
 import type { Position } from '../../../messages/cib.ts';
 import type { NodeName } from '../../../model/names.ts';
 
@@ -19,32 +20,20 @@ export function rankPeers(positions: Positions): readonly NodeName[] {
   const all = [...positions.values()];
   const countHolders = ({ fingerprint }: Position): number =>
     all.filter(position => position.fingerprint === fingerprint).length;
-  const isComplete = ({ lineage, version }: Position): boolean =>
-    hasConfirmedChanges(
-      lineage,
-      all.filter(witness => witness.version.adminEpoch === version.adminEpoch),
-    );
-  const compare = (left: Position, right: Position): number => {
-    const [leftRank, rightRank] = [rankOf(left.lineage), rankOf(right.lineage)];
-    return (
-      Number(left.isConfigured) - Number(right.isConfigured) ||
-      left.version.adminEpoch - right.version.adminEpoch ||
-      Number(isComplete(left)) - Number(isComplete(right)) ||
-      leftRank.term - rightRank.term ||
-      leftRank.writes - rightRank.writes ||
-      left.version.epoch - right.version.epoch ||
-      left.version.numUpdates - right.version.numUpdates ||
-      countHolders(left) - countHolders(right) ||
-      compareText(left.fingerprint, right.fingerprint)
-    );
+  const isComplete = ({ lineage, version }: Position): boolean => {
+    const witnesses = all.filter(witness => witness.version.adminEpoch === version.adminEpoch);
+    const confirmed = latestMark(witnesses.map(witness => witness.lineage.confirmed));
+    return compareMarks(lastChangeOf(lineage), confirmed) >= 0;
   };
+  const compare = (left: Position, right: Position): number =>
+    Number(left.isConfigured) - Number(right.isConfigured) ||
+    left.version.adminEpoch - right.version.adminEpoch ||
+    Number(isComplete(left)) - Number(isComplete(right)) ||
+    compareMarks(rankOf(left.lineage), rankOf(right.lineage)) ||
+    compareVersions(left.version, right.version) ||
+    countHolders(left) - countHolders(right) ||
+    compareText(left.fingerprint, right.fingerprint);
   return [...positions]
     .sort(([leftName, left], [rightName, right]) => compare(right, left) || compareText(leftName, rightName))
     .map(([name]) => name);
-}
-
-/** False if the last change of this CIB is older than a change that another node has recorded as confirmed. */
-function hasConfirmedChanges(lineage: Lineage, witnesses: readonly Position[]): boolean {
-  const confirmed = latestMark(witnesses.map(witness => witness.lineage.confirmed));
-  return compareMarks(lastChangeOf(lineage), confirmed) >= 0;
 }

@@ -1,19 +1,18 @@
 /**
- * Disks that are slow, or cannot store the CIB.
+ * Stores the CIB on this node's disk, which can be slow or fail.
  *
  * 1. A node whose disk fails continues with the CIB in memory and under `/run`, reports the problem to all peers, and retries
  *    until the disk works again. It does not count for a client's change, which is refused if too few disks remain.
  */
 
+import { assert } from '../../../base/assert.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
-import { performCall } from '../../../cib/perform-call.ts';
+import { compareMarks } from '../../../cib/lineage.ts';
 import type { EffectId } from '../../contract.ts';
-import type { Agreed, Request, State, View } from '../state.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, getCib, log, sendReply } from '../turn.ts';
-import { areEnough, listFailingPeers } from '../writes/progress.ts';
-import { mustPersist, startStore } from './local-cib.ts';
+import type { Agreed, State } from '../state.ts';
+import { getAgreed, getCib, log, type Turn, updateAgreed } from '../turn.ts';
+import { clearStatus } from './local-cib.ts';
 
 /** Time between attempts to store the CIB. */
 const RETRY_INTERVAL = seconds(5);
@@ -23,6 +22,43 @@ const STORE_PATIENCE = seconds(2);
 
 /** A disk that takes longer counts as failed until it has finished. */
 const STORE_TIMEOUT = seconds(30);
+
+/** Stores the newest CIB, unless a store is running or will be retried. */
+export function storeCibIfNeeded(turn: Turn): void {
+  const agreed = getAgreed(turn);
+  const { storing, storageProblem, stored, lineage, unshared } = turn.state;
+  if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
+  const isOutdated =
+    agreed.lastPersistentWrite > agreed.storedUpTo ||
+    unshared !== stored?.lineage.unshared ||
+    compareMarks(lineage.confirmed, stored?.lineage.confirmed) > 0;
+  if (isOutdated) startStore(turn, agreed);
+}
+
+function startStore(turn: Turn, { round, applied: count }: Agreed): void {
+  const { nextEffect: effect, unshared, backup } = turn.state;
+  const [cib, lineage] = [getCib(turn), { ...turn.state.lineage, ...(unshared && { unshared }) }];
+  assert(turn.state.storing === undefined, 'one store runs at a time');
+  const storing = { effect, startedAt: turn.env.now, round, count, cib, lineage, backup };
+  updateState(turn, { storing, nextEffect: effect + 1 });
+  turn.effects.push({ kind: 'store-cib', effect, cib: clearStatus(cib), lineage, ...(backup && { backup }) });
+}
+
+export function finishStore(turn: Turn, effect: EffectId): void {
+  const { storing, storageProblem } = turn.state;
+  if (storing?.effect !== effect) return;
+  if (storageProblem !== undefined) {
+    log(turn, 'notice', 'the CIB is saved again');
+    turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
+  }
+  const { cib, lineage, round, count } = storing;
+  updateState(turn, { storing: undefined, storageProblem: undefined, stored: { cib, lineage } });
+  if (storing.backup === turn.state.backup) updateState(turn, { backup: undefined });
+  // The term can have become final during the store.
+  const isCurrent = lineage.previous === turn.state.lineage.previous;
+  if (getAgreed(turn)?.round === round && isCurrent) updateAgreed(turn, { storedUpTo: count });
+  storeCibIfNeeded(turn);
+}
 
 export function failStore(turn: Turn, effect: EffectId, reason: string): void {
   if (turn.state.storing?.effect !== effect) return;
@@ -59,44 +95,9 @@ function setProblem(turn: Turn, reason: string, retryAt: Instant): void {
   turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage', problem: reason } });
 }
 
-/** Handles the success of a store. */
-export function clearStorageProblem(turn: Turn, effect: EffectId): void {
-  const { storageProblem, storing } = turn.state;
-  if (storageProblem === undefined || storing?.effect !== effect) return;
-  updateState(turn, { storageProblem: undefined });
-  log(turn, 'notice', 'the CIB is saved again');
-  turn.effects.push({ kind: 'announce', body: { kind: 'cib-storage' } });
-}
-
 /** Ends each step. */
 export function checkDiskHasCaughtUp(turn: Turn): void {
   const { isDiskLate, storing, storageProblem } = turn.state;
   if (isDiskLate && getAgreed(turn) !== undefined && (storing ?? storageProblem) === undefined)
     updateState(turn, { isDiskLate: false });
-}
-
-/** The problems of the disks, if too few work to confirm a change of the configuration. */
-export function describeUnsavableWrites(agreed: Agreed, view: View): string | undefined {
-  const failingPeers = listFailingPeers(agreed);
-  const others = view.peers.filter(peer => !failingPeers.includes(peer));
-  if (failingPeers.length === 0 || areEnough(others, view, failingPeers)) return undefined;
-  return failingPeers
-    .map(peer => `${peer}: ${agreed.progress.get(peer)?.problem}`)
-    .sort()
-    .join('; ');
-}
-
-/** Refuses a client's change of the configuration before it is sent, if it could not be saved. */
-export function refuseUnsavableChange(turn: Turn, { requester, body }: Request): boolean {
-  const agreed = getAgreed(turn);
-  const problems = agreed && describeUnsavableWrites(agreed, turn.state.view);
-  if (requester.kind !== 'client' || problems === undefined) return false;
-  const outcome = performCall(getCib(turn), body, { validate: () => [] });
-  if (!outcome.ok || !mustPersist(getCib(turn), outcome.cib)) return false;
-  sendReply(turn, requester, {
-    ok: false,
-    refusal: 'failed',
-    message: `The configuration cannot be changed because it cannot be saved (${problems})`,
-  });
-  return true;
 }

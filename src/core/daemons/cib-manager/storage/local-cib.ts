@@ -1,10 +1,8 @@
-/** This node's copy of the CIB, in memory and on disk. */
+/** This node's copy of the CIB: its changes, and the part of it that belongs on the disk. */
 
-import { assert } from '../../../base/assert.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { updateState } from '../../../base/turn.ts';
-import { compareMarks } from '../../../cib/lineage.ts';
-import { compareVersions, versionOf } from '../../../cib/version.ts';
+import { versionOf } from '../../../cib/version.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import {
   attribute,
@@ -14,17 +12,8 @@ import {
   withChildren,
   type XmlElement,
 } from '../../../xml/element.ts';
-import type { EffectId } from '../../contract.ts';
 import { hostNow } from '../../host-clock.ts';
-import type { Agreed } from '../state.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, getCib, log, updateAgreed } from '../turn.ts';
-
-export function replaceCib(turn: Turn, after: XmlElement): void {
-  const before = getCib(turn);
-  updateState(turn, { cib: after });
-  announceChange(turn, before);
-}
+import { getCib, log, type Turn } from '../turn.ts';
 
 /** Keeps the local CIB in a file of its own, which the rotation of the backups never overwrites. Returns its name. */
 export function keepBackup(turn: Turn): string {
@@ -32,11 +21,8 @@ export function keepBackup(turn: Turn): string {
   if (turn.state.backup !== undefined) return turn.state.backup.file;
   const file = `cib.replaced.${Math.floor(hostNow(turn.env) / 1000)}.xml`;
   updateState(turn, { backup: { file, cib: clearStatus(getCib(turn)), lineage: turn.state.lineage } });
-  log(
-    turn,
-    'warning',
-    `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`,
-  );
+  const text = `the local configuration is not the cluster's: it is replaced, and kept as ${file} beside cib.xml`;
+  log(turn, 'warning', text);
   return file;
 }
 
@@ -49,28 +35,21 @@ export function announceChange(turn: Turn, before: XmlElement): void {
 
 const EMPTY_STATUS = element('status');
 
-/** The CIB as it is stored: without status, which each start of the cluster collects again. */
-export const clearStatus = memoize((cib: XmlElement) =>
-  withChildren(
-    withAttribute(cib, 'num_updates', '0'),
-    cib.children.map(child => (child.name === 'status' ? EMPTY_STATUS : child)),
-  ),
-);
+export function withStatus(cib: XmlElement, status: XmlElement, numUpdates: number): XmlElement {
+  const sections = cib.children.map(section => (section.name === 'status' ? status : section));
+  return withChildren(withAttribute(cib, 'num_updates', String(numUpdates)), sections);
+}
 
-/** A file written by an administrator may have no `status` section. */
-export const addMissingStatus = memoize((cib: XmlElement) =>
-  child(cib, 'status') === undefined ? withChildren(cib, [...cib.children, EMPTY_STATUS]) : cib,
-);
+/** The CIB as it is stored: without status, which each start of the cluster collects again. */
+export const clearStatus = memoize((cib: XmlElement) => withStatus(cib, EMPTY_STATUS, 0));
 
 /** Whether the change must be persisted: the configuration or its version changed. Status is not persisted. */
 export function mustPersist(before: XmlElement, after: XmlElement): boolean {
   if (before === after) return false;
-  const order = compareVersions(
-    { ...versionOf(before), numUpdates: 0 },
-    { ...versionOf(after), numUpdates: 0 },
-  );
+  const [old, present] = [versionOf(before), versionOf(after)];
   return (
-    order !== 0 ||
+    old.adminEpoch !== present.adminEpoch ||
+    old.epoch !== present.epoch ||
     !isEqual(child(before, 'configuration'), child(after, 'configuration')) ||
     attribute(before, 'validate-with') !== attribute(after, 'validate-with')
   );
@@ -78,47 +57,3 @@ export function mustPersist(before: XmlElement, after: XmlElement): boolean {
 
 export const isEqual = (element: XmlElement | undefined, other: XmlElement | undefined): boolean =>
   element === other || (element !== undefined && other !== undefined && isEqualTree(element, other));
-
-/** Stores the newest CIB, unless a store is running or will be retried. */
-export function storeCibIfNeeded(turn: Turn): void {
-  const agreed = getAgreed(turn);
-  const { storing, storageProblem, stored, lineage, unshared } = turn.state;
-  if (agreed === undefined || storing !== undefined || storageProblem !== undefined) return;
-  const isOutdated =
-    agreed.lastPersistentWrite > agreed.storedUpTo ||
-    unshared !== stored?.lineage.unshared ||
-    compareMarks(lineage.confirmed, stored?.lineage.confirmed) > 0;
-  if (isOutdated) startStore(turn, agreed);
-}
-
-export function startStore(turn: Turn, agreed: Agreed): void {
-  const { nextEffect: effect, unshared, backup } = turn.state;
-  const lineage = { ...turn.state.lineage, ...(unshared && { unshared }) };
-  const { round, applied: count } = agreed;
-  assert(turn.state.storing === undefined, 'one store runs at a time');
-  const startedAt = turn.env.now;
-  updateState(turn, {
-    storing: { effect, startedAt, round, count, cib: getCib(turn), lineage, backup },
-    nextEffect: effect + 1,
-  });
-  turn.effects.push({
-    kind: 'store-cib',
-    effect,
-    cib: clearStatus(getCib(turn)),
-    lineage,
-    ...(backup && { backup }),
-  });
-}
-
-export function finishStore(turn: Turn, effect: EffectId): void {
-  const { storing } = turn.state;
-  if (storing?.effect !== effect) return;
-  const { cib, lineage, round, count } = storing;
-  updateState(turn, { storing: undefined, stored: { cib, lineage } });
-  if (storing.backup === turn.state.backup) updateState(turn, { backup: undefined });
-  const agreed = getAgreed(turn);
-  // The term can have become final during the store.
-  const isCurrent = lineage.previous === turn.state.lineage.previous;
-  if (agreed?.round === round && isCurrent) updateAgreed(turn, agreed, { storedUpTo: count });
-  storeCibIfNeeded(turn);
-}

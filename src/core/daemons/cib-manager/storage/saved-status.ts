@@ -19,14 +19,17 @@ import { isEqualTree } from '../../../xml/edit.ts';
 import {
   attribute,
   child,
+  childrenNamed,
   element,
+  idOf,
   withAttribute,
+  withAttributes,
   withChildren,
   type XmlElement,
 } from '../../../xml/element.ts';
 import type { StoredCib } from '../state.ts';
 import type { Turn } from '../turn.ts';
-import { clearStatus, mustPersist } from './local-cib.ts';
+import { clearStatus, mustPersist, withStatus } from './local-cib.ts';
 import { addSavedHistory, saveRemoteHistories } from './saved-remote-histories.ts';
 
 const NAME = 'cluster';
@@ -62,16 +65,9 @@ export function saveStatus(turn: Turn): void {
   if (saved === undefined) return;
   saveRemoteHistories(turn, saved.cib, cib);
   if (isEqualTree(saved.content, content)) return;
-  turn.effects.push({
-    kind: 'save-status',
-    name: NAME,
-    // `base` and `writes` are all that 0.2.0 reads.
-    content: withAttribute(
-      withAttribute(content, 'writes', String(lineage.writes)),
-      'ranks',
-      [...ranks].map(rank => rank.join('=')).join(' '),
-    ),
-  });
+  // `base` and `writes` are all that 0.2.0 reads.
+  const fields = { writes: lineage.writes, ranks: [...ranks].map(rank => rank.join('=')).join(' ') };
+  turn.effects.push({ kind: 'save-status', name: NAME, content: withAttributes(content, fields) });
 }
 
 /** The count of writes for each configuration that a new `pacemakerd` can find on the disk. */
@@ -102,23 +98,15 @@ const formatBase = (cib: XmlElement, { term }: Lineage): string =>
 
 function selectPart(part: XmlElement, peers: readonly string[]): readonly XmlElement[] {
   if (part.name !== 'node_state') return [part];
-  const [id, uname, expected, incarnation, features] = [
-    'id',
-    'uname',
-    'expected',
-    'incarnation',
-    'features',
-  ].map(name => attribute(part, name));
-  if (expected === 'member') return [element('node_state', { id, uname, ...PENDING, incarnation, features })];
+  const [id, uname, expected] = [idOf(part), attribute(part, 'uname'), attribute(part, 'expected')];
+  if (expected === 'member') {
+    const [incarnation, features] = [attribute(part, 'incarnation'), attribute(part, 'features')];
+    return [element('node_state', { id, uname, ...PENDING, incarnation, features })];
+  }
   if (isRemoteState(part)) {
     if (readRemoteState(part).holder !== undefined) return [withChildren(part, [])];
   } else if (expected !== 'down' || peers.includes(uname ?? '')) return [];
-  return [
-    withChildren(
-      part,
-      part.children.filter(({ name }) => name === 'lrm'),
-    ),
-  ];
+  return [withChildren(part, childrenNamed(part, 'lrm'))];
 }
 
 /** The copy that the previous `pacemakerd` has saved in the place of a late disk, unless the disk has got a later CIB. */
@@ -136,23 +124,12 @@ export function findSavedCib(stored: StoredCib, parts: readonly XmlElement[]): S
 export function restoreStatus({ cib, lineage }: StoredCib, parts: readonly XmlElement[]): StoredCib {
   const saved = parts.find(({ name }) => name === NAME);
   if (saved === undefined) return { cib, lineage };
-  const status = element(
-    'status',
-    {},
-    saved.children.map(state => addSavedHistory(state, parts)),
-  );
-  let restored = withChildren(
-    cib,
-    cib.children.map(section => (section.name === 'status' ? status : section)),
-  );
-  // Of two CIBs that are equal otherwise, the one with a status wins over that of a rebooted node.
-  restored = withAttribute(restored, 'num_updates', '1');
-  restored = withAttribute(restored, 'have-quorum', attribute(saved, 'have-quorum') ?? '0');
+  const states = saved.children.map(state => addSavedHistory(state, parts));
+  // Of two CIBs that are equal otherwise, the one with a status wins over that of a rebooted node, by its `num_updates`.
+  const updated = withStatus(cib, element('status', {}, states), 1);
+  const restored = withAttribute(updated, 'have-quorum', attribute(saved, 'have-quorum') ?? '0');
   const ranks = attribute(saved, 'ranks') ?? `${attribute(saved, 'base')}=${attribute(saved, 'writes')}`;
-  const rank = ranks
-    .split(' ')
-    .map(text => text.split('='))
-    .find(([base]) => base === formatBase(cib, lineage));
-  const writes = Number(rank?.[1]);
+  const rank = ranks.split(' ').find(text => text.startsWith(`${formatBase(cib, lineage)}=`));
+  const writes = Number(rank?.split('=')[1]);
   return { cib: restored, lineage: writes > lineage.writes ? { ...lineage, writes } : lineage };
 }

@@ -14,16 +14,13 @@ import { addDuration, earliest, type Instant, milliseconds } from '../../../base
 import { updateState } from '../../../base/turn.ts';
 import { estimateLength } from '../../../xml/length.ts';
 import type { Request } from '../state.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed } from '../turn.ts';
+import { getAgreed, isOfClient, type Turn } from '../turn.ts';
 import { readHistoryWrite } from './history-series.ts';
 
 /** Writes in one message, and the length of their data at which no further one is added. Those of histories are cheaper. */
 const MAX_BATCH = { writes: 100, histories: 500, characters: 256 * 1024 };
 /** Time between a reply and the next write of a script, which starts a command for each. */
 const WRITER_INTERVAL = milliseconds(50);
-
-const isOfClient = ({ requester }: Pick<Request, 'requester'>): boolean => requester.kind === 'client';
 
 /** Removes the writes that are due from the unsent ones, and returns them. */
 export function takeBatch(turn: Turn): readonly Request[] {

@@ -2,8 +2,7 @@
  * Checks a client's write on this node's CIB before it is sent. Every node applies it, so an error in this program would
  * stop all of them at once.
  */
-import type { CibOutcome } from '../../../cib/call.ts';
-import type { ClientReply } from '../../../messages/client.ts';
+import type { CibFailure, CibOutcome } from '../../../cib/call.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { estimateLength } from '../../../xml/length.ts';
 import { findDepthProblem } from '../../../xml/printable.ts';
@@ -11,9 +10,7 @@ import { findDepthProblem } from '../../../xml/printable.ts';
 /** Each node needs some seconds to process a CIB of this length: to validate, send, save and schedule it. */
 const MAX_CIB_LENGTH = 32 * 1024 * 1024;
 
-export type CheckedWrite =
-  | { readonly ok: true; readonly outcome: CibOutcome }
-  | Extract<ClientReply, { readonly ok: false }>;
+type CheckedWrite = { readonly ok: true; readonly outcome: CibOutcome } | CibFailure;
 
 /** A refusal of the change itself does not count here: earlier writes that are pending may change the result. */
 export function checkWrite(before: XmlElement, perform: () => CibOutcome): CheckedWrite {

@@ -122,20 +122,19 @@ const NO_HISTORIES = element('lrm_resources');
 function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]): AppliedSeries {
   const nodeState = elementAt(cib, path.slice(0, 2));
   const histories = [...elementAt(cib, path).children];
-  const findPosition = createSearch(histories, writes.length);
+  const series = takeSeries(nodeState, writes);
+  const positions = findPositions(histories, new Set(series.map(({ resource }) => resource)));
   let length = 0;
   let changes = 0;
-  for (const { request, identity } of writes) {
-    const write = readHistoryWrite(request, identity);
-    if (write === undefined || write.nodeId !== idOf(nodeState)) break;
-    if (write.nodeName !== undefined && write.nodeName !== attribute(nodeState, 'uname')) break;
-    const position = findPosition(write.resource) ?? histories.length;
+  for (const write of series) {
+    const position = positions.get(write.resource) ?? histories.length;
     const history = updateHistory(histories[position], write);
     if (history === undefined) break;
     if (history !== histories[position]) changes += 1;
     // Otherwise the next comparison of the peers' CIBs would block for all these histories.
     if (writes.length >= MIN_HASHED_WRITES) fingerprintOf(history);
     histories[position] = history;
+    positions.set(write.resource, position);
     length += 1;
   }
   if (changes === 0) return { cib, length, changes };
@@ -145,38 +144,32 @@ function applyToNode(cib: XmlElement, path: TreePath, writes: readonly Write[]):
 }
 
 /** `undefined`: there is no history to replace. */
-function updateHistory(
-  old: XmlElement | undefined,
-  { history, nodeName }: HistoryWrite,
-): XmlElement | undefined {
-  if (old !== undefined)
-    return reuseEqualBranches(old, nodeName === undefined ? history : mergeElement(old, history));
-  if (nodeName === undefined) return undefined;
+function updateHistory(old: XmlElement | undefined, write: HistoryWrite): XmlElement | undefined {
+  const { history, nodeName } = write;
+  if (nodeName === undefined) return old && reuseEqualBranches(old, history);
+  if (old !== undefined) return reuseEqualBranches(old, mergeElement(old, history));
   return mergeElement(NO_HISTORIES, withChildren(NO_HISTORIES, [history])).children[0];
 }
 
-/** For more writes, an index of the histories is faster than a search for each. */
-const MAX_SEARCHES = 4;
+/** The first writes, as long as they set a history of this node. */
+function takeSeries(nodeState: XmlElement, writes: readonly Write[]): readonly HistoryWrite[] {
+  const series: HistoryWrite[] = [];
+  for (const { request, identity } of writes) {
+    const write = readHistoryWrite(request, identity);
+    if (write === undefined || write.nodeId !== idOf(nodeState)) break;
+    if (write.nodeName !== undefined && write.nodeName !== attribute(nodeState, 'uname')) break;
+    series.push(write);
+  }
+  return series;
+}
 
-/** Also finds the histories that are added later. */
-function createSearch(
-  histories: readonly XmlElement[],
-  searches: number,
-): (resource: string) => number | undefined {
-  const positions = new Map<string | undefined, number>();
-  let indexed = 0;
-  return resource => {
-    if (searches <= MAX_SEARCHES) {
-      const position = histories.findIndex(
-        history => idOf(history) === resource && history.name === 'lrm_resource',
-      );
-      return position < 0 ? undefined : position;
-    }
-    for (; indexed < histories.length; indexed += 1) {
-      const history = histories[indexed] as XmlElement;
-      if (history.name === 'lrm_resource' && !positions.has(idOf(history)))
-        positions.set(idOf(history), indexed);
-    }
-    return positions.get(resource);
-  };
+/** The first history of each resource. Removes the resources that it has found from `missing`. */
+function findPositions(histories: readonly XmlElement[], missing: Set<string>): Map<string, number> {
+  const positions = new Map<string, number>();
+  for (let i = 0; i < histories.length && missing.size > 0; i += 1) {
+    const history = histories[i] as XmlElement;
+    const id = idOf(history) ?? '';
+    if (history.name === 'lrm_resource' && missing.delete(id)) positions.set(id, i);
+  }
+  return positions;
 }

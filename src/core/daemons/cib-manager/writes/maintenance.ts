@@ -4,7 +4,6 @@
  */
 
 import type { Instant } from '../../../base/time.ts';
-import type { CibFailure } from '../../../cib/call.ts';
 import { readClusterOptions } from '../../../cib/cluster-options.ts';
 import { hasLeftCleanly } from '../../../cib/node-state.ts';
 import { sectionOf } from '../../../cib/sections.ts';
@@ -16,13 +15,6 @@ interface CibChange {
   readonly before: XmlElement;
   readonly after: XmlElement;
   readonly now: Instant;
-}
-
-/** Refuses a change that would end the maintenance although it is not safe. */
-export function refuseMaintenanceEnd(change: CibChange): CibFailure | undefined {
-  const reason = explainUnsafeMaintenanceEnd(change);
-  if (reason === undefined) return undefined;
-  return { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${reason}` };
 }
 
 /** Why the maintenance must not end with this change, if it does. */

@@ -11,13 +11,11 @@
 import { assert } from '../../../base/assert.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { updateState } from '../../../base/turn.ts';
-import type { ClientReply } from '../../../messages/client.ts';
 import { findTermRequest, isStatusContested, listBlockingNodes } from '../agreement/survivors.ts';
-import type { Agreed, PendingWrite, Target } from '../state.ts';
-import { describeUnsavableWrites } from '../storage/disk.ts';
+import type { Agreed, Target } from '../state.ts';
 import { getAgreed, sendReply, type Turn } from '../turn.ts';
 import { expectWriters } from './batch.ts';
-import { isSafe, scheduleProgressRequest } from './progress.ts';
+import { describeUnsavableWrites, isSafe, scheduleProgressRequest } from './progress.ts';
 
 const WITHOUT_QUORUM =
   'This change is provisional: the partition has no quorum. It is dropped if other nodes have continued without this one';
@@ -28,28 +26,13 @@ const WITHOUT_TERM =
 export function replyToWrites(turn: Turn): void {
   const agreed = getAgreed(turn);
   const { pending, isRingChanging } = turn.state;
-  const replies =
-    agreed === undefined || pending.size === 0 || isRingChanging ? [] : listReplies(turn, agreed);
-  if (replies.length > 0) sendReplies(turn, replies);
-  scheduleProgressRequest(turn, replies.length > 0);
+  // With a request, the term begins in a moment.
+  if (agreed !== undefined && pending.size > 0 && !isRingChanging && findTermRequest(turn) === undefined)
+    sendReplies(turn, agreed);
+  scheduleProgressRequest(turn, turn.state.pending.size < pending.size);
 }
 
-function sendReplies(turn: Turn, replies: readonly Reply[]): void {
-  const remaining = new Map(turn.state.pending);
-  for (const { call, requester, reply } of replies) {
-    remaining.delete(call);
-    sendReply(turn, requester, reply);
-  }
-  updateState(turn, { pending: remaining });
-  const clients = replies.filter(({ requester }) => requester.kind === 'client').length;
-  if (clients > 0) expectWriters(turn, clients);
-}
-
-type Reply = Pick<PendingWrite, 'requester'> & { readonly call: number; readonly reply: ClientReply };
-
-function listReplies(turn: Turn, agreed: Agreed): readonly Reply[] {
-  // The term begins in a moment.
-  if (findTermRequest(turn) !== undefined) return [];
+function sendReplies(turn: Turn, agreed: Agreed): void {
   const { pending, view } = turn.state;
   const isSafeTarget = memoize((target: Target) => isSafe(target, agreed, view));
   const mustClientsWait = listBlockingNodes(turn).length > 0;
@@ -58,21 +41,25 @@ function listReplies(turn: Turn, agreed: Agreed): readonly Reply[] {
     daemon: isStatusContested(turn) ? 'An absent node may be active' : undefined,
   };
   const problems = describeUnsavableWrites(agreed, view);
-  return [...pending].flatMap(([call, { requester, target, output }]): readonly Reply[] => {
-    if (target === undefined || (requester.kind === 'client' && mustClientsWait)) return [];
+  const remaining = new Map(pending);
+  let clients = 0;
+  for (const [call, { requester, target, output }] of pending) {
+    if (target === undefined || (requester.kind === 'client' && mustClientsWait)) continue;
     if (isSafeTarget(target)) {
       const provisional = warnings[requester.kind];
       assert(!agreed.isTermTentative && !turn.state.isRingChanging, 'a write is confirmed in a final term');
-      return [
-        {
-          call,
-          requester,
-          reply: { ok: true, ...(output && { output }), ...(provisional && { provisional }) },
-        },
-      ];
-    }
-    if (!target.needsDisk || problems === undefined) return [];
-    const message = `The change was applied but cannot be saved: it is lost if all nodes stop (${problems})`;
-    return [{ call, requester, reply: { ok: false, refusal: 'failed', message } }];
-  });
+      sendReply(turn, requester, {
+        ok: true,
+        ...(output && { output }),
+        ...(provisional && { provisional }),
+      });
+    } else if (target.needsDisk && problems !== undefined) {
+      const message = `The change was applied but cannot be saved: it is lost if all nodes stop (${problems})`;
+      sendReply(turn, requester, { ok: false, refusal: 'failed', message });
+    } else continue;
+    remaining.delete(call);
+    if (requester.kind === 'client') clients += 1;
+  }
+  updateState(turn, { pending: remaining });
+  if (clients > 0) expectWriters(turn, clients);
 }

@@ -1,14 +1,15 @@
-/** Writes are multicast to all peers and applied by each in the same order. `progress.ts` answers them. */
+/** Writes are multicast to all peers and applied by each in the same order. `replies.ts` answers them. */
 
-import { expectDefined } from '../../../base/assert.ts';
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
-import { addDuration, seconds } from '../../../base/time.ts';
+import { memoize } from '../../../base/memoize.ts';
+import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
-import { type CibOutcome, refuse } from '../../../cib/call.ts';
+import { type CibFailure, type CibOutcome, refuse } from '../../../cib/call.ts';
 import type { WriteContext } from '../../../cib/finalize-change.ts';
 import { performCall } from '../../../cib/perform-call.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { CibWriteMessage } from '../../../messages/cib.ts';
+import type { ClientReply } from '../../../messages/client.ts';
 import type { NodeName } from '../../../model/names.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import { userOf } from '../../client-access.ts';
@@ -16,16 +17,24 @@ import { hostNow, ruleTime } from '../../host-clock.ts';
 import { recordUnsharedChanges } from '../agreement/dropped-changes.ts';
 import { countWrite } from '../agreement/term.ts';
 import { isDaemon } from '../daemon-identities.ts';
-import type { Agreed, PendingWrite, Request, State, Target } from '../state.ts';
-import { refuseUnsavableChange } from '../storage/disk.ts';
-import { announceChange, mustPersist, storeCibIfNeeded } from '../storage/local-cib.ts';
-import type { Turn } from '../turn.ts';
-import { getAgreed, getCib, log, multicast, sendReply, updateAgreed } from '../turn.ts';
+import type { PendingWrite, Request, State } from '../state.ts';
+import { storeCibIfNeeded } from '../storage/disk.ts';
+import { announceChange, mustPersist } from '../storage/local-cib.ts';
+import {
+  expectAgreed,
+  getAgreed,
+  getCib,
+  log,
+  multicast,
+  sendReply,
+  type Turn,
+  updateAgreed,
+} from '../turn.ts';
 import { takeBatch } from './batch.ts';
 import { checkWrite, describeError } from './check-write.ts';
 import { type AppliedSeries, applyHistorySeries, readHistoryWrite } from './history-series.ts';
-import { refuseMaintenanceEnd } from './maintenance.ts';
-import { isReporter } from './progress.ts';
+import { explainUnsafeMaintenanceEnd } from './maintenance.ts';
+import { describeUnsavableWrites, scheduleReport } from './progress.ts';
 
 /** Requests that can wait until they are sent; further ones are refused. */
 const MAX_UNSENT = 10_000;
@@ -34,28 +43,22 @@ const MAX_UNSENT = 10_000;
 const CHECK_DELAY = seconds(60);
 
 export function handleRequest(turn: Turn, request: Request): void {
+  const { cib, unsent } = turn.state;
   if (request.body.operation === 'query') {
-    answerQuery(turn, request);
-  } else if (turn.state.unsent.length < MAX_UNSENT) {
-    updateState(turn, { unsent: [...turn.state.unsent, request] });
+    sendReply(turn, request.requester, answerQuery(cib, request, hostNow(turn.env)));
+  } else if (unsent.length < MAX_UNSENT) {
+    updateState(turn, { unsent: [...unsent, request] });
   } else {
     const message = 'Too many requests are waiting to be sent to the other nodes';
     sendReply(turn, request.requester, { ok: false, refusal: 'failed', message });
   }
 }
 
-function answerQuery(turn: Turn, { requester, body, identity }: Request): void {
-  if (turn.state.cib === undefined) {
-    sendReply(turn, requester, {
-      ok: false,
-      refusal: 'not-connected',
-      message: 'The CIB has not been read yet',
-    });
-    return;
-  }
-  const caller = { user: userOf(identity), now: hostNow(turn.env) };
-  const outcome = performCall(turn.state.cib, body, { validate: () => [] }, caller);
-  sendReply(turn, requester, outcome.ok ? { ok: true, ...outputOf(outcome) } : createRefusal(outcome));
+function answerQuery(cib: XmlElement | undefined, { body, identity }: Request, now: Instant): ClientReply {
+  if (cib === undefined)
+    return { ok: false, refusal: 'not-connected', message: 'The CIB has not been read yet' };
+  const outcome = performCall(cib, body, { validate: () => [] }, { user: userOf(identity), now });
+  return outcome.ok ? { ok: true, ...(outcome.output && { output: outcome.output }) } : outcome;
 }
 
 /** Ends each step: sends the writes that are due in one message. */
@@ -73,12 +76,7 @@ export function sendUnsentWrites(turn: Turn): void {
       continue;
     }
     expectedCib = predictCib(turn, expectedCib, writes.slice(expectedWrites));
-    const prepared = prepareWrite(turn, request, {
-      before: expectedCib,
-      place: formatPlace(turn, writes.length),
-    });
-    if (prepared !== undefined) writes.push(prepared.write);
-    expectedCib = prepared?.after ?? expectedCib;
+    expectedCib = addCheckedWrite(turn, writes, request, expectedCib);
     expectedWrites = writes.length;
   }
   // All were refused: the next ones need not wait.
@@ -110,43 +108,50 @@ function addPendingWrite(turn: Turn, write: PendingWrite): void {
 
 /** The place in the total order that follows the applied writes and `offset` others. There, all peers have the same CIB. */
 function formatPlace(turn: Turn, offset = 0): string {
-  const { round, applied } = expectDefined(getAgreed(turn), 'the agreement');
+  const { round, applied } = expectAgreed(turn);
   return `${round}/${applied + offset}`;
 }
 
 /**
- * Checks a write on the CIB that results from the writes before it. It arrives with this result, unless writes of other
- * nodes arrive first. Returns `undefined` if the request was refused.
+ * Adds the request to `writes`, unless it is refused, and returns its result. `before` is the result of the earlier ones.
+ * The write arrives with this result, unless writes of other nodes arrive first.
  */
-function prepareWrite(
+function addCheckedWrite(
   turn: Turn,
+  writes: CibWriteMessage[],
   request: Request,
-  { before, place }: { readonly before: XmlElement; readonly place: string },
-): { readonly write: CibWriteMessage; readonly after: XmlElement } | undefined {
-  if (refuseUnsavableChange(turn, request)) return undefined;
+  before: XmlElement,
+): XmlElement {
   const { requester } = request;
   const unchecked = createWrite(turn, request);
-  const write = { ...unchecked, validAt: place };
-  const check = checkWrite(before, () => computeOutcome(turn, before, { from: turn.env.node.name, write }));
+  const write = { ...unchecked, validAt: formatPlace(turn, writes.length) };
+  const perform = () => computeOutcome(turn, before, { from: turn.env.node.name, write });
+  const check = refuseUnsavableChange(turn, request) ?? checkWrite(before, perform);
   if (!check.ok && requester.kind === 'client') {
     sendReply(turn, requester, check);
-    return undefined;
+    return before;
   }
-  const expected = check.ok ? { expected: { before, outcome: check.outcome } } : {};
-  addPendingWrite(turn, { requester, ...expected });
-  return check.ok && check.outcome.ok
-    ? { write, after: check.outcome.cib }
-    : { write: unchecked, after: before };
+  addPendingWrite(turn, { requester, ...(check.ok && { expected: { before, outcome: check.outcome } }) });
+  const after = check.ok && check.outcome.ok ? check.outcome.cib : undefined;
+  writes.push(after === undefined ? unchecked : write);
+  return after ?? before;
+}
+
+/** A client's change of the configuration is not sent if too few disks could save it. */
+function refuseUnsavableChange(turn: Turn, { requester, body }: Request): CibFailure | undefined {
+  const problems = describeUnsavableWrites(expectAgreed(turn), turn.state.view);
+  if (requester.kind !== 'client' || problems === undefined) return undefined;
+  const outcome = performCall(getCib(turn), body, { validate: () => [] });
+  if (!outcome.ok || !mustPersist(getCib(turn), outcome.cib)) return undefined;
+  const message = `The configuration cannot be changed because it cannot be saved (${problems})`;
+  return { ok: false, refusal: 'failed', message };
 }
 
 /** Applies writes at their place in the total order, or defers them until the peers have agreed on a CIB. */
 export function receiveWrites(turn: Turn, from: NodeName, writes: readonly CibWriteMessage[]): void {
   const received = writes.map(write => ({ from, write }));
-  if (getAgreed(turn) === undefined) {
-    updateState(turn, { deferredWrites: [...turn.state.deferredWrites, ...received] });
-    return;
-  }
-  applyWrites(turn, received);
+  if (getAgreed(turn) !== undefined) applyWrites(turn, received);
+  else updateState(turn, { deferredWrites: [...turn.state.deferredWrites, ...received] });
 }
 
 /** The changes are announced and stored together. */
@@ -169,79 +174,46 @@ export function applyWrites(turn: Turn, writes: State['deferredWrites']): void {
 }
 
 /** The writes of a series are confirmed together. */
-function recordSeries(
-  turn: Turn,
-  from: NodeName,
-  writes: readonly CibWriteMessage[],
-  { cib, changes }: AppliedSeries,
-): void {
-  const agreed = expectDefined(getAgreed(turn), 'the agreement');
-  const target = {
-    applied: agreed.applied + writes.length,
-    durable: agreed.lastPersistentWrite,
-    needsDisk: false,
-  };
-  updateAgreed(turn, agreed, {
-    applied: target.applied,
-    awaitedReports: addReport(turn, agreed, from, target),
-  });
+function recordSeries(turn: Turn, from: NodeName, writes: CibWriteMessage[], series: AppliedSeries): void {
+  const { cib, changes } = series;
+  const { applied, lastPersistentWrite: durable } = expectAgreed(turn);
+  const target = { applied: applied + writes.length, durable, needsDisk: false };
+  updateAgreed(turn, { applied: target.applied });
+  scheduleReport(turn, from, target);
   updateState(turn, { cib });
-  if (agreed.hasOwnTerm) {
-    for (const { sentAt } of writes.slice(0, changes))
-      countWrite(turn, { round: agreed.round, isChange: false, sentAt });
-  }
+  for (const { sentAt } of writes.slice(0, changes)) countWrite(turn, sentAt, { isChange: false });
   if (from !== turn.env.node.name) return;
-  for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target, isChange: false });
+  for (const { call } of writes) recordOutcome(turn, call, { ok: true, cib }, { target });
 }
 
-const addReport = (turn: Turn, agreed: Agreed, origin: NodeName, target: Target): Agreed['awaitedReports'] =>
-  isReporter({ peer: turn.env.node.name, origin, target }, agreed, turn.state.view)
-    ? [...agreed.awaitedReports, { origin, target }]
-    : agreed.awaitedReports;
-
 function applyWrite(turn: Turn, from: NodeName, write: CibWriteMessage): void {
-  const agreed = expectDefined(getAgreed(turn), 'the agreement');
+  const { request, identity } = write;
+  const agreed = expectAgreed(turn);
   const before = getCib(turn);
   const outcome = applyToCib(turn, from, write);
-  const applied = agreed.applied + 1;
   const after = outcome.ok ? outcome.cib : before;
-  const isPersistent = mustPersist(before, after);
-  const lastPersistentWrite = isPersistent ? applied : agreed.lastPersistentWrite;
+  const [isByClient, isPersistent] = [!isDaemon(identity), mustPersist(before, after)];
+  const isChange = isByClient && isPersistent;
+  const applied = agreed.applied + 1;
+  const durable = isPersistent ? applied : agreed.lastPersistentWrite;
   // A no-op write, too, is answered only when the last persisted write is durable: it may repeat that write.
-  const needsDisk = !isDaemon(write.identity) && (isPersistent || after === before);
-  const target = { applied, durable: lastPersistentWrite, needsDisk };
-  const isChange = isPersistent && !isDaemon(write.identity);
+  const target = { applied, durable, needsDisk: isChange || (isByClient && after === before) };
   const hasChange = agreed.hasChange || isChange;
-  updateAgreed(turn, agreed, {
-    applied,
-    lastPersistentWrite,
-    hasChange,
-    awaitedReports: outcome.ok ? addReport(turn, agreed, from, target) : agreed.awaitedReports,
-  });
-  if (after !== before) {
-    if (agreed.hasOwnTerm) countWrite(turn, { round: agreed.round, isChange, sentAt: write.sentAt });
-    updateState(turn, { cib: after });
-    if (!isDaemon(write.identity) && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
-      const body = {
-        kind: 'client-status-write',
-        origin: from,
-        request: write.request,
-        before,
-        after,
-      } as const;
-      turn.effects.push({ kind: 'send-to-attributes', body });
-    }
-    if (isPersistent) {
-      const body = { identity: write.identity, origin: from, isByCluster: !isChange, before, after };
-      turn.effects.push({ kind: 'send-to-recorder', body });
-    }
+  updateAgreed(turn, { applied, lastPersistentWrite: durable, hasChange });
+  if (outcome.ok) scheduleReport(turn, from, target);
+  if (after !== before) countWrite(turn, write.sentAt, { isChange });
+  updateState(turn, { cib: after });
+  if (isByClient && sectionOf(before, 'status') !== sectionOf(after, 'status')) {
+    const body = { kind: 'client-status-write', origin: from, request, before, after } as const;
+    turn.effects.push({ kind: 'send-to-attributes', body });
   }
-  if (from === turn.env.node.name)
-    recordOutcome(turn, write.call, outcome, {
-      target,
-      isChange: needsDisk && hasChange,
-      ...(!isDaemon(write.identity) && { change: [before, after] }),
-    });
+  if (isPersistent) {
+    const body = { identity, origin: from, isByCluster: !isChange, before, after };
+    turn.effects.push({ kind: 'send-to-recorder', body });
+  }
+  if (from !== turn.env.node.name) return;
+  const change = isByClient && { change: [before, after] as const, isChange: target.needsDisk && hasChange };
+  recordOutcome(turn, write.call, outcome, { target, ...change });
 }
 
 /** The CIB is usually still that of the check before the write was sent. */
@@ -256,13 +228,10 @@ function applyToCib(turn: Turn, from: NodeName, write: CibWriteMessage): CibOutc
   }
 }
 
-interface AppliedWrite {
-  readonly validate: Turn['env']['validate'];
-  readonly outcome: CibOutcome;
-}
-
-/** Outcomes by write and CIB. In the simulator, where all nodes share one process, each write is computed once. */
-const appliedWrites = new WeakMap<CibWriteMessage, WeakMap<XmlElement, AppliedWrite>>();
+/** By validator, write and CIB. In the simulator, where all nodes share one process, each write is computed once. */
+const findOutcomes = memoize((_validate: WriteContext['validate']) =>
+  memoize((_write: CibWriteMessage) => new WeakMap<XmlElement, CibOutcome>()),
+);
 
 interface WriteToApply {
   readonly from: NodeName;
@@ -272,65 +241,32 @@ interface WriteToApply {
 }
 
 function computeOutcome(turn: Turn, before: XmlElement, { from, write, isValid }: WriteToApply): CibOutcome {
-  const { validate } = turn.env;
-  let byDocument = appliedWrites.get(write);
-  if (byDocument === undefined) {
-    byDocument = new WeakMap();
-    appliedWrites.set(write, byDocument);
-  }
-  const cached = byDocument.get(before);
-  if (cached?.validate === validate) return cached.outcome;
-  const caller = { user: userOf(write.identity), now: write.sentAt };
-  const context = createWriteContext(write, from, isValid ? () => [] : validate);
-  const performed = performCall(before, write.request, context, caller);
-  const outcome =
-    performed.ok && write.request.force !== true
-      ? (refuseMaintenanceEnd({ before, after: performed.cib, now: write.sentAt }) ?? performed)
-      : performed;
-  byDocument.set(before, { validate, outcome });
+  const outcomes = findOutcomes(turn.env.validate)(write);
+  const cached = outcomes.get(before);
+  if (cached !== undefined) return cached;
+  // Time and origin come from the message, so that every node writes the same.
+  const { request, identity, sentAt: now, zoneOffset = 0 } = write;
+  const origin = {
+    time: now,
+    zoneOffset,
+    node: from,
+    client: identity.name ?? 'unknown',
+    user: identity.user,
+  };
+  const validate = isValid ? () => [] : turn.env.validate;
+  let outcome = performCall(before, request, { validate, origin }, { user: userOf(identity), now });
+  const danger =
+    outcome.ok && !request.force && explainUnsafeMaintenanceEnd({ before, after: outcome.cib, now });
+  if (danger) outcome = { ok: false, refusal: 'failed', message: `Maintenance mode cannot end: ${danger}` };
+  outcomes.set(before, outcome);
   return outcome;
 }
 
-/** Time and origin come from the message, so that every node writes the same. */
-const createWriteContext = (
-  { identity, sentAt, zoneOffset = 0 }: CibWriteMessage,
-  from: NodeName,
-  validate: WriteContext['validate'],
-): WriteContext => ({
-  validate,
-  origin: {
-    ...{ time: sentAt, zoneOffset, node: from },
-    ...{ client: identity.name ?? 'unknown', user: identity.user },
-  },
-});
-
-function recordOutcome(
-  turn: Turn,
-  call: number,
-  outcome: CibOutcome,
-  applied: Pick<PendingWrite, 'target' | 'isChange' | 'change'>,
-): void {
-  const write = turn.state.pending.get(call);
-  if (write === undefined) return;
+function recordOutcome(turn: Turn, call: number, outcome: CibOutcome, applied: Partial<PendingWrite>): void {
   const { pending } = turn.state;
-  if (outcome.ok) {
-    const appliedWrite = { requester: write.requester, ...applied, ...outputOf(outcome) };
-    updateState(turn, { pending: withEntry(pending, call, appliedWrite) });
-  } else {
-    updateState(turn, { pending: withoutEntry(pending, call) });
-    sendReply(turn, write.requester, createRefusal(outcome));
-  }
+  const requester = pending.get(call)?.requester;
+  if (requester === undefined) return;
+  const write = { requester, ...applied, ...(outcome.output && { output: outcome.output }) };
+  updateState(turn, { pending: outcome.ok ? withEntry(pending, call, write) : withoutEntry(pending, call) });
+  if (!outcome.ok) sendReply(turn, requester, outcome);
 }
-
-const outputOf = ({ output }: { readonly output?: XmlElement }): { readonly output?: XmlElement } =>
-  output === undefined ? {} : { output };
-
-type Failure = Extract<ReturnType<typeof performCall>, { readonly ok: false }>;
-
-const createRefusal = ({ refusal: reason, message, output, problems }: Failure) => ({
-  ok: false as const,
-  refusal: reason,
-  message,
-  ...(output === undefined ? {} : { output }),
-  ...(problems === undefined ? {} : { problems }),
-});
