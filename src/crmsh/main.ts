@@ -8,6 +8,7 @@ import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
+import { hasOwnPlan } from './shell/own-plan.ts';
 import { Session } from './shell/session.ts';
 import { readSavedOptions } from './shell/settings.ts';
 import { Shell } from './shell/shell.ts';
@@ -65,13 +66,21 @@ async function main(): Promise<number> {
     const { selectShadow } = await import('./commands/cib.ts');
     if (!(await selectShadow(session, args.shadow))) return 1;
   }
-  const run = (target: Session) => runCommands(new Shell(target), args);
   const isPlanned = args.options.plan || args.token !== undefined;
-  const ok = await (isPlanned
-    ? (await import('./shell/plan.ts')).planCommand(session, run, args.token)
-    : run(session));
+  const ok = await (isPlanned ? planCommands(session, args) : runCommands(new Shell(session), args));
   await session.close();
-  return ok ? 0 : 1;
+  return ok ? 0 : session.failureStatus;
+}
+
+async function planCommands(session: Session, args: ShellArguments): Promise<boolean> {
+  const { command, token } = args;
+  if (await hasOwnPlan([], command)) {
+    session.options.plan = false;
+    const option = token === undefined ? '--plan' : `--token=${token}`;
+    return runCommands(new Shell(session), { ...args, command: [...command, option] });
+  }
+  const { planCommand } = await import('./shell/plan.ts');
+  return planCommand(session, copy => runCommands(new Shell(copy), args), token);
 }
 
 async function runCommands(shell: Shell, { file, command }: ShellArguments): Promise<boolean> {

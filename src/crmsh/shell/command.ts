@@ -17,6 +17,11 @@ export interface Command {
    * writes a file or needs a daemon has no plan.
    */
   readonly hasPlan: boolean;
+  /**
+   * The command needs the running cluster or its hosts for its plan, so it gets `--plan` as an operand and prints the plan
+   * itself. An abbreviation that also fits another command means that one.
+   */
+  readonly isProcedure?: boolean;
   /** More paragraphs for `help COMMAND`. */
   readonly help?: string;
   /** Words that `usage` does not show, such as those that only crmsh needs. Any other extra word is an error. */

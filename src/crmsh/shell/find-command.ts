@@ -17,7 +17,11 @@ export function findCommand(level: Level, word: string): CommandMatch {
   const sublevels = getSublevels(level.name);
   for (const name of sublevels)
     for (const alias of lookUp(LEVELS, name)?.aliases ?? []) aliases.set(alias, name);
-  const candidates = findNames(word, [...Object.keys(level.commands), ...sublevels], aliases);
+  const names = [...Object.keys(level.commands), ...sublevels];
+  // Scripts from before the procedures abbreviate `restart` as `rest`.
+  const others = names.filter(name => name === word || !lookUp(level.commands, name)?.isProcedure);
+  const usual = findNames(word, others, aliases);
+  const candidates = usual.length > 0 ? usual : findNames(word, names, aliases);
   const [name] = candidates;
   if (name === undefined || candidates.length > 1) return { kind: 'none', candidates };
   const command = level.commands[name];

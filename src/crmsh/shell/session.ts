@@ -75,6 +75,8 @@ export class Session {
   localNode: string | undefined;
   /** For a plan: the shadow CIB of which it has a copy. */
   plannedShadow: string | undefined;
+  /** The exit status of `crm` if its command fails. */
+  failureStatus = 1;
   #connection: Promise<Connection> | undefined;
 
   constructor(io: ShellIo, options: ShellOptions) {
