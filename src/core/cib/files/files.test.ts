@@ -195,3 +195,13 @@ test('a CIB file without a digest is loaded, and the next write succeeds', () =>
   assert.equal(loadedEpoch(next.disk), '5');
   assert.match(next.disk.files.get('cib-0.raw') ?? '', /epoch="4"/);
 });
+
+test('the status section of a cib.xml is not loaded, and the repaired signature fits the whole file', () => {
+  const text = `<cib epoch="7"><configuration/>
+    <status><tickets><ticket_state id="site" granted="true"/></tickets></status></cib>`;
+  const disk = { files: new Map([['cib.xml', text]]) };
+  const { cib, repairs } = loadCibFolder(disk.files);
+  assert.deepEqual(cib?.children[1], element('status'));
+  const again = loadCibFolder(performAll(disk, repairs).files);
+  assert.deepEqual([again.cib, again.problems], [cib, []]);
+});

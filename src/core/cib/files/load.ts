@@ -1,5 +1,5 @@
 import { findVersionProblem } from '../../model/formats.ts';
-import type { XmlElement } from '../../xml/element.ts';
+import { element, withChildren, type XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { digestOnDisk, matchesDigestOnDisk } from '../digest.ts';
 import type { Lineage } from '../lineage.ts';
@@ -38,6 +38,18 @@ interface LoadedFile {
  * `files` maps the name of each file to its text.
  */
 export function loadCibFolder(files: ReadonlyMap<string, string>): LoadedFolder {
+  const loaded = selectFile(files);
+  return loaded.cib === undefined ? loaded : { ...loaded, cib: withEmptyStatus(loaded.cib) };
+}
+
+/** An administrator may have installed the output of `cibadmin --query`. Its tickets and node states are outdated. */
+const withEmptyStatus = (cib: XmlElement): XmlElement =>
+  withChildren(
+    cib,
+    cib.children.map(section => (section.name === 'status' ? element('status') : section)),
+  );
+
+function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   const next = readNextBackup(files.get(NEXT_BACKUP_FILE));
   const liveResult = readDocument(LIVE_FILE, files);
   if (typeof liveResult === 'object') {
