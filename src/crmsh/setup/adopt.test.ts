@@ -94,6 +94,8 @@ test('adopt finds the names of nodes in the CIB if the nodelist has none', async
 });
 
 const DUMMY = '<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>';
+const CLONE = `<clone id="dbs"><meta_attributes id="m">
+  <nvpair id="n" name="clone-node-max" value="2"/></meta_attributes>${DUMMY}</clone>`;
 
 for (const [before, after, message] of [
   ['name="node2" online="true"', 'name="node2" online="false"', /node2 is not online/],
@@ -109,6 +111,7 @@ for (const [before, after, message] of [
   ['nodeid: 2', 'nodeid: 3', /corosync.conf has other nodes/],
   ['<resources/>', `<resources>${DUMMY}</resources>`, /the scheduler would start db/],
   ['<resources/>', '<resources><unknown/></resources>', /the CIB cannot be used: \S/],
+  ['<resources/>', `<resources>${CLONE}</resources>`, /dbs has clone-node-max above 1/],
   ['Remv pacemaker', 'Remv sbd', /would remove sbd/],
   ['Remv pacemaker', 'Remv booth-pacemaker', /would remove booth-pacemaker/],
   ['package manager: apt-get', 'unknown', /cannot read the trial run/],

@@ -8,8 +8,9 @@ import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.
 import { parseDocument } from '../../core/corosync/document.ts';
 import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { attribute, walk, type XmlElement } from '../../core/xml/element.ts';
+import { attribute, childrenNamed, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -97,8 +98,32 @@ export function checkCluster(
     ...status.nodes
       .filter(({ kind, unclean }) => kind !== 'cluster' && unclean)
       .map(({ name }) => `the state of ${name} is unknown; it must be fenced first`),
+    ...listAmbiguousClones(status).map(
+      ({ id }) =>
+        `${id} has clone-node-max above 1, which makes a clone unique since Pacemaker 3; set its globally-unique`,
+    ),
     ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
   ];
+}
+
+/** The clones that are anonymous in the running Pacemaker 2, and would become unique. */
+function listAmbiguousClones({
+  options,
+  resources,
+  resourceDefaults,
+}: ClusterStatus): readonly ResourceStatus[] {
+  if (Number.parseInt(options.values.get('dc-version') ?? '', 10) >= 3) return [];
+  // `meta` always has the option, so only the XML shows whether it is set.
+  const setsUniqueness = (parent: XmlElement | undefined) =>
+    (parent === undefined ? [] : childrenNamed(parent, 'meta_attributes'))
+      .flatMap(set => set.children)
+      .some(pair => attribute(pair, 'name') === 'globally-unique');
+  return resources.filter(
+    ({ kind, meta, xml }) =>
+      kind === 'clone' &&
+      Number(meta.get('clone-node-max')) > 1 &&
+      ![xml, resourceDefaults].some(setsUniqueness),
+  );
 }
 
 /** Runs the schema and the scheduler of this program, which need not be the installed one, on the CIB of the idle cluster. */
