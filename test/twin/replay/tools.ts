@@ -36,6 +36,7 @@ export async function runTool(
   environment: Readonly<Record<string, string>>,
   connection: Connection | undefined,
 ): Promise<CommandResult> {
+  if (!TOOLS.includes(name)) throw new Error(`a replay must not run ${name}: it would use this machine`);
   const { tool } = await import(`../../../src/tools/${name.replace('_', '-')}.ts`);
   const [output, errors]: string[][] = [[], []];
   const exit = await executeTool(tool, {
