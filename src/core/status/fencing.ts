@@ -40,6 +40,7 @@ export function canFence<Node extends FencingTarget<Node>>(
   if (isGuestNode(node)) {
     const visitedNodes = [...visited, node];
     const hosts = node.connection?.launcher?.activeOn ?? [];
+    // A guest ends by a stop on its host, or by the fencing of that host.
     return hosts.every(
       host =>
         host.online || (!visitedNodes.includes(host) && canFence(status, host, hasOfflineHost, visitedNodes)),
@@ -48,7 +49,9 @@ export function canFence<Node extends FencingTarget<Node>>(
   const { options, quorate } = status;
   if (!options.fencingEnabled || !options.haveFencing) return false;
   if (quorate || options.noQuorumPolicy === 'ignore') return true;
+  // Without quorum, an absent node may belong to the partition that has it.
   if (!node.online) return false;
+  // That partition may also have connected to a remote node, and run services there.
   return node.kind === 'cluster' || options.fenceRemoteWithoutQuorum || !hasOfflineHost(node);
 }
 

@@ -76,24 +76,32 @@ function checkWithoutFencing(draft: Draft, state: XmlElement, node: NodeDraft): 
 function checkWithFencing(draft: Draft, state: XmlElement, node: NodeDraft): boolean {
   const memberTime = getMemberTime(draft, state);
   const peerTime = getPeerTime(state);
+  // An offline node with this request has left cleanly. A resource that is still active there gets it fenced: see `addStop`.
   if (node.shutdown) return peerTime > 0;
   if (memberTime < 0) {
+    // It may run services in another partition.
     fenceNode(draft, node, 'peer has not been seen by the cluster');
     return false;
   }
   const join = attribute(state, 'join');
   if (join === 'banned') {
+    // The DC has refused its join, so no action can stop what it runs.
     fenceNode(draft, node, 'peer failed Pacemaker membership criteria');
   } else if (isFencingRequested(node)) {
+    // The request has been carried out, or the node is off already.
     if (memberTime <= 0 && peerTime <= 0 && join === 'down') return false;
     fenceNode(draft, node, 'fencing was requested');
   } else if ((attribute(state, 'expected') ?? 'down') === 'down') {
+    // It was fenced, has left cleanly, or is new: the cluster has started nothing there since.
     checkJoiningNode(draft, node, { memberTime, peerTime });
   } else if (memberTime <= 0) {
+    // It may be alive behind a broken network, and fence this node. The delay decides which side survives.
     fenceNode(draft, node, 'peer is no longer part of the cluster', { delay: true });
   } else if (peerTime <= 0) {
+    // Its host runs, and so may its services, but nothing there can stop them.
     fenceNode(draft, node, 'peer process is no longer available');
   } else if (join === 'pending' || join === 'down') {
+    // It is joining, as after an election. Its history may be outdated until then.
     node.standby = true;
     node.pending = true;
   } else if (join !== 'member') {
@@ -142,14 +150,17 @@ export function updateRemoteNode(node: NodeDraft): void {
   if (connection.role === 'Started') node.online = true;
   if (connection.role === 'Started' && connection.nextRole === 'Stopped') node.shutdown = true;
   if (launcher?.flags.failed === true) {
+    // The recovery of the machine or container fences the guest, and ends all its services.
     node.online = false;
     node.remoteReset = true;
   } else if (connection.flags.failed) {
     node.online = false;
   } else if (connection.role === 'Stopped' || launcher?.role === 'Stopped') {
+    // A clean stop has ended the services first, so no fencing is needed.
     node.online = false;
     node.remoteReset = false;
   } else if (host !== undefined && !host.online && host.unclean) {
+    // The fencing of the host ends the guest, too.
     node.online = false;
     node.remoteReset = true;
   }

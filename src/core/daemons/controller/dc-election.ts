@@ -136,11 +136,13 @@ export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): voi
   const { dc, view, cib } = turn.state;
   if (cib === undefined || !view.peers.has(from)) return;
   if (dc !== undefined && dc !== from) {
+    // Two partitions have merged. Following both DCs could start a service twice.
     log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
     startElection(turn);
     return;
   }
   if (turn.state.election.kind === 'voting') {
+    // The vote of this node ends the term in which the offer was sent, or the sender has missed that vote.
     startElection(turn);
     return;
   }

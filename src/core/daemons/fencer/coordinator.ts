@@ -1,4 +1,7 @@
-/** Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device. */
+/**
+ * Coordinates a fencing: collects the offers of all peers and orders one peer after another to use a device.
+ * docs/internals/fencing-protocol.md describes the protocol.
+ */
 
 import { assert } from '../../base/assert.ts';
 import { addDuration, milliseconds, seconds } from '../../base/time.ts';
@@ -88,6 +91,7 @@ type PlannedFencing = CoordinatedFencing & { readonly plan: planning.Plan };
 function continueFencing(turn: Turn, fencing: PlannedFencing, operation: FencingOperation): void {
   const { selfFencing, currentRun, plan } = fencing;
   const step = planning.getCurrentStep(plan);
+  // A running step ends first: its result may yet prove the fencing. Success needs all steps of one attempt.
   if (selfFencing !== undefined) continueSelfFencing(turn, { ...fencing, selfFencing }, operation);
   else if (currentRun !== undefined) checkRun(turn, { ...fencing, currentRun }, operation);
   else if (planning.isDone(plan)) multicastResult(turn, fencing, operation, undefined);
@@ -142,6 +146,7 @@ function endRound(turn: Turn, fencing: PlannedFencing, operation: FencingOperati
   const plan =
     planning.startNextRound(fencing.plan, participants, { isLastResort: false }) ??
     (hasAllOffers ? planning.startNextRound(fencing.plan, participants, { isLastResort: true }) : undefined);
+  // An awaited offer may have a working device. That gives a proof, where the watchdog only gives a time limit.
   if (plan !== undefined) continueFencing(turn, { ...fencing, plan }, operation);
   else if (!hasAllOffers) setFencing(turn, fencing);
   else if (!tryWatchdog(turn, fencing, operation)) reportFailure(turn, fencing, operation);
@@ -164,9 +169,11 @@ function continueSelfFencing(
   const isTargetPeer = isPresent(turn, target);
   const isOver = selfFencing.until <= turn.env.now;
   if (isTargetPeer && (isOver || !selfFencing.isTargetPeer)) {
+    // A target that is still or again present may have fed its watchdog all the time.
     const reason = `${target} has rejoined the cluster or was not reset by its watchdog`;
     multicastResult(turn, fencing, operation, { refusal: 'failed', reason });
   } else if (!isOver) {
+    // An absent target may only be cut off, and runs until its watchdog expires.
     if (isTargetPeer !== selfFencing.isTargetPeer)
       setFencing(turn, { ...fencing, selfFencing: { ...selfFencing, isTargetPeer } });
   } else {

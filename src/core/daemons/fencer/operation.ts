@@ -53,9 +53,11 @@ export function handleFenceRequest(
   if (from !== localNode) {
     startDeviceQuery(turn, query);
   } else if (crossed?.incarnation === findIncarnation(turn, target) && isSufficient(crossed.action)) {
+    // This incarnation was fenced while the request was in flight. A second fencing would hit the rebooted host.
     multicast(turn, { kind: 'merge', id, into: crossed.id });
     replyToRequester(turn, id, target, { ok: true });
   } else if (duplicate !== undefined) {
+    // The pending fencing ends the same incarnation, so its result is a proof for both requests.
     setOperation(turn, { ...duplicate, mergedRequests: [...duplicate.mergedRequests, id] });
     multicast(turn, { kind: 'merge', id, into: duplicate.id });
   } else {
@@ -148,6 +150,7 @@ export function handleLostPeers(turn: Turn, lostPeers: readonly NodeName[]): voi
         });
       continue;
     }
+    // The agent may succeed without its coordinator. Only after the last step is that a proof.
     if (run?.last === true && !lostPeers.includes(run.peer) && runResult?.ok !== false) {
       const transferred = { ...operation, coordinator: run.peer };
       setOperation(turn, transferred);

@@ -27,21 +27,26 @@ import type { ControllerState } from '../state.ts';
 
 export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction): boolean {
   const { options, cib } = state;
+  // Without fencing, the administrator has accepted that an absent node counts as off.
   if (!options.fencingEnabled || cib === undefined) return false;
   const isClone = getActionAttribute(action, 'CRM_meta_clone') !== undefined;
   const role = action.operation === 'promote' ? 'promoted' : 'active';
   // Instances of a clone may be active on several nodes. Only the promoted role is exclusive.
   if (!['start', 'promote'].includes(action.operation) || (isClone && role === 'active')) return false;
+  // Devices and connections may start: the cluster needs them to get a proof about such a node.
   if (action.resource?.class !== 'stonith' && action.resource?.type !== 'remote' && hasUnknownRemoteNode(cib))
     return true;
   const id = stripInstanceNumber(action.resource?.id ?? '');
   const nodeStates = childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
   return unreachableNodes(state, cib, nodeStates).some(({ name, nodeState }) => {
     const isLost = !state.view.members.has(nodeName(name));
+    // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off.
     if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
       return options.startupFencing || !isLost;
+    // It was fenced, or has left cleanly.
     if (attribute(nodeState, 'expected') !== 'member') return false;
     const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
+    // Without a probe, nothing proves that the resource is stopped.
     return histories.length === 0 || histories.some(entries => mayHaveRole(role, entries));
   });
 }

@@ -100,6 +100,7 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
     outcome.refusal === 'timeout' ? 'warning' : 'info',
     `fencing of ${target} failed: ${outcome.message}`,
   );
+  // The actions that wait for the fencing do not run: the services of the target stay down.
   if (isCurrent) completeAction(turn, actionId, { failed: true });
   if (failureCount >= turn.state.options.maxFencingAttempts) {
     waitForChange(turn, target);
@@ -147,19 +148,24 @@ function recordUnfencedNode(turn: Turn, target: NodeName, digests: Readonly<Reco
 /** Handles the end of any fencing in the cluster. For a request of this DC, `handleFencingOutcome` is called afterwards. */
 export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const { target, action, ok, origin, targetIncarnation: incarnation, isManual } = event;
+  // Only a success that names an incarnation proves that services have ended.
   if (!ok || action === 'on' || incarnation === undefined) return;
   if (target === turn.env.node.name) {
+    // A result for an earlier boot is no news. In this boot, other nodes may already run the services of this one.
     if (isSameBoot(incarnation, turn.env.host.incarnation)) handleOwnFencing(turn, origin);
     return;
   }
   const { dcState, unrecordedFencings } = turn.state;
   if (incarnation !== findLastIncarnation(turn.state, target)) {
+    // The target has rebooted, and may have started services before this late result.
     requestTransition(turn, `${target} has joined again during its fencing`);
     return;
   }
   updateState(turn, {
     unrecordedFencings: new Map(unrecordedFencings).set(target, { incarnation, isManual }),
   });
+  // Every peer keeps the result until the CIB has it, since the DC may end first. A request of the DC continues its own
+  // transition.
   const isRequested = [...(dcState?.fencingRequests.values() ?? [])].some(
     request => request.target === target,
   );

@@ -121,8 +121,10 @@ export function continueJoins(turn: Turn): boolean {
     if (join.phase === 'integrated' && !isBeingFenced(dcState, name)) {
       isAwaited = acceptJoin(turn, name, join) || isAwaited;
     } else if (join.phase === 'integrated') {
+      // The node must get no action now: the result of its fencing would delete the record of it.
       if (!join.isDeferred) setJoin(turn, name, { id: join.id, phase: 'integrated', isDeferred: true });
     } else if (join.awaitedUntil !== undefined) {
+      // A slow node must not delay the recovery on the others for longer. It gets no action until it has joined.
       if (join.awaitedUntil > turn.env.now) isAwaited = true;
       else setJoin(turn, name, { ...join, awaitedUntil: undefined });
     }

@@ -80,7 +80,9 @@ const hasJoined = ({ view, dcState }: ControllerState, node: NodeName): boolean 
 
 /** Whether the action starts a resource on a node that joined after this partition lost its quorum. */
 function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, action: GraphAction): boolean {
+  // With quorum, no other partition recovers resources. The two options give that protection up.
   if (view.quorate || options.ignoresQuorum || !options.fencingEnabled) return false;
+  // A fence device may be active on several nodes.
   if (action.resource?.class === 'stonith') return false;
   if (!['start', 'promote', 'migrate_to'].includes(action.operation)) return false;
   const target = getActionAttribute(action, 'CRM_meta_migrate_target');

@@ -125,6 +125,7 @@ function computeFields(
 ): MembershipFields | undefined {
   const { view, unrecordedFencings, configuredNodes } = turn.state;
   const fencing = unrecordedFencings.get(name);
+  // A fencing comes first: Corosync can still list the dead host as a member.
   if (fencing !== undefined)
     return {
       ...OFFLINE,
@@ -133,7 +134,9 @@ function computeFields(
     };
   const expected = dcState.shutdownOrders.has(name) ? 'down' : undefined;
   if (!view.members.has(name)) {
+    // Offline fields would declare a node as off that was never probed (invariant 3).
     if (nodeState === undefined || hasNeverJoined(nodeState)) return undefined;
+    // It may have quorum too, and start services: so it is fenced (invariant 6).
     const isRival =
       isReturning(nodeState) && view.quorate && !hasMajority(view.members.keys(), configuredNodes);
     return { ...OFFLINE, expected: expected ?? (isRival ? 'member' : undefined) };
@@ -147,6 +150,7 @@ function computeFields(
   const isInGracePeriod = (view.graceEnds.get(name) ?? turn.env.now) > turn.env.now;
   // The attribute manager may have created the `node_state`, without these fields.
   const recorded = nodeState && attribute(nodeState, 'in_ccm');
+  // A restart of `pacemakerd` must not get the node fenced (invariant 2).
   if (recorded !== undefined && isInGracePeriod && !isDown) return undefined;
   const isNew = recorded === undefined || recorded === 'false';
   return { ...OFFLINE, in_ccm: isNew ? String(Math.floor(hostNow(turn.env) / 1000)) : recorded, expected };

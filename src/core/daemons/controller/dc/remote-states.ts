@@ -92,9 +92,11 @@ function isObsolete(cib: XmlElement, { name, isExpectedUp }: RemoteState): boole
 function isGone({ view, options }: ControllerState, cib: XmlElement, holder: NodeName): boolean {
   const nodeState = findNodeState(cib, holder);
   if (nodeState !== undefined) {
+    // A holder that is merely lost may still have its connection, and start services through it.
     if (attribute(nodeState, 'crmd') === 'online') return false;
     return attribute(nodeState, 'expected') === 'down' || !options.fencingEnabled;
   }
+  // A node without a `node_state` is fenced first, unless it was removed or the options forbid that.
   const isConfigured = listClusterNodes(cib).some(({ name }) => name === holder);
   return !view.members.has(holder) && !(isConfigured && options.fencingEnabled && options.startupFencing);
 }

@@ -18,10 +18,12 @@ export function continueJoin(turn: Turn): void {
     updateState(turn, { join: { id: join.id, phase: 'requested' } });
     send(turn, dc, { kind: 'join_request', join: join.id, featureSet: FEATURE_SET, cib: versionOf(cib) });
   } else if (join.phase === 'joined' && local.executor !== 'ready') {
+    // The node can stop nothing now. A new join starts the join limit, at whose end it is fenced.
     log(turn, 'warning', 'lost the connection to pacemaker-execd: this node joins again when it is back');
     updateState(turn, { join: undefined });
     send(turn, dc, { kind: 'join_announce' });
   } else if (join.phase === 'accepted' && isHistoryWritten(turn.state) && areServedNodesWritten(turn.state)) {
+    // After the confirmation, the scheduler takes the CIB for all that runs here. A standby at the start must be there, too.
     applyStartState(turn);
     if ([...turn.state.pendingWrites.values()].some(({ kind }) => kind === 'start-state')) return;
     updateState(turn, { join: { id: join.id, phase: 'joined' } });

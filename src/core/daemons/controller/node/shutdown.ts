@@ -37,10 +37,13 @@ export function continueShutdown(turn: Turn): void {
   const { shutdown, dc, join, election } = turn.state;
   if (shutdown === undefined || turn.state.stopped) return;
   if (shutdown.deadline <= turn.env.now) {
+    // Services may still run. The node stays expected, so the others fence it.
     stopController(turn, 'shutdown-escalation is over');
   } else if (turn.state.isCibRefused && isIdle(turn)) {
+    // No DC can answer without an agreed CIB, and nothing needs a stop.
     stopController(turn, 'no active resources, and the nodes have the CIBs of different clusters');
   } else if (dc !== undefined && join?.phase === 'joined') {
+    // Only the DC can stop the services in their order, and record that the node is off. Each new DC gets the request.
     if (shutdown.requestedFrom === dc) return;
     updateState(turn, { shutdown: { deadline: shutdown.deadline, requestedFrom: dc } });
     send(turn, dc, { kind: 'req_shutdown' });

@@ -45,12 +45,16 @@ export function startWaitingOrders(turn: Turn): void {
 /** Returns the order if it has to wait longer. */
 function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | undefined {
   const { order, record } = waitingOrder;
+  // The end of a connection would make a running action on its node fail.
   if (isConnectionBusy(turn.state, order)) return waitingOrder;
   if (isWrittenAhead(order.operation)) {
     const target = checkMigrationTarget(turn, order);
+    // The service would arrive on a node that cannot record it.
     if (target === 'offline') return void rejectOrder(turn, waitingOrder, 'the target node is not online');
     if (record === undefined) return recordOrder(turn, waitingOrder);
+    // After a cleanup, the CIB would not show that the resource may be active.
     if (!hasRecord(turn, order)) return void rejectOrder(turn, waitingOrder, 'its record was deleted');
+    // An unconfirmed record can vanish with this node, and the next DC would start the resource elsewhere.
     if (!record.isConfirmed || target === 'unrecorded') return repeatRecord(turn, waitingOrder);
   }
   if (isReload(order.operation)) {

@@ -1,6 +1,6 @@
 /**
  * The cluster node with the connection to a remote or guest node, its holder, carries out the orders for that node and writes
- * its history. Invariants:
+ * its history; docs/internals/remote-connections.md describes the protocol. Invariants:
  *
  * 1. A node gives orders only while `holder` in the remote node's `node_state` has its name. It sets that field only if it is
  *    empty, and never for a connection that moves away. The field is cleared by the holder, or by the DC when the holder is
@@ -92,21 +92,26 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
   const isRecorded = remote?.incarnation === connection.id;
   const isHolder = remote?.holder === turn.env.node.name;
   if (isRecorded && remote.isFenced) {
+    // The services may start elsewhere now, so this connection must carry no further order.
     endFencedConnection(turn, name, connection);
   } else if (isRecorded && isHolder && !isHeld) {
+    // `pacemakerd` has restarted, and the executor has kept the recorded connection: the history is still complete.
     startServing(turn, name, 'resumed');
     onServedNode(turn, name, nodeWork);
   } else if (isHeld && remote?.holder !== undefined && !isHolder) {
+    // The daemon obeys every connection, so only the CIB keeps two nodes from giving orders.
     log(turn, 'warning', `${remote.holder} has taken over the node ${name}`);
     stopServing(turn, name);
   }
   const current = getServedNode(turn.state, name).connection ?? connection;
   const successor = findSuccessor(turn.state, name, current);
   if (current.isLost || (successor ?? findEndingOperation(turn.state, current)) !== undefined) {
+    // The field `holder` stays until the running operations have their records.
     leave(turn, name, { remote, connection: current, successor });
   } else if (isRecorded && isHolder) {
     continueServing(turn, remote);
   } else if ((remote?.holder === undefined && !current.isLeaving) || isHolder) {
+    // The field is free, or the last holder has named this node. With any other name, the connection waits.
     claim(turn, name, { remote, connection: current, nodeWork });
   }
 }

@@ -81,6 +81,7 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
     const cause = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
     const running =
       needsRecord && hasFailedSince(resource, history) ? undefined : selectRunningRecord(resource, history);
+    // Only a resource that is certainly stopped, or will certainly be probed, may lose its history (invariants 2 and 3).
     if (cause !== undefined)
       kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
     else if (history.lock !== undefined) kept.set(resource, history);

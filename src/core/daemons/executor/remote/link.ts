@@ -130,10 +130,12 @@ export function handleEndOfLink(turn: Turn, connection: Connection, problem: Pro
 function canResume({ env: { now } }: Turn, { phase, daemon, link, shutdown, work }: Connection): boolean {
   if (phase !== 'open' || !daemon?.keepsResults || shutdown !== undefined || link?.registeredAt === undefined)
     return false;
+  // A monitor can be repeated. A start or stop could run twice, or not at all.
   const isUncertain = [...link.pending.values()].some(purpose => {
     const run = purpose.kind === 'execute' ? work.runs.get(purpose.run) : undefined;
     return run?.kind === 'action' && run.action.operation !== 'monitor';
   });
+  // A link that breaks again at once counts as lost, so that the node is recovered.
   return !isUncertain && now - link.registeredAt >= RESUME_TIME;
 }
 
