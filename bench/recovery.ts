@@ -10,6 +10,7 @@ import { expectDefined } from '../src/core/base/assert.ts';
 import { Installation } from '../test/end-to-end/installation.ts';
 import { OperationJournal } from '../test/end-to-end/operation-journal.ts';
 import { RunningDemo } from '../test/end-to-end/running-demo.ts';
+import { median } from './median.ts';
 
 interface RecoveryTimes {
   /** Time until the page is served again. */
@@ -141,9 +142,6 @@ const CASES: Readonly<Record<string, Case>> = {
     return { service, idle: elapsed() };
   },
 };
-
-const median = (values: readonly number[]): number =>
-  values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
 
 const formatTimes = (values: readonly number[]): string =>
   `median ${median(values).toFixed(0)} worst ${Math.max(...values).toFixed(0)}`;

@@ -9,6 +9,7 @@ import { cpSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTemporaryFolder } from '../src/system/temporary-folder.ts';
 import { CONFORMANCE_FOLDER } from '../src/testing/reference-data.ts';
+import { median } from './median.ts';
 
 const PROJECT = join(import.meta.dirname, '..');
 const [runs = '7', pattern = ''] = process.argv.slice(2);
@@ -83,8 +84,4 @@ function measureRun(folder: string, command: string): number {
   if (status !== 0) throw new Error(`${command} failed with exit status ${status}: ${stderr}`);
   const [user, system] = stderr.trim().split(/\s/).slice(-2);
   return (Number(user) + Number(system)) * 1000;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
 }

@@ -9,6 +9,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { NODE_FOLDER_VARIABLE } from '../src/core/model/node-paths.ts';
 import { RunningDemo } from '../test/end-to-end/running-demo.ts';
+import { median } from './median.ts';
 
 const BIN = new URL('../bin/', import.meta.url).pathname;
 const COMMANDS: readonly (readonly [string, ...string[]])[] = [
@@ -52,8 +53,4 @@ function measureRun(program: string, words: readonly string[], env: NodeJS.Proce
   if (status !== 0)
     throw new Error(`${program} ${words.join(' ')} failed with exit status ${status}: ${stderr}`);
   return performance.now() - startedAt;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)] ?? Number.NaN;
 }

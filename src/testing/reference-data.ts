@@ -1,15 +1,13 @@
 /**
- * Finds what some tests need from outside the repository: Pacemaker's scheduler cases, recorded calls of its commands,
- * and the program that creates lab hosts. Without them these tests are skipped.
+ * Finds what some tests need from outside the repository: Pacemaker's scheduler cases, and recorded calls of its
+ * commands. Without them these tests are skipped.
  */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-const findFolder = (variable: string, name: string): string =>
-  resolve(process.env[variable] ?? join(import.meta.dirname, '../../../shared', name));
-
-export const CONFORMANCE_FOLDER = findFolder('PACEMAKER_CONFORMANCE', 'conformance');
-export const LAB_FOLDER = findFolder('PACEMAKER_LAB', 'lab');
+export const CONFORMANCE_FOLDER = resolve(
+  process.env.PACEMAKER_CONFORMANCE ?? join(import.meta.dirname, '../../../shared/conformance'),
+);
 
 /** The option `skip` of a test that reads `CONFORMANCE_FOLDER`. */
 export const skipWithoutConformance: string | false = existsSync(CONFORMANCE_FOLDER)

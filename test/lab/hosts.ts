@@ -1,17 +1,17 @@
 /**
- * Hosts with their own network, disk and systemd, on this machine. The program `lab`, which creates them, is not part of
- * this project: the environment variable `PACEMAKER_LAB` has its folder.
+ * Hosts with their own network, disk and systemd, on this machine. The program in `program/` creates them: see
+ * docs/internals/lab.md.
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { LAB_FOLDER } from '../../src/testing/reference-data.ts';
 
 const PROJECT = join(import.meta.dirname, '..', '..');
-const PROGRAM = join(LAB_FOLDER, 'lab');
+/** `PACEMAKER_LAB` is the folder of another program with the same commands. */
+export const PROGRAM = resolve(process.env.PACEMAKER_LAB || join(import.meta.dirname, 'program'), 'lab');
 const POLL_MS = 300;
 const COMMAND_TIMEOUT_MS = 600_000;
 export const SHARED_DISK = '/var/lib/shared-disk';
@@ -32,8 +32,8 @@ const runProgram = promisify(execFile);
 /** Why this machine cannot run the tests, if it cannot. */
 export function findObstacle(): string | undefined {
   if (process.getuid?.() !== 0) return 'only root can create hosts';
-  if (!existsSync(PROGRAM)) return `${PROGRAM} does not exist (set PACEMAKER_LAB)`;
-  for (const program of ['corosync', 'nft', 'cc', 'dpkg-deb', 'sshd', 'python3']) {
+  if (!existsSync(PROGRAM)) return `${PROGRAM} does not exist (see PACEMAKER_LAB)`;
+  for (const program of ['corosync', 'systemctl', 'ip', 'nft', 'cc', 'dpkg-deb', 'sshd', 'python3']) {
     if (!['/usr/sbin', '/usr/bin', '/sbin'].some(folder => existsSync(join(folder, program))))
       return `${program} is not installed`;
   }
@@ -61,6 +61,7 @@ export class Hosts {
       LAB_DIR: this.#folder,
       LAB_BIND: this.sharedFolder,
       LAB_INIT: 'systemd',
+      LAB_OWNER: String(process.pid),
     };
   }
 

@@ -4,11 +4,10 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { LAB_FOLDER } from '../../../src/testing/reference-data.ts';
+import { PROGRAM } from '../../lab/hosts.ts';
 import type { CommandResult } from '../cluster.ts';
 import { quote } from '../perform.ts';
 
-const PROGRAM = join(LAB_FOLDER, 'lab');
 const COMMAND_TIMEOUT_S = 150;
 const HOST_IS_OFF: CommandResult = { status: 255, output: '', errors: 'the host is off' };
 
@@ -25,6 +24,7 @@ export class Lab {
       LAB_DIR: `/run/${basename(this.folder)}`,
       LAB_BIND: `${this.folder}:${productFolder}`,
       LAB_INIT: 'systemd',
+      LAB_OWNER: String(process.pid),
       LAB_ROOT: root,
     };
   }

@@ -1,0 +1,242 @@
+/**
+ * The work of a cluster on lab hosts, for whichever cluster manager they have. Each figure is taken from outside: from the
+ * files of an agent that does nothing else, from the standard tools, and from the kernel.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import { Cluster, formatCorosyncConfiguration } from '../test/lab/cluster.ts';
+import type { Hosts } from '../test/lab/hosts.ts';
+import { median } from './median.ts';
+
+/** By title, which ends with the unit. */
+export type Figures = ReadonlyMap<string, number>;
+
+const LIMIT_MS = 900_000;
+const POLL_MS = 20;
+const IDLE_SECONDS = 20;
+const SLOW_START_SECONDS = 30;
+const CRASHES = 3;
+const WRITES = 80;
+const AGENT = '/usr/lib/ocf/resource.d/lab/Marker';
+/** The units of both cluster managers. Their agents count, too. */
+const MANAGER_UNITS = '/sys/fs/cgroup/system.slice/pacemaker*.service';
+const COROSYNC_UNIT = '/sys/fs/cgroup/system.slice/corosync.service';
+
+/** The file under /run is the service. The shared one names its host. */
+const formatAgent = (folder: string): string => `#!/bin/sh
+name=$OCF_RESOURCE_INSTANCE
+case $1 in
+  start)
+    [ $name != slow ] || { : >${folder}/slow-start; sleep ${SLOW_START_SECONDS}; }
+    : >/run/marker-$name
+    read -r host </etc/hostname
+    printf $host >${folder}/active/$name ;;
+  stop) rm -f /run/marker-$name ${folder}/active/$name ;;
+  monitor) [ -e /run/marker-$name ] || exit 7 ;;
+  meta-data) echo '<resource-agent name="Marker"><version>1.1</version><parameters/><actions/></resource-agent>' ;;
+esac
+`;
+
+const formatPrimitive = (id: string, interval = '1h'): string =>
+  `<primitive id="${id}" class="ocf" provider="lab" type="Marker"><operations>
+    <op id="${id}-monitor" name="monitor" interval="${interval}"/></operations></primitive>`;
+
+/** Many Corosyncs with real-time priority would starve the machine. A lost host is noticed after 11 s. */
+const formatCrowdedConfiguration = (hosts: readonly string[]): string =>
+  `${formatCorosyncConfiguration(hosts)
+    .replace('token: 1000', 'token: 5000')
+    .replace(/token_coefficient: \d+/, 'token_coefficient: 0')}system {\n  sched_rr: no\n}\n`;
+
+const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+
+async function waitFor(title: string, isDone: () => boolean): Promise<void> {
+  for (const end = Date.now() + LIMIT_MS; !isDone(); await wait(POLL_MS)) {
+    if (Date.now() > end) throw new Error(`timeout: ${title}`);
+  }
+}
+
+async function countSeconds(action: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await action();
+  return (performance.now() - start) / 1000;
+}
+
+export class LabWorkload {
+  readonly #hosts: Hosts;
+  readonly #cluster: Cluster;
+  readonly #resources: readonly string[];
+  readonly #activeFolder: string;
+  readonly #figures = new Map<string, number>();
+
+  constructor(hosts: Hosts, resourceCount: number) {
+    this.#hosts = hosts;
+    this.#cluster = new Cluster(hosts);
+    this.#resources = Array.from({ length: resourceCount }, (_, i) => `r${i + 1}`);
+    this.#activeFolder = join(hosts.sharedFolder, 'active');
+  }
+
+  async run(): Promise<Figures> {
+    await this.#startCluster();
+    await this.#measureStart();
+    await this.#measureIdleCluster();
+    await this.#measureCommands();
+    await this.#measureCrashes();
+    await this.#measureMoves();
+    return this.#figures;
+  }
+
+  #execute(command: string): Promise<string> {
+    return this.#hosts.execute('node1', command);
+  }
+
+  #settle(): Promise<string> {
+    return this.#execute('crm_resource --wait');
+  }
+
+  async #time(title: string, action: () => Promise<unknown>): Promise<void> {
+    this.#figures.set(`${title} [s]`, await countSeconds(action));
+  }
+
+  async #startCluster(): Promise<void> {
+    const hosts = this.#hosts;
+    mkdirSync(this.#activeFolder);
+    await hosts.writeFile(AGENT, formatAgent(hosts.sharedFolder));
+    await hosts.writeFile('/etc/corosync/corosync.conf', formatCrowdedConfiguration(hosts.names));
+    await hosts.executeOnAll(
+      `chmod +x ${AGENT} && systemctl enable corosync pacemaker && systemctl restart corosync pacemaker`,
+    );
+    await this.#cluster.waitUntilOnline();
+    await this.#cluster.enableFencing();
+    // All hosts have the load of the machine, by which both managers would throttle themselves.
+    await this.#execute(`crm_attribute -n load-threshold -v 10000% && crm_attribute -n cluster-ipc-limit -v 100000 &&
+      crm_attribute -t rsc_defaults -n resource-stickiness -v 100 && crm_attribute -t op_defaults -n timeout -v 120s`);
+    await this.#settle();
+  }
+
+  async #readOnAll(command: string): Promise<readonly number[]> {
+    return (await this.#hosts.executeOnAll(command)).map(Number);
+  }
+
+  async #readProcessorSeconds(units: string): Promise<number> {
+    return sum(await this.#readOnAll(`awk '/^usage_usec/ {n += $2} END {print n / 1e6}' ${units}/cpu.stat`));
+  }
+
+  async #measureStart(): Promise<void> {
+    const title = 'create, probe and start all resources';
+    const file = join(this.#hosts.sharedFolder, 'resources.xml');
+    writeFileSync(file, `<resources>${this.#resources.map(id => formatPrimitive(id)).join('')}</resources>`);
+    const manager = await this.#readProcessorSeconds(MANAGER_UNITS);
+    const corosync = await this.#readProcessorSeconds(COROSYNC_UNIT);
+    await this.#time(title, async () => {
+      await this.#execute(`cibadmin --modify --allow-create --scope resources --xml-file ${file}`);
+      await waitFor(title, () => readdirSync(this.#activeFolder).length === this.#resources.length);
+    });
+    // Waiting by a tool would add the work of its queries.
+    await wait(2000);
+    const figures = this.#figures;
+    figures.set(
+      'processor time of the manager and its agents, all hosts [s]',
+      (await this.#readProcessorSeconds(MANAGER_UNITS)) - manager,
+    );
+    figures.set(
+      'processor time of Corosync, all hosts [s]',
+      (await this.#readProcessorSeconds(COROSYNC_UNIT)) - corosync,
+    );
+    // PSS favours Debian's Pacemaker: all hosts share the pages of its files, while each has its own copy of our package.
+    const memory =
+      await this.#readOnAll(`for pid in $(cat ${MANAGER_UNITS}/cgroup.procs); do cat /proc/$pid/smaps_rollup; done 2>/dev/null |
+      awk '/^Pss:/ {n += $2} END {print n / 1024}'`);
+    figures.set('memory of the manager on the median host, PSS [MiB]', median(memory));
+    figures.set('memory of the manager on the largest host, PSS [MiB]', Math.max(...memory));
+    await this.#settle();
+  }
+
+  async #measureIdleCluster(): Promise<void> {
+    const before = await this.#readProcessorSeconds(MANAGER_UNITS);
+    await wait(IDLE_SECONDS * 1000);
+    const seconds = ((await this.#readProcessorSeconds(MANAGER_UNITS)) - before) / this.#hosts.names.length;
+    this.#figures.set('processor time of the idle manager on a host [ms/s]', (1000 * seconds) / IDLE_SECONDS);
+  }
+
+  async #measureCommands(): Promise<void> {
+    await this.#time('crm_mon -1', () => this.#execute('crm_mon -1 >/dev/null'));
+    await this.#time('five changes of an option, until the cluster is idle', () =>
+      this.#execute(
+        'for i in 1 2 3 4 5; do crm_attribute -n cluster-delay -v 6$i; done; crm_resource --wait',
+      ),
+    );
+    for (const clients of [1, 8]) {
+      const write = `cibadmin -o crm_config -M --allow-create -X "<cluster_property_set id='lab'>
+        <nvpair id='lab-$1' name='lab-$1' value='${clients}-$i'/></cluster_property_set>" || exit 255`;
+      await this.#hosts.writeFile('/tmp/write', `for i in $(seq ${WRITES / clients}); do ${write}; done`);
+      const seconds = await countSeconds(() =>
+        this.#execute(`seq ${clients} | xargs -n 1 -P ${clients} sh /tmp/write`),
+      );
+      this.#figures.set(`writes with cibadmin, ${clients} at once [/s]`, WRITES / seconds);
+      await this.#settle();
+    }
+  }
+
+  #findHost(resource: string): string {
+    try {
+      return readFileSync(join(this.#activeFolder, resource), 'utf8');
+    } catch {
+      return '';
+    }
+  }
+
+  /** Returns the seconds until the service runs again. */
+  async #crashService(): Promise<number> {
+    const host = this.#findHost('quick');
+    rmSync(join(this.#activeFolder, 'quick'));
+    await this.#hosts.execute(host, 'rm /run/marker-quick');
+    return countSeconds(() => waitFor('the restart', () => this.#findHost('quick') !== ''));
+  }
+
+  async #measureCrashes(): Promise<void> {
+    const create = (xml: string) => this.#execute(`cibadmin --create --scope resources --xml-text '${xml}'`);
+    await create(formatPrimitive('quick', '1s'));
+    const times: number[] = [];
+    while (times.length < CRASHES) {
+      await this.#settle();
+      times.push(await this.#crashService());
+    }
+    this.#figures.set('restart of a crashed service with a monitor every second [s]', median(times));
+    await this.#settle();
+    await create(formatPrimitive('slow'));
+    await waitFor('the slow start', () => existsSync(join(this.#hosts.sharedFolder, 'slow-start')));
+    this.#figures.set(
+      `the same during an unrelated start of ${SLOW_START_SECONDS} s [s]`,
+      await this.#crashService(),
+    );
+    await this.#settle();
+    await this.#execute('crm_resource -r slow --meta -p target-role -v Stopped && crm_resource --wait');
+  }
+
+  /** Measures until all resources of the host run elsewhere. */
+  async #timeEvacuation(title: string, host: string, cause: () => Promise<unknown>): Promise<void> {
+    const resources = this.#resources.filter(id => this.#findHost(id) === host);
+    if (resources.length === 0) throw new Error(`${host} runs no resource`);
+    await this.#time(title, async () => {
+      await cause();
+      await waitFor(title, () => resources.every(id => ![host, ''].includes(this.#findHost(id))));
+    });
+  }
+
+  async #measureMoves(): Promise<void> {
+    const dc = (await this.#execute('crmadmin -qD 2>&1')).trim();
+    const [emptied = '', lost = ''] = [dc, ...this.#hosts.names.slice(1).filter(name => name !== dc)];
+    const setStandby = (value: string) => this.#execute(`crm_attribute -N ${emptied} -n standby -v ${value}`);
+    await this.#timeEvacuation('standby of a host', emptied, () => setStandby('on'));
+    await setStandby('off');
+    await this.#settle();
+    await this.#timeEvacuation('failover after a lost host, with 11 s to notice it', lost, () =>
+      this.#hosts.control('kill', lost),
+    );
+    await this.#time('from then until it has booted, joined and probed', async () => {
+      await this.#cluster.waitUntilOnline();
+      await this.#settle();
+    });
+  }
+}
