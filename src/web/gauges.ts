@@ -11,12 +11,15 @@ import type { ClusterStatus, NodeStatus, ResourceStatus } from '../core/status/c
 import { getFailCount, hasFailures } from '../core/status/history/fail-counts.ts';
 import { attribute } from '../core/xml/element.ts';
 import type { ClusterState } from './cluster.ts';
+import { METRICS, type MetricName } from './metric-definitions.ts';
 
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number | boolean];
 
 export interface GaugeValues {
   readonly name: string;
   readonly help: string;
+  /** Default: those of the first sample. */
+  readonly labels?: readonly string[];
   readonly samples: readonly Sample[];
 }
 
@@ -26,11 +29,17 @@ const gauge = (name: string, help: string, samples: readonly Sample[]): GaugeVal
   samples,
 });
 
+const ownGauge = (name: MetricName, samples: readonly Sample[]): GaugeValues => ({
+  name,
+  ...METRICS[name],
+  samples,
+});
+
 export function listGauges(
   state: ClusterState | undefined,
   losses: readonly NodeLoss[],
 ): readonly GaugeValues[] {
-  const up = gauge('pacemaker_up', 'Whether pacemakerd of this host answers', [[{}, state !== undefined]]);
+  const up = ownGauge('pacemaker_up', [[{}, state !== undefined]]);
   if (state === undefined) return [up];
   const { cluster, nodes, resources, problems } = state.overview;
   const primitives = resources.filter(({ kind }) => kind === 'primitive');
@@ -51,25 +60,15 @@ export function listGauges(
   );
   return [
     up,
-    gauge('pacemaker_quorate', 'Whether the partition has quorum', [[{}, cluster.quorate]]),
-    gauge('pacemaker_node_state', 'State of each node', nodeStates),
-    gauge(
-      'pacemaker_node_attribute',
-      'Node attributes with a number or a health colour (0 to 2)',
-      state.status.nodes.flatMap(listAttributes),
-    ),
-    gauge('pacemaker_resource_active', 'Whether a resource is active on a node', active),
-    gauge('pacemaker_resource_down', 'Whether a resource that should run is not active on any node', down),
-    gauge('pacemaker_fail_count', 'Failures of a resource on a node', listFailCounts(state.status)),
-    gauge('pacemaker_healthy', 'Whether no problem has the severity failed', [
-      [{}, selectFailures(problems).length === 0],
-    ]),
-    gauge('pacemaker_problems', 'Problems by severity', counts),
-    gauge(
-      'pacemaker_single_point_of_failure',
-      'The resource stays down after the loss of the node',
-      weakPoints,
-    ),
+    ownGauge('pacemaker_quorate', [[{}, cluster.quorate]]),
+    ownGauge('pacemaker_node_state', nodeStates),
+    ownGauge('pacemaker_node_attribute', state.status.nodes.flatMap(listAttributes)),
+    ownGauge('pacemaker_resource_active', active),
+    ownGauge('pacemaker_resource_down', down),
+    ownGauge('pacemaker_fail_count', listFailCounts(state.status)),
+    ownGauge('pacemaker_healthy', [[{}, selectFailures(problems).length === 0]]),
+    ownGauge('pacemaker_problems', counts),
+    ownGauge('pacemaker_single_point_of_failure', weakPoints),
   ];
 }
 

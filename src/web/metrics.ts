@@ -5,6 +5,7 @@ import { getEnd } from '../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';
 import type { ClusterState } from './cluster.ts';
 import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
+import { METRICS, type MetricName } from './metric-definitions.ts';
 import type { Services } from './services.ts';
 
 const BUCKETS = [0.1, 0.5, 1, 5, 15, 60, 300];
@@ -13,30 +14,11 @@ const SWEEP_INTERVAL_MS = 10 * 60_000;
 
 export class Metrics {
   readonly #services: Services;
-  readonly #operations = new Histogram({
-    name: 'pacemaker_operation_seconds',
-    help: 'Duration of starts, stops and role changes',
-    labelNames: ['operation'],
-    buckets: BUCKETS,
-    registers: [],
-  });
-  readonly #transitionTimes = new Histogram({
-    name: 'pacemaker_transition_seconds',
-    help: 'Duration of transitions that change resources',
-    buckets: BUCKETS,
-    registers: [],
-  });
-  readonly #transitions = createCounter(
-    'pacemaker_transitions',
-    'Transitions that change resources',
-    'result',
-  );
-  readonly #fencings = createCounter('pacemaker_fencing', 'Finished fencing actions', 'target', 'result');
-  readonly #interruptions = createCounter(
-    'pacemaker_interrupted_seconds',
-    'Time during which the service was away',
-    'resource',
-  );
+  readonly #operations = createHistogram('pacemaker_operation_seconds');
+  readonly #transitionTimes = createHistogram('pacemaker_transition_seconds');
+  readonly #transitions = createCounter('pacemaker_transitions');
+  readonly #fencings = createCounter('pacemaker_fencing');
+  readonly #interruptions = createCounter('pacemaker_interrupted_seconds');
   /** Earlier events are not counted. */
   readonly #startedAt: number;
   /** The id of the last counted entry of each kind. */
@@ -112,18 +94,24 @@ export class Metrics {
 
 const getResult = ({ isProblem }: JournalEntry): string => (isProblem ? 'failed' : 'success');
 
-function createCounter(name: string, help: string, ...labelNames: readonly string[]): Counter {
-  return new Counter({ name, help, labelNames, registers: [] });
+function describeMetric(name: MetricName) {
+  const { help, labels } = METRICS[name];
+  return { name, help, labelNames: [...labels] as string[], registers: [] };
 }
 
+const createCounter = (name: MetricName): Counter => new Counter(describeMetric(name));
+
+const createHistogram = (name: MetricName): Histogram =>
+  new Histogram({ ...describeMetric(name), buckets: BUCKETS });
+
 function addGauges(registry: Registry, gauges: readonly GaugeValues[]): void {
-  for (const { name, help, samples } of gauges) {
+  for (const { name, help, labels, samples } of gauges) {
     const gauge = new Gauge({
       name,
       help,
-      labelNames: Object.keys(samples[0]?.[0] ?? { none: '' }),
+      labelNames: labels ?? Object.keys(samples[0]?.[0] ?? { none: '' }),
       registers: [registry],
     });
-    for (const [labels, value] of samples) gauge.set(labels, Number(value));
+    for (const [labelValues, value] of samples) gauge.set(labelValues, Number(value));
   }
 }

@@ -4,6 +4,7 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadDefinition } from '../../packaging/manual/documentation.ts';
+import { GENERATED_MARK } from '../../packaging/manual/reference-pages.ts';
 import { USAGE } from '../../src/crmsh/arguments.ts';
 import { LEVELS, loadLevel, ROOT as ROOT_LEVEL } from '../../src/crmsh/shell/levels.ts';
 import { parseCommandLine } from '../../src/tools/shared/command-line.ts';
@@ -90,7 +91,7 @@ async function check(words: readonly string[]): Promise<string | undefined> {
 test('each command of the manual has only options and subcommands that exist', async () => {
   const problems = [];
   for (const [path, text] of PAGES) {
-    if (PAGES_OF_DIFFERENCES.includes(path)) continue;
+    if (PAGES_OF_DIFFERENCES.includes(path) || text.startsWith(GENERATED_MARK)) continue;
     for (const words of listCommands(text)) {
       const problem = await check(words);
       if (problem !== undefined) problems.push(`${path}: ${words.join(' ')}: ${problem}`);

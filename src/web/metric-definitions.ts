@@ -1,0 +1,59 @@
+/** The metrics of `/metrics`. `npm run reference` writes the manual's list from this one. */
+
+interface MetricDefinition {
+  readonly type: 'gauge' | 'counter' | 'histogram';
+  readonly labels: readonly string[];
+  readonly help: string;
+}
+
+export const METRICS = {
+  pacemaker_up: { type: 'gauge', labels: [], help: 'Whether pacemakerd of this host answers' },
+  pacemaker_quorate: { type: 'gauge', labels: [], help: 'Whether the partition has quorum' },
+  pacemaker_healthy: { type: 'gauge', labels: [], help: 'Whether no problem has the severity failed' },
+  pacemaker_problems: { type: 'gauge', labels: ['severity'], help: 'Problems by severity' },
+  pacemaker_node_state: { type: 'gauge', labels: ['node', 'state'], help: 'State of each node' },
+  pacemaker_node_attribute: {
+    type: 'gauge',
+    labels: ['node', 'name'],
+    help: 'Node attributes with a number or a health colour (0 to 2)',
+  },
+  pacemaker_resource_active: {
+    type: 'gauge',
+    labels: ['resource', 'node', 'role'],
+    help: 'Whether a resource is active on a node',
+  },
+  pacemaker_resource_down: {
+    type: 'gauge',
+    labels: ['resource'],
+    help: 'Whether a resource that should run is not active on any node',
+  },
+  pacemaker_fail_count: {
+    type: 'gauge',
+    labels: ['node', 'resource'],
+    help: 'Failures of a resource on a node',
+  },
+  pacemaker_single_point_of_failure: {
+    type: 'gauge',
+    labels: ['resource', 'node'],
+    help: 'The resource stays down after the loss of the node',
+  },
+  pacemaker_operation_seconds: {
+    type: 'histogram',
+    labels: ['operation'],
+    help: 'Duration of starts, stops and role changes',
+  },
+  pacemaker_transition_seconds: {
+    type: 'histogram',
+    labels: [],
+    help: 'Duration of transitions that change resources',
+  },
+  pacemaker_transitions: { type: 'counter', labels: ['result'], help: 'Transitions that change resources' },
+  pacemaker_fencing: { type: 'counter', labels: ['target', 'result'], help: 'Finished fencing actions' },
+  pacemaker_interrupted_seconds: {
+    type: 'counter',
+    labels: ['resource'],
+    help: 'Time during which the service was away',
+  },
+} as const satisfies Readonly<Record<string, MetricDefinition>>;
+
+export type MetricName = keyof typeof METRICS;
