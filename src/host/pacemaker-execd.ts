@@ -15,6 +15,7 @@ import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
+import { ServiceWatch, type WatchEvent } from './watch/service-watch.ts';
 
 const LEFTOVER_POLL_MS = 50;
 const ROUNDS_BEFORE_WARNING = 40;
@@ -30,6 +31,8 @@ export interface PacemakerExecdOptions {
   readonly alerts: (post: (event: ExecutorEvent) => void) => AlertRunner;
   /** Replaces the socket for `pacemakerd`: `pacemaker-remoted` has its executor in the same process. */
   readonly createListener?: (post: (event: ExecutorEvent) => void) => Listener;
+  /** Gets the hints in the place of the machine: in `pacemaker-remoted`, they are for the holder. */
+  readonly passHint?: (hint: Extract<WatchEvent, { readonly kind: 'hint' }>) => void;
   /** Ends the process. */
   readonly exit: () => void;
 }
@@ -40,6 +43,7 @@ export class PacemakerExecd {
   readonly #listener: Listener;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
+  readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') this.#certificates.check();
     this.#loop.post(event);
@@ -58,6 +62,7 @@ export class PacemakerExecd {
     agents,
     alerts,
     createListener,
+    passHint,
     exit,
   }: PacemakerExecdOptions) {
     this.#configuration = configuration;
@@ -74,7 +79,10 @@ export class PacemakerExecd {
     const remotePort = readRemotePort(process.env, log);
     const performers: Performers<ExecutorEffect> = {
       reply: ({ reply }) => this.#listener.reply(reply),
-      spawn: effect => this.#agents.spawn(effect),
+      spawn: effect => this.#spawn(effect),
+      watch: service => this.#services.watch(service),
+      unwatch: ({ resource }) => this.#services.unwatch(resource),
+      'kill-service': effect => void this.#services.kill(effect.effect, effect),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {
@@ -111,8 +119,23 @@ export class PacemakerExecd {
     this.#listener =
       createListener?.(event => this.#loop.post(event)) ??
       new ExecutorListener(event => this.#loop.post(event));
-    this.#agents = agents(event => this.#loop.post(event));
+    this.#services = new ServiceWatch({
+      stateFolder: configuration.paths.agentStateFolder,
+      findUnit: agent => this.#agents.findUnit(agent),
+      post: event => (event.kind === 'hint' && passHint ? passHint(event) : this.#loop.post(event)),
+      log: (level, text) => log.write(level, text),
+    });
+    this.#agents = agents(event => {
+      if (event.kind === 'exited' || event.kind === 'spawn-failed') this.#services.endAgent(event.effect);
+      this.#loop.post(event);
+    });
     this.#alerts = alerts(event => this.#loop.post(event));
+  }
+
+  #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
+    if (effect.startsService)
+      this.#services.startService(effect.effect, effect, () => this.#agents.spawn(effect));
+    else this.#agents.spawn(effect);
   }
 
   /**

@@ -39,7 +39,7 @@ export function buildCib(settings: Settings): XmlElement {
         ...createRemoteConstraints(settings.remotes),
       ]),
       ...topologyElements(settings, nodes),
-      ...resourceDefaults(settings.features),
+      ...resourceDefaults(settings),
     ]),
     element('status'),
   ]);
@@ -131,9 +131,15 @@ function featureConstraints({ features, resources }: Settings): readonly XmlElem
   ];
 }
 
-function resourceDefaults({ failureTimeout }: Features): readonly XmlElement[] {
+function resourceDefaults({
+  features: { failureTimeout },
+  executorOptions,
+}: Settings): readonly XmlElement[] {
   const set = 'defaults';
-  const pairs = failureTimeout === 0 ? [] : [nvpair(set, 'failure-timeout', `${failureTimeout}s`)];
+  const pairs = [
+    ...(failureTimeout === 0 ? [] : [nvpair(set, 'failure-timeout', `${failureTimeout}s`)]),
+    ...Object.entries(executorOptions?.defaults ?? {}).map(([name, value]) => nvpair(set, name, value)),
+  ];
   return pairs.length === 0
     ? []
     : [element('rsc_defaults', {}, [element('meta_attributes', { id: set }, pairs)])];

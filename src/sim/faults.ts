@@ -185,6 +185,7 @@ const INJECTORS: Readonly<Record<FaultKind, Injector>> = {
     world.note(`${service} on ${node} ends unexpectedly`);
     world.truth.set(service, node, undefined);
     world.notifyCheckers(watcher => watcher.serviceChanged(service));
+    world.nodes.find(({ member }) => member.name === node)?.executor?.watches.handleEnd(service);
   },
   'lose-disk': (world, random) => {
     const node = pickNode(world, random, isUp);

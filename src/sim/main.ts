@@ -18,6 +18,7 @@ Usage: npm run sim -- OPTION...
 
   --nodes K       number of nodes (default: chosen by the seed)
   --remotes       add remote nodes, guest nodes and a bundle with a resource, and their faults
+  --executor-options  set early-monitor, monitor-retries and stop-escalation for all resources
   --jobs J        number of parallel simulations (default: number of CPU cores)
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the first seed that detects it
@@ -30,7 +31,8 @@ function parseOptions(words: readonly string[]): Map<string, string> {
   const options = new Map<string, string>();
   for (let i = 0; i < words.length; i += 1) {
     const [name = '', inline] = (words[i] ?? '').split('=', 2);
-    if (['--verbose', '--help', '--bugs', '--keep-going', '--remotes'].includes(name)) options.set(name, '');
+    if (['--verbose', '--help', '--bugs', '--keep-going', '--remotes', '--executor-options'].includes(name))
+      options.set(name, '');
     else if (['--seed', '--seeds', '--hours', '--nodes', '--bug', '--jobs'].includes(name)) {
       const value = inline ?? words[++i];
       if (value === undefined) throw new Error(`${name} requires a value`);
@@ -91,6 +93,7 @@ async function main(): Promise<boolean> {
     ...(nodes === undefined ? {} : { nodes: Number(nodes) }),
     ...(bug === undefined ? {} : { bug }),
     hasRemotes: options.has('--remotes'),
+    hasExecutorOptions: options.has('--executor-options'),
   };
   const seed = options.get('--seed');
   if (seed !== undefined) {

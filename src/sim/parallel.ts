@@ -12,6 +12,7 @@ interface ParallelOptions {
   readonly deadline?: number;
   readonly nodes?: number;
   readonly hasRemotes: boolean;
+  readonly hasExecutorOptions: boolean;
   readonly bug?: Bug;
   /** Whether the other seeds still run after a failure. */
   readonly keepsGoing: boolean;
@@ -25,6 +26,7 @@ interface WorkerSeeds {
   readonly deadline?: number;
   readonly nodes?: number;
   readonly hasRemotes: boolean;
+  readonly hasExecutorOptions: boolean;
   readonly bug?: string;
   readonly keepsGoing: boolean;
 }
@@ -79,7 +81,7 @@ export async function runInParallel({ jobs, bug, print, ...range }: ParallelOpti
   if (range.keepsGoing) for (const line of formatFailedCheckers(failures)) print(line);
   print(formatFailure(failure));
   print(
-    `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''} --verbose`,
+    `To see its history: npm run sim -- --seed ${failure.seed}${range.hasRemotes ? ' --remotes' : ''}${range.hasExecutorOptions ? ' --executor-options' : ''} --verbose`,
   );
   return false;
 }
@@ -106,6 +108,7 @@ function runSeeds({
   deadline,
   nodes,
   hasRemotes,
+  hasExecutorOptions,
   bug: bugName,
   keepsGoing,
 }: WorkerSeeds): void {
@@ -115,6 +118,7 @@ function runSeeds({
     const outcome = run({
       seed,
       hasRemotes,
+      hasExecutorOptions,
       ...(nodes === undefined ? {} : { nodes }),
       ...(bug === undefined ? {} : { bug }),
     });

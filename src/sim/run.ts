@@ -26,6 +26,7 @@ import { UnjustifiedStopChecker } from './checkers/unjustified-stop.ts';
 import { Clients } from './clients.ts';
 import { copyLimitsOf } from './configuration.ts';
 import { runDrill } from './drills.ts';
+import { addExecutorOptions } from './executor-options.ts';
 import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
 import { RemoteScenario } from './remote/scenario.ts';
 import { addRemotes } from './remote/settings.ts';
@@ -40,6 +41,8 @@ export interface RunOptions {
   readonly nodes?: number;
   /** Adds remote and guest nodes, with their faults. */
   readonly hasRemotes?: boolean;
+  /** Sets `early-monitor`, `monitor-retries` and `stop-escalation`. */
+  readonly hasExecutorOptions?: boolean;
   readonly bug?: Bug;
   /** Changes the random settings. */
   readonly adjust?: (settings: Settings) => Settings;
@@ -73,11 +76,13 @@ export function run({
   seed,
   nodes,
   hasRemotes,
+  hasExecutorOptions,
   bug,
   adjust = settings => settings,
   print,
 }: RunOptions): Outcome {
-  const drawn = hasRemotes ? addRemotes(drawSettings(seed, nodes)) : drawSettings(seed, nodes);
+  const cluster = hasRemotes ? addRemotes(drawSettings(seed, nodes)) : drawSettings(seed, nodes);
+  const drawn = hasExecutorOptions ? addExecutorOptions(cluster) : cluster;
   const settings = adjust({ ...drawn, faults: bug?.faults ?? drawn.faults });
   for (const line of describeSettings(settings)) print?.(line);
   const world = new World({

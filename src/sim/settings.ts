@@ -6,6 +6,7 @@
 import { Random } from '../core/base/random.ts';
 import type { NetworkTimes } from './corosync/network.ts';
 import type { QuorumSettings } from './corosync/quorum.ts';
+import type { ExecutorOptionSettings } from './executor-options.ts';
 import { type Drill, drawLongActions, type LongAction } from './long-actions.ts';
 import type { RemoteSettings } from './remote/settings.ts';
 import type { AgentBehaviour } from './world/agents.ts';
@@ -199,6 +200,8 @@ export interface Settings {
   readonly drill?: Drill | undefined;
   /** Only with `--remotes`. */
   readonly remotes?: RemoteSettings;
+  /** Only with `--executor-options`. */
+  readonly executorOptions?: ExecutorOptionSettings;
 }
 
 export function drawSettings(seed: number, nodes?: number): Settings {

@@ -74,6 +74,11 @@ function formatEffect(effect: executor.Effect): string {
       return `close-link ${effect.link}${effect.dropsUnsent ? ' at once' : ''}`;
     case 'send-on-link':
       return `send ${effect.link} ${effect.request.kind}`;
+    case 'watch':
+    case 'unwatch':
+      return `${effect.kind} ${effect.resource}`;
+    case 'kill-service':
+      return `kill-service ${effect.effect} ${effect.resource}`;
     case 'exit':
     case 'kill-client':
       return effect.kind;

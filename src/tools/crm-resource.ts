@@ -19,6 +19,7 @@ import {
   forceResourceAction,
   parseParameters,
 } from './resource/force.ts';
+import { sendHint } from './resource/hint.ts';
 import { banResource, clearConstraints, moveResource } from './resource/location.ts';
 import { printOperations } from './resource/operations.ts';
 import { deleteParameter, deleteResource, setParameter } from './resource/parameter.ts';
@@ -66,6 +67,7 @@ const COMMANDS: Readonly<Partial<Record<keyof Options, Command>>> = {
   refresh: context => cleanUp(context, { failuresOnly: false }),
   delete: deleteResource,
   fail: reportFailure,
+  hint: sendHint,
   restart: restartResource,
   wait: waitUntilSettled,
 };

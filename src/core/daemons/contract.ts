@@ -247,6 +247,15 @@ export type ExecutorEvent =
     }
   /** Can follow `kill-group` with `isTimeout`, before `exited`. */
   | { readonly kind: 'recorded'; readonly effect: EffectId; readonly record: FlightRecord }
+  /** Something that the effect `watch` has named is gone. `reason`: `process 812 (nginx) has ended`. */
+  | { readonly kind: 'hint'; readonly resource: string; readonly reason: string }
+  /** `processes`: `812 (nginx)`. `problem`: why some may still run. */
+  | {
+      readonly kind: 'service-killed';
+      readonly effect: EffectId;
+      readonly processes: readonly string[];
+      readonly problem?: string;
+    }
   | { readonly kind: 'tick' }
   /** Requests the effect `exit`, after the end of the running alerts. */
   | { readonly kind: 'shut-down' };
@@ -277,7 +286,14 @@ export type ExecutorEffect =
       readonly action: string;
       readonly parameters: Readonly<Record<string, string>>;
       readonly resource: string;
+      /** The processes that the agent leaves running are the service, for `watch` and `kill-service`. */
+      readonly startsService?: true;
     }
+  /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
+  | ({ readonly kind: 'watch' } & Service)
+  | { readonly kind: 'unwatch'; readonly resource: string }
+  /** Kills the processes of the service. The event `service-killed` follows. No process is killed after `KILL_TIMEOUT`. */
+  | ({ readonly kind: 'kill-service'; readonly effect: EffectId } & Service)
   /** Runs an alert agent in a new process group, as the user of the cluster. The world adds variables with the time. */
   | {
       readonly kind: 'spawn-alert';
@@ -309,6 +325,8 @@ export type ExecutorEffect =
       readonly text: string;
       readonly fields?: Readonly<Record<string, string | number | undefined>>;
     };
+
+export type Service = Pick<ExecutorAction, 'resource' | 'agent' | 'parameters'>;
 
 export interface AgentReference {
   /** ocf, systemd, lsb, service, stonith. */

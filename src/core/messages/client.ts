@@ -81,6 +81,8 @@ const CONTROLLER_REQUEST = variants('operation', {
   }),
   /** Records a failure of the resource on the node, like a failed monitor. */
   fail: record({ resource: RESOURCE, node: NODE }),
+  /** With `early-monitor`, runs the recurring monitor of the resource on the client's host now. */
+  hint: record({ resource: RESOURCE }),
   'remove-node': record({ node: NODE }),
   'shut-down': record({ node: optional(NODE) }),
 });

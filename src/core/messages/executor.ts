@@ -3,6 +3,7 @@
  * is upgraded, so the names of kinds and members must not change.
  */
 import type { Duration, Instant } from '../base/time.ts';
+import type { ExecutorOptions, ExecutorOptionTable } from '../model/executor-options.ts';
 import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 import type { ConnectionPhase, ConnectionReply, ConnectionRequest } from './executor-remote.ts';
 import type { RemoteDaemon } from './remote.ts';
@@ -28,6 +29,8 @@ export interface ExecutorAction {
   readonly parameters: Readonly<Record<string, string>>;
   /** Returned with each result: the transition key. */
   readonly userData?: string;
+  /** Only in `pacemaker-remoted`, which has no table of options. */
+  readonly options?: ExecutorOptions;
   /** Only in the record of an active resource: an operation that has started and not ended. */
   readonly unfinished?: string;
 }
@@ -75,6 +78,10 @@ export type ExecutorRequest =
       readonly request: number;
       readonly agent: ExecutorAction['agent'];
     }
+  /** Replaces the options of all resources. There is no reply. Not sent in a cluster that sets none. */
+  | { readonly kind: 'set-options'; readonly options: ExecutorOptionTable }
+  /** From `crm_resource --hint`. There is no reply. */
+  | { readonly kind: 'hint'; readonly resource: string }
   /** Runs an alert agent. There is no reply. */
   | { readonly kind: 'alert'; readonly alert: AlertCall }
   /** Deletes the records of a resource. There is only a reply, `forgotten`, if the resource may be active. */
@@ -109,6 +116,8 @@ export interface ExecutorResult {
   readonly endedAt: Instant;
   /** For a recurring operation: time of the first run with this outcome. */
   readonly changedAt?: Instant;
+  /** For a recurring monitor: time of the hint that has preceded this outcome. */
+  readonly hintedAt?: Instant;
 
   /** For a successful `start` or `migrate_from` of a connection. */
   readonly daemon?: RemoteDaemon;
@@ -116,7 +125,15 @@ export interface ExecutorResult {
   readonly isHandedOver?: true;
 }
 
+/** A failed run of a monitor or stop that does not count, because the action is repeated. */
+export interface NearMiss
+  extends Pick<ExecutorResult, 'action' | 'status' | 'exitStatus' | 'exitReason' | 'errorOutput'> {
+  readonly duration: Duration;
+}
+
 export type ExecutorReply =
+  /** Only for a `pacemakerd` that has sent `set-options`: one of an earlier release ends at a reply that it does not know. */
+  | (NearMiss & { readonly kind: 'near-miss' })
   | ConnectionReply
   | { readonly kind: 'pong' }
   | { readonly kind: 'result'; readonly result: ExecutorResult }
@@ -136,6 +153,8 @@ export type ExecutorReply =
       readonly answersPings?: true;
       /** Absent if the executor does not support remote nodes. */
       readonly connections?: readonly ConnectionListing[];
+      /** The last `set-options`, unless it was empty. */
+      readonly options?: ExecutorOptionTable;
     })
   | {
       readonly kind: 'metadata';

@@ -101,13 +101,24 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   lrmd_rsc_userdata_str: action.userData,
   lrmd_timeout: action.timeout,
   lrmd_rsc_start_delay: action.startDelay,
+  lrmd_monitors_early: action.options?.monitorsEarly,
+  lrmd_kills_service: action.options?.killsService,
 });
+
+function readOptions(source: XmlElement): RemoteAction['options'] {
+  const monitorsEarly = readFlag(source, 'lrmd_monitors_early');
+  const killsService = readFlag(source, 'lrmd_kills_service');
+  return (monitorsEarly ?? killsService) && omitUndefined({ monitorsEarly, killsService });
+}
 
 export const readAction = (source: XmlElement): RemoteAction => ({
   ...readOperation(source),
   timeout: readDuration(source, 'lrmd_timeout'),
   startDelay: readDuration(source, 'lrmd_rsc_start_delay'),
-  ...omitUndefined({ userData: readOptionalName(source, 'lrmd_rsc_userdata_str') }),
+  ...omitUndefined({
+    userData: readOptionalName(source, 'lrmd_rsc_userdata_str'),
+    options: readOptions(source),
+  }),
   parameters: readParameters(source),
 });
 

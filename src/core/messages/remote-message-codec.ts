@@ -71,6 +71,7 @@ function encodeReply({ code, call, daemon, clientId, registered, recurring = [] 
     uptime: daemon?.uptimeSeconds,
     node_start_state: daemon?.startState,
     lrmd_keeps_results: daemon?.keepsResults,
+    lrmd_supports_options: daemon?.supportsOptions,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
   };
   const resources = [...Map.groupBy(recurring, ({ resource }) => resource)].map(([resource, operations]) =>
@@ -169,6 +170,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       uptimeSeconds: uptime < 0 ? undefined : uptime,
       startState: readOptionalName(root, 'node_start_state'),
       keepsResults: readFlag(root, 'lrmd_keeps_results'),
+      supportsOptions: readFlag(root, 'lrmd_supports_options'),
     }),
   };
 }

@@ -4,6 +4,7 @@
  * `remote-frame.ts` the frames around it.
  */
 import type { Duration } from '../base/time.ts';
+import type { ExecutorOptions } from '../model/executor-options.ts';
 import type { XmlElement } from '../xml/element.ts';
 
 export const REMOTE_PORT = 3121;
@@ -31,6 +32,8 @@ export interface RemoteAction extends RemoteOperation {
   readonly startDelay: Duration;
   readonly userData?: string;
   readonly parameters: Readonly<Record<string, string>>;
+  /** Not in Pacemaker. The holder repeats a monitor itself. */
+  readonly options?: Omit<ExecutorOptions, 'monitorRetries'>;
 }
 
 /** A channel is the connection of one tool on the remote node to a service of the cluster. */
@@ -110,7 +113,12 @@ export interface RemoteDaemon {
   readonly startState?: string;
   /** The results that are not acknowledged follow this reply. */
   readonly keepsResults?: true;
+  /** The daemon acts on the `options` of an action. */
+  readonly supportsOptions?: true;
 }
+
+/** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */
+export const HINT_NOTIFICATION = 'lrmd_rsc_hint';
 
 export interface RemoteReply {
   readonly kind: 'reply';

@@ -65,3 +65,7 @@ export function stripInstanceNumber(id: string): string {
 }
 
 const COLON = 58;
+
+/** The bundle for which the scheduler would create a container, an address or a connection with this id. */
+export const findBundleId = (id: string): string | undefined =>
+  /^(.+?)-(?:(?:docker-|podman-)?\d+|ip-.+)$/.exec(id)?.[1];

@@ -132,6 +132,12 @@ export class AgentRunner {
     }
   }
 
+  /** The name of the systemd unit, if the agent is one. */
+  findUnit(agent: Spawn['agent']): string | undefined {
+    const resolved = resolveAgent(agent, this.#options.folders);
+    return resolved.kind === 'systemd' ? toUnitName(resolved.unit) : undefined;
+  }
+
   /** Signals the process group of an agent. Does nothing if the agent has exited. */
   signal(effect: EffectId, signal: 'TERM' | 'KILL'): void {
     this.#running.get(effect)?.kill(signal);

@@ -8,6 +8,7 @@ import { open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FlightRecord } from '../../core/daemons/contract.ts';
 import { listLastLines } from '../../core/daemons/executor/outcome.ts';
+import { BlockingQueue, waitAtMost } from './blocking-queue.ts';
 import {
   findBlockingProcess,
   type ProcessOwner,
@@ -90,10 +91,7 @@ export class FlightRecorder {
     const reading = this.#reads.add(async () => {
       for (const { pid } of blockedLast) commands.set(pid, (await readCommandLine(pid)).map(hideSecrets));
     });
-    await new Promise<void>(resolve => {
-      const timer = setTimeout(resolve, MAX_WAIT_MS);
-      void reading.then(() => clearTimeout(timer)).then(resolve);
-    });
+    await waitAtMost(reading, MAX_WAIT_MS);
     return commands;
   }
 
@@ -113,26 +111,6 @@ export class FlightRecorder {
     const text = lines.map(line => `${line.slice(0, MAX_LINE_LENGTH)}\n`).join('');
     void this.#writes.add(() => writeRecord(folder, path, text));
     return path;
-  }
-}
-
-/** Runs one task at a time, so that tasks that block occupy only one of the few threads of Node.js. */
-class BlockingQueue {
-  static readonly #MAX_LENGTH = 100;
-  #last: Promise<void> = Promise.resolve();
-  #length = 0;
-
-  /** Never rejects: the log has the most important part of a record. */
-  add(task: () => Promise<void>): Promise<void> {
-    if (this.#length >= BlockingQueue.#MAX_LENGTH) return Promise.resolve();
-    this.#length += 1;
-    this.#last = this.#last
-      .then(task)
-      .catch(() => undefined)
-      .then(() => {
-        this.#length -= 1;
-      });
-    return this.#last;
   }
 }
 

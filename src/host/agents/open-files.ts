@@ -14,15 +14,18 @@ function readInitialLimit(): bigint {
 }
 
 /** Processes that `start` creates inherit the initial limit. This process keeps the higher one for its pipes. */
-export function withInitialFileLimit<Result>(start: () => Result): Result {
+export const withInitialFileLimit = <Result>(start: () => Result): Result =>
+  withSoftLimit(linuxNumbers().RLIMIT_NOFILE, readInitialLimit(), start);
+
+/** `kind`: a number `RLIMIT_…`. */
+export function withSoftLimit<Result>(kind: number, limit: bigint, start: () => Result): Result {
   const { getrlimit, setrlimit } = libc();
-  const { RLIMIT_NOFILE } = linuxNumbers();
   const limits = new BigUint64Array(2);
-  if (getrlimit(RLIMIT_NOFILE, limits) !== 0) return start();
-  setrlimit(RLIMIT_NOFILE, limits.with(0, readInitialLimit()));
+  if (getrlimit(kind, limits) !== 0) return start();
+  setrlimit(kind, limits.with(0, limit));
   try {
     return start();
   } finally {
-    setrlimit(RLIMIT_NOFILE, limits);
+    setrlimit(kind, limits);
   }
 }

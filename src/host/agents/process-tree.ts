@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { listProcessIds, readProcess, readProcessFile } from '../../system/process-table.ts';
 
 /** The unit of times in `/proc`, on all supported processors. */
-const TICKS_PER_SECOND = 100;
+export const TICKS_PER_SECOND = 100;
 const MAX_SEARCH_MS = 100;
 const MAX_PROCESSES = 40;
 

@@ -76,12 +76,17 @@ export class Unit {
     return `${text} with ${failure === 'exit-code' ? 'exit status' : 'signal'} ${status}`;
   }
 
+  /** The ids of the processes in the unit's control group. */
+  async listProcesses(): Promise<readonly number[]> {
+    const call = { member: 'GetUnitProcesses', signature: 's', body: [this.name] };
+    const [processes] = await this.#systemd.call(call, this.#signal);
+    return (processes as readonly (readonly [group: string, pid: number])[]).map(([, pid]) => pid);
+  }
+
   /** systemd gives up on processes that it must not kill (`SendSIGKILL=no`) or cannot kill, and calls the unit failed. */
   async hasSurvivingProcesses(state: UnitState): Promise<boolean> {
     if ((await this.readFailure(state)) !== 'timeout') return false;
-    const call = { member: 'GetUnitProcesses', signature: 's', body: [this.name] };
-    const [processes] = await this.#systemd.call(call, this.#signal);
-    if ((processes as readonly unknown[]).length === 0) return false;
+    if ((await this.listProcesses()).length === 0) return false;
     // With these settings the main process was killed, and the others are meant to stay.
     return !(
       (await this.readProperty(state, 'Service.KillMode')) === 'process' &&

@@ -31,8 +31,8 @@ const RUNNING_STATES = ['active', 'reloading', 'refreshing'];
 /** All other states, also those of later versions of systemd, are changes whose end is awaited. */
 const STOPPED_STATES = ['inactive', 'failed', 'maintenance'];
 
-const isRunning = ({ activeState }: UnitState): boolean => RUNNING_STATES.includes(activeState);
-const isSettled = (state: UnitState): boolean =>
+export const isRunning = ({ activeState }: UnitState): boolean => RUNNING_STATES.includes(activeState);
+export const isSettled = (state: UnitState): boolean =>
   state.job === undefined && (isRunning(state) || STOPPED_STATES.includes(state.activeState));
 
 const toResult = (status: number, reason?: string): SystemdResult => ({
@@ -102,7 +102,7 @@ export class Systemd {
   }
 }
 
-function rejectOnAbort<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
+export function rejectOnAbort<Value>(work: Promise<Value>, signal: AbortSignal): Promise<Value> {
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
     work.then(resolve, reject);

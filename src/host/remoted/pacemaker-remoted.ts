@@ -54,6 +54,7 @@ export class PacemakerRemoted {
     this.#executor = new PacemakerExecd({
       ...options,
       exit: () => undefined,
+      passHint: post,
       createListener: postToExecutor => {
         this.#postToExecutor = postToExecutor;
         return {

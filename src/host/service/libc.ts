@@ -39,6 +39,12 @@ function load() {
       'int setsockopt(int descriptor, int level, int option, void *value, uint32_t length)',
     ),
     connect: library.func('int connect(int descriptor, void *address, uint32_t length)'),
+    bind: library.func('int bind(int descriptor, void *address, uint32_t length)'),
+    recv: library.func('int64_t recv(int descriptor, void *buffer, size_t length, int flags)'),
+    epoll_create1: library.func('int epoll_create1(int flags)'),
+    epoll_ctl: library.func('int epoll_ctl(int epoll, int operation, int descriptor, void *event)'),
+    epoll_wait: library.func('int epoll_wait(int epoll, void *events, int count, int timeout)'),
+    syscall: library.func('long syscall(long number, ...)'),
     send: library.func('int64_t send(int descriptor, const char *text, size_t length, int flags)'),
   };
 }

@@ -11,7 +11,7 @@ const TARGETS = {
   ppc64: ['powerpc64le', '-D__powerpc__', '-D__powerpc64__', '-D_CALL_ELF=2'],
 };
 const HEADERS =
-  'fcntl grp linux/capability poll pwd signal spawn stddef sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/un sys/wait syslog time';
+  'fcntl grp linux/capability linux/rtnetlink poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
 
 /** What native calls assume about structures, and the numbers outside the table. */
 const LAYOUTS = [
@@ -20,6 +20,8 @@ const LAYOUTS = [
   'sizeof(struct rlimit) == 16 && sizeof(time_t) == 8 && sizeof(gid_t) == 4 && sizeof(socklen_t) == 4',
   'sizeof(sigset_t) == 128 && sizeof(posix_spawnattr_t) <= 512 && sizeof(posix_spawn_file_actions_t) <= 512',
   'offsetof(struct sockaddr_un, sun_path) == 2 && sizeof(struct __user_cap_data_struct) == 12',
+  'sizeof(struct sockaddr_nl) == 12 && offsetof(struct sockaddr_nl, nl_groups) == 8',
+  'sizeof(struct epoll_event) <= 16 && offsetof(struct epoll_event, events) == 0',
   'POLLIN == 1 && POLLOUT == 4 && POLLHUP == 16 && WEXITSTATUS(0x300) == 3 && WTERMSIG(0x89) == 9',
   'LOG_DAEMON == 3 << 3 && LOG_LOCAL0 == 16 << 3 && LOG_CRIT == 2 && LOG_DEBUG == 7',
 ];

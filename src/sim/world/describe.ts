@@ -98,6 +98,10 @@ export function describeExecutorEffect(effect: ExecutorEffect): string | undefin
     case 'exit':
     case 'kill-client':
       return effect.kind;
+    case 'kill-service':
+      return `kill-service ${effect.effect} ${effect.resource}`;
+    case 'watch':
+    case 'unwatch':
     case 'save-active-resource':
       return undefined;
     case 'log':

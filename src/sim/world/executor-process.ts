@@ -2,6 +2,7 @@ import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.
 import * as executor from '../../core/daemons/executor/executor.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
+import { ServiceWatches } from '../executor-options.ts';
 import { Links } from '../remote/link.ts';
 import type { RunPlan } from './agents.ts';
 import { type AgentRun, planAgentRun } from './agents.ts';
@@ -28,6 +29,7 @@ interface AgentChild {
 export class ExecutorProcess {
   readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
   readonly links: Links;
+  readonly watches: ServiceWatches;
   readonly #node: SimNode;
   readonly #children = new Map<number, AgentChild>();
   #client: SupervisorProcess | undefined;
@@ -36,6 +38,10 @@ export class ExecutorProcess {
   constructor(node: SimNode) {
     this.#node = node;
     this.links = new Links(node, event => this.handle(event));
+    this.watches = new ServiceWatches(node, {
+      post: event => this.handle(event),
+      isAlive: () => this.process.isAlive,
+    });
     const clock = node.clockFromNow();
     this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
       env: () => ({ now: clock(), clockOffset: node.clock() - clock() }),
@@ -222,6 +228,9 @@ const PERFORMERS: Performers = {
   'kill-client': process => process.killClient(),
   'save-active-resource': (process, effect) => process.keep(effect),
   log: () => {},
+  watch: ({ watches }, effect) => watches.perform(effect),
+  unwatch: ({ watches }, effect) => watches.perform(effect),
+  'kill-service': ({ watches }, effect) => watches.perform(effect),
   'open-link': ({ links }, effect) => links.perform(effect),
   'send-on-link': ({ links }, effect) => links.perform(effect),
   'close-link': ({ links }, effect) => links.perform(effect),

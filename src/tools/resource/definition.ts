@@ -176,6 +176,10 @@ export const definition = defineCommand({
       short: 'F',
       ...flag('advanced', '(Advanced) Report a failure of the resource on the node of -N to the cluster'),
     },
+    hint: flag(
+      'advanced',
+      '(Advanced) Run the recurring monitor of the resource on this host now; it needs early-monitor=true',
+    ),
     restart: flag(
       'advanced',
       '(Advanced) Restart the resource and all resources that depend on it; with -N, only the instances of a clone on that node',

@@ -8,7 +8,8 @@ import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remo
 import { sectionOf } from '../../cib/sections.ts';
 import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
-import { type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
+import { formatBundleKey } from '../../model/executor-options.ts';
+import { findBundleId, type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
   isDiscovery,
@@ -28,7 +29,7 @@ import { startShutdown } from './node/shutdown.ts';
 import { findServingPeer } from './remote/conditions.ts';
 import { sendHistoryRequest } from './remote/routing.ts';
 import type { ControllerState } from './state.ts';
-import { multicast, send, type Turn, writeCib } from './turn.ts';
+import { multicast, send, sendToExecutor, type Turn, writeCib } from './turn.ts';
 
 export function handleClientRequest(
   turn: Turn,
@@ -77,6 +78,8 @@ const createRefusal = (refusal: 'no-dc' | 'no-such-object' | 'invalid', message:
   message,
 });
 
+const xpathOfState = (node: NodeName): string => `/cib/status/node_state[@uname=${quoteXPath(node)}]`;
+
 /** The changes of the CIB that the request causes, for the check of the client's permissions. */
 function describeChanges(turn: Turn, body: ControllerRequest): readonly CibCall[] {
   const { cib } = turn.state;
@@ -88,15 +91,15 @@ function describeChanges(turn: Turn, body: ControllerRequest): readonly CibCall[
         xpath: xpathOfResource(attribute(state, 'id') ?? '', id),
       }));
     case 'fail':
-      return [{ operation: 'delete', xpath: `/cib/status/node_state[@uname=${quoteXPath(body.node)}]/lrm` }];
+      return [{ operation: 'delete', xpath: `${xpathOfState(body.node)}/lrm` }];
+    case 'hint':
+      return [{ operation: 'delete', xpath: `${xpathOfState(turn.env.node.name)}/lrm` }];
     case 'remove-node':
       return [
         { operation: 'delete', xpath: `/cib/configuration/nodes/node[@uname=${quoteXPath(body.node)}]` },
       ];
-    case 'shut-down': {
-      const state = `/cib/status/node_state[@uname=${quoteXPath(body.node ?? turn.env.node.name)}]`;
-      return [{ operation: 'delete', xpath: state }];
-    }
+    case 'shut-down':
+      return [{ operation: 'delete', xpath: xpathOfState(body.node ?? turn.env.node.name) }];
     default:
       return [];
   }
@@ -114,6 +117,9 @@ function executeRequest(turn: Turn, body: ControllerRequest): ClientReply {
       return refreshHistory(turn, body);
     case 'fail':
       return failResource(turn, body.resource, body.node);
+    case 'hint':
+      sendToExecutor(turn, { kind: 'hint', resource: body.resource });
+      return { ok: true };
     case 'remove-node':
       return removeNode(turn, body.node);
     case 'shut-down':
@@ -199,7 +205,7 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
       if (
         resources !== undefined &&
         !resources.has(stripInstanceNumber(id)) &&
-        !resources.has(findBundle(id))
+        !resources.has(formatBundleKey(findBundleId(id)))
       )
         continue;
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
@@ -231,17 +237,13 @@ const isLost = (turn: Turn, state: XmlElement): boolean =>
   findServingPeer(turn.state, nodeName(attribute(state, 'uname') ?? '')) === undefined &&
   (isRemoteState(state) ? readRemoteState(state).isExpectedUp : attribute(state, 'expected') === 'member');
 
-/** The bundle for which the scheduler would create a container, an address or a connection with this id. */
-const findBundle = (id: string): string =>
-  `bundle ${/^(.+?)-(?:(?:docker-|podman-)?\d+|ip-.+)$/.exec(id)?.[1]}`;
-
 /** Ids of a primitive, or of all primitives in a group, clone or bundle. */
 function primitivesOf(cib: XmlElement, id: string): ReadonlySet<string> {
   const primitives = new Set([stripInstanceNumber(id)]);
   const resources = sectionOf(cib, 'resources');
   for (const element of resources === undefined ? [] : walk(resources)) {
     if (attribute(element, 'id') !== id) continue;
-    if (element.name === 'bundle') primitives.add(`bundle ${id}`);
+    if (element.name === 'bundle') primitives.add(formatBundleKey(id));
     for (const descendant of walk(element)) {
       if (descendant.name === 'primitive') primitives.add(attribute(descendant, 'id') ?? '');
     }

@@ -15,6 +15,7 @@ import * as election from '../../cluster/election.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { ExecutorReply, ExecutorResult } from '../../messages/executor.ts';
+import { EMPTY_OPTION_TABLE } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
 import type {
   Announcement,
@@ -52,6 +53,7 @@ import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
 import { endBurstIfDue } from './node/burst.ts';
 import { checkExecutor, executorCheckDeadline, handleAnswer } from './node/executor-check.ts';
+import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
 import { handleHistoryWrite, rewriteHistory } from './node/history-writes.ts';
 import { continueJoin, handleJoinAnswer } from './node/join.ts';
@@ -233,6 +235,7 @@ function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
   resignIfDown(turn);
   startElectionIfDue(turn);
+  updateExecutorOptions(turn);
   continueOrderQueue(turn);
   continueNodeWork(turn);
   continueRemoteNodes(turn, continueNodeWork);
@@ -310,7 +313,7 @@ function handleWriteOutcome(turn: Turn, { request, outcome }: CibWriteResult): v
 function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
   switch (reply.kind) {
     case 'listed':
-      updateLocal(turn, { listing: reply });
+      updateLocal(turn, { listing: reply, sentOptions: reply.options ? undefined : EMPTY_OPTION_TABLE });
       handleAnswer(turn);
       return;
     case 'pong':
@@ -332,6 +335,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     case 'connection':
     case 'certificates':
     case 'channel':
+    case 'near-miss':
       return;
     default:
       unreachable(reply);

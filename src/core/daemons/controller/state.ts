@@ -1,6 +1,7 @@
 /** State of the controller; its invariants are in `controller.ts`. */
 
 import type { Instant } from '../../base/time.ts';
+import type { ConfiguredOptions } from '../../cib/executor-option-table.ts';
 import type { FencedInstance } from '../../cib/fenced-instances.ts';
 import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
@@ -9,6 +10,7 @@ import type { ConfiguredNode } from '../../cluster/votes.ts';
 import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
 import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
+import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { ReloadRules } from '../../operation-history/format-record.ts';
 import type { OperationRecord } from '../../operation-history/operation-record.ts';
@@ -33,6 +35,7 @@ export interface ControllerState {
   readonly quorumMembers: ReadonlySet<NodeName>;
   readonly cib: XmlElement | undefined;
   readonly options: Options;
+  readonly executorOptions: ConfiguredOptions & { readonly configuration: XmlElement | undefined };
   /** Whether all peers have agreed on `cib`. */
   readonly cibAgreed: boolean;
   /** They have also started a term of the CIB. */
@@ -113,6 +116,8 @@ export interface LocalState {
   readonly listing: Listing | undefined;
   /** While connected: until when the executor must answer, or when it gets the next ping. */
   readonly executorCheck: { readonly isWaiting: boolean; readonly until: Instant } | undefined;
+  /** The options that the connected executor has got. Absent if it may have those of an earlier `pacemakerd`. */
+  readonly sentOptions: ExecutorOptionTable | undefined;
   /** Absent until the first listing was compared with the CIB. */
   readonly history: History | undefined;
   /** The history as it is saved for the next `pacemakerd`; at first, that of the previous one. */
@@ -377,6 +382,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   burst: undefined,
   listing: undefined,
   executorCheck: undefined,
+  sentOptions: undefined,
   history: undefined,
   savedHistory: new Map(),
   lastLoadCheck: undefined,
@@ -389,6 +395,7 @@ export const INITIAL_STATE: ControllerState = {
   hasHadQuorum: false,
   quorumMembers: new Set(),
   options: DEFAULT_OPTIONS,
+  executorOptions: { table: EMPTY_OPTION_TABLE, nextChange: undefined, configuration: undefined },
   cibAgreed: false,
   hasCibTerm: false,
   isCibRefused: false,

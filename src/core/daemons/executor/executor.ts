@@ -12,14 +12,17 @@
  * 6. Alert agents run beside all actions. Their end is awaited before the executor exits, up to a limit.
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
+ * 9. The options of a resource only run its agent earlier or once more; see `early-monitor.ts` and `repetitions.ts`.
  */
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
 import { REMOTE_PORT } from '../../messages/remote.ts';
+import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../contract.ts';
 import { finishAlert, hasAlerts, reportAlert, startAlerts, submitAlert } from './alerts.ts';
 import { checkClient, endClientCheck, handlePing } from './client-check.ts';
+import { handleHint, updateAllWatches } from './early-monitor.ts';
 import { listNode } from './listing.ts';
 import { finishMetadataRun, handleMetadataExit, handleMetadataRequest } from './metadata.ts';
 import { createSpawnFailure, interpretExit } from './outcome.ts';
@@ -33,7 +36,7 @@ import {
   listConnections,
   updateChannels,
 } from './remote/connections.ts';
-import { endRun, enforceTimeouts, keepFlightRecord } from './run.ts';
+import { endKill, endRun, enforceTimeouts, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
 
@@ -95,7 +98,12 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'connected':
     case 'disconnected':
-      turn.state = { ...turn.state, connected: event.kind === 'connected', isListed: false };
+      turn.state = {
+        ...turn.state,
+        connected: event.kind === 'connected',
+        isListed: false,
+        reportsNearMisses: false,
+      };
       endClientCheck(turn);
       updateChannels(turn);
       return;
@@ -127,6 +135,14 @@ function handleEvent(turn: Turn, event: Event): void {
     case 'recorded':
       keepFlightRecord(turn, event.effect, event.record);
       return;
+    case 'hint':
+      runEarlyMonitor(turn, event.resource, event.reason);
+      return;
+    case 'service-killed': {
+      const run = turn.state.runs.get(event.effect);
+      if (run?.kind === 'action') endKill(turn, run, event);
+      return;
+    }
     case 'tick':
       // A connection ends its late actions itself: they have no process.
       continueConnections(turn, turn.state.runs);
@@ -140,6 +156,17 @@ function handleEvent(turn: Turn, event: Event): void {
     default:
       unreachable(event);
   }
+}
+
+function runEarlyMonitor(turn: Turn, resource: string, reason: string): void {
+  handleHint(turn, resource, reason);
+  enqueueDueActions(turn);
+}
+
+function setOptions(turn: Turn, table: ExecutorOptionTable): void {
+  const options = Object.keys(table).length === 0 ? EMPTY_OPTION_TABLE : table;
+  turn.state = { ...turn.state, options, reportsNearMisses: true };
+  updateAllWatches(turn);
 }
 
 function exitWhenDone(turn: Turn): void {
@@ -178,6 +205,12 @@ function handleRequest(turn: Turn, request: ExecutorRequest): void {
     case 'forget':
       clearResource(turn, request.resource);
       return;
+    case 'set-options':
+      setOptions(turn, request.options);
+      return;
+    case 'hint':
+      runEarlyMonitor(turn, request.resource, 'a command has requested it');
+      return;
     case 'alert':
       submitAlert(turn, request.alert);
       return;
@@ -209,6 +242,7 @@ function sendList(turn: Turn): void {
       ...listNode(state, results),
       answersPings: true,
       connections: listConnections(turn),
+      ...(state.options !== EMPTY_OPTION_TABLE && { options: state.options }),
     },
   });
   turn.state = { ...state, isListed: true };

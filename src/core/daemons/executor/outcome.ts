@@ -155,7 +155,13 @@ export const listLastLines = (output: string, count: number): readonly string[] 
 export const findPrintedReason = (stderr: string): string | undefined =>
   cleanLine([...stderr.matchAll(OCF_EXIT_REASON)].at(-1)?.[1] ?? '').trim() || undefined;
 
-const REGULAR_STATUSES: readonly number[] = [OCF.ok, OCF.runningPromoted, OCF.degraded, OCF.degradedPromoted];
+/** A monitor with one of these has found the service active. */
+export const REGULAR_STATUSES: readonly number[] = [
+  OCF.ok,
+  OCF.runningPromoted,
+  OCF.degraded,
+  OCF.degradedPromoted,
+];
 
 /** The reason that the agent printed, or else its mistake; for a fence agent that failed, the last line of its errors. */
 function readExitReason(

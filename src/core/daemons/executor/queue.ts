@@ -2,12 +2,13 @@
 import { addDuration } from '../../base/time.ts';
 import type { ExecutorAction, ExecutorRequest } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { endWatch } from './early-monitor.ts';
 import { CANCELLED } from './outcome.ts';
 import { reportResult } from './result.ts';
 import { endRunEarly, startRun } from './run.ts';
 import {
-  type ActionRun,
   deleteResourceAction,
+  findActiveRun,
   formatRecurringKey,
   getQueue,
   getQueueName,
@@ -44,12 +45,6 @@ function hasAction({ state }: Turn, name: string, { asker, call }: ExecutorActio
     (run !== undefined && isSameAction(run.action))
   );
 }
-
-const findActiveRun = (state: Turn['state'], name: string): ActionRun | undefined => {
-  const { running } = getQueue(state, name);
-  const run = running === undefined ? undefined : state.runs.get(running);
-  return run?.kind === 'action' ? run : undefined;
-};
 
 /** Runs the operation at once and then after each interval; an existing one gets the new parameters. */
 function scheduleRecurring(turn: Turn, name: string, action: ExecutorAction): void {
@@ -204,6 +199,7 @@ function removeRecurring(turn: Turn, name: string, key: string, reason: 'cancell
 /** Deletes the records of a resource that was removed from the cluster. Its waiting actions are cancelled. */
 export function clearResource(turn: Turn, resource: string): void {
   deleteResourceAction(turn, resource);
+  endWatch(turn, resource);
   dropRecurring(turn, resource);
   const { running, waiting, delayed } = getQueue(turn.state, resource);
   setQueue(turn, resource, {

@@ -12,6 +12,7 @@ export interface FinishedAction {
   readonly queuedAt: Instant;
   readonly startedAt: Instant;
   readonly changedAt?: Instant;
+  readonly hintedAt?: Instant | undefined;
 }
 
 /** Sends the result to `pacemakerd` and keeps it until it is acknowledged. */
@@ -25,6 +26,7 @@ export function reportResult(turn: Turn, { action, outcome, ...times }: Finished
     queuedAt: toHostTime(times.queuedAt),
     startedAt: toHostTime(times.startedAt),
     ...(times.changedAt === undefined ? {} : { changedAt: toHostTime(times.changedAt) }),
+    ...(times.hintedAt === undefined ? {} : { hintedAt: toHostTime(times.hintedAt) }),
     endedAt: toHostTime(turn.env.now),
   };
   const unacknowledged = [...turn.state.unacknowledged, result];

@@ -12,7 +12,9 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { EffectId, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
+import { carryHints, endWatchBefore, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
+import { startsService } from './options.ts';
 import {
   CANCELLED,
   createTimeout,
@@ -21,6 +23,7 @@ import {
   replaceUndefinedStatus,
   translateOperation,
 } from './outcome.ts';
+import { type Kill, logKill, repeatIfAllowed } from './repetitions.ts';
 import { reportResult } from './result.ts';
 import { addErrorOutput, logActionRun, logFlightRecord } from './run-log.ts';
 import {
@@ -51,11 +54,13 @@ const getTimeout = (action: ExecutorAction): Duration =>
   action.timeout ||
   DEFAULT_TIMEOUT;
 
-export function startRun(turn: Turn, queue: string, { action, queuedAt }: QueuedAction): void {
+export function startRun(turn: Turn, queue: string, queued: QueuedAction): void {
+  const { action } = queued;
   assert(getQueue(turn.state, queue).running === undefined, 'one action of a resource runs at a time');
   recordActionStart(turn, action);
+  endWatchBefore(turn, action);
   const deadline = addDuration(turn.env.now, getTimeout(action));
-  spawnAgent(turn, { kind: 'action', queue, action, queuedAt, startedAt: turn.env.now, deadline });
+  spawnAgent(turn, { kind: 'action', queue, ...queued, startedAt: turn.env.now, deadline });
 }
 
 function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
@@ -72,7 +77,15 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     parameters:
       action.agent.standard === 'stonith' ? selectAgentParameters(action.parameters) : action.parameters,
     resource: action.resource,
+    ...(startsService(turn.state, action) && { startsService: true }),
   });
+}
+
+/** Runs the second stop. */
+export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: Kill): void {
+  logKill(turn, run, kill);
+  deleteRun(turn, run.effect);
+  spawnAgent(turn, { ...run, misses: 1, deadline: addDuration(turn.env.now, getTimeout(run.action)) });
 }
 
 /** `errorOutput`: what the agent printed to standard error. */
@@ -81,7 +94,7 @@ export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorO
   deleteRun(turn, run.effect);
   releaseQueue(turn, run.queue, run.effect);
   const outcome = getFinalOutcome(run, agentOutcome, errorOutput);
-  if (outcome === undefined) return;
+  if (outcome === undefined || repeatIfAllowed(turn, { run, outcome, errorOutput })) return;
   const trusted = distrustProbe(turn, run.action, outcome);
   recordOutcome(turn, run, addErrorOutput(run, trusted, errorOutput), errorOutput);
 }
@@ -152,6 +165,7 @@ function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string):
 function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput: string): void {
   const { action, queuedAt, startedAt } = run;
   recordActionEnd(turn, action, outcome);
+  updateWatch(turn, action, outcome);
   if (action.interval === 0 || run.ending?.reason === 'cancelled') {
     logActionRun(turn, run, outcome, errorOutput);
     if (action.agent.standard === 'stonith' && action.operation === 'start')
@@ -162,17 +176,20 @@ function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   const key = formatRecurringKey(action);
   const recurring = getQueue(turn.state, run.queue).recurring.get(key);
   if (recurring === undefined) return;
-  const { reported } = recurring;
+  const { reported, misses, hints } = recurring;
   const isSame = reported?.status === outcome.status && reported.exitStatus === outcome.exitStatus;
   // An agent that prints the same in each run would fill the log.
-  if (!isSame || recurring.errorOutput !== errorOutput) logActionRun(turn, run, outcome, errorOutput);
-  const times = { queuedAt, startedAt, changedAt: turn.env.now };
-  setRecurring(turn, run.queue, key, {
+  if (!isSame || misses || recurring.errorOutput !== errorOutput)
+    logActionRun(turn, run, outcome, errorOutput);
+  const hintedAt = hints?.openSince ?? hints?.lateSince;
+  const times = { queuedAt: misses?.since ?? queuedAt, startedAt, changedAt: turn.env.now, hintedAt };
+  const next = {
     action: recurring.action,
     nextAt: addDuration(turn.env.now, recurring.action.interval),
     reported: isSame ? reported : reportResult(turn, { action: recurring.action, outcome, ...times }),
     errorOutput,
-  });
+  };
+  setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
 }
 
 function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatus }: Outcome): void {
@@ -209,6 +226,8 @@ export function enforceTimeouts(turn: Turn): void {
   for (const run of turn.state.runs.values()) {
     if (run.deadline > turn.env.now) continue;
     if (isPaused(run)) endPause(turn, run);
+    else if (run.kind === 'action' && run.isKilling)
+      endKill(turn, run, { processes: [], problem: 'the kill has not ended in time' });
     else if (run.ending === undefined) sendSignal(turn, run, { reason: 'timeout', signal: 'TERM' });
     else if (run.ending.signal === 'TERM') sendSignal(turn, run, { ...run.ending, signal: 'KILL' });
     else abandonRun(turn, run);

@@ -5,6 +5,7 @@ import type { Duration, Instant } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
+import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
 import type { AgentReference, EffectId, ExecutorEffect, FlightRecord } from '../contract.ts';
 import type { ConnectionState } from './remote/connection-state.ts';
 
@@ -12,6 +13,11 @@ export interface ExecutorState {
   readonly connected: boolean;
   /** Whether the connected `pacemakerd` has got the reply `listed`. */
   readonly isListed: boolean;
+  /** Whether the connected `pacemakerd` has sent `set-options`. */
+  readonly reportsNearMisses: boolean;
+  readonly options: ExecutorOptionTable;
+  /** The resources between the effects `watch` and `unwatch`. */
+  readonly watched: ReadonlySet<string>;
   readonly remoteNodes: ReadonlyMap<string, RemoteNode>;
   readonly nextEffect: EffectId;
   readonly nextResult: number;
@@ -64,6 +70,8 @@ export interface Queue {
 export interface QueuedAction {
   readonly action: ExecutorAction;
   readonly queuedAt: Instant;
+  /** For a probe: its failed runs so far. */
+  readonly misses?: number;
 }
 
 export interface Recurring {
@@ -74,6 +82,19 @@ export interface Recurring {
   readonly reported?: ExecutorResult;
   /** What the last run printed to standard error. */
   readonly errorOutput?: string;
+  /** The failed runs that have not counted, and since when the first of them was due. */
+  readonly misses?: { readonly count: number; readonly since: Instant };
+  /** See `early-monitor.ts`. */
+  readonly hints?: Hints;
+}
+
+export interface Hints {
+  /** The first hint that no run has answered yet. */
+  readonly openSince: Instant | undefined;
+  /** The first hint during the present run, which may have looked too early. */
+  readonly lateSince: Instant | undefined;
+  /** Each early monitor moves this time forward; it limits their rate. */
+  readonly spentUntil: Instant;
 }
 
 /** A running agent: for an action, for its metadata, or for an alert. */
@@ -94,6 +115,10 @@ export type Run = {
       /** Present while no process runs between two attempts: the timeout of the next one, which starts at `deadline`. */
       readonly retryTimeout?: Duration;
       readonly flightRecord?: FlightRecord;
+      /** For a probe or a stop: its failed runs so far. */
+      readonly misses?: number;
+      /** No agent runs: the processes of the service are being killed, until `deadline` at most. */
+      readonly isKilling?: true;
     }
   | { readonly kind: 'metadata'; readonly agent: AgentReference }
   | { readonly kind: 'alert'; readonly alert: AlertCall }
@@ -118,6 +143,9 @@ export const INITIAL_STATE: ExecutorState = {
   ...NO_WORK,
   connected: false,
   isListed: false,
+  reportsNearMisses: false,
+  options: EMPTY_OPTION_TABLE,
+  watched: new Set(),
   remoteNodes: new Map(),
   nextEffect: 1,
   nextResult: 1,
@@ -150,6 +178,12 @@ export const formatAgentKey = ({ standard, provider = '', type }: AgentReference
   `${standard}:${provider}:${type}`;
 
 export const getQueue = (state: ExecutorState, name: string): Queue => state.queues.get(name) ?? EMPTY_QUEUE;
+
+export function findActiveRun(state: ExecutorState, name: string): ActionRun | undefined {
+  const { running } = getQueue(state, name);
+  const run = running === undefined ? undefined : state.runs.get(running);
+  return run?.kind === 'action' ? run : undefined;
+}
 
 export function setQueue(turn: Turn, name: string, queue: Queue): void {
   const queues = new Map(turn.state.queues);

@@ -48,6 +48,7 @@ function isIdle({ running, recurring, unacknowledged }: NodeListing): boolean {
 /** Does nothing if this executor has had an action already: its own state is newer. */
 export function takeOver(turn: Turn, listing: ExecutorListing): void {
   if (turn.state.resourceActions.size > 0) return;
+  turn.state = { ...turn.state, options: listing.options ?? turn.state.options };
   takeOverNode(turn, listing, listing.begun.filter(isConnectionAction));
   for (const connection of listing.connections ?? []) takeOverConnection(turn, connection);
 }

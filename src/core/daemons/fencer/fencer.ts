@@ -236,6 +236,7 @@ function handleExecutorReply(turn: Turn, reply: ExecutorReply): void {
     }
     case 'nothing-to-cancel':
     case 'forgotten':
+    case 'near-miss':
     case 'pong':
     case 'connection':
     case 'certificates':

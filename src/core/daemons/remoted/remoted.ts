@@ -14,9 +14,14 @@ import { unreachable } from '../../base/assert.ts';
 import type { Instant } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import type { ExecutorReply } from '../../messages/executor.ts';
-import type { ChannelInput, RemoteReply, RemoteRequest } from '../../messages/remote.ts';
+import {
+  type ChannelInput,
+  HINT_NOTIFICATION,
+  type RemoteReply,
+  type RemoteRequest,
+} from '../../messages/remote.ts';
 import { parseDuration } from '../../model/interval.ts';
-import type { SupervisorEvent } from '../contract.ts';
+import type { ExecutorEvent, SupervisorEvent } from '../contract.ts';
 import {
   handleClientRequest,
   handleHolderMessage,
@@ -54,6 +59,8 @@ export type Event =
   | { readonly kind: 'request'; readonly link: LinkId; readonly request: RemoteRequest }
   | { readonly kind: 'link-closed'; readonly link: LinkId }
   | { readonly kind: 'executor-reply'; readonly reply: ExecutorReply }
+  /** The holder has the timers of the monitors, so it gets the hints. */
+  | Extract<ExecutorEvent, { readonly kind: 'hint' }>
   /** From a program that uses Pacemaker's libraries. */
   | { readonly kind: 'library-message'; readonly message: ChannelInput }
   | Extract<SupervisorEvent, { readonly kind: `client-${string}` | 'shut-down' | 'tick' }>;
@@ -111,7 +118,10 @@ function handleEvent(turn: Turn, event: Event): void {
       updateState(turn, { clients: new Map(turn.state.clients).set(event.client, event.identity.name) });
       return;
     case 'client-request':
-      handleClientRequest(turn, event, event.body);
+      routeClientRequest(turn, event);
+      return;
+    case 'hint':
+      sendHint(turn, event.resource, event.reason);
       return;
     case 'client-disconnected':
       removeClient(turn, event.client);
@@ -125,6 +135,27 @@ function handleEvent(turn: Turn, event: Event): void {
     default:
       unreachable(event);
   }
+}
+
+function routeClientRequest(turn: Turn, event: Extract<Event, { readonly kind: 'client-request' }>): void {
+  const { client, request, body } = event;
+  if (body.kind === 'controller' && body.operation === 'hint') {
+    sendHint(turn, body.resource, 'a command has requested it');
+    turn.effects.push({ kind: 'reply', client, request, reply: { ok: true } });
+  } else handleClientRequest(turn, event, body);
+}
+
+function sendHint(turn: Turn, resource: string, reason: string): void {
+  const { holder } = turn.state;
+  if (holder?.link === undefined || !holder.keepsResults) return;
+  log(turn, 'info', `hint for ${resource}: ${reason}`);
+  send(turn, holder.link, {
+    kind: 'notification',
+    name: HINT_NOTIFICATION,
+    code: CODES.ok,
+    call: 0,
+    resource,
+  });
 }
 
 function requestShutdown(turn: Turn): void {
@@ -230,7 +261,7 @@ function register(
     version: PROTOCOL_VERSION,
     uptimeSeconds: Math.floor((now - (startedAt ?? now)) / 1000),
     ...(startState === undefined ? {} : { startState }),
-    ...(keepsResults ? { keepsResults } : {}),
+    ...(keepsResults ? { keepsResults, supportsOptions: keepsResults } : {}),
   };
   reply({ code: CODES.ok, clientId: id, daemon });
   for (const result of turn.state.keptResults) send(turn, link, { ...result, isResent: true });

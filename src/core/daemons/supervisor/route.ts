@@ -123,6 +123,7 @@ function routeReply(event: EventOf<'executor-reply'>): readonly Delivery[] {
     case 'certificates':
       return [{ to: 'controller', event }];
     case 'channel':
+    case 'near-miss':
       return [];
     case 'metadata':
       return [{ to: reply.asker, event }];

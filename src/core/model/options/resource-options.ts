@@ -86,6 +86,29 @@ export const PRIMITIVE_OPTIONS = [
     summary: 'Whether the resource can run on nodes with a negative health score',
   },
   {
+    name: 'early-monitor',
+    type: 'boolean',
+    default: 'false',
+    summary: 'Whether a hint of a failure runs the recurring monitor at once',
+    help: 'Hints: the end of the main process, the end of the systemd unit, the removal of an address, link or mount that a parameter names, and crm_resource --hint.',
+  },
+  {
+    name: 'monitor-retries',
+    type: 'nonnegative-integer',
+    default: '0',
+    summary:
+      'Number of times a monitor is repeated after a timeout or a generic error, before it counts as failed',
+    help: 'At most 10. Other failures, such as not running, count at once.',
+  },
+  {
+    name: 'stop-escalation',
+    type: 'choice',
+    values: ['none', 'kill'],
+    default: 'none',
+    summary: 'Reaction to a failed stop, before it counts as failed',
+    help: 'kill: the processes of the service are killed, and the stop runs once more.',
+  },
+  {
     name: 'container-attribute-target',
     type: 'choice',
     values: ['container', 'host'],

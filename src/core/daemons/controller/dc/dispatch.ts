@@ -9,6 +9,7 @@ import {
   type QueuedOrder,
   type ResourceOrder,
 } from '../../../messages/controller.ts';
+import { extendTimeout, findExecutorOptions } from '../../../model/executor-options.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { formatTransitionKey } from '../../../operation-history/transition-key.ts';
@@ -141,12 +142,16 @@ function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
   });
 }
 
-/** The result has to arrive within the action's timeout plus `cluster-delay`, and the time in its node's queue. */
+/** The result has to arrive within the timeouts of the action and its repetitions, `cluster-delay`, and the time in its node's queue. */
 export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
   const { dcState } = turn.state;
   const setting = dcState?.activeTransition?.graph.settings['cluster-delay'];
   const clusterDelay = parseInterval(setting ?? '') ?? DEFAULT_CLUSTER_DELAY;
-  const timeout = Number(getActionAttribute(action, 'CRM_meta_timeout')) || DEFAULT_TIMEOUT;
+  const timeout = extendTimeout(
+    action.operation,
+    Number(getActionAttribute(action, 'CRM_meta_timeout')) || DEFAULT_TIMEOUT,
+    findExecutorOptions(turn.state.executorOptions.table, action.resource?.id ?? ''),
+  );
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay')) || 0;
   const start = addDuration(turn.env.now, milliseconds(queueTime));
   const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));

@@ -12,9 +12,11 @@ import {
 } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import type { RemoteAction, RemoteAgent, RemoteResult } from '../../../messages/remote.ts';
+import { extendTimeout, isAnyOptionOn } from '../../../model/executor-options.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
 import { finishMetadataRun } from '../metadata.ts';
+import { getOptions } from '../options.ts';
 import { createTimeout, type Outcome } from '../outcome.ts';
 import { enqueueDueActions, startNextAction } from '../queue.ts';
 import { reportResult } from '../result.ts';
@@ -51,8 +53,20 @@ const findRun = ({ work }: Connection, effect: EffectId): NodeRun | undefined =>
 const getTimeout = (run: NodeRun): Duration =>
   (run.kind === 'action' && run.action.timeout) || DEFAULT_TIMEOUT;
 
-const findCheckTime = ({ env: { now } }: Turn, run: NodeRun): Instant =>
-  addDuration(addDuration(now, getTimeout(run)), RESULT_MARGIN);
+/** The options that the daemon acts on. Each repetition of a monitor is a call of its own. */
+function selectOptions({ state }: Turn, run: NodeRun): Pick<RemoteAction, 'options'> {
+  if (run.kind !== 'action') return {};
+  const { monitorRetries: _, ...options } = getOptions(state, run.action);
+  return isAnyOptionOn(options) ? { options } : {};
+}
+
+function findCheckTime(turn: Turn, run: NodeRun): Instant {
+  const { options } = selectOptions(turn, run);
+  const timeout = getTimeout(run);
+  const total =
+    run.kind === 'action' && options ? extendTimeout(run.action.operation, timeout, options) : timeout;
+  return addDuration(turn.env.now, milliseconds(total + RESULT_MARGIN));
+}
 
 function setCall(connection: Connection, effect: EffectId, call: Call | undefined): void {
   const calls = new Map(connection.calls);
@@ -86,8 +100,9 @@ function sendCall(turn: Turn, connection: Connection, run: NodeRun): void {
     sendCommand(turn, connection, { kind: 'register-resource', resource, agent, dropsRecurring: true });
   }
   setCall(connection, run.effect, { checkAt: findCheckTime(turn, run) });
+  const order = { ...action, ...selectOptions(turn, run) };
   const purpose = { kind: 'execute', run: run.effect } as const;
-  sendCommand(turn, connection, { kind: 'execute', action, reportsChangesOnly: false }, purpose);
+  sendCommand(turn, connection, { kind: 'execute', action: order, reportsChangesOnly: false }, purpose);
 }
 
 function createOrder(run: NodeRun): { readonly agent: RemoteAgent; readonly action: RemoteAction } {

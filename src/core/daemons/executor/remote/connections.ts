@@ -12,8 +12,9 @@ import { unreachable } from '../../../base/assert.ts';
 import { earliest, type Instant } from '../../../base/time.ts';
 import type { ConnectionListing, ExecutorRequest } from '../../../messages/executor.ts';
 import type { ConnectionRequest } from '../../../messages/executor-remote.ts';
-import type { RemoteMessage, RemoteReply } from '../../../messages/remote.ts';
+import { HINT_NOTIFICATION, type RemoteMessage, type RemoteReply } from '../../../messages/remote.ts';
 import type { LinkEvent } from '../../remote-link.ts';
+import { handleHint } from '../early-monitor.ts';
 import { listNode } from '../listing.ts';
 import { isConnectionAction, NO_WORK, type RemoteNode, type Turn } from '../state.ts';
 import { abandonCalls, continueCalls, findCallDeadline, handleCallReply, handleCallResult } from './calls.ts';
@@ -144,8 +145,12 @@ function handleMessage(turn: Turn, connection: Connection, message: RemoteMessag
       connection.shutdown = 'requested';
       sendReply(turn, { kind: 'connection', node: connection.node, change: { kind: 'shutdown-requested' } });
       return;
-    case 'notification':
+    case 'notification': {
+      const { name, resource } = message;
+      if (name !== HINT_NOTIFICATION || resource === undefined) return;
+      changeWork(turn, connection, inner => handleHint(inner, resource, 'pacemaker-remoted has sent a hint'));
       return;
+    }
     default:
       unreachable(message);
   }

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EMPTY_OPTION_TABLE, findExecutorOptions } from '../model/executor-options.ts';
+import { parseXml } from '../xml/parse.ts';
+import { readOptionTable } from './executor-option-table.ts';
+
+const meta = (values, rule = '') =>
+  `<meta_attributes>${rule}${Object.entries(values)
+    .map(([name, value]) => `<nvpair name="${name}" value="${value}"/>`)
+    .join('')}</meta_attributes>`;
+const primitive = (id, content = '') =>
+  `<primitive id="${id}" class="ocf" provider="heartbeat" type="Dummy">${content}</primitive>`;
+
+function read(resources, defaults = '') {
+  const { root } = parseXml(
+    `<cib><configuration><resources>${resources}</resources><rsc_defaults>${defaults}</rsc_defaults></configuration></cib>`,
+  );
+  return readOptionTable(root, { now: Date.UTC(2030, 0, 1) });
+}
+
+const EARLY = meta({ 'early-monitor': 'true' });
+
+test('a configuration without the options, or with invalid values, has the empty table', () => {
+  assert.equal(read(primitive('web')).table, EMPTY_OPTION_TABLE);
+  const invalid = meta({ 'early-monitor': 'soon', 'monitor-retries': '-1', 'stop-escalation': 'true' });
+  assert.equal(read(primitive('web', invalid)).table, EMPTY_OPTION_TABLE);
+});
+
+test('a primitive overrides its template, that its parents, and those the defaults', () => {
+  const retries = count => meta({ 'monitor-retries': count });
+  const { table } = read(
+    `<template id="t" class="lsb" type="x">${retries(2)}</template>
+    <clone id="c">${retries(3)}<group id="g">
+      <primitive id="a" template="t">${retries(1)}</primitive><primitive id="b" template="t"/>${primitive('d')}
+    </group></clone>${primitive('e')}${primitive('f', retries(0))}${primitive('h', retries(99))}`,
+    retries(4),
+  );
+  const counts = ['a', 'b', 'd:1', 'e', 'f', 'h', 'deleted', 'constructor'].map(
+    id => findExecutorOptions(table, id).monitorRetries,
+  );
+  assert.deepEqual(counts, [1, 2, 3, 4, undefined, 10, undefined, undefined]);
+});
+
+test('an unmanaged resource, and one in maintenance, has no early monitor', () => {
+  const resources = `<group id="g">${meta({ 'is-managed': 'false' })}${primitive('a')}</group>${primitive('b', meta({ maintenance: 'true' }))}${primitive('c')}`;
+  assert.deepEqual(read(resources, EARLY).table, { c: { monitorsEarly: true } });
+});
+
+test('the containers of a bundle have its options, a primitive with a similar name has not', () => {
+  const { table } = read(
+    `<bundle id="web">${EARLY}${primitive('inner')}</bundle>${primitive('web-ip-other')}`,
+  );
+  const values = ['web-podman-0', 'inner', 'web-ip-other'].map(
+    id => findExecutorOptions(table, id).monitorsEarly,
+  );
+  assert.deepEqual(values, [true, true, undefined]);
+});
+
+test('rules select agents and times', () => {
+  const rule =
+    '<rule id="r"><rsc_expression id="e" class="systemd"/><date_expression id="d" operation="lt" end="2031-01-01"/></rule>';
+  const { table, nextChange } = read(
+    `${primitive('a')}<primitive id="b" class="systemd" type="x"/>`,
+    meta({ 'stop-escalation': 'Kill' }, rule),
+  );
+  assert.deepEqual(table, { b: { killsService: true } });
+  assert.equal(nextChange, Date.UTC(2031, 0, 1));
+});

@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import * as executor from './executor.ts';
+
+const ON = { web: { monitorsEarly: true } };
+
+function setUp(options = ON, interval = 60_000) {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'set-options', options });
+  bench.request({ kind: 'execute', action: createAction(1, 'monitor', { interval }) });
+  bench.exit(1, 0);
+  bench.advanceTo(1000);
+  const first = bench.takeLog();
+  return { bench, first, hint: () => bench.feed({ kind: 'hint', resource: 'web', reason: 'it has ended' }) };
+}
+
+test('a hint runs the monitor of a watched service at once, and the result has the time of the hint', () => {
+  const { bench, first, hint } = setUp();
+  assert.deepEqual(first, ['spawn 1 web monitor', 'watch web', 'result 1 monitor 0/0']);
+  hint();
+  bench.advanceTo(1100);
+  bench.exit(2, 7);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web monitor', 'result 1 monitor 0/7']);
+  assert.equal(bench.state.unacknowledged.at(-1).hintedAt, 1000);
+});
+
+test('a wrong hint has no result, and does not date a later failure', () => {
+  const { bench, hint } = setUp();
+  hint();
+  bench.exit(2, 0);
+  bench.advanceTo(60_999);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web monitor', 'watch web']);
+  bench.advanceTo(61_000);
+  bench.exit(3, 7);
+  assert.equal(bench.state.unacknowledged.at(-1).hintedAt, undefined);
+});
+
+test('without the option nothing is watched, and a hint does nothing', () => {
+  const { bench, first, hint } = setUp({ db: { monitorsEarly: true } });
+  hint();
+  assert.deepEqual([...first, ...bench.takeLog()], ['spawn 1 web monitor', 'result 1 monitor 0/0']);
+});
+
+test('a change of the option begins and ends the watch without a monitor', () => {
+  const { bench, hint } = setUp({});
+  bench.request({ kind: 'set-options', options: ON });
+  bench.request({ kind: 'set-options', options: {} });
+  hint();
+  assert.deepEqual(bench.takeLog(), ['watch web', 'unwatch web']);
+});
+
+test('a hint during a monitor is answered by another run', () => {
+  const { bench, hint } = setUp();
+  hint();
+  hint();
+  bench.exit(2, 0);
+  bench.advanceTo(1000);
+  bench.exit(3, 0);
+  bench.advanceTo(30_000);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web monitor', 'watch web', 'spawn 3 web monitor', 'watch web']);
+});
+
+test('endless hints cause three monitors at once, and then one in five seconds', () => {
+  const { bench, hint } = setUp();
+  const times = [];
+  for (let time = 1000; time < 13_000; time += 100) {
+    bench.advanceTo(time);
+    hint();
+    for (const effect of bench.state.runs.keys()) {
+      times.push(time);
+      bench.exit(effect, 0);
+    }
+  }
+  assert.deepEqual(times, [1000, 1100, 1200, 6000, 11_000]);
+});
+
+test('an early monitor waits for a notification', () => {
+  const { bench, hint } = setUp();
+  bench.request({ kind: 'execute', action: createAction(2, 'notify') });
+  hint();
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web notify']);
+  bench.exit(2, 0);
+  assert.deepEqual(bench.takeLog(), ['result 2 notify 0/0', 'spawn 3 web monitor']);
+});
+
+test('a stop ends the watch before its agent runs', () => {
+  const { bench, hint } = setUp();
+  bench.request({ kind: 'execute', action: createAction(2, 'stop') });
+  hint();
+  bench.exit(2, 0);
+  assert.deepEqual(bench.takeLog(), ['unwatch web', 'spawn 2 web stop', 'result 2 stop 0/0']);
+});
+
+test('a hint does not shorten start-delay', () => {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'set-options', options: ON });
+  bench.request({
+    kind: 'execute',
+    action: createAction(1, 'monitor', { interval: 1000, startDelay: 9000 }),
+  });
+  bench.request({ kind: 'hint', resource: 'web' });
+  assert.deepEqual(bench.takeLog(), []);
+});
+
+test('of two monitors, a hint runs the more frequent one', () => {
+  const { bench } = setUp();
+  bench.request({ kind: 'execute', action: createAction(2, 'monitor', { interval: 10_000 }) });
+  bench.exit(2, 0);
+  bench.request({ kind: 'hint', resource: 'web' });
+  bench.exit(3, 7);
+  assert.equal(bench.takeLog().at(-1), 'result 2 monitor 0/7');
+});
+
+test('the successor of an upgraded executor has the options, and watches again', () => {
+  const old = setUp().bench;
+  const [, effects] = executor.step(old.state, { kind: 'request', request: { kind: 'list' } }, { now: 0 });
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'take-over', listing: effects[0].reply });
+  bench.advanceTo(100);
+  bench.exit(1, 0);
+  assert.deepEqual(bench.takeLog(), ['spawn 1 web monitor', 'watch web']);
+});

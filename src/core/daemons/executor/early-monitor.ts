@@ -1,0 +1,96 @@
+/**
+ * `early-monitor`: a hint makes the recurring monitor of a resource due. Invariants:
+ *
+ * 1. A hint only moves the next run forward. The run waits in the queue like any other, and its agent decides.
+ * 2. A monitor that has no result yet, for example during its `start-delay`, does not run early.
+ * 3. A hint during a run is answered by another run.
+ * 4. After `MAX_BURST` early monitors of a resource, one runs in each `HINT_SPACING` at most.
+ * 5. A service is watched from a monitor that finds it active until an action changes it.
+ */
+import { addDuration, type Instant, instant, seconds } from '../../base/time.ts';
+import type { ExecutorAction } from '../../messages/executor.ts';
+import { EXECUTION } from '../../model/operation-status.ts';
+import { getOptions } from './options.ts';
+import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
+import {
+  findActiveRun,
+  formatRecurringKey,
+  getQueue,
+  type Hints,
+  type Recurring,
+  setRecurring,
+  type Turn,
+} from './state.ts';
+
+const MAX_BURST = 3;
+const HINT_SPACING = seconds(5);
+
+/** Of several monitors, the most frequent one is the cheapest. */
+const findMonitor = ({ state }: Turn, resource: string): Recurring | undefined =>
+  [...getQueue(state, resource).recurring.values()]
+    .filter(({ action, reported }) => action.operation === 'monitor' && reported !== undefined)
+    .sort((left, right) => left.action.interval - right.action.interval)[0];
+
+export function handleHint(turn: Turn, resource: string, reason: string): void {
+  const monitor = findMonitor(turn, resource);
+  if (monitor === undefined || !getOptions(turn.state, monitor.action).monitorsEarly) return;
+  const { now } = turn.env;
+  const key = formatRecurringKey(monitor.action);
+  const hints = monitor.hints ?? { openSince: undefined, lateSince: undefined, spentUntil: now };
+  const running = findActiveRun(turn.state, resource)?.action;
+  const isLate = running !== undefined && formatRecurringKey(running) === key;
+  if ((isLate ? hints.lateSince : hints.openSince) !== undefined) return;
+  turn.effects.push({ kind: 'log', level: 'notice', text: `early monitor of ${resource}: ${reason}` });
+  const next = isLate
+    ? { ...monitor, hints: { ...hints, lateSince: now } }
+    : advanceMonitor(now, monitor, { ...hints, openSince: now });
+  setRecurring(turn, resource, key, next);
+}
+
+function advanceMonitor(now: Instant, monitor: Recurring, hints: Hints): Recurring {
+  const allowedAt = instant(Math.max(now, hints.spentUntil - (MAX_BURST - 1) * HINT_SPACING));
+  // A repetition keeps its pause.
+  if (monitor.nextAt === undefined || monitor.nextAt <= allowedAt || monitor.misses !== undefined)
+    return { ...monitor, hints };
+  const spentUntil = addDuration(instant(Math.max(hints.spentUntil, now)), HINT_SPACING);
+  return { ...monitor, nextAt: allowedAt, hints: { ...hints, spentUntil } };
+}
+
+/** `monitor`: after a run whose outcome has counted. `hints`: those from before the end of that run. */
+export function carryHints({ env }: Turn, monitor: Recurring, hints: Hints | undefined): Recurring {
+  if (hints === undefined) return monitor;
+  const next = { ...hints, openSince: hints.lateSince, lateSince: undefined };
+  return next.openSince === undefined ? { ...monitor, hints: next } : advanceMonitor(env.now, monitor, next);
+}
+
+/** Also after a monitor without an interval: `pacemaker-remoted` gets an order for each run. */
+export function updateWatch(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
+  if (action.operation !== 'monitor' || action.node !== undefined) return;
+  const { resource, agent, parameters } = action;
+  if (!getOptions(turn.state, action).monitorsEarly) endWatch(turn, resource);
+  else if (status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus)) {
+    const { watched } = turn.state;
+    if (!watched.has(resource)) turn.state = { ...turn.state, watched: new Set(watched).add(resource) };
+    turn.effects.push({ kind: 'watch', resource, agent, parameters });
+  }
+}
+
+/** After a change of the options: the next monitor may be an hour away. */
+export function updateAllWatches(turn: Turn): void {
+  for (const resource of turn.state.queues.keys()) {
+    const { action, reported } = findMonitor(turn, resource) ?? {};
+    if (action !== undefined && reported !== undefined) updateWatch(turn, action, reported);
+  }
+}
+
+export function endWatchBefore(turn: Turn, { operation, resource, asker }: ExecutorAction): void {
+  if (asker === 'controller' && operation !== 'monitor' && operation !== 'notify') endWatch(turn, resource);
+}
+
+export function endWatch(turn: Turn, resource: string): void {
+  if (!turn.state.watched.has(resource)) return;
+  const watched = new Set(turn.state.watched);
+  watched.delete(resource);
+  turn.state = { ...turn.state, watched };
+  turn.effects.push({ kind: 'unwatch', resource });
+}

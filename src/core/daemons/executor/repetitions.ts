@@ -1,0 +1,110 @@
+/**
+ * `monitor-retries` and `stop-escalation`: a failed run that is repeated before it counts. Invariants:
+ *
+ * 1. The action has one result: the outcome of its last run. A kill proves nothing.
+ * 2. No other action of the resource runs between the runs of a probe or of a stop. A recurring monitor leaves the queue
+ *    during its pause, so a stop does not wait for its repetitions.
+ * 3. All runs together take no longer than `extendTimeout`, on which the DC relies.
+ */
+import { addDuration, durationBetween } from '../../base/time.ts';
+import { KILL_TIMEOUT, MONITOR_RETRY_PAUSE } from '../../model/executor-options.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import type { ExecutorEvent } from '../contract.ts';
+import { getOptions } from './options.ts';
+import type { Outcome } from './outcome.ts';
+import { addErrorOutput, logActionRun } from './run-log.ts';
+import {
+  type ActionRun,
+  formatRecurringKey,
+  getQueue,
+  setQueue,
+  setRecurring,
+  setRun,
+  type Turn,
+} from './state.ts';
+
+const MAX_LOGGED_PROCESSES = 20;
+
+export interface FailedRun {
+  readonly run: ActionRun;
+  readonly outcome: Outcome;
+  /** What the agent printed to standard error. */
+  readonly errorOutput: string;
+}
+
+/** For a run that has ended and left its queue. Returns whether its action is repeated. */
+export function repeatIfAllowed(turn: Turn, failed: FailedRun): boolean {
+  const { action } = failed.run;
+  const { monitorRetries = 0, killsService } = getOptions(turn.state, action);
+  // On a remote node, the daemon kills the service and repeats the stop.
+  if (action.operation === 'stop') return killsService === true && !action.node && killService(turn, failed);
+  if (action.operation !== 'monitor' || monitorRetries === 0 || !isInconclusive(failed.outcome)) return false;
+  return (action.interval > 0 ? repeatRecurring : repeatProbe)(turn, failed, monitorRetries);
+}
+
+/** The agent has not found out the state of the service. */
+const isInconclusive = ({ status, exitStatus }: Outcome): boolean =>
+  exitStatus === OCF.unknownError &&
+  (status === EXECUTION.done || status === EXECUTION.timeout || status === EXECUTION.error);
+
+function repeatRecurring(turn: Turn, failed: FailedRun, retries: number): boolean {
+  const { queue, action, queuedAt } = failed.run;
+  const key = formatRecurringKey(action);
+  const recurring = getQueue(turn.state, queue).recurring.get(key);
+  // A failure that has counted and stays, as with `on-fail=ignore`, is no near miss.
+  if (recurring === undefined || (recurring.reported && isInconclusive(recurring.reported))) return false;
+  const { count, since } = recurring.misses ?? { count: 0, since: queuedAt };
+  if (count >= retries) return false;
+  reportNearMiss(turn, failed, `is repeated (${count + 1} of ${retries})`);
+  const nextAt = addDuration(turn.env.now, MONITOR_RETRY_PAUSE);
+  setRecurring(turn, queue, key, { ...recurring, nextAt, misses: { count: count + 1, since } });
+  return true;
+}
+
+function repeatProbe(turn: Turn, failed: FailedRun, retries: number): boolean {
+  const { queue: name, action, queuedAt, misses = 0 } = failed.run;
+  // The resource was deleted during the run.
+  if (misses >= retries || !turn.state.resourceActions.has(action.resource)) return false;
+  reportNearMiss(turn, failed, `is repeated (${misses + 1} of ${retries})`);
+  const queue = getQueue(turn.state, name);
+  setQueue(turn, name, { ...queue, waiting: [{ action, queuedAt, misses: misses + 1 }, ...queue.waiting] });
+  return true;
+}
+
+function killService(turn: Turn, failed: FailedRun): boolean {
+  const { queue, action, queuedAt, startedAt, misses } = failed.run;
+  const { status, exitStatus } = failed.outcome;
+  const hasSucceeded = status === EXECUTION.done && exitStatus === OCF.ok;
+  // Without an agent, the second stop cannot succeed either.
+  if (hasSucceeded || misses !== undefined || status === EXECUTION.notInstalled) return false;
+  reportNearMiss(turn, failed, 'is repeated after the processes of the service are killed');
+  const effect = turn.state.nextEffect;
+  turn.state = { ...turn.state, nextEffect: effect + 1 };
+  const deadline = addDuration(turn.env.now, KILL_TIMEOUT);
+  setRun(turn, { kind: 'action', effect, queue, action, queuedAt, startedAt, deadline, isKilling: true });
+  setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
+  const { resource, agent, parameters } = action;
+  turn.effects.push({ kind: 'kill-service', effect, resource, agent, parameters });
+  return true;
+}
+
+export type Kill = Pick<Extract<ExecutorEvent, { readonly kind: 'service-killed' }>, 'processes' | 'problem'>;
+
+export function logKill({ effects }: Turn, { action }: ActionRun, { processes, problem }: Kill): void {
+  const rest = processes.length - MAX_LOGGED_PROCESSES;
+  const list = [...processes.slice(0, MAX_LOGGED_PROCESSES), ...(rest > 0 ? [`and ${rest} more`] : [])];
+  const killed = list.length === 0 ? 'killed no process' : `killed ${list.join(', ')}`;
+  const text = `stop of ${action.resource}: ${killed}${problem === undefined ? '' : `; ${problem}`}`;
+  effects.push({ kind: 'log', level: 'warning', text });
+}
+
+function reportNearMiss(turn: Turn, { run, outcome, errorOutput }: FailedRun, consequence: string): void {
+  const { action, startedAt } = run;
+  logActionRun(turn, run, outcome, errorOutput);
+  const text = `${action.operation} of ${action.resource} ${consequence}`;
+  turn.effects.push({ kind: 'log', level: 'warning', text });
+  if (!turn.state.reportsNearMisses) return;
+  const { output: _, ...details } = addErrorOutput(run, outcome, errorOutput);
+  const duration = durationBetween(startedAt, turn.env.now);
+  turn.effects.push({ kind: 'reply', reply: { kind: 'near-miss', action, ...details, duration } });
+}

@@ -1,0 +1,134 @@
+/**
+ * Watches and kills the services that are systemd units. systemd has a link in `UNIT_FOLDER` for each active unit. That
+ * folder is watched in the place of D-Bus, which would send every change of every unit, and thousands of messages at a reload.
+ */
+import { type FSWatcher, watch } from 'node:fs';
+import { constants } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Kill } from '../../core/daemons/executor/repetitions.ts';
+import { listProcesses, readProcess } from '../../system/process-table.ts';
+import { isRunning, isSettled, rejectOnAbort } from '../agents/systemd.ts';
+import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
+import { Unit, type UnitState } from '../agents/systemd-unit.ts';
+import { describeProcess } from './service-processes.ts';
+
+const UNIT_FOLDER = '/run/systemd/units';
+/** Only while a unit changes its state. */
+const POLL_MS = 250;
+/** A script that stops a unit usually starts it again within this time. */
+const RESTART_MS = 3000;
+/** These stop a unit before they unpack its package, and start it much later. */
+const PACKAGE_MANAGERS: ReadonlySet<string> = new Set(['dpkg', 'rpm', 'dnf', 'dnf5', 'yum', 'zypper']);
+
+export class ServiceUnits {
+  readonly #connection: SystemdConnection | undefined;
+  /** By the name of a link. */
+  readonly #listeners = new Map<string, Set<() => void>>();
+  #folder: FSWatcher | undefined;
+
+  constructor() {
+    const address = findSystemdAddress();
+    this.#connection = address === undefined ? undefined : new SystemdConnection(address);
+  }
+
+  /** Calls `ended` whenever the unit has ended and is not being restarted, until `signal` aborts. */
+  async watch(name: string, ended: (reason: string) => void, signal: AbortSignal): Promise<void> {
+    const connection = this.#connection;
+    if (connection === undefined) return;
+    const unit = new Unit(connection, name, signal);
+    // `name` can be an alias.
+    const id = await connection.use(async () => {
+      const state = await unit.readState();
+      return state && String(await unit.readProperty(state, 'Unit.Id'));
+    });
+    if (id === undefined || signal.aborted) return;
+    let [isChecking, hasChanged] = [false, false];
+    const check = async (): Promise<void> => {
+      hasChanged = true;
+      if (isChecking) return;
+      isChecking = true;
+      while (hasChanged) {
+        hasChanged = false;
+        const reason = await connection.use(() => findEnd(unit)).catch(() => undefined);
+        if (reason !== undefined && !signal.aborted) ended(reason);
+      }
+      isChecking = false;
+    };
+    this.#listen(`invocation:${id}`, () => void check(), signal);
+  }
+
+  #listen(link: string, listener: () => void, signal: AbortSignal): void {
+    this.#folder ??= watch(UNIT_FOLDER, { persistent: false }, (_, file) => {
+      for (const notify of this.#listeners.get(file ?? '') ?? []) notify();
+    }).on('error', () => undefined);
+    const listeners = this.#listeners.get(link) ?? new Set();
+    this.#listeners.set(link, listeners.add(listener));
+    signal.addEventListener('abort', () => {
+      listeners.delete(listener);
+      if (listeners.size === 0) this.#listeners.delete(link);
+      if (this.#listeners.size > 0) return;
+      this.#folder?.close();
+      this.#folder = undefined;
+    });
+  }
+
+  async kill(name: string, signal: AbortSignal): Promise<Kill> {
+    const connection = this.#connection;
+    if (connection === undefined) return { processes: [] };
+    const killing = connection.use(() => killUnit(connection, name, signal));
+    return { processes: await rejectOnAbort(killing, signal) };
+  }
+}
+
+/** Waits until the unit runs, or has ended for good. */
+async function findEnd(unit: Unit): Promise<string | undefined> {
+  for (let graceEnd: number | undefined; ; await wait(POLL_MS, undefined, { ref: false })) {
+    const state = await unit.readState();
+    if (state === undefined || isRunning(state)) return undefined;
+    if (!isSettled(state)) continue;
+    graceEnd ??= performance.now() + ((await hasEndedByItself(unit, state)) ? 0 : RESTART_MS);
+    if (performance.now() < graceEnd) continue;
+    const isUpgrade =
+      state.activeState !== 'failed' && listProcesses().some(({ name }) => PACKAGE_MANAGERS.has(name));
+    if (!isUpgrade) return `${unit.name} is ${state.activeState}`;
+    graceEnd = performance.now() + RESTART_MS;
+  }
+}
+
+/** At a stop, the unit leaves the state `active` before its main process ends. */
+async function hasEndedByItself(unit: Unit, state: UnitState): Promise<boolean> {
+  if (!unit.name.endsWith('.service')) return state.activeState === 'failed';
+  const processEnd = Number(await unit.readProperty(state, 'Service.ExecMainExitTimestampMonotonic'));
+  const unitEnd = Number(await unit.readProperty(state, 'Unit.ActiveExitTimestampMonotonic'));
+  if (processEnd === 0) return state.activeState === 'failed';
+  // With `RemainAfterExit=yes`, the process has ended long before.
+  return processEnd <= unitEnd && (await unit.readProperty(state, 'Service.RemainAfterExit')) !== true;
+}
+
+/** With `KillMode=process`, the other processes of a unit are meant to stay: they can be containers of other resources. */
+async function killUnit(
+  systemd: SystemdConnection,
+  name: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const unit = new Unit(systemd, name, signal);
+  const state = await unit.readState();
+  if (state === undefined) return [];
+  const mode = name.endsWith('.service') ? await unit.readProperty(state, 'Service.KillMode') : undefined;
+  const isWhole = mode !== 'process' && mode !== 'none';
+  const pids = isWhole
+    ? await unit.listProcesses()
+    : [
+        await unit.readProperty(state, 'Service.MainPID'),
+        await unit.readProperty(state, 'Service.ControlPID'),
+      ];
+  const processes = pids.flatMap(pid => readProcess(Number(pid)) ?? []).map(describeProcess);
+  for (const whom of isWhole ? ['all'] : ['main', 'control']) {
+    const call = { member: 'KillUnit', signature: 'ssi', body: [name, whom, constants.signals.SIGKILL] };
+    await systemd.call(call, signal).catch((error: unknown) => {
+      // The unit has no such process.
+      if (!(error instanceof Refusal)) throw error;
+    });
+  }
+  return processes;
+}

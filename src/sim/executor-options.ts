@@ -1,0 +1,93 @@
+/** `--executor-options`: `early-monitor`, `monitor-retries` and `stop-escalation`, and the world that answers their effects. */
+import { Random } from '../core/base/random.ts';
+import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
+import type { Settings } from './settings.ts';
+import type { SimNode } from './world/node.ts';
+
+export interface ExecutorOptionSettings {
+  /** For `rsc_defaults`. */
+  readonly defaults: Readonly<Record<string, string>>;
+  /** Of the ends of a service, and of the kills. */
+  readonly missedShare: number;
+  /** Of the monitors: a hint follows although the service is well. */
+  readonly wrongHintShare: number;
+}
+
+/** The options have a `Random` of their own, so that a seed keeps its other settings. */
+export function addExecutorOptions(settings: Settings): Settings {
+  const random = new Random(settings.seed ^ 0xea71);
+  const defaults = {
+    'early-monitor': 'true',
+    'monitor-retries': String(random.pick([1, 1, 2, 3])),
+    'stop-escalation': 'kill',
+  };
+  const shares = { missedShare: random.pick([0, 0, 0.3]), wrongHintShare: random.pick([0, 0.05, 0.5]) };
+  return { ...settings, executorOptions: { defaults, ...shares } };
+}
+
+type Effect = Extract<ExecutorEffect, { readonly kind: 'watch' | 'unwatch' | 'kill-service' }>;
+
+/** The watches and kills of one executor. */
+export class ServiceWatches {
+  readonly #node: SimNode;
+  readonly #post: (event: ExecutorEvent) => void;
+  readonly #isAlive: () => boolean;
+  readonly #watched = new Set<string>();
+
+  constructor(
+    node: SimNode,
+    executor: { readonly post: (event: ExecutorEvent) => void; readonly isAlive: () => boolean },
+  ) {
+    this.#node = node;
+    this.#post = executor.post;
+    this.#isAlive = executor.isAlive;
+  }
+
+  perform(effect: Effect): void {
+    const { random, world } = this.#node;
+    if (effect.kind === 'unwatch') this.#watched.delete(effect.resource);
+    else if (effect.kind === 'kill-service') this.#kill(effect.effect, effect.resource);
+    else {
+      this.#watched.add(effect.resource);
+      if (random.chance(world.settings.executorOptions?.wrongHintShare ?? 0))
+        this.#hint(effect.resource, random.below(10_000));
+    }
+  }
+
+  /** Called when a service of this node has ended unexpectedly. */
+  handleEnd(service: string): void {
+    const { random, world } = this.#node;
+    for (const resource of this.#watched)
+      if (world.serviceOf(resource) === service && !this.#isMissed())
+        this.#hint(resource, random.within(1, 20));
+  }
+
+  #isMissed(): boolean {
+    return this.#node.random.chance(this.#node.world.settings.executorOptions?.missedShare ?? 0);
+  }
+
+  #hint(resource: string, delay: number): void {
+    this.#schedule(delay, () => this.#post({ kind: 'hint', resource, reason: 'a process has ended' }));
+  }
+
+  /** A kill can miss the service, and can hang. */
+  #kill(effect: number, resource: string): void {
+    const { world, member, random } = this.#node;
+    const service = world.serviceOf(resource);
+    const isMissed = this.#isMissed();
+    if (isMissed && random.chance(0.3)) return;
+    this.#schedule(random.within(1, 300), () => {
+      if (!isMissed) {
+        world.truth.set(service, member.name, undefined);
+        world.notifyCheckers(checker => checker.serviceChanged(service));
+      }
+      this.#post({ kind: 'service-killed', effect, processes: isMissed ? [] : [service] });
+    });
+  }
+
+  #schedule(delay: number, run: () => void): void {
+    this.#node.schedule(delay, () => {
+      if (this.#isAlive()) run();
+    });
+  }
+}
