@@ -18,7 +18,6 @@ import { Machine, RESTART_DELAY_MS } from './machine.ts';
 /** Time that a rebooting machine stays off. */
 const BOOT_MS = 500;
 const SOCKET_POLL_MS = 20;
-const SOCKET_TIMEOUT_MS = 10_000;
 
 /** An error to show to the user without a stack trace. */
 export class DemoError extends Error {
@@ -48,10 +47,10 @@ export class DemoCluster {
   }
 
   /** Starts the bus and the control socket, then switches on all machines. */
-  async start(): Promise<void> {
+  async start(timeoutMs: number): Promise<void> {
     this.#isRunning = true;
     this.#startHub();
-    await this.#waitForHub();
+    await this.#waitForHub(timeoutMs);
     removeStaleSocket(controlSocket(this.#layout));
     this.#controlServer.listen(socketPath(controlSocket(this.#layout)));
     await once(this.#controlServer, 'listening');
@@ -100,9 +99,9 @@ export class DemoCluster {
     });
   }
 
-  async #waitForHub(): Promise<void> {
+  async #waitForHub(timeoutMs: number): Promise<void> {
     for (let elapsed = 0; !existsSync(busSocket(this.#layout)); elapsed += SOCKET_POLL_MS) {
-      if (elapsed > SOCKET_TIMEOUT_MS || this.#hub?.exitCode !== null)
+      if (elapsed > timeoutMs || this.#hub?.exitCode !== null)
         throw new DemoError(
           `pacemaker-bus did not start: see ${join(this.#layout.folder, 'pacemaker-bus.stderr')}`,
         );

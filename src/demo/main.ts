@@ -34,8 +34,7 @@ import { startWebPages } from './web-page.ts';
 const runProgram = promisify(execFile);
 const programFolder = findCommandFolder();
 
-/** Maximum time until all resources run. */
-const START_TIMEOUT_MS = 60_000;
+const MAX_TIMEOUT_SECONDS = 86_400;
 const POLL_MS = 100;
 const LOOPBACK = '127.0.0.1';
 /** Of `pacemaker-web`, or the next free port. */
@@ -53,6 +52,7 @@ Options:
       --nodes N       number of nodes, 1 to ${MAX_NODES} (default: 3)
       --port PORT     port of the web server (default: 8088, or the next free port)
       --check         exit when all resources run: status 0 if the start was successful
+      --timeout N     maximum time until all resources run, in seconds (default: 60)
       --no-page       do not start pacemaker-web on the nodes
   -h, --help          show this help
 
@@ -68,6 +68,7 @@ interface Settings {
   readonly endpoint: Endpoint;
   readonly check: boolean;
   readonly hasPage: boolean;
+  readonly timeoutMs: number;
 }
 
 async function main(): Promise<number> {
@@ -80,6 +81,7 @@ async function main(): Promise<number> {
   if (positionals.length > 0) return sendCommand(folder, positionals);
   const count = readNumber(values.nodes, '--nodes', MAX_NODES);
   const firstPort = readNumber(values.port, '--port', MAX_PORT);
+  const timeoutMs = readNumber(values.timeout, '--timeout', MAX_TIMEOUT_SECONDS) * 1000;
   const layout = { folder, nodes: chooseNodeNames(count) };
   const reply = await sendControlRequest(controlSocket(layout), 'machines').catch(() => undefined);
   if (reply !== undefined) throw new DemoError(`a demo is already running in ${folder}`);
@@ -92,7 +94,13 @@ async function main(): Promise<number> {
     );
   const address = chooseAddress(layout);
   const port = await findFreePort(address, firstPort);
-  return runDemo({ layout, endpoint: { address, port }, check: values.check, hasPage: !values['no-page'] });
+  return runDemo({
+    layout,
+    endpoint: { address, port },
+    check: values.check,
+    hasPage: !values['no-page'],
+    timeoutMs,
+  });
 }
 
 function readArguments() {
@@ -104,6 +112,7 @@ function readArguments() {
         dir: { type: 'string', short: 'd', default: '.demo' },
         port: { type: 'string', default: '8088' },
         check: { type: 'boolean', default: false },
+        timeout: { type: 'string', default: '60' },
         'no-page': { type: 'boolean', default: false },
         help: { type: 'boolean', short: 'h', default: false },
       },
@@ -131,7 +140,8 @@ async function sendCommand(folder: string, words: readonly string[]): Promise<nu
   return 0;
 }
 
-async function runDemo({ layout, endpoint, check, hasPage }: Settings): Promise<number> {
+async function runDemo(settings: Settings): Promise<number> {
+  const { layout, endpoint, check, hasPage } = settings;
   // When the terminal is closed, writing to it fails, but the cluster must still be stopped.
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const cluster = new DemoCluster(layout, programFolder);
@@ -143,7 +153,7 @@ async function runDemo({ layout, endpoint, check, hasPage }: Settings): Promise<
   createFolders(layout);
   writeFileSync(join(sharedFolder(layout), 'web', 'index.html'), WEB_PAGE);
   try {
-    const outcome = await Promise.race([interrupted, startCluster(cluster, layout, endpoint)]);
+    const outcome = await Promise.race([interrupted, startCluster(cluster, settings)]);
     if (outcome === 'interrupted') return 130;
     process.stdout.write(await readStatus(layout));
     if (check) return 0;
@@ -168,17 +178,17 @@ function killLeftovers(folder: string): void {
   for (const path of [folder, ...nodeFolders]) killNodeProcesses(path);
 }
 
-async function startCluster(cluster: DemoCluster, layout: Layout, endpoint: Endpoint): Promise<'up'> {
+async function startCluster(cluster: DemoCluster, { layout, endpoint, timeoutMs }: Settings): Promise<'up'> {
   const startedAt = performance.now();
   const elapsed = () => performance.now() - startedAt;
   const seconds = () => (elapsed() / 1000).toFixed(1);
   process.stdout.write(
     `Starting ${layout.nodes.length} nodes in ${layout.folder}: ${layout.nodes.join(', ')}\n`,
   );
-  await cluster.start();
+  await cluster.start(timeoutMs);
   let dc: string | undefined;
   while (dc === undefined) {
-    if (elapsed() > START_TIMEOUT_MS) throw new DemoError(`not all nodes are online after ${seconds()} s`);
+    if (elapsed() > timeoutMs) throw new DemoError(`not all nodes are online after ${seconds()} s`);
     dc = await findDc(layout);
     if (dc === undefined) await wait(POLL_MS);
   }
@@ -188,7 +198,7 @@ async function startCluster(cluster: DemoCluster, layout: Layout, endpoint: Endp
   await configure(layout, endpoint);
   let pendingConditions: readonly string[] = [];
   do {
-    if (elapsed() > START_TIMEOUT_MS)
+    if (elapsed() > timeoutMs)
       throw new DemoError(`the cluster is not ready after ${seconds()} s: ${pendingConditions.join('; ')}`);
     pendingConditions = await listPendingConditions(layout, endpoint);
     if (pendingConditions.length > 0) await wait(POLL_MS);
