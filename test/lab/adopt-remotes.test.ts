@@ -1,10 +1,10 @@
 /** Debian's Pacemaker with a remote node and a bundle is replaced, and comes back, while a client uses a service. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { findContainerObstacle, IMAGE, installContainers } from './containers.ts';
+import { downloadPackage } from './debian-packages.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { findDaemonObstacle, installDaemon, installKey } from './remote-daemons.ts';
@@ -77,8 +77,7 @@ if (obstacle !== undefined) test(TITLE, { skip: obstacle });
 else
   testOnHosts(TITLE, 3, async (hosts, context) => {
     const folder = hosts.sharedFolder;
-    const download = ['-qq', '-o', 'APT::Sandbox::User=root', 'download', 'pacemaker', 'pacemaker-cli-utils'];
-    execFileSync('apt-get', download, { cwd: folder });
+    for (const name of ['pacemaker', 'pacemaker-cli-utils']) downloadPackage(name, folder);
     const packageFile = buildPresentPackage(hosts);
     await hosts.allowSsh();
     const cluster = await startPacemaker(hosts);

@@ -1,9 +1,9 @@
 /** Runs the commands of `docs/start/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
+import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, findObstacle, Hosts } from './hosts.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
@@ -32,8 +32,7 @@ test('Pacemaker is replaced while a web server is in use, and comes back', {
   const readControllers = () =>
     hosts.executeOnAll('pidof pacemaker-controld >/dev/null && echo Pacemaker || true');
   try {
-    const download = ['-qq', '-o', 'APT::Sandbox::User=root', 'download', 'pacemaker', 'pacemaker-cli-utils'];
-    execFileSync('apt-get', download, { cwd: folder });
+    for (const name of ['pacemaker', 'pacemaker-cli-utils']) downloadPackage(name, folder);
     buildPackage(folder, '0.0.1');
     await hosts.allowSsh();
     await hosts.writeFile('/etc/default/sbd', SBD_SETTINGS);

@@ -77,6 +77,7 @@ testOnHosts(
     assert.match(await hosts.execute('node1', 'crm_resource --locate -r mail'), /is running on/);
     const before = await hosts.executeOnAll(READ_STATE);
     for (const state of before) assert.match(state, /^pacemaker\t\S+\+ts\npacemaker-ts\t\S+\n/m);
+    assert.match(before.join(''), / start of mail: ok/);
     await runRole();
     assert.deepEqual(await hosts.executeOnAll(READ_STATE), before);
     assert.deepEqual(hosts.readFencedHosts(), []);

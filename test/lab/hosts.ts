@@ -187,9 +187,25 @@ export class Hosts {
 }
 
 /** Builds a package and returns its path. */
-export function buildPackage(folder: string, version: string, format: 'deb' | 'rpm' = 'deb'): string {
+export function buildPackage(
+  folder: string,
+  version: string,
+  format: 'deb' | 'rpm' = 'deb',
+  role: 'cluster' | 'remote' = 'cluster',
+): string {
   const script = join(PROJECT, 'packaging/package.ts');
-  const words = [script, '--fast', '--format', format, '--version', version, '--output', folder];
+  const words = [
+    script,
+    '--fast',
+    '--role',
+    role,
+    '--format',
+    format,
+    '--version',
+    version,
+    '--output',
+    folder,
+  ];
   return /^(.*): [\d.]+ MiB$/m.exec(
     execFileSync(process.execPath, words, { encoding: 'utf8' }),
   )?.[1] as string;

@@ -1,14 +1,19 @@
 /** The packages with the distributions' own tools: dpkg and rpm on a host, lintian and rpmlint. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Cluster } from './cluster.ts';
+import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { installKey } from './remote-daemons.ts';
 
 const PACKAGING = join(import.meta.dirname, '../../packaging');
 const need = (path: string) => ({ skip: existsSync(path) ? false : `${path} is not installed` });
+const needRpm = {
+  skip: need('/usr/bin/rpmbuild').skip || need(`${process.env.LAB_ROOT ?? ''}/usr/bin/rpm`).skip,
+};
 
 describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, () => {
   let hosts: Hosts;
@@ -19,6 +24,10 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
 
   const buildRpm = () => buildPackage(hosts.sharedFolder, '0.0.1', 'rpm');
   let rpm: string;
+  const remotePackages: Record<string, string> = {};
+  const buildRemote = (format: 'deb' | 'rpm') =>
+    (remotePackages[format] ??= buildPackage(hosts.sharedFolder, '0.0.1', format, 'remote'));
+  const download = (name: string) => downloadPackage(name, hosts.sharedFolder);
 
   before(async () => {
     hosts = await Hosts.start(1);
@@ -88,19 +97,7 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     "crm cluster adopt finds Debian's packages behind the aliases",
     need('/etc/init.d/pacemaker'),
     async () => {
-      const download = [
-        '-qq',
-        '-o',
-        'APT::Sandbox::User=root',
-        'download',
-        'pacemaker',
-        'pacemaker-cli-utils',
-      ];
-      execFileSync('apt-get', download, { cwd: hosts.sharedFolder });
-      // The host has no network.
-      await run(
-        `cp ${hosts.sharedFolder}/pacemaker_*.deb ${hosts.sharedFolder}/pacemaker-cli-utils_*.deb /var/cache/apt/archives`,
-      );
+      await run(`cp ${download('pacemaker')} ${download('pacemaker-cli-utils')} /var/cache/apt/archives`);
       await run('crm_attribute -n stonith-enabled -v false && crm_attribute -n dc-deadtime -v 2s');
       assert.match(await run('crm cluster adopt -y pacemaker'), /removes pacemaker-ts\n/);
       await run('pidof pacemaker-controld && crm_mon -1');
@@ -127,36 +124,71 @@ describe('installation', { skip: findObstacle() ?? false, timeout: 1_800_000 }, 
     assert.equal(await readEnabled(), 'enabled');
   });
 
+  test("the rpm runs a cluster, and uses SUSE's PAM files, which Debian has too", needRpm, async () => {
+    rpm = buildRpm();
+    await run(
+      `dpkg --purge --force-depends pacemaker-ts; rm -rf /var/lib/pacemaker; rpm --install --nodeps ${rpm}`,
+    );
+    assert.equal(
+      await run('cat /etc/pam.d/pacemaker-web'),
+      'auth include common-auth\naccount include common-account\n',
+    );
+    assert.equal(await run('stat -c "%a %U" /var/lib/pacemaker/cib'), '750 hacluster\n');
+    assert.match(await run('/usr/libexec/pacemaker/pacemaker-schedulerd metadata'), /<resource-agent/);
+    await new Cluster(hosts).start();
+    await run('rpm --erase --nodeps pacemaker-ts');
+    assert.equal(
+      await run('pidof pacemakerd pacemaker-execd; ls -d /usr/lib/pacemaker-ts 2>/dev/null || true'),
+      '',
+    );
+  });
+
+  /** Starts the daemon, installs the package again, and removes it. */
+  async function exerciseRemote({ upgrade, remove }: { upgrade: string; remove: string }) {
+    await installKey(hosts);
+    await run('systemctl enable --now pacemaker_remote');
+    const readDaemon = () => run('systemctl is-enabled pacemaker_remote && pidof pacemaker-remoted');
+    const daemon = await readDaemon();
+    await run(upgrade);
+    assert.equal(await readDaemon(), daemon, 'an upgrade does not restart the daemon');
+    assert.match(await run('readlink /usr/sbin/crm'), /pacemaker-ts/);
+    await run(remove);
+    const listRemains = `pidof pacemaker-remoted; ls -d /usr/lib/pacemaker-ts 2>/dev/null
+      find /etc/apt /etc/systemd /usr/sbin -lname '*pacemaker-ts*' -o -lname '*pacemaker_remote*'`;
+    assert.equal(await run(listRemains), '');
+  }
+
   test(
-    "the rpm runs a cluster, and uses SUSE's PAM files, which Debian has too",
-    need('/usr/bin/rpmbuild'),
+    "the .deb for remote nodes replaces Debian's package, and has its aliases",
+    need('/etc/init.d/pacemaker'),
     async () => {
-      rpm = buildRpm();
-      await run(
-        `dpkg --purge --force-depends pacemaker-ts; rm -rf /var/lib/pacemaker; rpm --install --nodeps ${rpm}`,
-      );
-      assert.equal(
-        await run('cat /etc/pam.d/pacemaker-web'),
-        'auth include common-auth\naccount include common-account\n',
-      );
-      assert.equal(await run('stat -c "%a %U" /var/lib/pacemaker/cib'), '750 hacluster\n');
-      assert.match(await run('/usr/libexec/pacemaker/pacemaker-schedulerd metadata'), /<resource-agent/);
-      await new Cluster(hosts).start();
-      await run('rpm --erase --nodeps pacemaker-ts');
-      assert.equal(
-        await run('pidof pacemakerd pacemaker-execd; ls -d /usr/lib/pacemaker-ts 2>/dev/null || true'),
-        '',
-      );
+      const remote = buildRemote('deb');
+      await run('dpkg --purge --force-depends pacemaker-ts pacemaker pacemaker-cli-utils crmsh');
+      await run(`dpkg -i --force-depends ${download('pacemaker-remote')} && apt-get -y install ${remote}`);
+      await run('apt-get -y install pacemaker-remote pacemaker-cli-utils');
+      assert.match(await run('dpkg-query -W pacemaker-remote pacemaker-cli-utils'), /\+ts\n.*\+ts\n/);
+      assert.equal(await run('dpkg --verify pacemaker-ts-remote'), '');
+      await exerciseRemote({
+        upgrade: `dpkg -i ${remote}`,
+        remove: 'dpkg --purge --force-depends pacemaker-ts-remote pacemaker-remote pacemaker-cli-utils',
+      });
     },
   );
 
+  test('the .rpm for remote nodes is installed, upgraded and removed', needRpm, async () => {
+    const install = `rpm --upgrade --replacepkgs --nodeps ${buildRemote('rpm')}`;
+    await run(install);
+    await exerciseRemote({ upgrade: install, remove: 'rpm --erase --nodeps pacemaker-ts-remote' });
+  });
+
   test('rpmlint reports no error', need('/usr/bin/rpmlint'), () => {
-    const words = ['--config', join(PACKAGING, 'rpmlint.toml'), rpm ?? buildRpm()];
+    const words = ['--config', join(PACKAGING, 'rpmlint.toml'), rpm ?? buildRpm(), buildRemote('rpm')];
     assert.match(spawnSync('rpmlint', words, { encoding: 'utf8' }).stdout, / 0 errors/);
   });
 
   test('lintian reports no error', need('/usr/bin/lintian'), () => {
-    const { status, stdout } = spawnSync('lintian', ['--fail-on', 'error', deb], { encoding: 'utf8' });
-    assert.equal(status, 0, stdout);
+    const words = ['--fail-on', 'error', deb, buildRemote('deb')];
+    const { status, stdout, stderr } = spawnSync('lintian', words, { encoding: 'utf8' });
+    assert.equal(status, 0, stdout + stderr);
   });
 });

@@ -1,9 +1,11 @@
 /** The two daemons for remote nodes, Debian's and ours, for lab hosts, guests and containers. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Hosts } from './hosts.ts';
+import manifest from '../../package.json' with { type: 'json' };
+import { downloadPackage } from './debian-packages.ts';
+import { buildPackage, type Hosts } from './hosts.ts';
 import { findBuiltPackage, sharePackage } from './lab-test.ts';
 
 export type DaemonKind = 'debian' | 'ours';
@@ -22,11 +24,13 @@ function findPackage(kind: DaemonKind): string | undefined {
   if (built !== undefined) return built;
   const folder = mkdtempSync(join(tmpdir(), 'package-'));
   process.once('exit', () => rmSync(folder, { recursive: true }));
-  if (kind === 'debian') spawnSync('apt-get', ['download', 'pacemaker-remote'], { cwd: folder });
-  else {
-    const script = join(import.meta.dirname, '../../packaging/package.ts');
-    execFileSync(process.execPath, [script, '--fast', '--role', 'remote', '--output', folder]);
-  }
+  if (kind === 'debian') {
+    try {
+      downloadPackage('pacemaker-remote', folder);
+    } catch {
+      // `findDaemonObstacle` reports it.
+    }
+  } else buildPackage(folder, manifest.version, 'deb', 'remote');
   const [file] = readdirSync(folder);
   packages.set(kind, file && join(folder, file));
   return packages.get(kind);

@@ -4,7 +4,9 @@ import { existsSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
+import { downloadPackage } from './debian-packages.ts';
+import { findObstacle, Hosts, SHARED_DISK, waitUntil } from './hosts.ts';
+import { buildPresentPackage } from './lab-test.ts';
 
 const WATCHDOG_SECONDS = 10;
 /** Lost after a boot. */
@@ -28,8 +30,11 @@ for (const withDisk of [false, true]) {
 
 async function testSbd(context: TestContext, cluster: Cluster, withDisk: boolean): Promise<void> {
   const { hosts } = cluster;
-  await cluster.start(buildPackage(hosts.sharedFolder, '0.0.1'));
+  await cluster.start(buildPresentPackage(hosts));
   if (withDisk) {
+    // Debian 13 has the agent in a package of its own.
+    if (!(await hosts.succeeds('node1', 'command -v fence_sbd')))
+      await hosts.executeOnAll(`dpkg -i ${downloadPackage('fence-agents-sbd', hosts.sharedFolder)}`);
     await hosts.addSharedDisk();
     await hosts.execute(
       'node1',
@@ -100,7 +105,8 @@ async function testSbd(context: TestContext, cluster: Cluster, withDisk: boolean
         `kill -STOP $(pgrep -f '^sbd: watcher: Pacemaker') && systemctl start pacemaker`,
       );
       assert.match(await hosts.execute('node3', 'journalctl -b -u pacemaker'), /this node does not join/);
-      assert.match(await cluster.readStatus(), /<node name="node3"[^>]* online="false"/);
+      // A host that has only Corosync is pending.
+      assert.match(await cluster.readStatus(), /<node name="node3"[^>]* (?:online="false"|pending="true")/);
       await hosts.execute(
         'node3',
         `kill -CONT $(pgrep -f '^sbd: watcher: Pacemaker') && test -e /run/still-running`,
