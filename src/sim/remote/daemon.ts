@@ -81,8 +81,8 @@ export class RemoteDaemon {
   handle(client: Client, request: RemoteRequest): void {
     const reply = { kind: 'reply', id: request.id, code: 0, call: 0 } as const;
     if (request.kind === 'execute') {
-      // A monitor from before a move can be delayed by a cut.
-      if (request.action.operation !== 'monitor') this.checkCommander(client);
+      // A cut can delay a request from before a move. These two change nothing.
+      if (!['monitor', 'meta-data'].includes(request.action.operation)) this.checkCommander(client);
       const isRegistered = this.#resources.has(request.action.resource);
       client.receive({ ...reply, code: isRegistered ? this.#lastCall + 1 : NOT_REGISTERED });
       if (isRegistered) this.#enqueue(request.action);
