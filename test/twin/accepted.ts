@@ -1,4 +1,5 @@
 /** The differences from Pacemaker that most scenarios show. A file in `scenarios/` exports those of its topic. */
+import { ACCEPTED_FROM_2_1 } from './accepted-from-2.1.ts';
 import type { AcceptedDifference } from './scenario.ts';
 
 const ABSENT = /^\(absent\)$/;
@@ -7,6 +8,7 @@ export const LAST_CHANGE =
   /^cib cib update-(?:client|user|origin)$|^xml summary\/last_change \w+$|^text Cluster Summary\/Last change$/;
 
 export const ACCEPTED: readonly AcceptedDifference[] = [
+  ...ACCEPTED_FROM_2_1,
   {
     row: 'environment of agents',
     fact: /^call .* (?:HA_RSCTMP|HA_SBIN_DIR|PWD)$/,
@@ -151,7 +153,7 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   },
   {
     row: 'history of a migration after a join',
-    step: /^drawn-(?:39|52|80)\/[3-9]$/,
+    step: /^drawn-(?:39|52|80|93)\/[3-9]$/,
     fact: /\[node1\].*(?:_last_0 (?:monitor|stop)|migrate_to(?: 0)?|\[stop 0)\]$/,
     pacemaker: ABSENT,
   },
@@ -165,5 +167,58 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     step: /^drawn-(?:78\/4|100\/2)$/,
     fact: /^calls node1 \w+ actions$|^order stop \w+ node1 before start \w+ node1$/,
     ours: /^reload-agent=0$|^\(absent\)$/,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    step: /^drawn-(?:25\/3|104\/1)$/,
+    fact: /^calls node1 rsc[14] actions$/,
+    pacemaker: /^demote=0, stop=0, start=1, demote=7, stop=0$/,
+    ours: /^demote=0, stop=0, start=1, stop=0$/,
+  },
+  {
+    row: 'record of a cancelled monitor',
+    step: /^drawn-(?:25\/3|104\/1)$/,
+    fact: /rsc[14](?:\.demote_0\]|_last_failure_0 |_(?:demote|start)_0 |\]\/\w+\[(?:demote 7|start 1))|^text (?:Failed|Operations\/node1\/rsc[14]$)/,
+  },
+  {
+    row: 'a changed parameter of a service that a probe has found',
+    step: /^drawn-70\/4$/,
+    fact: /^calls node1 rsc5:0 actions$|^order stop rsc5 node1 before start rsc5 node1$/,
+    ours: /^demote=0, stop=0, start=0, promote=0$|^yes$/,
+  },
+  {
+    row: 'a changed parameter of a service that a probe has found',
+    step: /^drawn-61\/4$/,
+    fact: /^calls node2 rsc5 actions$/,
+    ours: /^stop=0, start=0$/,
+  },
+  {
+    row: 'a changed parameter of a service that a probe has found',
+    step: /^drawn-61\/4$/,
+    fact: /^(?:calls node1|calls node2 rsc5 checks$|order|cib|xml|text)(?:.*\brsc5\b|$)| resources_running$|^text Full List/,
+  },
+  {
+    row: 'parameters of a stop after a refresh',
+    step: /^drawn-(?:61|75)\/4$/,
+    fact: /^call node2 \S+ stop=0 OCF_RESKEY_setting$/,
+  },
+  {
+    row: 'shutdown of a node with running probes',
+    step: /^drawn-58\/4$/,
+    fact: /\[node2\].*\[rsc2_monitor_10800000 monitor\]$/,
+    pacemaker: ABSENT,
+  },
+  {
+    row: 'several nodes are unfenced at once',
+    step: /^drawn-72\/0$/,
+    fact: /^calls node\d fence_twin actions$/,
+    pacemaker: /^(on node\d=0), \1$/,
+    ours: /^on node\d=0$/,
+  },
+  {
+    row: '`list` of a device with `pcmk_host_check=dynamic-list`',
+    step: /^drawn-51\/4$/,
+    fact: /^calls node2 fence_twin checks$/,
+    ours: /^list=0$/,
   },
 ];

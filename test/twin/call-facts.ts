@@ -12,7 +12,7 @@ const ALERT_KEYS = ['node', 'rsc', 'task', 'interval', 'rc', 'attribute_name', '
 
 export function addCallFacts(facts: Facts, calls: readonly Call[], cib: XmlElement | undefined): void {
   const lists: Record<string, string[]> = {};
-  for (const call of calls) {
+  for (const call of calls.filter(call => !isPassingMonitor(call, calls))) {
     const [list, action] = classifyCall(call);
     const name = `${call.node} ${call.subject}`;
     const entry = `${action}=${call.result ?? 'unfinished'}`;
@@ -31,6 +31,16 @@ export function addCallFacts(facts: Facts, calls: readonly Call[], cib: XmlEleme
     Object.fromEntries(Object.entries(lists).map(([name, entries]) => [name, entries.join(', ')])),
   );
   if (cib !== undefined) facts.set('order', readOrder(calls, cib));
+}
+
+/** A successful monitor between two changes of its resource runs only if it is faster than the abort of its transition. */
+function isPassingMonitor(call: Call, calls: readonly Call[]): boolean {
+  const { kind, action, result = '', node, subject, begin } = call;
+  if (kind !== 'resource' || action !== 'monitor' || !/^[08]$/.test(result)) return false;
+  const changes = calls.filter(
+    other => other.node === node && other.subject === subject && CHANGES.test(other.action),
+  );
+  return changes.some(other => other.begin < begin) && changes.some(other => other.begin > begin);
 }
 
 /** `actions` count with their order, `alerts` with their number. Of `checks`, which are repeated, only the kinds count. */
@@ -124,6 +134,12 @@ const INVERSE: Readonly<Record<string, string>> = {
   demote: 'promote',
 };
 
+/** With `require-all=false`, the second resource waits only for the fastest instance of the first. */
+const isFixedOrder = (element: XmlElement): boolean =>
+  element.name === 'rsc_order' &&
+  attribute(element, 'kind') !== 'Serialize' &&
+  attribute(element, 'require-all') !== 'false';
+
 function* listOrderings(cib: XmlElement) {
   const elements = [...walk(cib.children.find(({ name }) => name === 'configuration') ?? cib)];
   const listPrimitives = (id: string | undefined): readonly string[] =>
@@ -143,7 +159,7 @@ function* listOrderings(cib: XmlElement) {
           thenAction: 'start',
           isSymmetrical: true,
         };
-    } else if (element.name === 'rsc_order' && attribute(element, 'kind') !== 'Serialize') {
+    } else if (isFixedOrder(element)) {
       const firstAction = attribute(element, 'first-action') ?? 'start';
       const thenAction = attribute(element, 'then-action') ?? firstAction;
       const isSymmetrical = attribute(element, 'symmetrical') !== 'false';

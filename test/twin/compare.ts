@@ -1,6 +1,6 @@
 /**
- * Compares a run of this project with the recordings of Pacemaker. Where the two releases differ from each other, a fact may
- * have the value of either: the behaviour follows 3.0, and many texts follow 2.1.
+ * Compares a run of this project with the recordings of Pacemaker. Where the two releases differ from each other, the
+ * newer one counts. A fact that follows 2.1 is a difference like any other, and needs its row in the manual.
  */
 import type { Observation } from './cluster.ts';
 import { type Facts, readFacts } from './facts.ts';
@@ -47,7 +47,7 @@ function compareFacts(
 ): readonly Difference[] {
   const differences: Difference[] = [];
   const compare = (fact: string, value: string, values: readonly (readonly [string, string])[]) => {
-    if (!values.some(([, other]) => other === value))
+    if (values.at(-1)?.[1] !== value)
       differences.push({ step, fact, pacemaker: Object.fromEntries(values), ours: value });
   };
   for (const object of new Set([...references.flatMap(([, facts]) => [...facts.keys()]), ...ours.keys()])) {
@@ -80,11 +80,12 @@ function compareFacts(
 const isAccepted = (
   { name }: Scenario,
   difference: Difference,
-  { step, fact, pacemaker, ours }: Omit<AcceptedDifference, 'row'>,
+  { step, fact, pacemaker, ours, follows }: Omit<AcceptedDifference, 'row'>,
 ): boolean =>
   fact.test(difference.fact) &&
   (step?.test(`${name}/${difference.step}`) ?? true) &&
   (ours?.test(difference.ours) ?? true) &&
+  (follows === undefined || difference.pacemaker[follows] === difference.ours) &&
   (pacemaker === undefined || Object.values(difference.pacemaker).some(value => pacemaker.test(value)));
 
 /** A difference that repeats, in later steps or in the same field of other objects, is printed once. */

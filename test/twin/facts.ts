@@ -61,10 +61,12 @@ function isOutdated(record: XmlElement, siblings: readonly XmlElement[]): boolea
   const isRecurring = (element: XmlElement) => Number.parseInt(attribute(element, 'interval') ?? '0', 10) > 0;
   const readCall = (element: XmlElement) =>
     Number(attribute(element, 'call-id') ?? attribute(element, 'call'));
+  const isProbe = (element: XmlElement) =>
+    /^(?:monitor|probe)$/.test(attribute(element, 'operation') ?? attribute(element, 'task') ?? '');
   return (
     isRecurring(record) &&
     /^(?:lrm_rsc_op|operation_history)$/.test(record.name) &&
-    siblings.some(other => !isRecurring(other) && readCall(other) > readCall(record))
+    siblings.some(other => !isRecurring(other) && !isProbe(other) && readCall(other) > readCall(record))
   );
 }
 

@@ -6,6 +6,7 @@ import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import type { Observation } from './cluster.ts';
 import { listLines, type Scenario } from './scenario.ts';
 
+/** The oldest first. */
 export const RELEASES = ['2.1', '3.0'] as const;
 export type Release = (typeof RELEASES)[number];
 export type Source = Release | 'lab' | 'replay';

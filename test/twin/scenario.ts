@@ -38,6 +38,8 @@ export interface AcceptedDifference {
   readonly fact: RegExp;
   readonly pacemaker?: RegExp;
   readonly ours?: RegExp;
+  /** The fact must have the value that it has in this release. */
+  readonly follows?: '2.1';
 }
 
 /** The exports of a file in `scenarios/`. */

@@ -25,6 +25,10 @@ rm -rf /var/lib/pacemaker/*/* /var/log/pacemaker/* /run/crm/* /run/pacemaker* /r
   /usr/lib/ocf/resource.d/twin/* /dev/shm/qb-[0-9]* ${keepsCorosync ? '' : '/dev/shm/qb-* /var/lib/corosync/*'}
 find /var/lib/pacemaker -maxdepth 1 -type f -delete`;
 
+/** Corosync can need longer for its ring than the short `dc-deadtime`: a fast cluster manager would begin alone. */
+const formatWaitForRing = (members: number): string =>
+  `for i in $(seq 16); do [ $(corosync-quorumtool -l | grep -c ' node[0-9]') -lt ${members} ] || break; sleep 0.5; done`;
+
 /** Whether a scenario begins and ends with all members in one usual ring of Corosync, unless one is fenced. */
 const leavesCorosyncAlone = (scenario: Scenario): boolean =>
   !scenario.isStopped &&
@@ -178,7 +182,11 @@ export class LabCluster implements Cluster {
         return;
       case 'start':
         await this.control('power-on', hosts);
-        await runOnEach('systemctl start corosync pacemaker', 'systemctl start pacemaker_remote');
+        await runOnEach('systemctl start corosync', 'systemctl start pacemaker_remote');
+        await runOnEach(
+          `${formatWaitForRing(await this.#countRunningMembers())}; systemctl start pacemaker`,
+          ':',
+        );
         return;
       case 'stop':
         await runOnEach('systemctl stop pacemaker corosync', 'systemctl stop pacemaker_remote');
@@ -192,6 +200,12 @@ export class LabCluster implements Cluster {
       case 'heal':
         await lab.control('heal');
     }
+  }
+
+  async #countRunningMembers(): Promise<number> {
+    const script = '[ -L /run/systemd/units/invocation:corosync.service ]';
+    const results = await Promise.all(this.#hosts.members.map(host => this.#lab.run(host, script)));
+    return results.filter(({ status }) => status === 0).length;
   }
 
   setFault(calls: string, result: string, repetition: 'once' | 'always'): void {
