@@ -52,7 +52,7 @@ export const readRemoteState = memoize((xml: XmlElement): RemoteState => {
   };
 });
 
-/** A child of `node_state`, with the last `lrm` that was seen before the CIB lost it. Only the next holder reads it. */
+/** A child of `node_state`, with the last `lrm` that was seen before the CIB lost it. It counts only for the next holder, and after a stop of the connection. */
 export const SAVED_HISTORY = 'saved_history';
 
 /** The element `lrm` of the node, or else the saved one. A fenced node has none. */

@@ -33,3 +33,52 @@ test('a guest whose machine is unknown counts as fenced only after the probes of
 test('for a status that Pacemaker has written, the fencing of that guest does not wait', () => {
   assert.equal(fencingWaitsForProbe(''), false);
 });
+
+const record = (id, operation, exitStatus = 0) => {
+  const key = `1:1:${operation === 'monitor' ? 7 : 0}:u`;
+  return `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="${id === 'guest' ? 'remote' : 'Dummy'}">
+    <lrm_rsc_op id="${id}_last_0" operation="${operation}" operation_key="${id}_${operation}_0" interval="0" call-id="1" op-status="0"
+      op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" rc-code="${exitStatus}" transition-key="${key}" transition-magic="0:${exitStatus};${key}"/>
+    </lrm_resource>`;
+};
+const history = records => `<lrm id="h"><lrm_resources>${records.join('')}</lrm_resources></lrm>`;
+const absent = ids => ids.map(id => record(id, 'monitor', 7));
+
+/** The machine of the guest runs on a, with the group of `web` in it. `db` is a clone. */
+function listActions({ connection, guestState, constraints = '' }) {
+  const member = name =>
+    `id="${name}" uname="${name}" incarnation="0/1" in_ccm="true" crmd="online" join="member" expected="member"`;
+  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
+    <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
+    <group id="site"><primitive id="web" ${DUMMY}/></group>
+    <clone id="dbs"><meta_attributes id="c"><nvpair id="x" name="clone-max" value="1"/></meta_attributes><primitive id="db" ${DUMMY}/></clone>
+    <primitive id="fence" class="stonith" type="fence_dummy"/>
+    <primitive id="machine" ${DUMMY}><meta_attributes id="m"><nvpair id="g" name="remote-node" value="guest"/></meta_attributes></primitive>
+    </resources><constraints><rsc_location id="l" rsc="dbs" node="b" score="INFINITY"/>${constraints}</constraints></configuration><status>
+    <node_state ${member('a')}>${history([record('machine', 'start'), record('guest', connection), ...absent(['web', 'db'])])}</node_state>
+    <node_state ${member('b')}>${history([record('db', 'start'), ...absent(['web', 'machine', 'guest'])])}</node_state>
+    <node_state id="guest" uname="guest" remote_node="true" incarnation="1" ${guestState}</node_state>
+    </status></cib>`);
+  const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
+  return graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
+}
+
+const ON_GUEST = history([record('web', 'start'), ...absent(['db'])]);
+
+test('the saved history of a guest counts after its connection has stopped for a move', () => {
+  const guestState = `expected_up="false"><saved_history id="guest">${ON_GUEST}</saved_history>`;
+  assert.ok(listActions({ connection: 'stop', guestState }).includes('machine_stop_0'));
+  assert.ok(
+    !listActions({ connection: 'stop', guestState: 'expected_up="false">' }).includes('machine_stop_0'),
+  );
+});
+
+test('a clone restarts with the group before it, if that restarts with the machine of its guest', () => {
+  const actions = listActions({
+    connection: 'start',
+    guestState: `expected_up="true" in_ccm="true" holder="a">${ON_GUEST}`,
+    constraints: `<rsc_location id="k" rsc="site" node="guest" score="INFINITY"/>
+      <rsc_location id="n" rsc="machine" node="b" score="INFINITY"/><rsc_order id="o" first="site" then="dbs"/>`,
+  });
+  assert.ok(actions.includes('web_stop_0') && actions.includes('db_stop_0'), actions.join());
+});

@@ -20,7 +20,7 @@ const WEB = `<primitive id="web" class="ocf" provider="pacemaker" type="Dummy">
       <meta_attributes id="m"><nvpair id="t" name="failure-timeout" value="20s"/></meta_attributes></primitive>`;
 
 /** Node b has held the connection to r1 and is joining again, so the connection cannot start yet. */
-function listActions(
+function computeGraph(
   historyOfRemote,
   {
     resources = WEB,
@@ -40,9 +40,13 @@ function listActions(
     ${nodeState('b', `${MEMBER} join="${holderJoin}"`, connection + record('web', 'monitor', 7))}
     ${nodeState('r1', 'remote_node="true" in_ccm="false" expected_up="true" holder=""', historyOfRemote)}
     </status></cib>`);
-  const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
-  return graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
+  return schedule({ cib: root, now: instant(1_700_000_000_000) }).graph;
 }
+
+const listActions = (historyOfRemote, parts) =>
+  computeGraph(historyOfRemote, parts).synapses.flatMap(({ actions }) =>
+    actions.map(({ operationKey }) => operationKey),
+  );
 
 const startsOnClusterNode = historyOfRemote => listActions(historyOfRemote).includes('web_start_0');
 
@@ -97,4 +101,14 @@ test('a move does not wait for the probes behind a failed connection', () => {
     }).includes('probes_complete');
   assert.equal(waitsForProbes(record('r1', 'start', 0)), true);
   assert.equal(waitsForProbes(record('r1', 'start', 1)), false);
+});
+
+test('a stop on a node without a holder follows the new connection', () => {
+  const history = record('web', 'start', 1, 8);
+  const { synapses } = computeGraph(history, { holderJoin: 'member', resources: WEB.replace('20s', '0') });
+  const find = key => synapses.find(({ actions }) => actions[0].operationKey === key);
+  assert.deepEqual(
+    find('web_stop_0').inputs.map(({ id }) => id),
+    [find('r1_start_0').actions[0].id],
+  );
 });

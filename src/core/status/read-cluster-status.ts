@@ -1,5 +1,5 @@
 import { isRemoteAgent } from '../cib/remote-nodes.ts';
-import { readRemoteState } from '../cib/remote-states.ts';
+import { findLastHistory, readRemoteState } from '../cib/remote-states.ts';
 import { sectionOf } from '../cib/sections.ts';
 import { translateToNewestSchema } from '../cib/upgrade/upgrade.ts';
 import {
@@ -9,7 +9,7 @@ import {
   type NodeHistory,
   readNodeHistory,
 } from '../operation-history/node-history.ts';
-import { attribute, type XmlElement } from '../xml/element.ts';
+import { attribute, child, type XmlElement } from '../xml/element.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
 import { createGuestConnection } from './configuration/connection-element.ts';
 import { readResources } from './configuration/resources.ts';
@@ -57,7 +57,7 @@ function readTags(draft: Draft, section: XmlElement | undefined): void {
   for (const tag of section?.children ?? []) {
     const id = attribute(tag, 'id');
     if (tag.name !== 'tag' || id === undefined) continue;
-    const members = tag.children.flatMap(child => attribute(child, 'id') ?? []);
+    const members = tag.children.flatMap(member => attribute(member, 'id') ?? []);
     if (members.length > 0) draft.tags.set(id, members);
   }
 }
@@ -68,9 +68,9 @@ function readStatus(
   previousHistories: ClusterStatus['nodeHistories'] | undefined,
 ): void {
   const nodeStates: XmlElement[] = [];
-  for (const child of status?.children ?? []) {
-    if (child.name === 'tickets') draft.tickets.push(...readTickets(child));
-    else if (child.name === 'node_state') nodeStates.push(child);
+  for (const part of status?.children ?? []) {
+    if (part.name === 'tickets') draft.tickets.push(...readTickets(part));
+    else if (part.name === 'node_state') nodeStates.push(part);
   }
   let similar: NodeHistory | undefined;
   for (const nodeState of nodeStates) {
@@ -96,13 +96,23 @@ function readStatus(
 const rankByHolder = (nodeState: XmlElement): number =>
   Number(readRemoteState(nodeState).holder !== undefined);
 
+/**
+ * A connection also stops for a move, while the services of its node continue. If the CIB has lost their history, only the
+ * saved one keeps them from a second start. A node that is expected to be up is probed or fenced anyway.
+ */
+function findSavedHistory(nodeState: XmlElement): XmlElement | undefined {
+  const remote = readRemoteState(nodeState);
+  const history = remote.isExpectedUp ? undefined : findLastHistory(remote);
+  return history && child(history, 'lrm_resources');
+}
+
 function addNodeHistory(
   { nodeHistories, historyOfState }: Draft,
   nodeState: XmlElement,
   known: KnownHistories,
 ): NodeHistory | undefined {
   const name = attribute(nodeState, 'uname');
-  const element = findHistoryElement(nodeState);
+  const element = findHistoryElement(nodeState) ?? findSavedHistory(nodeState);
   if (element === undefined) return undefined;
   const history = readNodeHistory(element, known);
   historyOfState.set(nodeState, history);

@@ -1,4 +1,4 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
+import { hasOwnStatus, isExpectedRemote } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -25,7 +25,9 @@ function getConnectionState(node: Node, connection: Resource): ConnectionState {
     return isWaitingToReconnect ? 'unknown' : 'failed';
   }
   if (host === undefined) return 'unknown';
-  if (host.unclean || !host.online) return 'resting';
+  // Without a holder no action runs, whatever the history of the connection shows.
+  const hasEnded = isExpectedRemote(node.status) && node.status.holder === undefined;
+  if (host.unclean || !host.online || hasEnded) return 'resting';
   return connection.activeOn.length > 1 && connection.partialMigration !== undefined ? 'resting' : 'alive';
 }
 
