@@ -60,14 +60,13 @@ test('a plan does not promise starts that wait in a loop', () => {
   );
 });
 
-test('the steps of a remedy keep a constraint with storage if they can, and otherwise have a warning', () => {
+test('the steps of a remedy never delete a protection of data', () => {
   const running = `${dummy('web')}; primitive fs ocf:heartbeat:Filesystem; colocation with-fs inf: web fs`;
   const remedy = (rest: string) =>
-    createPlanner({ running: `${running}; ${rest}` })
-      .remedy({ resource: 'web', node: 'n2' })
-      .flatMap(({ verb, subject, warning }) => (verb === 'delete' ? [[subject, warning !== undefined]] : []));
-  assert.deepEqual(remedy('location ban fs -inf: n2'), [['ban', false]]);
-  assert.deepEqual(remedy('location conn web rule -inf: not_defined pingd; node 1: n1 attributes pingd=1'), [
-    ['conn', true],
-  ]);
+    createPlanner({ running: `${running}; ${rest}` }).remedy({ resource: 'web', node: 'n2' });
+  const deleted = remedy('location ban fs -inf: n2').steps.filter(({ verb }) => verb === 'delete');
+  assert.deepEqual(deleted, [{ verb: 'delete', subject: 'ban' }]);
+  const cutOff = remedy('location conn web rule -inf: not_defined pingd; node 1: n1 attributes pingd=1');
+  assert.deepEqual(cutOff.steps, []);
+  assert.match(cutOff.warnings.join(), /constraint conn tests the connectivity/);
 });

@@ -164,7 +164,7 @@ test('a remedy ends a standby and moves, and deletes a constraint only if it mus
   const listSteps = (resource: string, node: string) =>
     createPlanner(cluster)
       .remedy({ resource, node })
-      .map(({ verb, subject }) => `${verb} ${subject}`);
+      .steps.map(({ verb, subject }) => `${verb} ${subject}`);
   assert.deepEqual(listSteps('res-Apache', 'hamper'), ['online hamper', 'move grp-Www']);
   assert.deepEqual(listSteps('res-Backup', 'punnet'), ['delete loc-Backup-tape', 'move res-Backup']);
   assert.deepEqual(listSteps('res-Backup', 'trug'), []);

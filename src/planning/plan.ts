@@ -10,7 +10,8 @@ import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
 import { type Interruption, listInterruptions } from '../core/rehearsal/interruptions.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
-import { collectEffects, executePossible, rehearse } from '../core/rehearsal/settle.ts';
+import { executePossible } from '../core/rehearsal/paper-transition.ts';
+import { collectEffects, settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import {
   type Durations,
@@ -19,7 +20,7 @@ import {
   listPlannedActions,
   type PlannedAction,
 } from '../core/rehearsal/timeline.ts';
-import { applyEdit } from '../core/scheduler/explain/edit.ts';
+import { applyEdit, type Edit } from '../core/scheduler/explain/edit.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
@@ -78,7 +79,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
   const first = scheduleChange({ ...input, cib: changed }, options);
-  const transitions = options.isQuick ? first : rehearse(input, first).transitions;
+  const transitions = options.isQuick ? first : settle(input, { begun: first }).transitions;
   const actions = collectActions(transitions, options.durations);
   const allEffects = collectEffects(transitions);
   const due = options.isReplay || allEffects.length === 0 ? NOTHING_DUE : findDue(input, options);
@@ -110,7 +111,7 @@ interface Due {
 
 const NOTHING_DUE: Due = { effects: new Set(), changes: new Map() };
 
-const scheduleUnchanged = memoize((input: ScheduleInput) => rehearse(input, [schedule(input)]).transitions);
+const scheduleUnchanged = memoize((input: ScheduleInput) => settle(input).transitions);
 
 function findDue(input: ScheduleInput, { isQuick }: PlanOptions): Due {
   const transitions = scheduleUnchanged(input).slice(0, isQuick ? 1 : undefined);
@@ -189,9 +190,15 @@ function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
   const resources = objects
     .filter(({ id }) => id === subject)
     .flatMap(object => [object, ...listMembers(objects, object)]);
-  const nodes = node === undefined ? readClusterStatus(input).nodes.map(({ name }) => name) : [node];
+  const nodes = readClusterStatus(input).nodes.filter(({ name }) => name === (node ?? name));
+  // Nothing probes an offline node. Its history can hold a shutdown lock.
+  const isCleared = (isOnline: boolean): boolean => verb === 'refresh' && node !== undefined && !isOnline;
   return nodes
-    .flatMap(node => resources.map(({ id }) => ({ kind: 'clear-failures', resource: id, node }) as const))
+    .flatMap(({ name, online }) =>
+      resources.map(({ id }): Edit => {
+        return { kind: isCleared(online) ? 'clear-history' : 'clear-failures', resource: id, node: name };
+      }),
+    )
     .reduce((cib, edit) => applyEdit(cib, edit) ?? cib, input.cib);
 }
 

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { instant } from '../core/base/time.ts';
 import { executeGraph } from '../core/injection/execute.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
-import { findRemedy } from '../core/rehearsal/find-remedy.ts';
+import { RemedySearch } from '../core/rehearsal/find-remedy.ts';
 import { settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
@@ -95,17 +95,20 @@ primitive address Dummy
 location connected address rule -inf: not_defined pingd or pingd lt 1
 `;
 
-function askWhy(cib, resource) {
-  const question = { about: 'resource', resource };
+function askWhy(cib, resource, node) {
+  const question = { about: 'resource', resource, node };
   const [explanation] = explain(schedule({ cib, now }), question);
-  const answer = describeAnswer(explanation, findRemedy({ cib, now }, { question, explanation }));
+  const answer = describeAnswer(explanation, new RemedySearch({ cib, now }).advise(explanation));
   return answerLines(answer, { scores: false }).join('\n');
 }
 
-test('a service that waits for ping, which waits for a fencing, has that fencing as its cause, and no remedy', () => {
+test('a service that waits for ping, which waits for a fencing, has that fencing as its cause, and its confirmation as the remedy', () => {
   const answer = askWhy(joinNodes(`${NODES}${POWER}${GATEWAY}`, ['n1', 'n2']), 'address');
   assert.match(answer, /gateway sets pingd, and is not running on n1, because\n.*n3 is unclean/);
-  assert.doesNotMatch(answer, /To change this/);
+  assert.match(
+    answer,
+    /To change this: if n3 is certainly off .*--confirm n3\n +Result: address will run on n\d\n +Warning: /,
+  );
 });
 
 test('the remedy for a stopped ping starts it, and its plan starts the service', () => {
@@ -145,6 +148,26 @@ test('the result of a remedy names the fencing that comes first, and a fencing w
   );
   assert.match(
     askWhy(joinNodes(text.replace(' n3"', '"'), ['n1', 'n2']), 'web'),
-    /for web, and bring n3 online\n +Result: web will run on n\d$/,
+    /for web, and bring n3 online\n +Result: web will run on n\d\n +Or: .* for web, and if n3 is certainly off/,
   );
+});
+
+test('the remedy for a service beside a primary moves the primary, and keeps the colocation', () => {
+  const text = `${NODES}${POWER}${DATABASE}\nprimitive ip Dummy\ncolocation with-db inf: ip dbs:Promoted`;
+  assert.match(
+    askWhy(startOnPaper(text, now).cib, 'ip', 'n2'),
+    /To change this: move the primary of dbs to n2\n +Result: ip will run on n2$/,
+  );
+});
+
+test('an unfencing is no fencing, and restarts nothing that starts after it', () => {
+  const text = `node 1: n1
+primitive disks stonith:fence_scsi meta provides=unfencing
+primitive web Dummy meta target-role=Stopped`;
+  const { effects } = planText(joinNodes(text, ['n1']), text.replace('Stopped', 'Started'));
+  assert.deepEqual(effects.map(effect => effect.text).sort(), [
+    'disks starts on n1',
+    'n1 is unfenced',
+    'web starts on n1',
+  ]);
 });

@@ -1,13 +1,9 @@
-/** Steps after which a resource runs on a node. Each candidate is verified by the scheduler. */
-import { formatDataRisk } from '../core/report/explanation/edit-text.ts';
-import { findDataRisk } from '../core/scheduler/explain/data-risks.ts';
+/** Steps after which a resource runs on a node: the remedy of `--why`, as far as buttons can carry it out. */
+import { RemedySearch } from '../core/rehearsal/find-remedy.ts';
+import { describeAnswer } from '../core/report/explanation/answer.ts';
 import type { Edit } from '../core/scheduler/explain/edit.ts';
-import { collectChanges, type Explanation } from '../core/scheduler/explain/explain.ts';
-import { findResource, getPlacements } from '../core/scheduler/explain/plan-queries.ts';
-import { getTopResource } from '../core/scheduler/model/tree.ts';
+import type { Explanation } from '../core/scheduler/explain/explain.ts';
 import type { Schedule, ScheduleInput } from '../core/scheduler/schedule.ts';
-import { applyChange } from './change.ts';
-import { scheduleChange } from './plan.ts';
 import type { Step } from './steps.ts';
 
 export interface Place {
@@ -15,59 +11,43 @@ export interface Place {
   readonly node: string;
 }
 
-/** `warning` is present if the step removes a protection of data. */
-export type RemedyStep = Step & { readonly warning?: string };
+export interface StepAdvice {
+  /** Empty if the resource is planned on the node, or no steps achieve that. */
+  readonly steps: readonly Step[];
+  /** Without steps: the protections of data that keep the resource off the node. */
+  readonly warnings: readonly string[];
+}
 
-const MAX_ATTEMPTS = 12;
-
-/**
- * Tries to keep the constraints of the administrator, above all those that protect data. Empty if the resource is planned
- * there, or no steps achieve it.
- */
+/** `explanations` are those of the resource's primitives on the node. */
 export function findSteps(
   input: ScheduleInput,
   present: Schedule,
-  place: Place,
   explanations: readonly Explanation[],
-): readonly RemedyStep[] {
-  const resource = findResource(present.cluster, place.resource);
-  if (resource === undefined || isPlaced(present, place)) return [];
-  const steps = collectChanges(explanations.flatMap(({ reasons }) => reasons)).flatMap(
-    (edit): readonly RemedyStep[] => {
-      const [step, risk] = [toStep(edit), findDataRisk(present.cluster, edit)];
-      return step === undefined
-        ? []
-        : [risk === undefined ? step : { ...step, warning: formatDataRisk(risk) }];
-    },
-  );
-  const deletions = steps.filter(({ verb }) => verb === 'delete');
-  const others = steps.filter(({ verb }) => verb !== 'delete');
-  const move: Step = { verb: 'move', subject: getTopResource(resource).id, node: place.node };
-  const combine = (candidates: readonly RemedyStep[]) => [
-    ...candidates.slice(0, MAX_ATTEMPTS / 2 - 2).map(step => [step]),
-    ...(candidates.length > 1 ? [candidates] : []),
-  ];
-  const isRisky = ({ warning }: RemedyStep): boolean => warning !== undefined;
-  const harmless = combine(deletions.filter(step => !isRisky(step)));
-  const risky = [...combine(deletions.filter(isRisky)), deletions].filter(deleted => deleted.some(isRisky));
-  const attempts = [[], ...harmless, ...risky].flatMap(deleted => [
-    [...others, ...deleted],
-    [...others, ...deleted, move],
-  ]);
-  const achievesGoal = (attempt: readonly Step[]): boolean => {
-    const { cib, problems } = applyChange(input.cib, { steps: attempt }, input.now);
-    return problems.length === 0 && isPlaced(scheduleChange({ ...input, cib }, { steps: attempt })[0], place);
-  };
-  return attempts.find(attempt => attempt.length > 0 && achievesGoal(attempt)) ?? [];
+): StepAdvice {
+  const warnings = new Set<string>();
+  const search = new RemedySearch(input, present);
+  const isPlanned = explanations.some(({ goal }) => goal !== 'runs-on-node');
+  for (const explanation of isPlanned ? [] : explanations) {
+    const advice = search.advise(explanation, edit => toStep(edit) !== undefined);
+    const [remedy] = advice.remedies;
+    if (remedy !== undefined)
+      return { steps: remedy.changes.flatMap(edit => toStep(edit) ?? []), warnings: [] };
+    for (const warning of describeAnswer(explanation, advice).warnings ?? []) warnings.add(warning);
+  }
+  return { steps: [], warnings: [...warnings] };
 }
-
-const isPlaced = ({ cluster }: Schedule, { resource, node }: Place): boolean =>
-  getPlacements(cluster, resource).some(placement => placement.node === node);
 
 function toStep(edit: Edit): Step | undefined {
   switch (edit.kind) {
     case 'delete-constraint':
       return { verb: 'delete', subject: edit.constraint };
+    case 'move':
+      return {
+        verb: 'move',
+        subject: edit.resource,
+        node: edit.node,
+        ...(edit.role === 'Promoted' && { role: edit.role }),
+      };
     case 'end-standby':
       return { verb: 'online', subject: edit.node };
     case 'end-maintenance':

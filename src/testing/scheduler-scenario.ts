@@ -4,7 +4,7 @@ import { instant } from '../core/base/time.ts';
 import { emptyCib } from '../core/cib/empty.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { type Injections, NO_INJECTIONS } from '../core/injection/inject.ts';
-import { executeOnPaper } from '../core/rehearsal/settle.ts';
+import { executeOnPaper } from '../core/rehearsal/paper-transition.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
 import { answerLines, describeAnswer } from '../core/report/explanation/answer.ts';
 import { explain, type Question } from '../core/scheduler/explain/explain.ts';

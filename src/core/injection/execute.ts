@@ -39,6 +39,8 @@ export type ExecutedStep =
 
 export interface Execution {
   readonly steps: readonly ExecutedStep[];
+  /** The executed actions, in their sequence. */
+  readonly actions: readonly GraphAction[];
   /** The CIB after the transition. */
   readonly cib: XmlElement;
   /** Whether all actions were executed, or one failed as requested. */
@@ -54,6 +56,7 @@ class GraphExecution {
   readonly #input: ExecuteInput;
   readonly #draft: CibDraft;
   readonly #steps: ExecutedStep[] = [];
+  readonly #actions: GraphAction[] = [];
   readonly #completedIds = new Set<number>();
   #hasFailed = false;
 
@@ -70,6 +73,7 @@ class GraphExecution {
     }
     return {
       steps: this.#steps,
+      actions: this.#actions,
       cib: this.#draft.toCib(),
       complete: waiting.length === 0 || this.#hasFailed,
     };
@@ -79,6 +83,7 @@ class GraphExecution {
     if (this.#hasFailed || !inputs.every(({ id }) => this.#completedIds.has(id))) return false;
     for (const action of actions) {
       this.#executeAction(action);
+      this.#actions.push(action);
       this.#completedIds.add(action.id);
     }
     return true;

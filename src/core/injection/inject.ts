@@ -66,6 +66,8 @@ export interface InjectionInput {
   readonly now: Instant;
   /** Finds the agent of a configured resource by the id of the resource or of an instance. */
   readonly agentOf: (resource: string) => Agent | undefined;
+  /** The parameters with which an operation has run. Without them, its record has no digest. */
+  readonly parametersOf?: ((result: InjectedResult) => Readonly<Record<string, string>>) | undefined;
   readonly startFailureIsFatal: boolean;
 }
 
@@ -166,7 +168,7 @@ export function parseInjectedResult(specification: string): InjectedResult | { r
 function injectOperation(
   draft: CibDraft,
   specification: string,
-  { cib, now, agentOf, startFailureIsFatal }: InjectionInput,
+  { cib, now, agentOf, parametersOf, startFailureIsFatal }: InjectionInput,
 ): readonly InjectionStep[] {
   const result = parseInjectedResult(specification);
   if ('problem' in result) return [{ kind: 'rejected', message: result.problem }];
@@ -191,6 +193,7 @@ function injectOperation(
     expected,
     completedAt: now,
     exitReason,
+    ...(parametersOf && { parameters: parametersOf({ ...result, node }) }),
   };
   draft.setHistory(node, historyId, recordResult(history, simulated));
   return steps;

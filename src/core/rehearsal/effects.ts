@@ -1,7 +1,9 @@
 /** The changes of a transition, as sentences. */
+import { memoize } from '../base/memoize.ts';
 import { isChange, isStalled, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Change, ChangeKind } from '../scheduler/plan.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
+import { getExecutedGraph } from './executed-graph.ts';
 import { findFencingObstacle, isImpossibleFencing } from './impossible-fencing.ts';
 
 /** An action of the cluster on a resource or a node. */
@@ -38,10 +40,30 @@ const TEXTS: Readonly<Record<Exclude<ChangeKind, 'Leave'>, Describe>> = {
 
 const WITHOUT_INTERRUPTION: ReadonlySet<ChangeKind> = new Set(['Start', 'Migrate', 'Reload', 'Promote']);
 
-export const listEffects = ({ changes, cluster }: Schedule): readonly Effect[] =>
-  changes.flatMap(change =>
-    createEffect(isPossible(cluster, change) ? change : { ...change, blocked: true }),
+/** Pacemaker's summary of a transition can differ from its graph. The graph is what the nodes execute. */
+export const listEffects = memoize(({ changes, cluster, graph }: Schedule): readonly Effect[] => {
+  const actions = getExecutedGraph(graph)
+    .synapses.flatMap(synapse => synapse.actions)
+    .filter(({ kind }) => kind === 'rsc_op');
+  const findSubjects = (name: string) =>
+    new Map(
+      actions.flatMap(({ operation, resource, node }) =>
+        operation === name ? [[resource?.longId ?? resource?.id ?? '', node?.name ?? ''] as const] : [],
+      ),
+    );
+  const migrated = findSubjects('migrate_from');
+  const listed = new Set(changes.flatMap(({ kind, subject }) => (kind === 'Leave' ? [] : subject)));
+  // An order repeats the promotion of a primary after the restart of the first resource.
+  const promotions = [...findSubjects('promote')].flatMap(([subject, to]) =>
+    listed.has(subject) ? [] : ({ kind: 'Promote', subject, to } as const),
   );
+  const isBlocked = (change: Change): boolean =>
+    !(change.kind === 'Migrate' && migrated.has(change.subject)) &&
+    (change.blocked || !isPossible(cluster, change));
+  return [...changes.map(change => ({ ...change, blocked: isBlocked(change) })), ...promotions].flatMap(
+    createEffect,
+  );
+});
 
 /** The scheduler also plans actions that wait in a loop, and a fencing for which no device exists. */
 function isPossible(cluster: Schedule['cluster'], { kind, subject, resource, fencing }: Change): boolean {
@@ -56,6 +78,8 @@ function isPossible(cluster: Schedule['cluster'], { kind, subject, resource, fen
 function createEffect(change: Change): readonly Effect[] {
   const { kind, subject, from = '', to = from, reason = '', blocked } = change;
   if (kind === 'Leave') return [];
+  if (change.fencing === 'on')
+    return [{ kind, subject, text: `${subject} is unfenced`, reason, isInterruption: false }];
   const text = `${subject} ${TEXTS[kind]({ from, to })}${blocked ? ', but cannot now' : ''}`;
   return [{ kind, subject, text, reason, isInterruption: !WITHOUT_INTERRUPTION.has(kind) }];
 }

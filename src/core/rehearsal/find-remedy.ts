@@ -1,7 +1,7 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
-import { findDataRisk } from '../scheduler/explain/data-risks.ts';
+import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import { applyEdit, type Edit } from '../scheduler/explain/edit.ts';
-import { collectChanges, type Explanation, type Question } from '../scheduler/explain/explain.ts';
+import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
 import {
   findResource,
   getPlacements,
@@ -9,94 +9,90 @@ import {
   getPrimitives,
   type Placement,
 } from '../scheduler/explain/plan-queries.ts';
-import type { CommonFields } from '../scheduler/explain/reason.ts';
-import type { Outcome, Remedy } from '../scheduler/explain/remedy.ts';
+import type { Advice, Outcome, Remedy } from '../scheduler/explain/remedy.ts';
 import { isFencing, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
-import type { XmlElement } from '../xml/element.ts';
-import { rehearse } from './settle.ts';
+import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
+import { type SettledCluster, settle } from './settle.ts';
 
-const MAX_ATTEMPTS = 60;
+/** A run of the scheduler takes a time in proportion to the primitives times the nodes. This is the sum for a whole search. */
+const MAX_WORK = 150_000;
+const MIN_RUNS = 8;
+const MAX_RUNS = 240;
 
-/**
- * Finds the smallest change of the CIB that achieves the goal of an explanation. Candidates are the changes that
- * the reasons name: each alone, then all for one node, then all together. Changes that endanger data come last.
- * Each attempt computes at least one schedule.
- */
-export function findRemedy(
-  input: ScheduleInput,
-  { question, explanation }: { readonly question: Question; readonly explanation: Explanation },
-): Remedy | undefined {
-  const present = schedule(input);
-  const { cluster } = present;
-  const before = readOutcome(input, present, { question, explanation });
-  const listRisks = (changes: readonly Edit[]) =>
-    changes.flatMap(change => findDataRisk(cluster, change) ?? []);
-  const attempts = [
-    ...listAttempts(explanation, change => listRisks([change]).length === 0),
-    ...listAttempts(explanation, () => true).filter(changes => listRisks(changes).length > 0),
-  ];
-  for (const changes of attempts.slice(0, MAX_ATTEMPTS)) {
-    const cib = applyEdits(input.cib, changes);
-    if (cib === input.cib) continue;
-    const outcome = readOutcome(input, schedule({ ...input, cib }), { question, explanation });
-    if (achievesGoal(explanation, before, outcome)) return { changes, outcome, risks: listRisks(changes) };
+/** The answers to one question share their rehearsals, and a limit on the runs of the scheduler. */
+export class RemedySearch {
+  readonly #input: ScheduleInput;
+  readonly #present: Schedule;
+  readonly #rehearsals = new Map<string, SettledCluster>();
+  #runsLeft: number;
+
+  /** `present` is the schedule of the input. */
+  constructor(input: ScheduleInput, present = schedule(input)) {
+    this.#input = { ...input, previousHistories: present.status.nodeHistories };
+    this.#present = present;
+    const { resources, nodes } = present.cluster;
+    const work = resources.flatMap(getPrimitives).length * nodes.length;
+    this.#runsLeft = Math.min(Math.max(MAX_WORK / work, MIN_RUNS), MAX_RUNS);
   }
-  return undefined;
+
+  /** The first candidate that achieves the goal of the explanation. */
+  advise(explanation: Explanation, isAllowed: (edit: Edit) => boolean = () => true): Advice {
+    const { cluster } = this.#present;
+    const before = this.#rehearse([], explanation).outcome;
+    let remedy: Remedy | undefined;
+    for (const changes of listCandidates(cluster, explanation, isAllowed)) {
+      if (this.#runsLeft <= 0 && !this.#rehearsals.has(JSON.stringify(changes)))
+        return { remedies: [], protections: [], isCutShort: true };
+      const tried = this.#rehearse(changes, explanation);
+      if (!achievesGoal(explanation, before, tried.outcome)) continue;
+      remedy = tried;
+      break;
+    }
+    const confirmations = listConfirmations(cluster, explanation).filter(isAllowed);
+    const remedies = [remedy ?? [], this.#confirmFencing(confirmations, explanation, remedy) ?? []].flat();
+    const isSought = remedies.length === 0 && explanation.goal !== 'different-plan';
+    const risks = isSought ? listRisks(cluster, collectChanges(explanation.reasons)) : [];
+    return { remedies, protections: risks.filter(isRemovalOfProtection), isCutShort: false };
+  }
+
+  /** The CIB does not show whether a fence device works, or whether a lost node can return. So this remedy stands beside another. */
+  #confirmFencing(confirmations: Candidate, explanation: Explanation, other?: Remedy): Remedy | undefined {
+    const { decision, goal, node } = explanation;
+    if (confirmations.length === 0 || decision.kind !== 'resource') return undefined;
+    if (decision.activeNodes.length > 0 && decision.uncleanNode === undefined) return undefined;
+    const isReplaced = (edit: Edit): boolean =>
+      edit.kind === 'node-online' && confirmations.some(lost => 'node' in lost && lost.node === edit.node);
+    const kept = other?.changes.some(isReplaced) ? other.changes.filter(edit => !isReplaced(edit)) : [];
+    const remedy = this.#rehearse([...kept, ...confirmations], explanation);
+    const placements = remedy.outcome.kind === 'placements' ? remedy.outcome.placements : [];
+    return (goal === 'runs-on-node' ? countOn(placements, node) : placements.length) > 0 ? remedy : undefined;
+  }
+
+  #rehearse(changes: Candidate, explanation: Explanation): Remedy {
+    const key = JSON.stringify(changes);
+    let settled = this.#rehearsals.get(key);
+    if (settled === undefined) {
+      const cib = changes.reduce((changed, edit) => applyEdit(changed, edit) ?? changed, this.#input.cib);
+      const first = cib === this.#input.cib ? this.#present : schedule({ ...this.#input, cib });
+      settled = settle(this.#input, { begun: [first] });
+      this.#rehearsals.set(key, settled);
+      this.#runsLeft -= new Set([...settled.transitions, settled.scheduleEnd()]).size;
+    }
+    const risks = listRisks(this.#present.cluster, changes);
+    return { changes, outcome: readOutcome(settled, explanation), risks };
+  }
 }
 
-/** Effort for the administrator: the lowest is tried first. */
-const EFFORT: Readonly<Record<Edit['kind'], number>> = {
-  'clear-failures': 0,
-  'restore-connection': 1,
-  'end-standby': 1,
-  'end-maintenance': 1,
-  'cancel-shutdown': 2,
-  'set-meta': 3,
-  'grant-ticket': 4,
-  'delete-constraint': 5,
-  'prefer-node': 6,
-  'disable-operation': 6,
-  'clear-history': 7,
-  'reset-health': 8,
-  'node-online': 9,
-  'gain-quorum': 10,
-  'add-fence-device': 11,
-  'set-option': 12,
-};
+const listRisks = (cluster: Cluster, changes: Candidate) =>
+  changes.flatMap(change => findDataRisk(cluster, change) ?? []);
 
-function listAttempts(
-  { reasons }: Explanation,
-  isAllowed: (change: Edit) => boolean,
-): readonly (readonly Edit[])[] {
-  const changes = collectChanges(reasons)
-    .filter(isAllowed)
-    .sort((left, right) => EFFORT[left.kind] - EFFORT[right.kind]);
-  const nodes = new Set(reasons.flatMap(({ node }: CommonFields) => node ?? []));
-  const byNode = [...nodes].map(name =>
-    collectChanges(reasons.filter(({ node }: CommonFields) => node === name || node === undefined)).filter(
-      isAllowed,
-    ),
-  );
-  return [...changes.map(change => [change]), ...[...byNode, changes].filter(({ length }) => length > 1)];
-}
-
-const applyEdits = (cib: XmlElement, edits: readonly Edit[]): XmlElement =>
-  edits.reduce((changed, edit) => applyEdit(changed, edit) ?? changed, cib);
-
-function readOutcome(
-  input: ScheduleInput,
-  first: Schedule,
-  {
-    question,
-    explanation: { subject, node },
-  }: { readonly question: Question; readonly explanation: Explanation },
-): Outcome {
-  const { cluster } = first;
-  if (question.about === 'resource') {
-    const last = rehearse(input, [first]).end.cluster;
+function readOutcome(settled: SettledCluster, { subject, node, decision }: Explanation): Outcome {
+  const [{ cluster }] = settled.transitions;
+  if (decision.kind === 'resource') {
+    const last = settled.scheduleEnd().cluster;
     return {
       kind: 'placements',
       resource: subject,

@@ -4,14 +4,13 @@ import { memoize } from '../base/memoize.ts';
 import { listInactive } from '../health/problems.ts';
 import { listRows } from '../health/rows.ts';
 import { CibDraft } from '../injection/cib-draft.ts';
-import { NO_INJECTIONS, parseInjectedResult } from '../injection/inject.ts';
+import { NO_INJECTIONS } from '../injection/inject.ts';
 import { OCF } from '../model/operation-status.ts';
-import { readOperationRecords } from '../operation-history/operation-record.ts';
 import { applyEdit } from '../scheduler/explain/edit.ts';
 import type { Schedule, ScheduleInput } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus } from '../status/cluster-status.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
-import { withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
+import type { XmlElement } from '../xml/element.ts';
 import { findFencingObstacle } from './impossible-fencing.ts';
 import { groupNodes } from './node-groups.ts';
 import { type SettledCluster, settle } from './settle.ts';
@@ -64,25 +63,12 @@ export function applyAssumptions(status: ClusterStatus, assumptions: Partial<Ass
       ),
     ],
   };
-  const injected = new CibDraft(
-    injectChanges(status, { cib: draft.toCib(), injections, currentTime: status.now }).cib,
-  );
-  for (const operation of injections.operations) restoreDigest(injected, draft, operation);
-  return injected.toCib();
-}
-
-/** An injected result has no parameters. The scheduler would take them for changed, and clear the failure. */
-function restoreDigest(after: CibDraft, before: CibDraft, specification: string): void {
-  const result = parseInjectedResult(specification);
-  if ('problem' in result) return;
-  const { node, resource, interval } = result;
-  const earlier = before.getHistory(node, resource);
-  const history = after.getHistory(node, resource);
-  if (earlier === undefined || history === undefined) return;
-  const digest = readOperationRecords(earlier).findLast(record => record.interval === interval)?.digest;
-  const restore = (record: XmlElement): XmlElement =>
-    earlier.children.includes(record) ? record : withAttributes(record, { 'op-digest': digest });
-  after.setHistory(node, resource, withChildren(history, history.children.map(restore)));
+  return injectChanges(status, {
+    cib: draft.toCib(),
+    injections,
+    currentTime: status.now,
+    hasParameters: true,
+  }).cib;
 }
 
 const stopConnection = (cib: XmlElement, { name }: NodeStatus): XmlElement =>
@@ -161,11 +147,11 @@ export function simulateNodeLoss(
 ): NodeLoss {
   const findInactive = memoize((status: ClusterStatus) => listInactive(listRows(status), nodes));
   const cib = applyAssumptions(present, { lostNodes: nodes });
-  const { status, first } = settle(
+  const { status, transitions } = settle(
     { ...input, cib, previousHistories: present.nodeHistories },
-    status => findInactive(status).length === 0,
+    { isSufficient: status => findInactive(status).length === 0 },
   );
-  const obstacles = listObstacles(first);
+  const obstacles = listObstacles(transitions[0]);
   return { nodes, inactive: findInactive(status), ...(obstacles.length > 0 && { obstacles }) };
 }
 

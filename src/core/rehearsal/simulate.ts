@@ -10,7 +10,9 @@ import {
 import { type TimeZone, UTC } from '../model/calendar.ts';
 import { getAllIds } from '../report/status/resource-properties.ts';
 import { type Schedule, schedule } from '../scheduler/schedule.ts';
-import type { ClusterStatus } from '../status/cluster-status.ts';
+import type { ClusterStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
+import { getOperationDefinition } from '../status/configuration/operation-definitions.ts';
 import { readClusterStatus } from '../status/read-cluster-status.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 
@@ -85,24 +87,49 @@ export function getEffectiveTime(
   return { now, isRecordedTime };
 }
 
+interface ChangeInput extends Pick<SimulationInput, 'cib' | 'injections' | 'currentTime'> {
+  /**
+   * The injected operations have run with the configured parameters. Otherwise, as in Pacemaker's `crm_simulate`, their
+   * records have no digest.
+   */
+  readonly hasParameters?: boolean;
+}
+
 export const injectChanges = (
   status: ClusterStatus,
-  { cib, injections, currentTime }: Pick<SimulationInput, 'cib' | 'injections' | 'currentTime'>,
+  { cib, injections, currentTime, hasParameters }: ChangeInput,
 ): InjectionResult =>
   injectAll({
     cib,
     injections,
     now: currentTime,
     agentOf: id => findAgent(status, id),
+    parametersOf: hasParameters ? result => readInjectedParameters(status, result) : undefined,
     startFailureIsFatal: status.options.startFailureIsFatal,
   });
 
-/** Finds the agent of a resource. The id of an anonymous clone's primitive selects its first instance. */
+/** The id of an anonymous clone's primitive selects its first instance. */
+function findResource({ resourceById }: ClusterStatus, id: string): ResourceStatus | undefined {
+  const firstInstance = resourceById.get(`${id}:0`);
+  return resourceById.get(id) ?? (firstInstance?.flags.unique === true ? undefined : firstInstance);
+}
+
 function findAgent(status: ClusterStatus, id: string) {
-  const firstInstance = status.resourceById.get(`${id}:0`);
-  const anonymousInstance = firstInstance?.flags.unique === true ? undefined : firstInstance;
-  const agent = (status.resourceById.get(id) ?? anonymousInstance)?.agent;
+  const agent = findResource(status, id)?.agent;
   return agent === undefined
     ? undefined
     : { class: agent.standard, provider: agent.provider, type: agent.type };
+}
+
+function readInjectedParameters(status: ClusterStatus, result: InjectedResult): Record<string, string> {
+  const [resource, node] = [findResource(status, result.resource), status.nodeByName.get(result.node)];
+  if (resource === undefined || node === undefined) return {};
+  const { parameters } = getOperationDefinition(status, resource, {
+    name: result.operation,
+    interval: result.interval,
+    nodeAttributes: node.attributes,
+    parameters: () => readParameters(status, resource, node),
+    restartParameters: undefined,
+  });
+  return Object.fromEntries(parameters);
 }

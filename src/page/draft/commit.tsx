@@ -86,7 +86,9 @@ function findObstacle({ draft, plan, error }: FooterProps): string | undefined {
 /** The button names its effect. */
 function describeCommit(plan: Plan | undefined): string {
   if (plan === undefined || plan.problems.length > 0) return 'Commit';
-  const fenced = plan.effects.filter(({ kind }) => kind === 'Fence').map(({ subject }) => subject);
+  const fenced = plan.effects
+    .filter(({ kind, isInterruption }) => kind === 'Fence' && isInterruption)
+    .map(({ subject }) => subject);
   if (fenced.length > 0) return `Commit, fencing ${formatNames(fenced)}`;
   if (plan.interruptions.length === 0) return 'Commit, interrupting nothing';
   const kinds = [

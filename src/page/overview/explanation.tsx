@@ -42,9 +42,9 @@ export function Explanation({ isActive, ...place }: Place & { readonly isActive:
   );
 }
 
-function describeStep({ verb, subject, node }: Step): string {
+function describeStep({ verb, subject, node, role }: Step): string {
   const texts: Partial<Record<Verb, string>> = {
-    move: `move ${subject} to ${node}`,
+    move: `move ${role === undefined ? '' : 'the primary of '}${subject} to ${node}`,
     cleanup: `clear the failure of ${subject} on ${node}`,
     online: `take ${subject} out of standby`,
     ready: `end the maintenance of ${subject}`,
@@ -57,26 +57,27 @@ function Remedy(place: Place): ReactNode {
   const { answer, error } = usePlanner('remedy', place);
   const { abilities } = useLive();
   if (answer === undefined) return <Pending error={error} />;
-  const steps = answer.map(({ warning: _, ...step }) => step);
-  const warnings = answer.flatMap(({ warning }) => warning ?? []);
-  if (steps.length === 0) return <p className="remedy">No move or cleanup changes this: see the reasons.</p>;
+  const { steps, warnings } = answer;
+  if (steps.length === 0)
+    return (
+      <div className="remedy">
+        <p>No move or cleanup changes this: see the reasons.</p>
+        {warnings.map(warning => (
+          <p key={warning}>
+            <StateSymbol name="attention" /> <strong>Warning:</strong> {warning}.
+          </p>
+        ))}
+      </div>
+    );
   return (
     <div className="remedy">
       <p>
         <strong>To run it there:</strong> {steps.map(describeStep).join(', then ')}.
       </p>
-      {warnings.map(warning => (
-        <p key={warning} role="alert">
-          <StateSymbol name="attention" /> <strong>Warning:</strong> {warning}.
-        </p>
-      ))}
       <code>{steps.map(formatStep).join('\n')}</code>
       {steps.every(step => abilities.includes(getStepAbility(step))) && (
         <div className="actions">
-          <Button
-            {...(warnings.length === 0 && { kind: 'main' })}
-            onClick={() => showFailure(editDraft({ steps }))}
-          >
+          <Button kind="main" onClick={() => showFailure(editDraft({ steps }))}>
             Add to draft
           </Button>
           <Button onClick={() => propose({ steps })}>Show the plan</Button>

@@ -1,7 +1,9 @@
 /** `--why` and `--why-action`: print Pacemaker's reasons and, below them, an explanation of the scheduler's plan. */
+import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
-import { findRemedy } from '../../core/rehearsal/find-remedy.ts';
+import { RemedySearch } from '../../core/rehearsal/find-remedy.ts';
 import { answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
+import { formatLastEvents, listInvolvedIds } from '../../core/report/explanation/last-events.ts';
 import { getActiveNodes } from '../../core/report/status/resource-properties.ts';
 import { explain } from '../../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -11,7 +13,7 @@ import { printAnswers } from '../shared/explanation.ts';
 import { checkResource } from './checks.ts';
 import { type CommandContext, getSelectedNode, getSelectedResource } from './context.ts';
 
-export function explainResources(context: CommandContext): ExitCode {
+export async function explainResources(context: CommandContext): Promise<ExitCode> {
   const { status, values, report } = context;
   const node = getSelectedNode(context);
   if (report.format === 'json') {
@@ -30,6 +32,7 @@ export function explainResources(context: CommandContext): ExitCode {
     if (plan !== undefined) printExplanations(context, plan, { resource: resource.id, node: node?.name });
     return result;
   });
+  if (plan !== undefined && values.resource !== undefined) await printLastEvents(context, plan);
   const [firstResult] = results;
   if (values.resource !== undefined && firstResult !== undefined) {
     const { running, checkElement } = firstResult;
@@ -54,11 +57,23 @@ function printExplanations(
   const explanations = explain(plan, question);
   if ('unknown' in explanations) return;
   const isSelected = context.values.resource !== undefined;
+  const search = isSelected ? new RemedySearch(getScheduleInput(context), plan) : undefined;
   for (const explanation of explanations) {
-    const remedy = isSelected ? findRemedy(getScheduleInput(context), { question, explanation }) : undefined;
-    for (const line of answerLines(describeAnswer(explanation, remedy), { scores: false }))
+    for (const line of answerLines(describeAnswer(explanation, search?.advise(explanation)), {
+      scores: false,
+    }))
       context.report.line(`  ${line}`);
   }
+}
+
+/** For a service that is down. A file, a user with few rights and a node of release 0.1.0 have no record of events. */
+async function printLastEvents(context: CommandContext, plan: Schedule): Promise<void> {
+  const explanations = explain(plan, { about: 'resource', resource: getSelectedResource(context).id });
+  const ids = listInvolvedIds(plan.status, 'unknown' in explanations ? [] : explanations);
+  if (ids.size === 0) return;
+  const reply = await context.session.request({ kind: 'events', operation: 'query' });
+  for (const line of formatLastEvents(reply.ok ? decodeEvents(reply.output) : [], ids, plan.status))
+    context.report.line(`  ${line}`);
 }
 
 export function explainAction(context: CommandContext): ExitCode {

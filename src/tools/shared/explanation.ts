@@ -1,6 +1,6 @@
 /** Prints explanations of the plan as text, XML or JSON (`--why`, `--why-action`). */
 
-import { findRemedy } from '../../core/rehearsal/find-remedy.ts';
+import { RemedySearch } from '../../core/rehearsal/find-remedy.ts';
 import { answerElement, answerLines, describeAnswer } from '../../core/report/explanation/answer.ts';
 import { explain, type Question, type Unknown } from '../../core/scheduler/explain/explain.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -13,11 +13,11 @@ export function printAnswers(
   question: Question,
   { report, scores }: { readonly report: Report; readonly scores: boolean },
 ): void {
-  const explanations = explain(schedule(input), question);
+  const present = schedule(input);
+  const explanations = explain(present, question);
   if ('unknown' in explanations) throw unknownError(explanations);
-  const answers = explanations.map(explanation =>
-    describeAnswer(explanation, findRemedy(input, { question, explanation })),
-  );
+  const search = new RemedySearch(input, present);
+  const answers = explanations.map(explanation => describeAnswer(explanation, search.advise(explanation)));
   if (report.format === 'json') {
     report.raw(`${JSON.stringify({ question, answers }, undefined, 2)}\n`);
     return;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../base/time.ts';
-import { findRemedy } from '../../rehearsal/find-remedy.ts';
+import { RemedySearch } from '../../rehearsal/find-remedy.ts';
 import { explain, type Question } from '../../scheduler/explain/explain.ts';
 import { schedule } from '../../scheduler/schedule.ts';
 import { parseXml } from '../../xml/parse.ts';
@@ -27,7 +27,7 @@ function answersTo(question: Question, resources: string, constraints: string) {
   const explanations = explain(schedule(input), question);
   assert.ok(!('unknown' in explanations));
   return explanations.map(explanation =>
-    describeAnswer(explanation, findRemedy(input, { question, explanation })),
+    describeAnswer(explanation, new RemedySearch(input).advise(explanation)),
   );
 }
 

@@ -3,7 +3,7 @@ import type { Edit } from '../../scheduler/explain/edit.ts';
 import type { Explanation } from '../../scheduler/explain/explain.ts';
 import type { Placement } from '../../scheduler/explain/plan-queries.ts';
 import type { CommonFields, Reason } from '../../scheduler/explain/reason.ts';
-import type { Outcome, Remedy } from '../../scheduler/explain/remedy.ts';
+import type { Advice, Outcome, Remedy } from '../../scheduler/explain/remedy.ts';
 import type { ScoreTablePart } from '../../scheduler/explain/score-reasons.ts';
 import type { ScoreRule } from '../../scheduler/model/origins.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
@@ -25,12 +25,18 @@ export interface Answer {
     readonly score: string;
     readonly parts: readonly { readonly score: string; readonly text: string }[];
   }[];
-  readonly remedy?: {
-    readonly changes: readonly (Edit & { readonly text: string })[];
-    readonly outcome: string;
-    /** Only if a change removes a protection of data. */
-    readonly warnings?: readonly string[];
-  };
+  readonly remedy?: AnswerRemedy;
+  /** A second way to the same goal. */
+  readonly alternative?: AnswerRemedy;
+  /** Without a remedy: the protections among the causes, or the end of the search. */
+  readonly warnings?: readonly string[];
+}
+
+interface AnswerRemedy {
+  readonly changes: readonly (Edit & { readonly text: string })[];
+  readonly outcome: string;
+  /** Only if a change can endanger data. */
+  readonly warnings?: readonly string[];
 }
 
 export interface AnswerReason extends Omit<CommonFields, 'score'> {
@@ -40,7 +46,7 @@ export interface AnswerReason extends Omit<CommonFields, 'score'> {
   readonly because?: readonly AnswerReason[];
 }
 
-export function describeAnswer(explanation: Explanation, remedy?: Remedy): Answer {
+export function describeAnswer(explanation: Explanation, advice?: Advice): Answer {
   const { subject, node, decision, running, reasons, waitsFor, scores } = explanation;
   return {
     subject,
@@ -61,15 +67,32 @@ export function describeAnswer(explanation: Explanation, remedy?: Remedy): Answe
         parts: parts.map(part => ({ score: formatScoreValue(part.score), text: partText(part) })),
       })),
     }),
-    ...(remedy && {
-      remedy: {
-        changes: remedy.changes.map(change => ({ ...change, text: formatEdit(change) })),
-        outcome: outcomeText(remedy.outcome),
-        ...(remedy.risks.length > 0 && { warnings: remedy.risks.map(formatDataRisk) }),
-      },
-    }),
+    ...(advice && describeAdvice(advice)),
   };
 }
+
+const CUT_SHORT =
+  'in a cluster of this size, only the first changes were rehearsed; none of them is a remedy';
+
+function describeAdvice({
+  remedies,
+  protections,
+  isCutShort,
+}: Advice): Pick<Answer, 'remedy' | 'alternative' | 'warnings'> {
+  const [remedy, alternative] = remedies.map(describeRemedy);
+  const warnings = [...protections.map(formatDataRisk), ...(isCutShort ? [CUT_SHORT] : [])];
+  return {
+    ...(remedy && { remedy }),
+    ...(alternative && { alternative }),
+    ...(warnings.length > 0 && { warnings }),
+  };
+}
+
+const describeRemedy = ({ changes, outcome, risks }: Remedy): AnswerRemedy => ({
+  changes: changes.map(change => ({ ...change, text: formatEdit(change) })),
+  outcome: outcomeText(outcome),
+  ...(risks.length > 0 && { warnings: risks.map(formatDataRisk) }),
+});
 
 /** A fact that holds on several nodes can give the same sentence for each: it appears once, with the reasons of all. */
 export function describeReasons(reasons: readonly Reason[]): readonly AnswerReason[] {
@@ -131,19 +154,29 @@ const RULES: { readonly [Rule in ScoreRule]?: string } = {
 
 /** An answer as lines of text: the decision, its reasons, and the remedy. */
 export function answerLines(answer: Answer, { scores }: { readonly scores: boolean }): readonly string[] {
-  const { statement, reasons, waitsFor = [], remedy } = answer;
+  const { statement, reasons, waitsFor = [], remedy, alternative, warnings = [] } = answer;
   const lines = [statement, ...reasonLines(reasons, 1)];
   for (const { action, order } of waitsFor) lines.push(`  after: ${action} (${order})`);
   for (const { node, score, parts } of scores ? (answer.scores ?? []) : []) {
     lines.push(`  score on ${node}: ${score}`);
     for (const part of parts) lines.push(`    ${part.score.padStart(9)}  ${part.text}`);
   }
-  if (remedy !== undefined) {
-    const changes = remedy.changes.map(({ text }) => text).join(', and ');
-    lines.push(`  To change this: ${changes}`, `    Result: ${remedy.outcome}`);
-    for (const warning of remedy.warnings ?? []) lines.push(`    Warning: ${warning}`);
-  }
-  return lines;
+  return [
+    ...lines,
+    ...remedyLines('To change this', remedy),
+    ...remedyLines('Or', alternative),
+    ...warnings.map(warning => `  Warning: ${warning}`),
+  ];
+}
+
+function remedyLines(title: string, remedy: AnswerRemedy | undefined): readonly string[] {
+  if (remedy === undefined) return [];
+  const { changes, outcome, warnings = [] } = remedy;
+  return [
+    `  ${title}: ${changes.map(({ text }) => text).join(', and ')}`,
+    `    Result: ${outcome}`,
+    ...warnings.map(warning => `    Warning: ${warning}`),
+  ];
 }
 
 function reasonLines(reasons: readonly AnswerReason[], depth: number): readonly string[] {
@@ -155,8 +188,19 @@ function reasonLines(reasons: readonly AnswerReason[], depth: number): readonly 
 }
 
 export function answerElement(answer: Answer): XmlElement {
-  const { subject, node, running, statement, reasons, waitsFor = [], scores = [], remedy } = answer;
-  return element('explanation', { subject, node, running, statement }, [
+  const {
+    subject,
+    node,
+    running,
+    statement,
+    reasons,
+    waitsFor = [],
+    scores = [],
+    remedy,
+    alternative,
+  } = answer;
+  const warning = answer.warnings?.join('; ');
+  return element('explanation', { subject, node, running, statement, warning }, [
     ...reasons.map(reasonElement),
     ...waitsFor.map(action => element('after', action)),
     ...scores.map(({ node, score, parts }) =>
@@ -166,17 +210,17 @@ export function answerElement(answer: Answer): XmlElement {
         parts.map(part => element('part', part)),
       ),
     ),
-    ...(remedy === undefined
-      ? []
-      : [
-          element(
-            'remedy',
-            { outcome: remedy.outcome, warning: remedy.warnings?.join('; ') },
-            remedy.changes.map(({ kind, text }) => element('change', { kind, text })),
-          ),
-        ]),
+    ...(remedy === undefined ? [] : [remedyElement('remedy', remedy)]),
+    ...(alternative === undefined ? [] : [remedyElement('alternative', alternative)]),
   ]);
 }
+
+const remedyElement = (name: string, { changes, outcome, warnings }: AnswerRemedy): XmlElement =>
+  element(
+    name,
+    { outcome, warning: warnings?.join('; ') },
+    changes.map(({ kind, text }) => element('change', { kind, text })),
+  );
 
 function reasonElement({ because = [], undo = [], ...reason }: AnswerReason): XmlElement {
   return element('cause', { ...reason }, [

@@ -8,6 +8,14 @@ export function formatEdit(edit: Edit): string {
       return `delete constraint ${edit.constraint}`;
     case 'prefer-node':
       return `add a location constraint that allows ${edit.resource} on ${edit.node}`;
+    case 'move':
+      return `move ${edit.role === 'Promoted' ? 'the primary of ' : ''}${edit.resource} to ${edit.node}`;
+    case 'confirm-fencing':
+      return `if ${edit.node} is certainly off and its fencing does not succeed, run stonith_admin --confirm ${edit.node}`;
+    case 'correct-parameters':
+      return `correct the parameters of ${edit.resource}, which its agent rejects`;
+    case 'install-software':
+      return `install what the agent of ${edit.resource} lacks on ${edit.node}, then clear its failures there`;
     case 'set-option':
       return `set cluster option ${edit.name}=${edit.value}`;
     case 'set-meta':
@@ -54,6 +62,8 @@ export function formatDataRisk(risk: DataRisk): string {
       return `constraint ${risk.constraint} limits a service to the site with the ticket; without it, the service can run at two sites`;
     case 'ticket':
       return `if another site holds ticket ${risk.ticket}, its services will run at two sites`;
+    case 'confirmation':
+      return `if ${risk.node} still runs, its services will run twice and can destroy their data`;
     case 'fencing':
       return 'without fencing, a service can run on two nodes and destroy its data';
   }

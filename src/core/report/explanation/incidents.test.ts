@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { explainSubject, runScenario, type Scenario } from '../../../testing/scheduler-scenario.ts';
-import { findRemedy } from '../../rehearsal/find-remedy.ts';
+import { RemedySearch } from '../../rehearsal/find-remedy.ts';
 import { explain } from '../../scheduler/explain/explain.ts';
 import { answerLines, describeAnswer } from './answer.ts';
 
@@ -235,9 +235,9 @@ function formatRemedy(scenario: Scenario, resource: string): string {
   const result = runScenario(scenario);
   const question = { about: 'resource', resource } as const;
   const [explanation] = explain(result, question);
-  const remedy = findRemedy({ cib: result.status.cib, now: result.status.now }, { question, explanation });
+  const remedy = new RemedySearch({ cib: result.status.cib, now: result.status.now }).advise(explanation);
   const text = answerLines(describeAnswer(explanation, remedy), { scores: false }).join('\n');
-  return text.slice(text.indexOf('To change this'));
+  return text.slice(text.search(/To change this|Warning/));
 }
 
 const FILESYSTEM = `${B}; primitive fs ocf:heartbeat:Filesystem`;
@@ -268,11 +268,28 @@ for (const [protection, running, resource, warning] of [
     'b',
     /outdated DRBD replica/,
   ],
-  ['a ticket', `${B}; rsc_ticket needs site: b`, 'b', /another site holds ticket site/],
 ] as const) {
-  test(`a remedy that overrides ${protection} has a warning`, () => {
+  test(`the deletion of ${protection} is no remedy, and gets a warning`, () => {
     const text = formatRemedy({ running }, resource);
-    assert.match(text.slice(text.indexOf('Warning: ')), warning);
+    assert.match(text, /^Warning: /);
+    assert.match(text, warning);
+  });
+}
+
+test('the grant of a ticket is a remedy with a warning', () => {
+  const text = formatRemedy({ running: `${B}; rsc_ticket needs site: b` }, 'b');
+  assert.match(text, /^To change this: grant ticket site\n.*\n *Warning: if another site holds ticket site/);
+});
+
+for (const [exitStatus, remedy] of [
+  [1, /^To change this: clear the failures of a on n1\n/],
+  [5, /^To change this: install what the agent of a lacks on n1, then clear its failures there\n/],
+  [6, /^To change this: correct the parameters of a, which its agent rejects\n *Result: a will run on n1/],
+] as const) {
+  test(`the remedy after a start with the exit status ${exitStatus}`, () => {
+    const running = `${dummy('a')}; location off a -inf: n2`;
+    const event = { operations: [`a_start_0@n1=${exitStatus}`] };
+    assert.match(formatRemedy({ running, event }, 'a'), remedy);
   });
 }
 

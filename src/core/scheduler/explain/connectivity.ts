@@ -1,5 +1,6 @@
 /** Resources whose agent tests a connection, and reports the result in a node attribute that location rules read. */
 import { memoize } from '../../base/memoize.ts';
+import type { ResourceStatus } from '../../status/cluster-status.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Node } from '../model/node.ts';
 import { getParameters } from '../model/parameters.ts';
@@ -14,20 +15,26 @@ export interface ConnectionTest {
   readonly fullValue: string;
 }
 
+export const isConnectionTest = ({ agent }: ResourceStatus): boolean =>
+  /^(?:pingd?|ethmonitor)$/.test(agent?.type ?? '');
+
 const listTestingResources = memoize((cluster: Cluster): readonly Resource[] =>
-  cluster.resources
-    .flatMap(getPrimitives)
-    .filter(({ status }) => /^(?:pingd?|ethmonitor)$/.test(status.agent?.type ?? '')),
+  cluster.resources.flatMap(getPrimitives).filter(({ status }) => isConnectionTest(status)),
 );
 
 export const listConnectionTests = (cluster: Cluster, node: Node | undefined): readonly ConnectionTest[] =>
-  listTestingResources(cluster).map(resource => readTest(resource, getParameters(resource, node)));
+  listTestingResources(cluster).map(resource => ({
+    resource,
+    ...readConnectionTest(resource.status, getParameters(resource, node)),
+  }));
 
-function readTest(resource: Resource, parameters: ReadonlyMap<string, string>): ConnectionTest {
-  const isLink = resource.status.agent?.type === 'ethmonitor';
+export function readConnectionTest(
+  { agent }: ResourceStatus,
+  parameters: ReadonlyMap<string, string>,
+): Omit<ConnectionTest, 'resource'> {
+  const isLink = agent?.type === 'ethmonitor';
   const targets = isLink ? 1 : (parameters.get('host_list') ?? '').trim().split(/\s+/).length;
   return {
-    resource,
     attribute: parameters.get('name') || (isLink ? `ethmonitor-${parameters.get('interface')}` : 'pingd'),
     fullValue: String(targets * (Number.parseInt(parameters.get('multiplier') ?? '', 10) || 1)),
   };

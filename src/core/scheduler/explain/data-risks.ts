@@ -13,10 +13,16 @@ export type DataRisk =
   | { readonly kind: 'connectivity'; readonly constraint: string; readonly attribute: string }
   | { readonly kind: 'outdated-replica' | 'ticket-constraint'; readonly constraint: string }
   | { readonly kind: 'ticket'; readonly ticket: string }
+  | { readonly kind: 'confirmation'; readonly node: string }
   | { readonly kind: 'fencing' };
+
+/** The others are normal steps of an administrator who knows more than the cluster. */
+export const isRemovalOfProtection = (risk: DataRisk | undefined): boolean =>
+  risk !== undefined && risk.kind !== 'ticket' && risk.kind !== 'confirmation';
 
 export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined {
   if (edit.kind === 'grant-ticket') return { kind: 'ticket', ticket: edit.ticket };
+  if (edit.kind === 'confirm-fencing') return { kind: 'confirmation', node: edit.node };
   if (edit.kind === 'set-option') return edit.name === 'fencing-enabled' ? { kind: 'fencing' } : undefined;
   if (edit.kind !== 'delete-constraint') return undefined;
   const { constraint } = edit;

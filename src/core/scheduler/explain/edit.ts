@@ -1,3 +1,4 @@
+import { createMoveConstraint } from '../../cib/move-constraint.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { OCF } from '../../model/operation-status.ts';
 import {
@@ -9,6 +10,7 @@ import {
 import {
   attribute,
   child,
+  childrenNamed,
   element,
   withAttribute,
   withAttributes,
@@ -21,6 +23,12 @@ import { editNodeElements, rewrite, setClusterOption, setPair, setTransientAttri
 export type Edit =
   | { readonly kind: 'delete-constraint'; readonly constraint: string }
   | { readonly kind: 'prefer-node'; readonly resource: string; readonly node: string }
+  | {
+      readonly kind: 'move';
+      readonly resource: string;
+      readonly node: string;
+      readonly role: 'Started' | 'Promoted';
+    }
   | { readonly kind: 'set-option'; readonly name: string; readonly value: string }
   | {
       readonly kind: 'set-meta';
@@ -35,7 +43,11 @@ export type Edit =
       readonly kind: 'end-standby' | 'end-maintenance' | 'cancel-shutdown' | 'reset-health';
       readonly node: string;
     }
-  | { readonly kind: 'clear-failures'; readonly resource: string; readonly node: string }
+  /** An administrator states that a lost node is off. */
+  | { readonly kind: 'confirm-fencing'; readonly node: string }
+  | { readonly kind: 'clear-failures' | 'install-software'; readonly resource: string; readonly node: string }
+  /** The new parameters are unknown. Their change clears the failures on all nodes. */
+  | { readonly kind: 'correct-parameters'; readonly resource: string }
   /** The node has no record of the resource. */
   | { readonly kind: 'clear-history'; readonly resource: string; readonly node: string }
   /** The agent that tests a connection of the node reports that it works. */
@@ -65,7 +77,13 @@ function editCib(cib: XmlElement, edit: Edit): XmlElement {
         attribute(element, 'id') === edit.constraint ? undefined : element,
       );
     case 'prefer-node':
-      return preferNode(cib, edit);
+      return addConstraint(cib, createPreference(edit));
+    case 'move':
+      return addConstraint(cib, createMoveConstraint({ ...edit, score: 'INFINITY', end: undefined }));
+    case 'correct-parameters':
+      return childrenNamed(child(cib, 'status') ?? cib, 'node_state')
+        .map(state => attribute(state, 'uname') ?? '')
+        .reduce((edited, node) => editNode(edited, { ...edit, kind: 'clear-failures', node }), cib);
     case 'set-option':
       return setClusterOption(cib, edit.name, edit.value);
     case 'set-meta':
@@ -99,17 +117,17 @@ const editSection = (
     return element.name === section ? withChildren(element, rewrite(element, visit).children) : 'skip';
   });
 
-function preferNode(
-  cib: XmlElement,
-  { resource, node }: { readonly resource: string; readonly node: string },
-) {
-  const id = `prefer-${resource}-${node}`;
-  const constraint = element('rsc_location', { id, rsc: resource, node, score: '1' });
-  return rewrite(cib, element => {
-    if (element.name === 'configuration') return element;
-    return element.name === 'constraints' ? withChildren(element, [...element.children, constraint]) : 'skip';
+const createPreference = ({ resource, node }: { readonly resource: string; readonly node: string }) =>
+  element('rsc_location', { id: `prefer-${resource}-${node}`, rsc: resource, node, score: '1' });
+
+/** Replaces a constraint with the same id. */
+const addConstraint = (cib: XmlElement, constraint: XmlElement): XmlElement =>
+  rewrite(cib, section => {
+    if (section.name === 'configuration') return section;
+    if (section.name !== 'constraints') return 'skip';
+    const others = section.children.filter(other => attribute(other, 'id') !== attribute(constraint, 'id'));
+    return withChildren(section, [...others, constraint]);
   });
-}
 
 function addFenceDevice(cib: XmlElement): XmlElement {
   const device = element('primitive', { id: 'added-fence-device', class: 'stonith', type: 'fence_any' });
@@ -132,16 +150,24 @@ function grantTicket(cib: XmlElement, ticket: string): XmlElement {
 }
 
 const UP = { in_ccm: 'true', crmd: 'online', join: 'member', expected: 'member' } as const;
+const DOWN = { in_ccm: 'false', crmd: 'offline', join: 'down', expected: 'down' } as const;
 const SHUTDOWN_ATTRIBUTES: ReadonlySet<string> = new Set(['shutdown', 'terminate']);
 
 type NodeEdit = Extract<Edit, { readonly node: string }>;
 
-function editNode(cib: XmlElement, edit: Exclude<NodeEdit, { readonly kind: 'prefer-node' }>): XmlElement {
+function editNode(
+  cib: XmlElement,
+  edit: Exclude<NodeEdit, { readonly kind: 'prefer-node' | 'move' }>,
+): XmlElement {
   switch (edit.kind) {
     case 'node-online':
       return editNodeElements(cib, edit.node, {
         state: state => withAttributes(state, UP),
         keepsAttribute: name => !SHUTDOWN_ATTRIBUTES.has(name),
+      });
+    case 'confirm-fencing':
+      return editNodeElements(cib, edit.node, {
+        state: state => withChildren(withAttributes(state, DOWN), []),
       });
     case 'end-standby':
       return editNodeElements(cib, edit.node, { keepsAttribute: name => name !== 'standby' });
@@ -159,6 +185,7 @@ function editNode(cib: XmlElement, edit: Exclude<NodeEdit, { readonly kind: 'pre
         state: state => setTransientAttribute(state, { name: edit.attribute, value: edit.value }),
       });
     case 'clear-failures':
+    case 'install-software':
     case 'clear-history':
       return editNodeElements(cib, edit.node, {
         keepsAttribute: name => !isFailureOf(name, edit.resource),

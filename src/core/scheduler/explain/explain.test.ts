@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { instant } from '../../base/time.ts';
-import { findRemedy } from '../../rehearsal/find-remedy.ts';
+import { RemedySearch } from '../../rehearsal/find-remedy.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { schedule } from '../schedule.ts';
 import { applyEdit, type Edit } from './edit.ts';
@@ -60,7 +60,7 @@ function explainFirst(
   assert.ok(!('unknown' in explanations));
   const [explanation] = explanations;
   assert.ok(explanation);
-  return { explanation, remedy: findRemedy(input, { question, explanation })?.changes };
+  return { explanation, remedy: new RemedySearch(input).advise(explanation).remedies[0]?.changes };
 }
 
 const WEB = { about: 'resource', resource: 'web' } as const;
@@ -187,7 +187,7 @@ test('a question about a node compares its score with that of the planned node',
     [reason.node, reason.nodeScore, reason.betterNode, reason.betterScore],
     ['a', 20, 'b', 50],
   );
-  assert.deepEqual(remedy, [{ kind: 'delete-constraint', constraint: 'likes-b' }]);
+  assert.deepEqual(remedy, [{ kind: 'move', resource: 'web', node: 'a', role: 'Started' }]);
   assert.deepEqual(
     explanation.scores?.map(({ node, score, parts }) => [node, score, parts.length]),
     [

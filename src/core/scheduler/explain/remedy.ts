@@ -3,11 +3,20 @@ import type { DataRisk } from './data-risks.ts';
 import type { Edit } from './edit.ts';
 import type { Placement } from './plan-queries.ts';
 
+export interface Advice {
+  /** The smallest change, and for a lost node the confirmation of its fencing. */
+  readonly remedies: readonly Remedy[];
+  /** Without a remedy: the protections of data among the causes. Their removal is never advised. */
+  readonly protections: readonly DataRisk[];
+  /** The cluster is so large that only the first candidates were rehearsed. */
+  readonly isCutShort: boolean;
+}
+
 /** The smallest change found that alters an answer, and the plan that results. */
 export interface Remedy {
   readonly changes: readonly Edit[];
   readonly outcome: Outcome;
-  /** Empty unless a change removes a protection of data. */
+  /** Empty unless a change endangers data if its condition does not hold, which the cluster cannot check. */
   readonly risks: readonly DataRisk[];
 }
 
