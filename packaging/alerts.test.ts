@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFile, execFileSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
+import { promisify } from 'node:util';
 
 const folder = mkdtempSync(join(tmpdir(), 'alerts-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -22,7 +25,7 @@ const FAILURE = {
   },
 };
 
-function runAgent(name: string, event: object, settings: object = {}): string {
+function runAgent(name: string, event: object, settings: object = {}, run = execFileSync) {
   const variables = Object.entries(event).map(([key, value]) => [`CRM_alert_${key}`, value]);
   const env = {
     PATH: '/usr/bin:/bin',
@@ -31,7 +34,7 @@ function runAgent(name: string, event: object, settings: object = {}): string {
     ...Object.fromEntries(variables),
     ...settings,
   };
-  return execFileSync('sh', [join(import.meta.dirname, `alerts/alert_${name}.sh.sample`)], {
+  return run('sh', [join(import.meta.dirname, `alerts/alert_${name}.sh.sample`)], {
     env,
     encoding: 'utf8',
     stdio: 'pipe',
@@ -58,7 +61,55 @@ test('a mail has the event in one subject line, and all variables in its body', 
   const event = { ...FAILURE, desc: 'two\nlines', recipient: 'admin@example.org' };
   const mail = runAgent('smtp', event, { email_client: client, email_sender: 'ha@example.org' });
   assert.match(mail, /^-t -r ha@example.org\nFrom: ha@example.org\nTo: admin@example.org\n/);
-  assert.match(mail, /^Subject: 03:00:01 .*: monitor of db on node1: two lines\n\n.*^CRM_alert_rc=7$/ms);
+  assert.match(
+    mail,
+    /^Subject: 03:00:01 .*: monitor of db on node1: two lines\nContent-Type: .*\n\n.*^CRM_alert_rc=7$/ms,
+  );
+});
+
+const INCIDENT = {
+  ...{ kind: 'incident', node: 'node1', incident: 'k3x', incident_state: 'open', desc: 'node2 was lost' },
+  story: 'Thu Dec 17 03:00:01\n  what     "db" in C:\\new, 100 % @größe\n',
+};
+
+test('a mail for an incident has its state in the subject, and its story in the body', () => {
+  const client = join(folder, 'sendmail');
+  writeFileSync(client, '#!/bin/sh\ncat\n', { mode: 0o755 });
+  const mail = runAgent('smtp', INCIDENT, { email_client: client });
+  assert.match(mail, /^Subject: .*: open: node2 was lost$/m);
+  assert.ok(mail.endsWith(`\n\n${INCIDENT.story}\n`));
+});
+
+test('a webhook gets an incident as JSON, and its refusal is a failure of the agent', {
+  skip: existsSync('/usr/bin/curl') ? false : 'curl is not installed',
+}, async context => {
+  const requests: object[] = [];
+  const server = createServer(async (request, response) => {
+    requests.push({ key: request.headers['x-key'], ...JSON.parse(await text(request)) });
+    response.writeHead(request.url === '/hook' ? 200 : 404).end();
+  }).listen(0, '127.0.0.1');
+  context.after(() => server.close());
+  await once(server, 'listening');
+  const post = (path: string) => {
+    const recipient = `http://127.0.0.1:${server.address().port}${path}`;
+    return runAgent(
+      'webhook',
+      { ...INCIDENT, recipient },
+      { webhook_header: 'X-Key: a "b"' },
+      promisify(execFile),
+    );
+  };
+  await post('/hook');
+  const [{ text: summary, cluster: _, ...fields }] = requests;
+  assert.match(summary, /: open: node2 was lost$/);
+  assert.deepEqual(fields, {
+    key: 'a "b"',
+    kind: 'incident',
+    incident: 'k3x',
+    state: 'open',
+    story: INCIDENT.story,
+  });
+  await assert.rejects(post('/other'), /404/);
 });
 
 test('a trap is sent only for the selected events', () => {

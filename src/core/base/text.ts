@@ -61,3 +61,11 @@ const FORBIDDEN = /[\p{Cc}--[\t\n\r\u{7f}-\u{9f}]]|[\p{Cs}\u{FFFE}\u{FFFF}]/v;
 
 /** Whether the text cannot be part of an XML document. */
 export const hasForbiddenCharacter = (text: string): boolean => FORBIDDEN.test(text);
+
+const MAX_LISTED = 8;
+
+/** `a, b, c`, or the first names and `and 5 more`. */
+export function formatList(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_LISTED).join(', ');
+  return names.length > MAX_LISTED ? `${shown} and ${names.length - MAX_LISTED} more` : shown;
+}

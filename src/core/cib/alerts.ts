@@ -9,7 +9,7 @@ import { type NvpairSetName, unpackNvpairs } from './nvpairs.ts';
 import type { RuleContext } from './rules/context.ts';
 import { sectionOf } from './sections.ts';
 
-type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute';
+type AlertKind = 'node' | 'fencing' | 'resource' | 'attribute' | 'incident';
 
 /** An alert agent with one of its recipients, or without any. */
 export interface Alert {
@@ -39,15 +39,15 @@ export function readAlerts(cib: XmlElement, context: RuleContext): readonly Aler
     if (!isEnabled(meta)) return [];
     const parameters = readPairs(alert, 'instance_attributes');
     const common = { id: attribute(alert, 'id') ?? '', path: attribute(alert, 'path') ?? '' };
-    const filter = readFilter(alert);
     const recipients = childrenNamed(alert, 'recipient');
-    if (recipients.length === 0) return [{ ...common, ...filter, ...readMeta(meta), parameters }];
+    if (recipients.length === 0)
+      return [{ ...common, ...readFilter(alert, meta), ...readMeta(meta), parameters }];
     return recipients.flatMap(recipient => {
       const recipientMeta = new Map([...meta, ...readPairs(recipient, 'meta_attributes')]);
       if (!isEnabled(recipientMeta)) return [];
       return {
         ...common,
-        ...filter,
+        ...readFilter(alert, recipientMeta),
         ...readMeta(recipientMeta),
         recipient: attribute(recipient, 'value') ?? '',
         parameters: new Map([...parameters, ...readPairs(recipient, 'instance_attributes')]),
@@ -76,9 +76,14 @@ const KINDS_BY_ELEMENT: ReadonlyMap<string, AlertKind> = new Map([
 
 const DEFAULT_KINDS: ReadonlySet<AlertKind> = new Set(['node', 'fencing', 'resource']);
 
-function readFilter(alert: XmlElement): Pick<Alert, 'kinds' | 'attributeNames'> {
+/** Pacemaker's schema has no element that selects incidents, so a meta attribute does. */
+function readFilter(
+  alert: XmlElement,
+  meta: ReadonlyMap<string, string>,
+): Pick<Alert, 'kinds' | 'attributeNames'> {
   const select = child(alert, 'select');
   const kinds = new Set(select?.children.flatMap(({ name }) => KINDS_BY_ELEMENT.get(name) ?? []));
+  if (parseBoolean(meta.get('incidents') ?? '') === true) kinds.add('incident');
   const attributes = select === undefined ? undefined : child(select, 'select_attributes');
   const names = attributes === undefined ? [] : childrenNamed(attributes, 'attribute');
   return {

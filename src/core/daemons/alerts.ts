@@ -27,6 +27,16 @@ export type AlertEvent =
       readonly nodeId: NodeId;
       readonly state: 'member' | 'lost' | `unable to save the CIB: ${string}` | 'able to save the CIB again';
     }
+  | {
+      readonly kind: 'incident';
+      /** The node that sends the alert. */
+      readonly node: NodeName;
+      /** The same in both alerts of an incident. */
+      readonly id: string;
+      readonly state: 'open' | 'resolved';
+      readonly summary: string;
+      readonly story: string;
+    }
   | { readonly kind: 'fencing'; readonly fencing: FencingEnded }
   | { readonly kind: 'resource'; readonly node: NodeName; readonly result: AlertedResult }
   | {
@@ -91,6 +101,14 @@ function describeEvent(event: AlertEvent): Variables {
         nodeid: formatNodeId(event.nodeId),
         attribute_name: event.name,
         attribute_value: event.value ?? '',
+      };
+    case 'incident':
+      return {
+        node: event.node,
+        incident: event.id,
+        incident_state: event.state,
+        desc: event.summary,
+        story: event.story,
       };
     case 'fencing':
       return describeFencing(event.fencing);

@@ -2,17 +2,11 @@
 
 import { unreachable } from '../base/assert.ts';
 import { formatElapsed } from '../base/duration-text.ts';
+import { formatList } from '../base/text.ts';
 import { EXECUTION } from '../model/operation-status.ts';
 import { formatExecutionStatus, formatExitStatus } from '../model/operation-status-text.ts';
 import type { Absence, Precision } from './absences.ts';
 import type { ClusterEvent, Decision, EventOfKind } from './event.ts';
-
-const MAX_NAMES = 8;
-
-function formatList(names: readonly string[], total = names.length): string {
-  const shown = names.slice(0, MAX_NAMES);
-  return total > shown.length ? `${shown.join(', ')} and ${total - shown.length} more` : shown.join(', ');
-}
 
 const conjugate = (names: readonly string[], singular: string, plural: string): string =>
   `${formatList(names)} ${names.length === 1 ? singular : plural}`;

@@ -4,18 +4,14 @@ import { join } from 'node:path';
 import { listAbsences } from '../../core/events/absences.ts';
 import type { Period } from '../../core/events/coverage.ts';
 import { type ClusterEvent, listSubjects } from '../../core/events/event.ts';
-import {
-  isCause,
-  isScore,
-  listRecordedIncidents,
-  type RecordedIncident,
-} from '../../core/events/incidents.ts';
+import { listRecordedIncidents } from '../../core/events/incidents.ts';
 import { EMPTY_RECORD, mergeEvents } from '../../core/events/record.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
+import { describeIncident, findNode } from '../../core/events/story.ts';
 import { parseEventFile } from '../../core/messages/event-file.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { Session } from '../shell/session.ts';
-import type { Chronicle, Incident, Step } from './story.ts';
+import type { Chronicle } from './story.ts';
 
 /** Prints errors. */
 export async function queryRecord(session: Session): Promise<readonly ClusterEvent[] | undefined> {
@@ -64,37 +60,4 @@ export function describeRecord(events: readonly ClusterEvent[], { from, to }: Pe
       .map(describeIncident)
       .filter(({ causes, decisions, actions }) => causes.length + decisions.length + actions.length > 0),
   };
-}
-
-const findNode = (event: ClusterEvent): string => ('node' in event ? event.node : event.author);
-
-function describeIncident({ events, absences, ...times }: RecordedIncident): Incident {
-  const firstAction = events.findIndex(({ kind }) => kind === 'decision' || kind === 'fencing');
-  // The return of a node, and the expiry of a failure, are consequences.
-  const isLater = (event: ClusterEvent, i: number): boolean =>
-    firstAction >= 0 && i > firstAction && /^(?:joined|quorum|attribute)$/.test(event.kind);
-  const hasCause = events.some(isCause);
-  const isListedCause = (event: ClusterEvent, i: number): boolean =>
-    hasCause ? isCause(event) && !isLater(event, i) : isScore(event) && i < firstAction;
-  const others = events.filter(
-    (event, i) =>
-      !isListedCause(event, i) && !isScore(event) && !/^(?:decision|settled|configuration)$/.test(event.kind),
-  );
-  return {
-    ...times,
-    causes: events.filter(isListedCause).flatMap(event => describeEvent(event)),
-    decisions: events.flatMap(event => (event.kind === 'decision' ? describeEvent(event) : [])),
-    actions: others.flatMap(describeSteps),
-    absences,
-    inputs: events.flatMap(event => (event.kind === 'input' ? `${event.author}/${event.file}` : [])),
-  };
-}
-
-function describeSteps(event: ClusterEvent): readonly Step[] {
-  const operation = event.kind === 'result' && {
-    resource: event.resource,
-    operation: event.operation,
-    ok: event.outcome !== 'failed',
-  };
-  return describeEvent(event).map(text => ({ time: event.time, node: findNode(event), text, ...operation }));
 }

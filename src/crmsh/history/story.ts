@@ -3,38 +3,16 @@
  * transition is complete. It says what happened, what the cluster did, and how long each service was away.
  * This file reads it from the logs, for a period without a record of events.
  */
-import type { Instant } from '../../core/base/time.ts';
 import type { Absence } from '../../core/events/absences.ts';
+import type { Incident, Step } from '../../core/events/story.ts';
 import type { HistoryEvent } from './events.ts';
 
 type OperationEvent = Extract<HistoryEvent, { readonly kind: 'operation' }>;
-
-/** Something that the cluster has done or observed. Only an operation of a resource has the optional fields. */
-export interface Step {
-  readonly time: Instant;
-  readonly node: string;
-  readonly text: string;
-  readonly resource?: string;
-  readonly operation?: string;
-  readonly ok?: boolean;
-}
 
 /** The history in words. */
 export interface Chronicle {
   readonly lines: readonly (Step & { readonly subjects: readonly string[] })[];
   readonly incidents: readonly Incident[];
-}
-
-export interface Incident {
-  readonly begin: Instant;
-  readonly end: Instant;
-  readonly causes: readonly string[];
-  readonly decisions: readonly string[];
-  readonly actions: readonly Step[];
-  readonly absences: readonly Absence[];
-  /** The scheduler inputs of the transitions: `NODE/FILE`. */
-  readonly inputs: readonly string[];
-  readonly isComplete: boolean;
 }
 
 const nameOfInput = ({ node, file }: { readonly node: string; readonly file: string }): string =>

@@ -1,5 +1,5 @@
 /**
- * The recorder keeps the record of events, and writes them to the log. After each step of the other daemons it gets their
+ * The recorder keeps the record of events, writes them to the log, and sends the alerts for incidents. After each step of the other daemons it gets their
  * event and their effects. Invariants:
  *
  * 1. It only observes: no other daemon gets an event from it, or waits for it.
@@ -22,6 +22,7 @@ import { listChangedChildren } from './changed-children.ts';
 import { observeConfiguration } from './configuration.ts';
 import { followDecisions, noteInput, noteTransition, reportConfirmedDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
+import { watchIncidents } from './incident-alerts.ts';
 import {
   markAsPresent,
   noteFencingRequest,
@@ -75,11 +76,12 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
   followDecisions(turn, turn.observed);
   reportSlowActions(turn);
   exchangeEvents(turn);
+  watchIncidents(turn, state);
   return [turn.state, turn.effects];
 }
 
 export const deadline = (state: State): Instant | undefined =>
-  earliest(findExchangeDeadline(state), findSlowDeadline(state));
+  earliest(findExchangeDeadline(state), findSlowDeadline(state), state.incidents?.checkAt);
 
 export const FAILURE_TEXT = 'the record may lack events after an error in this program';
 
@@ -90,6 +92,7 @@ export const dropPendingWork = (state: State): State => ({
   backlog: undefined,
   unreported: undefined,
   running: [],
+  incidents: undefined,
 });
 
 function handleInput(turn: Turn, event: Event): void {

@@ -12,7 +12,7 @@ import { hostNow } from '../host-clock.ts';
 
 export type Effect =
   | Extract<CommonEffect, { readonly kind: 'multicast' | 'reply' | 'log' | 'publish' }>
-  | EffectOf<'save-events'>;
+  | EffectOf<'save-events' | 'send-to-executor'>;
 
 /** Events that wait for their message, and since when. */
 export interface Queue {
@@ -44,6 +44,24 @@ export interface UnreportedTransition {
   /** The ids of the changes that were running at its last event. */
   readonly running: ReadonlySet<number>;
   readonly inputFile: string | undefined;
+}
+
+/** The last alert for an incident. */
+export interface AlertedIncident {
+  readonly id: string;
+  /** By the clock of the host. */
+  readonly time: Instant;
+  /** The services and nodes that were missing then. */
+  readonly lost: readonly string[];
+  readonly isResolved: boolean;
+}
+
+export interface IncidentWatch {
+  /** By the clock of the host. Earlier troubles get no alert, but their resolution does. */
+  readonly since: Instant;
+  /** By the ids of the troubles, since late events can regroup the incidents. */
+  readonly alerted: ReadonlyMap<string, AlertedIncident>;
+  readonly checkAt: Instant | undefined;
 }
 
 export interface State {
@@ -78,6 +96,8 @@ export interface State {
   readonly running: readonly RunningAction[];
   /** What failed agents of this node have printed, until their result is in the CIB. */
   readonly outputs: readonly { readonly transitionKey: string; readonly lines: readonly string[] }[];
+  /** Only while an alert selects incidents. */
+  readonly incidents: IncidentWatch | undefined;
 }
 
 export const INITIAL_STATE: State = {
@@ -101,6 +121,7 @@ export const INITIAL_STATE: State = {
   recordedTransition: undefined,
   running: [],
   outputs: [],
+  incidents: undefined,
 };
 
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
