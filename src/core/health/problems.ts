@@ -18,6 +18,7 @@ import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
+import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
 
@@ -26,6 +27,8 @@ export const PROBLEM_KINDS = [
   'not-running',
   'no-primary',
   'failed-operation',
+  'lost-redundancy',
+  'lost-connection',
   'node-lost',
   'node-offline',
   'node-unreachable',
@@ -75,6 +78,8 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findExpiringCertificates(input),
     ...findDroppedChanges(input),
     ...findFailures(input),
+    ...findLostConnections(input.status),
+    ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
   ].map(problem => ({ subject: '', details: '', command: '', since: null, ...problem }));
@@ -85,7 +90,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
 export const selectFailures = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(({ severity }) => severity === 'failed');
 
-type Finding = Pick<Problem, 'kind' | 'severity' | 'text'> & Partial<Problem>;
+export type Finding = Pick<Problem, 'kind' | 'severity' | 'text'> & Partial<Problem>;
 
 const listUnreachable = ({ status, isSimulated }: ProblemInput): readonly NodeStatus[] =>
   isSimulated ? [] : listUnreachableNodes(status);

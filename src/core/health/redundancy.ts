@@ -1,0 +1,103 @@
+/** Reserves that are missing while all services run: instances of clones, and connections to a gateway. */
+
+import { formatList } from '../base/text.ts';
+import { sectionOf } from '../cib/sections.ts';
+import { stripInstanceNumber } from '../model/names.ts';
+import { getActiveNodes, getDisplayId, hasPart } from '../report/status/resource-properties.ts';
+import { isConnectionTest, readConnectionTest } from '../scheduler/explain/connectivity.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { readParameters } from '../status/configuration/attribute-sets.ts';
+import { attribute, childrenNamed } from '../xml/element.ts';
+import { isStoppedOnPurpose } from './expectations.ts';
+import type { Finding } from './problems.ts';
+
+/** A clone with fewer instances than its maximum is well if the other nodes are not meant to run it. */
+export function findLostRedundancy(status: ClusterStatus): readonly Finding[] {
+  const short = status.resources.filter(clone => {
+    const { length } = listServingNodes(clone);
+    const max = clone.clone?.max ?? clone.bundle?.replicas.length ?? 0;
+    const isService = !hasPart(clone, part => part.flags.fenceDevice || isConnectionTest(part));
+    return length > 0 && listServingInstances(clone).length < max && isService && !isStoppedOnPurpose(clone);
+  });
+  return status.nodes.flatMap(node => {
+    const absent = short.filter(clone => !listServingNodes(clone).includes(node));
+    const state = describeUnavailability(node);
+    if (state === undefined) {
+      const failed = absent.filter(clone => hasFailedOn(status, clone, node));
+      return failed.map(clone =>
+        describeLoss([clone], { node, subject: clone.id, cause: 'It has failed there.' }),
+      );
+    }
+    const missing = node.kind === 'cluster' ? absent.filter(clone => isMeantFor(status, clone, node)) : [];
+    const cause = `${node.name} is ${state}.`;
+    return missing.length === 0 ? [] : describeLoss(missing, { node, subject: node.name, cause });
+  });
+}
+
+const listServingInstances = ({ bundle, children }: ResourceStatus): readonly ResourceStatus[] =>
+  (bundle?.replicas.map(({ container }) => container) ?? children).filter(instance =>
+    getActiveNodes(instance).some(({ online }) => online),
+  );
+
+const listServingNodes = (clone: ResourceStatus): readonly NodeStatus[] =>
+  listServingInstances(clone).flatMap(getActiveNodes);
+
+function describeUnavailability({ online, pending, standby, failStandby }: NodeStatus): string | undefined {
+  if (!online) return pending ? undefined : 'offline';
+  return standby || failStandby ? 'in standby' : undefined;
+}
+
+const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): boolean =>
+  failures.some(
+    failure =>
+      failure.node === node &&
+      hasPart(clone, part => stripInstanceNumber(part.id) === stripInstanceNumber(failure.resource)),
+  );
+
+/** By the location constraints without rules. */
+function isMeantFor({ cib, options }: ClusterStatus, clone: ResourceStatus, { name }: NodeStatus): boolean {
+  const scores = childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_location')
+    .filter(location => attribute(location, 'node') === name)
+    .filter(location => !/^(?:Promoted|Master)$/.test(attribute(location, 'role') ?? ''))
+    .filter(location => hasPart(clone, part => getDisplayId(part) === attribute(location, 'rsc')))
+    .map(location => attribute(location, 'score') ?? '');
+  return !scores.some(score => score.startsWith('-')) && (options.symmetric || scores.length > 0);
+}
+
+function describeLoss(
+  clones: readonly ResourceStatus[],
+  { node, subject, cause }: { readonly node: NodeStatus; readonly subject: string; readonly cause: string },
+): Finding {
+  const single = clones.filter(clone => listServingInstances(clone).length === 1).map(({ id }) => id);
+  const names = formatList(clones.map(({ id }) => id));
+  return {
+    kind: 'lost-redundancy',
+    severity: 'attention',
+    subject,
+    text: `${names} ${clones.length === 1 ? 'has' : 'have'} no instance on ${node.name}`,
+    details: single.length === 0 ? cause : `${cause} Only one instance of ${formatList(single)} is left.`,
+  };
+}
+
+/** The nodes on which a running `ping` or `ethmonitor` reports less than its full value. */
+export const findLostConnections = (status: ClusterStatus): readonly Finding[] =>
+  status.nodes.flatMap(node =>
+    (node.online ? node.activeResources.filter(isConnectionTest) : []).flatMap((test): readonly Finding[] => {
+      const { attribute: name, fullValue } = readConnectionTest(test, readParameters(status, test, node));
+      const value = Number(node.attributes.get(name) ?? fullValue);
+      if (!(value < Number(fullValue))) return [];
+      const isLink = test.agent?.type === 'ethmonitor';
+      const loss = isLink
+        ? 'has lost a network link'
+        : `reaches ${value === 0 ? 'none' : 'only some'} of its gateways`;
+      return [
+        {
+          kind: 'lost-connection',
+          severity: 'attention',
+          subject: node.name,
+          text: `${node.name} ${loss}`,
+          details: `${getDisplayId(test)} reports ${name}=${value} there, in the place of ${fullValue}.`,
+        },
+      ];
+    }),
+  );
