@@ -4,11 +4,13 @@ import { createPatchset } from '../../core/cib/patchset/create.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { formatConfiguration } from '../../core/crm-language/format/format-configuration.ts';
 import type { Period } from '../../core/events/coverage.ts';
+import type { Step } from '../../core/events/story.ts';
 import { formatPatchsetText } from '../../core/report/patchset-text.ts';
 import { element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { parseReportTime } from '../../tools/report/report-time.ts';
 import { ToolError } from '../../tools/shared/tool.ts';
 import { readCibFile } from '../../tools/simulate/cib-source.ts';
+import { listAgentMessages } from '../history/agent-messages.ts';
 import { createChronicle, type JoinedChronicle } from '../history/chronicle.ts';
 import { listEvents } from '../history/events.ts';
 import { formatLocalTime } from '../history/local-time.ts';
@@ -20,7 +22,7 @@ import {
   openReport,
   type SchedulerInput,
 } from '../history/source.ts';
-import { type Chronicle, describeLogs, type Step } from '../history/story.ts';
+import { type Chronicle, describeLogs } from '../history/story.ts';
 import { formatIncident, toJson } from '../history/story-text.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
@@ -129,6 +131,17 @@ function printEventsOf(session: Session, { lines }: Chronicle, names: readonly s
   const isSelected = (subject: string): boolean =>
     names.includes(subject) || names.includes(subject.replace(/:\d+$/, ''));
   return printLines(session, lines.filter(({ subjects }) => subjects.some(isSelected)).map(formatEvent));
+}
+
+function printAgentMessages(session: Session, history: History, resources: readonly string[]): boolean {
+  if (resources.length === 0) return session.error('usage: agent RSC …');
+  const { from = 0, to = Number.POSITIVE_INFINITY } = getState(session).period ?? {};
+  const lines = listAgentMessages(history, resources).filter(({ time }) => time >= from && time <= to);
+  if (lines.length === 0) session.info(`the logs of this period have no message of ${resources.join(', ')}`);
+  return printLines(
+    session,
+    lines.map(({ time, node, message }) => formatEvent({ time, node, text: message })),
+  );
 }
 
 // Scheduler inputs
@@ -358,6 +371,14 @@ export const HISTORY_LEVEL: Level = {
     resource: createEventCommand(
       { usage: 'RSC …', summary: 'show the events of resources', complete: listResources },
       printEventsOf,
+    ),
+    agent: createCommand(
+      {
+        usage: 'RSC …',
+        summary: 'show what the agents of resources have logged and printed on all nodes',
+        complete: listResources,
+      },
+      printAgentMessages,
     ),
     peinputs: createCommand(
       { usage: '', summary: 'list the scheduler inputs', aliases: ['transitions'], otherWords: ['v'] },

@@ -104,7 +104,7 @@ function readHistory(folder: string, period: Period): History {
 }
 
 /** The cluster's log files or, on nodes without them, the journal. */
-function readLogs(folder: string): readonly LogLine[] {
+export function readLogs(folder: string, parseLine = parseLogLine): readonly LogLine[] {
   const files = readdirSync(folder, { withFileTypes: true }).flatMap(entry =>
     entry.isFile() && /^pacemaker.*\.extract\.txt$/.test(entry.name) ? [entry.name] : [],
   );
@@ -115,7 +115,7 @@ function readLogs(folder: string): readonly LogLine[] {
       const end = instant(statSync(path).mtimeMs);
       return readFileSync(path, 'utf8')
         .split('\n')
-        .flatMap(line => parseLogLine(line, end) ?? []);
+        .flatMap(line => parseLine(line, end) ?? []);
     });
 }
 
