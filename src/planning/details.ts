@@ -102,7 +102,7 @@ export function describeTickets(cib: XmlElement) {
   }));
 }
 
-const listReferences = (object: CrmObject): readonly string[] => [
+export const listReferences = (object: CrmObject): readonly string[] => [
   ...getMemberIds(object),
   ...childrenNamed(object.element, 'role').flatMap(role => idOf(role) ?? []),
   ...readAttributes(object.element, ['first', 'then', 'with-rsc', 'rsc']),

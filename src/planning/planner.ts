@@ -17,6 +17,7 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
+import { listAgentChanges } from './agents/changed-agents.ts';
 import {
   applyChange,
   type Change,
@@ -79,12 +80,8 @@ export class Planner {
   }
 
   remedy(place: Place) {
-    return findSteps(
-      this.#input,
-      this.#present,
-      place,
-      listExplanations(this.#present, { about: 'resource', ...place }),
-    );
+    const explanations = listExplanations(this.#present, { about: 'resource', ...place });
+    return findSteps(this.#input, this.#present, explanations);
   }
 
   operations(resource: string) {
@@ -139,11 +136,11 @@ export class Planner {
     return this.prepare(change).plan;
   }
 
-  /** The plan, and the request that commits its change of the configuration. */
+  /** The plan, the request that commits its change of the configuration, and what the agents must check. */
   prepare(change: Change & PlanOptions) {
     const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
     const plan = problems.length > 0 ? createFailedPlan(cib, problems) : createPlan(this.#input, cib, change);
-    return { plan, write: createWrite(this.#input.cib, cib) };
+    return { plan, write: createWrite(this.#input.cib, cib), agents: listAgentChanges(this.#input, cib) };
   }
 
   /** The cluster after its recovery from assumed events. */

@@ -8,8 +8,8 @@ import type { Alert } from '../core/cib/alerts.ts';
 import { OCF } from '../core/model/operation-status.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { formatTime } from '../host/agents/time-format.ts';
-import type { ObjectSummary } from '../planning/details.ts';
 import { now, systemTime } from '../system/clock.ts';
+import { isProgram } from '../system/program-file.ts';
 import { parseAgent } from '../tools/resource/agents.ts';
 import { runAgent } from '../tools/resource/run-agent.ts';
 import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/shared/installed-agents.ts';
@@ -26,6 +26,7 @@ export const createAgents = (environment: Environment): Agents => ({
     return agent && readAgentMetadata(agent, environment);
   },
   validate: primitive => validateParameters(primitive, environment),
+  isProgram,
   sendAlert: (alert, node) => sendAlert(alert, node, environment),
 });
 
@@ -54,7 +55,7 @@ function createLister(list: Agents['list']): Agents['list'] {
 }
 
 async function validateParameters(
-  { id, agent: name, parameters }: ObjectSummary,
+  { id, agent: name, parameters }: Parameters<Agents['validate']>[0],
   environment: Environment,
 ): Promise<Trial> {
   const agent = parseAgent(name);
@@ -73,14 +74,22 @@ async function validateParameters(
   return { ok: outcome.status === OCF.ok || outcome.status === OCF.unimplemented, message };
 }
 
-/** Sends the harmless event that the node is a member. */
+const TEST_INCIDENT = {
+  CRM_alert_kind: 'incident',
+  CRM_alert_incident: 'test',
+  CRM_alert_incident_state: 'resolved',
+  CRM_alert_desc: 'test of the alert',
+  CRM_alert_story: 'Nothing has happened.\n',
+};
+const TEST_NODE_EVENT = { CRM_alert_kind: 'node', CRM_alert_desc: 'member (test of the alert)' };
+
+/** Sends a harmless event: that an incident is resolved, or that the node is a member. */
 function sendAlert(alert: Alert, node: string, { PATH }: Environment): Promise<Trial> {
   const env = {
     PATH,
     ...Object.fromEntries(alert.parameters),
-    CRM_alert_kind: 'node',
+    ...(alert.kinds.has('incident') ? TEST_INCIDENT : TEST_NODE_EVENT),
     CRM_alert_node: node,
-    CRM_alert_desc: 'member (test of the alert)',
     CRM_alert_recipient: alert.recipient,
     CRM_alert_timestamp: formatTime(alert.timestampFormat, systemTime()),
     CRM_alert_version: PACEMAKER_VERSION,

@@ -35,6 +35,7 @@ const AGENTS: Agents = {
     async () => `<resource-agent><shortdesc>Echo</shortdesc><parameters><parameter name="word" required="1"/></parameters>
     <actions><action name="monitor" interval="5s" timeout="9s"/><action name="meta-data"/></actions></resource-agent>`,
   validate: async ({ parameters }) => ({ ok: 'word' in parameters, message: 'no word' }),
+  isProgram: path => path.startsWith('/bin/'),
   sendAlert: async ({ recipient = '' }) => ({ ok: true, message: recipient }),
 };
 

@@ -20,6 +20,7 @@ import {
   requireAnyWriteAccess,
   requireCib,
 } from './access.ts';
+import { checkAgents } from './agent-checks.ts';
 import { ApiError, expectSuccess } from './errors.ts';
 
 export interface CommitOptions {
@@ -34,7 +35,8 @@ export async function prepareChange(caller: Caller, change: Change & PlanOptions
   const prepared = await caller.queryPlanner(readPlanningCib(caller), 'prepare', { ...change, durations });
   if (prepared.plan.problems.length > 0)
     throw new ApiError(422, 'invalid', 'The change has errors', prepared.plan.problems);
-  return prepared;
+  const objections = mayUseSecrets(caller) ? await checkAgents(caller.agents, prepared.agents) : [];
+  return { ...prepared, plan: { ...prepared.plan, warnings: [...objections, ...prepared.plan.warnings] } };
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {

@@ -22,7 +22,8 @@ export interface Agents {
   readonly listUnits: () => readonly string[];
   readonly readMetadata: (name: string) => Promise<string | undefined>;
   /** Runs the action `validate-all`. */
-  readonly validate: (primitive: ObjectSummary) => Promise<Trial>;
+  readonly validate: (primitive: Pick<ObjectSummary, 'id' | 'agent' | 'parameters'>) => Promise<Trial>;
+  readonly isProgram: (path: string) => boolean;
   readonly sendAlert: (alert: Alert, node: string) => Promise<Trial>;
 }
 

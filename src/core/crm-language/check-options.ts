@@ -30,9 +30,23 @@ function checkObjectOptions({ kind, id, element }: CrmObject): readonly string[]
     return id === DEFAULT_SET_IDS.property ? checkAttributeSet(element, 'cluster') : [];
   if (kind === 'rsc_defaults') return checkAttributeSet(element, 'resource');
   if (kind === 'op_defaults') return checkAttributeSet(element, 'operation');
+  if (kind === 'alert') return checkAlertMeta(element);
   if (!isResource(kind) && kind !== 'rsc_template') return [];
   return childrenNamed(element, 'meta_attributes').flatMap(set => checkAttributeSet(set, 'resource'));
 }
+
+const ALERT_META = ['enabled', 'timeout', 'timestamp-format', 'incidents'];
+
+/** Of the alert and its recipients. */
+const checkAlertMeta = (alert: XmlElement): readonly string[] =>
+  [...walk(alert)]
+    .flatMap(part => (part.name === 'meta_attributes' ? childrenNamed(part, 'nvpair') : []))
+    .flatMap(nvpair => attribute(nvpair, 'name') ?? [])
+    .filter(name => !ALERT_META.includes(name))
+    .flatMap(name => {
+      const similar = findSimilarName(name, ALERT_META);
+      return similar === undefined ? [] : `unknown meta attribute ${name}; did you mean ${similar}?`;
+    });
 
 const TERMS = {
   cluster: 'cluster property',

@@ -1,21 +1,20 @@
 /** Compares primitives with the metadata of their agents on this host. */
 
-import { findSimilarName } from '../../core/base/similar-name.ts';
 import type { Finding } from '../../core/crm-language/check-references.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
-import { isTrue } from '../../core/model/boolean.ts';
-import { parseIntervalOrZero } from '../../core/model/interval.ts';
-import { findOption } from '../../core/model/options/registry.ts';
-import { attribute, child, element, type XmlElement } from '../../core/xml/element.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import {
+  createError,
+  createWarning,
+  findMetadataProblems,
+  formatAgent,
+  type Problem,
+  suggestName,
+} from '../../planning/agents/metadata-checks.ts';
+import { listPrimitives, type Primitive } from '../../planning/agents/primitives.ts';
 import { findDenial, isAgentInstalled, listAgentTypes } from '../../tools/shared/installed-agents.ts';
 import type { Session } from '../shell/session.ts';
-import { formatAgent, getName, listAgentNames, listMetadata, readMetadata } from './installed.ts';
-import { getTimeout, listPrimitives, type Primitive } from './primitives.ts';
-
-type Problem = Omit<Finding, 'object'>;
-
-const createError = (message: string): Problem => ({ severity: 'error', message });
-const createWarning = (message: string): Problem => ({ severity: 'warning', message });
+import { listAgentNames, readMetadata } from './installed.ts';
 
 /** Checks all primitives and prints the findings. Returns whether there are no errors. */
 export const checkAllAgents = async (session: Session, cib: XmlElement): Promise<boolean> =>
@@ -124,118 +123,5 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
   }
   const reading = await readMetadata(session, agent);
   if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.problem}`)];
-  const metadata = reading.root;
-  return primitive => [
-    ...findParameterProblems(primitive, metadata),
-    ...findUnknownOperations(primitive, metadata),
-    ...findShortTimeouts(primitive, metadata),
-  ];
-}
-
-function suggestName(name: string, candidates: readonly string[]): string | undefined {
-  const similar = findSimilarName(name, candidates);
-  return similar && `did you mean ${similar}?`;
-}
-
-type ParameterNames = Pick<Primitive, 'agent' | 'parameters' | 'inheritedParameters'>;
-
-export const findParameterProblems = (
-  primitive: ParameterNames,
-  metadata: XmlElement,
-): readonly Problem[] => [
-  ...findMissingParameters(primitive, metadata),
-  ...findUnknownParameters(primitive, metadata),
-];
-
-const SET_BY_FENCER = ['action', 'plug', 'port', 'nodename'];
-
-function findMissingParameters(
-  { agent, parameters, inheritedParameters }: ParameterNames,
-  metadata: XmlElement,
-): readonly Problem[] {
-  const names = [
-    ...parameters,
-    ...inheritedParameters,
-    ...(agent.standard === 'stonith' ? SET_BY_FENCER : []),
-  ];
-  return listMetadata(metadata, 'parameter')
-    .filter(isRequired)
-    .filter(
-      parameter =>
-        !names.includes(getName(parameter)) && !names.includes(attribute(parameter, 'obsoletes') ?? ''),
-    )
-    .map(parameter =>
-      createError(`agent ${formatAgent(agent)} requires the parameter ${getName(parameter)}`),
-    );
-}
-
-/** Fence agents mark both the old and the new name of a parameter as required. */
-function isRequired(parameter: XmlElement): boolean {
-  const content = child(parameter, 'content');
-  const hasDefault = content !== undefined && (attribute(content, 'default') ?? '') !== '';
-  return (
-    isTrue(attribute(parameter, 'required')) && !isTrue(attribute(parameter, 'deprecated')) && !hasDefault
-  );
-}
-
-/** The shell functions of resource-agents read these for every agent. */
-const COMMON_PARAMETERS = ['trace_ra', 'trace_dir', 'trace_file', 'OCF_CHECK_LEVEL'];
-
-function findUnknownParameters(
-  { agent, parameters }: ParameterNames,
-  metadata: XmlElement,
-): readonly Problem[] {
-  const names = listMetadata(metadata, 'parameter').map(getName);
-  const isCommon = (name: string) =>
-    agent.standard === 'stonith'
-      ? findOption('fence-device', name) !== undefined
-      : COMMON_PARAMETERS.includes(name);
-  return [...new Set(parameters)]
-    .filter(name => !names.includes(name) && !isCommon(name))
-    .map(name => {
-      const hint = suggestName(name, names) ?? `"ra info ${formatAgent(agent)}" lists the parameters`;
-      return createError(`agent ${formatAgent(agent)} has no parameter ${name}; ${hint}`);
-    });
-}
-
-/** Many agents do not list all their actions, so only a name that is close to a listed one counts as a mistake. */
-function findUnknownOperations({ operations }: Primitive, metadata: XmlElement): readonly Problem[] {
-  const names = [
-    'start',
-    'stop',
-    'monitor',
-    'promote',
-    'demote',
-    'notify',
-    'reload',
-    'status',
-    ...listMetadata(metadata, 'action').map(getName),
-  ];
-  return operations.map(getName).flatMap(name => {
-    const hint = names.includes(name) ? undefined : suggestName(name, names);
-    return hint === undefined ? [] : createWarning(`the agent has no operation ${name}; ${hint}`);
-  });
-}
-
-function findShortTimeouts(primitive: Primitive, metadata: XmlElement): readonly Problem[] {
-  const implicitOperations = ['start', 'stop']
-    .filter(name => !primitive.operations.map(getName).includes(name))
-    .map(name => element('op', { name }));
-  return [...implicitOperations, ...primitive.operations].flatMap(operation => {
-    const timeout = getTimeout(primitive, operation);
-    const advised = findAdvisedTimeout(metadata, operation);
-    if (parseIntervalOrZero(timeout) >= parseIntervalOrZero(advised)) return [];
-    return createWarning(
-      `the timeout of ${getName(operation)} is ${timeout}, but the agent advises ${advised}; "configure default-timeouts ${primitive.id}" sets it`,
-    );
-  });
-}
-
-const isForPromoted = (operation: XmlElement): boolean =>
-  /^(Promoted|Master)$/.test(attribute(operation, 'role') ?? '');
-
-export function findAdvisedTimeout(metadata: XmlElement, operation: XmlElement): string | undefined {
-  const actions = listMetadata(metadata, 'action').filter(action => getName(action) === getName(operation));
-  const action = actions.find(action => isForPromoted(action) === isForPromoted(operation)) ?? actions[0];
-  return action && attribute(action, 'timeout');
+  return primitive => findMetadataProblems(primitive, reading.root);
 }

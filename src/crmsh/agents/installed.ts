@@ -1,7 +1,8 @@
 /** Names and metadata of the agents on this host, as the shell needs them. */
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import type { MetadataReading } from '../../core/daemons/executor/mistakes.ts';
-import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
+import { listMetadata } from '../../planning/agents/metadata-checks.ts';
+import { getName } from '../../planning/agents/primitives.ts';
 import {
   examineMetadata,
   isAgentInstalled,
@@ -46,18 +47,8 @@ export function parseAgent(session: Session, text: string): AgentReference {
     : { standard: 'ocf', provider: 'heartbeat', type };
 }
 
-export const formatAgent = ({ standard, provider, type }: AgentReference): string =>
-  [standard, provider, type].filter(part => part !== undefined).join(':');
-
 export const readMetadata = ({ environment }: Session, agent: AgentReference): Promise<MetadataReading> =>
   examineMetadata(agent, environment);
-
-export function listMetadata(metadata: XmlElement, kind: 'parameter' | 'action'): readonly XmlElement[] {
-  const list = child(metadata, `${kind}s`);
-  return list === undefined ? [] : childrenNamed(list, kind);
-}
-
-export const getName = (element: XmlElement): string => attribute(element, 'name') ?? '';
 
 /** Lists the parameters of an agent, for completion. */
 export async function listParameterNames(session: Session, agentText: string): Promise<readonly string[]> {

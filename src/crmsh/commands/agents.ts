@@ -1,7 +1,8 @@
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
+import { formatAgent } from '../../planning/agents/metadata-checks.ts';
 import { listAgentTypes, listProviderNames } from '../../tools/shared/installed-agents.ts';
-import { findProviders, formatAgent, listAgentNames, parseAgent, readMetadata } from '../agents/installed.ts';
+import { findProviders, listAgentNames, parseAgent, readMetadata } from '../agents/installed.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { runTool } from './tool.ts';

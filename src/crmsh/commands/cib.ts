@@ -4,12 +4,15 @@ import { findShadowFile, findShadowFolder } from '../../client/shadow-file.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { emptyCib } from '../../core/cib/empty.ts';
 import { createPatchset } from '../../core/cib/patchset/create.ts';
+import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
+import { withConfiguration } from '../../planning/change.ts';
 import { readXmlFile } from '../../system/input-file.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
+import { confirmChange } from './configure/commit.ts';
 
 const getShadowFolder = (session: Session): string => findShadowFolder(session.environment);
 
@@ -97,6 +100,10 @@ async function commitShadow(session: Session, operand: string | undefined): Prom
   const configuration = child(shadow, 'configuration');
   if (configuration === undefined) return session.error(`shadow CIB ${name} has no configuration`);
   return withLiveCluster(session, async () => {
+    const original = await session.queryCib();
+    if (original === undefined) return false;
+    const cib = reuseEqualBranches(original, withConfiguration(original, configuration));
+    if (!(await confirmChange(session, { original, cib }, session.options.force))) return false;
     const reply = await session.request({
       kind: 'cib',
       operation: 'replace',

@@ -4,7 +4,7 @@ import { isTrue } from '../../core/model/boolean.ts';
 import type { Command, Level } from '../shell/command.ts';
 import { listResources } from './list-ids.ts';
 import { changeMetaAttribute } from './resource.ts';
-import { runTool } from './tool.ts';
+import { runChange, runTool } from './tool.ts';
 
 const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
   usage: '[RSC]',
@@ -12,7 +12,7 @@ const createSwitch = (value: 'true' | 'false', summary: string): Command => ({
   hasPlan: true,
   run: (session, { words: [, id] }) =>
     id === undefined
-      ? runTool(session, 'crm_attribute', ['--name', 'maintenance-mode', '--update', value])
+      ? runChange(session, 'crm_attribute', ['--name', 'maintenance-mode', '--update', value])
       : changeMetaAttribute(session, [id], { name: 'maintenance', value }),
   complete: listResources,
 });

@@ -13,12 +13,13 @@ import { isEqualTree } from '../../core/xml/edit.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import type { Command, Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
+import { confirmCommand } from '../shell/side-effects.ts';
 import { createAttributeCommand } from './attribute-command.ts';
 import { changeConfiguration } from './configure/commit.ts';
 import { FAIL_COUNT_USAGE, runFailCount } from './fail-count.ts';
 import { listNodes, listResources } from './list-ids.ts';
 import { parseLifetime, reportMoveConstraints } from './move-constraints.ts';
-import { runTool, waitIfRequested } from './tool.ts';
+import { runChange, runTool, waitIfRequested } from './tool.ts';
 import { TRACE_COMMANDS } from './trace.ts';
 
 interface MetaAttribute {
@@ -151,7 +152,8 @@ const createToolCommand = ({ createArgs, report, ...description }: ToolCommand):
     const args = createArgs(operands.filter(word => !isForce(word)));
     if (args === undefined) return session.error(`usage: ${command} ${description.usage}`);
     const isForced = session.options.force || operands.some(isForce);
-    const ok = await runTool(session, 'crm_resource', isForced ? [...args, '--force'] : args);
+    const run = description.hasPlan ? runChange : runTool;
+    const ok = await run(session, 'crm_resource', isForced ? [...args, '--force'] : args);
     if (ok) await report?.(session, operands.find(word => !isForce(word)) ?? '');
     return ok && waitIfRequested(session);
   },
@@ -257,6 +259,7 @@ export const RESOURCE_LEVEL: Level = {
         const [, ...ids] = words;
         if (ids.length === 0) return session.error('usage: restart RSC …');
         for (const id of ids) {
+          if (!(await confirmCommand(session, { verb: 'restart', subject: id }))) return false;
           if (!(await runTool(session, 'crm_resource', ['--restart', '--resource', id]))) return false;
         }
         return true;

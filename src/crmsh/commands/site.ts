@@ -4,7 +4,7 @@ import { findTickets } from '../../core/status/tickets.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
-import { runTool } from './tool.ts';
+import { runChange } from './tool.ts';
 
 /** Options of `crm_ticket` for the actions that change a ticket. */
 const CHANGES: Readonly<Record<string, readonly string[]>> = {
@@ -62,7 +62,7 @@ The option --force confirms grant, revoke and delete.`,
           );
         if (isQuery) return printTicket(session, action, id);
         const force = session.options.force ? ['--force'] : [];
-        return runTool(session, 'crm_ticket', ['--ticket', id, ...(change ?? []), ...force]);
+        return runChange(session, 'crm_ticket', ['--ticket', id, ...(change ?? []), ...force]);
       },
       complete: (session, words) =>
         words.length === 1 ? [...Object.keys(CHANGES), 'show', 'time'] : listTickets(session),

@@ -1,6 +1,7 @@
 import { type ExitCode, exitNumber } from '../../core/model/exit-code.ts';
 import { executeTool, type Invocation } from '../../tools/shared/tool.ts';
 import type { Session } from '../shell/session.ts';
+import { confirmCommand } from '../shell/side-effects.ts';
 
 type ToolRunner = (invocation: Invocation) => Promise<ExitCode>;
 
@@ -25,6 +26,14 @@ export async function runTool(session: Session, name: ToolName, args: readonly s
   const { environment, writeOutput, writeError } = session.io;
   return exitNumber(await TOOLS[name]({ args, environment, writeOutput, writeError })) === 0;
 }
+
+/** The same for a call that changes the CIB, after a warning about the services that it interrupts without naming them. */
+export const runChange = async (
+  session: Session,
+  name: ToolName,
+  args: readonly string[],
+): Promise<boolean> =>
+  (await confirmCommand(session, copy => runTool(copy, name, args))) && runTool(session, name, args);
 
 /** With the option `wait`, waits until the cluster has no pending actions. A CIB file or a shadow CIB has none. */
 export async function waitIfRequested(session: Session): Promise<boolean> {

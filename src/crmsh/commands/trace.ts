@@ -14,9 +14,9 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
+import { formatAgent } from '../../planning/agents/metadata-checks.ts';
+import { listPrimitives } from '../../planning/agents/primitives.ts';
 import { findTraceObstacle } from '../../tools/shared/installed-agents.ts';
-import { formatAgent } from '../agents/installed.ts';
-import { listPrimitives } from '../agents/primitives.ts';
 import type { Command } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 import { changeConfiguration } from './configure/commit.ts';

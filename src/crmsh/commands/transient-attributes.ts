@@ -4,6 +4,7 @@ import { sectionOf } from '../../core/cib/sections.ts';
 import { isSameNodeName, nodeName } from '../../core/model/names.ts';
 import { attribute, child, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { Session } from '../shell/session.ts';
+import { confirmCommand } from '../shell/side-effects.ts';
 import { runTool } from './tool.ts';
 
 /** `undefined` deletes the attribute. */
@@ -19,6 +20,8 @@ export async function setTransientAttribute(
     node,
     ...(value === undefined ? ['--delete'] : ['--update', value]),
   ];
+  if (!(await confirmCommand(session, copy => setTransientAttribute(copy, { node, name }, value))))
+    return false;
   if (!session.usesCibFile) return runTool(session, 'attrd_updater', args);
   if (session.shadow !== undefined)
     session.warn(`${name} is in the status of the shadow CIB, which "cib commit" does not copy`);

@@ -207,7 +207,8 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
   if (!(await session.confirm(`Move all services away from ${name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
   if (!(await emptyNode(session, name))) return false;
-  if (!(await changeConfiguration(session, cib => ({ cib: disconnect(cib, node) })))) return false;
+  if (!(await changeConfiguration(session, cib => ({ cib: disconnect(cib, node) }), { isConfirmed: true })))
+    return false;
   const isClosed = ({ resourceById, resourceByHistoryId }: ClusterStatus) =>
     !(resourceById.get(name) ?? resourceByHistoryId.get(name))?.activeOn.length;
   const status = await waitForStatus(session, CONNECT_SECONDS, isClosed);
@@ -227,7 +228,8 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
 
 /** Without its connection, the cluster would count the services of the node as stopped. */
 async function emptyNode(session: Session, name: string): Promise<boolean> {
-  if (!(await changeConfiguration(session, cib => ({ cib: setStandby(cib, name) })))) return false;
+  if (!(await changeConfiguration(session, cib => ({ cib: setStandby(cib, name) }), { isConfirmed: true })))
+    return false;
   const listActive = ({ nodeByName }: ClusterStatus) => nodeByName.get(name)?.activeResources ?? [];
   const isStuck = (status: ClusterStatus) =>
     status.nodeByName.get(name)?.unclean === true ||

@@ -35,6 +35,8 @@ const refuseCommand: CommandRunner = async () => ({
   errors: 'not possible with --plan, which only shows changes of the configuration',
 });
 
+const SILENCE = { writeOutput: () => undefined, writeError: () => undefined };
+
 type RunCommand = (copy: Session) => Promise<boolean>;
 
 export async function planCommand(
@@ -67,13 +69,18 @@ export async function planCommand(
 }
 
 /** The CIB lacks the durations of notifications and of earlier operations. A file, or a user with few rights, has only the CIB. */
-async function queryDurations(session: Session): Promise<Durations> {
+export async function queryDurations(session: Session): Promise<Durations> {
   const reply = await session.request({ kind: 'events', operation: 'query' });
   return reply.ok ? listDurations(decodeEvents(reply.output)) : {};
 }
 
 /** Returns the changed CIB, or false after an error. */
-const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): Promise<XmlElement | false> =>
+export const runOnCopy = (
+  session: Session,
+  cib: XmlElement,
+  runCommand: RunCommand,
+  { isSilent = false } = {},
+): Promise<XmlElement | false> =>
   withTemporaryFolder(async folder => {
     const file = join(folder, 'cib.xml');
     writeFileSync(file, formatXml(cib));
@@ -85,7 +92,7 @@ const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): P
       [NODE_FOLDER_VARIABLE]: folder,
     };
     const copy = new Session(
-      { ...session.io, environment, runCommand: refuseCommand },
+      { ...session.io, environment, runCommand: refuseCommand, ...(isSilent && SILENCE) },
       { ...session.options, plan: true },
     );
     copy.draft =
@@ -101,7 +108,7 @@ const runOnCopy = (session: Session, cib: XmlElement, runCommand: RunCommand): P
       : session.error(`the command left an invalid CIB: ${changed.message}`);
   });
 
-function printPlan(
+export function printPlan(
   session: Session,
   { differences, effects, actions, interruptions, uncertainties }: Plan,
 ): void {

@@ -4,6 +4,7 @@ import type { Command, InputLine, Level } from './command.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';
 import { findExtraWord } from './operands.ts';
+import { hasOwnPlan } from './own-plan.ts';
 import type { Session } from './session.ts';
 
 /** The look-ahead skips the inside of quotes. */
@@ -70,7 +71,8 @@ export class Shell {
   async #execute(words: readonly string[], text: string): Promise<boolean> {
     const [first, ...operands] = words;
     if (first === undefined) return true;
-    if (operands.some(word => PLAN_OPTION.exec(` ${word}`)?.[0] === ` ${word}`)) return this.#plan(text);
+    const hasPlanOption = operands.some(word => PLAN_OPTION.exec(` ${word}`)?.[0] === ` ${word}`);
+    if (hasPlanOption && !(await hasOwnPlan(this.openLevels, words))) return this.#plan(text);
     if (operands.length === 0) {
       if (UP_COMMANDS.includes(first)) return this.#goUp();
       if (QUIT_COMMANDS.includes(first)) return this.#quit();

@@ -1,4 +1,5 @@
 /** The agents that are installed on this host, and their metadata. */
+
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
@@ -6,6 +7,7 @@ import type { AgentReference } from '../../core/daemons/contract.ts';
 import { type MetadataReading, parseMetadata } from '../../core/daemons/executor/mistakes.ts';
 import { explainFailedMetadata } from '../../core/daemons/executor/outcome.ts';
 import { defaultAgentFolders, isAccessible, resolveAgent } from '../../host/agents/resolve.ts';
+import { isProgram } from '../../system/program-file.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import { type AgentOutcome, runAgent } from '../resource/run-agent.ts';
 import { listFencePlugins, readFenceAgentMetadata } from './fence-agents.ts';
@@ -30,9 +32,6 @@ function listNames(folder: string, isIncluded: (path: string) => boolean): reado
 
 export const isFolder = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
-
-const isProgram = (path: string): boolean =>
-  statSync(path, { throwIfNoEntry: false })?.isFile() === true && isAccessible(path, constants.X_OK);
 
 const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
 

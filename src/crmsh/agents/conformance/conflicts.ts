@@ -9,11 +9,11 @@ import { connectToCluster } from '../../../client/open.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../../core/model/node-paths.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
+import { listMetadata } from '../../../planning/agents/metadata-checks.ts';
+import { getName, listPrimitives, type Primitive } from '../../../planning/agents/primitives.ts';
 import { readXmlFile } from '../../../system/input-file.ts';
 import { findNodeFolders } from '../../../tools/shared/node-folders.ts';
 import type { Session } from '../../shell/session.ts';
-import { getName, listMetadata } from '../installed.ts';
-import { listPrimitives, type Primitive } from '../primitives.ts';
 import { type Subject, TEST_RESOURCE } from './trial.ts';
 
 /** Returns a sentence about the first conflict. */

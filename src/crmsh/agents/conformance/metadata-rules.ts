@@ -1,7 +1,8 @@
 /** What the cluster and its tools need from the metadata of an agent. */
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
-import { getName, listMetadata } from '../installed.ts';
+import { listMetadata } from '../../../planning/agents/metadata-checks.ts';
+import { getName } from '../../../planning/agents/primitives.ts';
 import type { Verdict } from './verdicts.ts';
 
 const fail = (text: string, remedy: string): Verdict => ({ grade: 'FAILED', text, remedy });

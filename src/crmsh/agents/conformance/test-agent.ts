@@ -1,10 +1,10 @@
 /** `ra test`: runs all actions of an agent on this host, and names its mistakes. */
 import { basename, resolve } from 'node:path';
 import type { XmlElement } from '../../../core/xml/element.ts';
+import { findParameterProblems, formatAgent } from '../../../planning/agents/metadata-checks.ts';
 import { interpretMetadata } from '../../../tools/shared/installed-agents.ts';
 import type { Session } from '../../shell/session.ts';
-import { findParameterProblems } from '../check.ts';
-import { formatAgent, parseAgent } from '../installed.ts';
+import { parseAgent } from '../installed.ts';
 import { findConflict } from './conflicts.ts';
 import { findMetadataMistakes } from './metadata-rules.ts';
 import { runSteps } from './steps.ts';

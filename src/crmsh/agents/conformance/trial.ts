@@ -11,10 +11,11 @@ import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../../c
 import { formatExitStatus } from '../../../core/model/operation-status-text.ts';
 import { FEATURE_SET } from '../../../core/model/version.ts';
 import { attribute, type XmlElement } from '../../../core/xml/element.ts';
+import { listMetadata } from '../../../planning/agents/metadata-checks.ts';
+import { getName } from '../../../planning/agents/primitives.ts';
 import { listProcesses, readProcessFile } from '../../../system/process-table.ts';
 import { type AgentOutcome, runAgent } from '../../../tools/resource/run-agent.ts';
 import { findNodeFolders } from '../../../tools/shared/node-folders.ts';
-import { getName, listMetadata } from '../installed.ts';
 import type { Verdict } from './verdicts.ts';
 
 export const TEST_RESOURCE = 'ra-test';

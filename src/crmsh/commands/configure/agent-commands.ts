@@ -11,9 +11,9 @@ import {
   withChildren,
   type XmlElement,
 } from '../../../core/xml/element.ts';
-import { findAdvisedTimeout } from '../../agents/check.ts';
-import { formatAgent, getName, readMetadata } from '../../agents/installed.ts';
-import { getTimeout, listPrimitives, type Primitive } from '../../agents/primitives.ts';
+import { findAdvisedTimeout, formatAgent } from '../../../planning/agents/metadata-checks.ts';
+import { getName, getTimeout, listPrimitives, type Primitive } from '../../../planning/agents/primitives.ts';
+import { readMetadata } from '../../agents/installed.ts';
 import type { Command } from '../../shell/command.ts';
 import type { Session } from '../../shell/session.ts';
 import { listResources } from '../list-ids.ts';

@@ -4,6 +4,7 @@ import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import type { Session } from '../../shell/session.ts';
+import { checkSideEffects, confirmDespiteWarning } from '../../shell/side-effects.ts';
 import { waitIfRequested } from '../tool.ts';
 
 /** Returns the session's draft and creates it from the current CIB if necessary. Prints an error if this fails. */
@@ -69,6 +70,7 @@ export async function commitDraft(
 export async function changeConfiguration(
   session: Session,
   change: (cib: XmlElement) => ChangeResult | Promise<ChangeResult>,
+  { isConfirmed = session.options.force } = {},
 ): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
@@ -78,22 +80,23 @@ export async function changeConfiguration(
   draft.cib = result.cib;
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
-  if (!(await confirmChange(session, draft, session.options.force))) return false;
+  if (!(await confirmChange(session, draft, isConfirmed))) return false;
   return (await sendPatchset(session, patchset, false)) && waitIfRequested(session);
 }
 
-/** Only a terminal gets a question. A script keeps its exit status, and gets the warnings. */
-async function confirmChange(
+/** Warns of rejected parameters, and of interrupted services that the change does not name. On a terminal, it asks. */
+export async function confirmChange(
   session: Session,
-  { original, cib }: Draft,
+  { original: before, cib: after }: Pick<Draft, 'original' | 'cib'>,
   isForced: boolean,
 ): Promise<boolean> {
-  const isSame = (name: 'resources' | 'alerts') => sectionOf(original, name) === sectionOf(cib, name);
-  if (isSame('resources') && isSame('alerts')) return true;
-  const { checkBeforeWrite } = await import('../../agents/before-write.ts');
-  if (await checkBeforeWrite(session, { before: original, after: cib })) return true;
-  if (isForced || !session.io.isTerminal || session.promptUser === undefined) return true;
-  return (await session.confirm('Change the parameters anyway')) || session.error('nothing was changed');
+  const isSame = (name: 'resources' | 'alerts') => sectionOf(before, name) === sectionOf(after, name);
+  const isValid =
+    (isSame('resources') && isSame('alerts')) ||
+    (await (await import('../../agents/before-write.ts')).checkBeforeWrite(session, { before, after }));
+  const isHarmless = await checkSideEffects(session, { before, after });
+  if (isForced || (isValid && isHarmless)) return true;
+  return confirmDespiteWarning(session, isValid ? 'Continue' : 'Change the parameters anyway');
 }
 
 async function sendPatchset(session: Session, patchset: XmlElement, isForced: boolean): Promise<boolean> {

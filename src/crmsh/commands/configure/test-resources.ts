@@ -9,12 +9,11 @@ import { readParameters } from '../../../core/status/configuration/attribute-set
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import { formatXml } from '../../../core/xml/format.ts';
+import { getName, getTimeout, listPrimitives, type Primitive } from '../../../planning/agents/primitives.ts';
 import { hostTime } from '../../../system/clock.ts';
 import { findCommandFolder } from '../../../system/project-folder.ts';
 import { type HostResult, quoteForShell } from '../../../system/ssh/host-command.ts';
 import { getConfiguredId, getPrimitives } from '../../../tools/resource/context.ts';
-import { getName } from '../../agents/installed.ts';
-import { getTimeout, listPrimitives, type Primitive } from '../../agents/primitives.ts';
 import { type ClusterHost, selectHosts } from '../../hosts/cluster-hosts.ts';
 import { runOnHost } from '../../hosts/run-on-hosts.ts';
 import type { Session } from '../../shell/session.ts';
@@ -38,7 +37,7 @@ type Action = keyof typeof ACTION_OPTIONS;
 /** Time for ssh and `crm_resource`, in addition to the timeout of the action. */
 const MARGIN_SECONDS = 30;
 
-export const listInstances = (status: ClusterStatus, id: string): readonly ResourceStatus[] =>
+const listInstances = (status: ClusterStatus, id: string): readonly ResourceStatus[] =>
   status.resources.flatMap(getPrimitives).filter(instance => getConfiguredId(instance) === id);
 
 export const runValidation = (session: Session, cib: XmlElement, primitive: Primitive): Promise<HostResult> =>

@@ -4,7 +4,6 @@ import { getAttributeValue } from '../../core/crm-language/edit/attribute-values
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import { expandTemplate } from '../../core/status/configuration/templates.ts';
 import { attribute, childrenNamed, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
-import { getName } from './installed.ts';
 
 type NamedValue = readonly [name: string, value: string];
 
@@ -21,6 +20,8 @@ export interface Primitive {
   /** For operations without a timeout of their own. */
   readonly defaultTimeout: string;
 }
+
+export const getName = (element: XmlElement): string => attribute(element, 'name') ?? '';
 
 const DEFAULT_TIMEOUT = '20s';
 

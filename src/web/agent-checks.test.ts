@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { startCluster, startServer } from '../testing/simulated-server.ts';
+
+test('a plan and a commit have the warnings of the shell about agents, parameters and meta attributes', async context => {
+  const { call } = await startServer(context, startCluster('primitive db ocf:test:Echo params word=x'));
+  const listWarnings = ({ warnings }) =>
+    warnings.map(({ object, message }) => `${object}: ${message}`).join('\n');
+  const plan = async update => listWarnings((await call('POST plan', { body: { update } })).body);
+  assert.equal(
+    await plan('primitive db ocf:test:Echo params word=y\nalert a /bin/mail meta incidents=true'),
+    '',
+  );
+  for (const [update, warning] of [
+    [
+      'primitive new ocf:test:Echo params word=x wort=y',
+      /^new: .* has no parameter wort; did you mean word\?$/,
+    ],
+    ['primitive new ocf:test:Echo', /^new: .* requires the parameter word$/],
+    ['primitive new ocf:test:Eco', /^new: .* is not installed on this host; did you mean ocf:test:Echo\?$/],
+    ['primitive new systemd:ecco', /^new: this host has no unit file for systemd:ecco$/],
+    [
+      'primitive db ocf:test:Echo params word=x meta taget-role=Stopped',
+      /^db: unknown meta attribute taget-role$/,
+    ],
+    ['alert mail /opt/mail', /^mail: the alert agent \/opt\/mail is not an executable file/],
+    [
+      'alert mail /bin/mail meta incident=true',
+      /^mail: unknown meta attribute incident; did you mean incidents\?$/,
+    ],
+  ])
+    assert.match(await plan(update), warning);
+  const { body } = await call('POST changes', {
+    body: { update: 'primitive db ocf:test:Echo params wort=x' },
+  });
+  assert.equal(body.isCommitted, true);
+  assert.match(listWarnings(body.plan), /^db: it is running, .* rejects the new parameters: no word\n/);
+});

@@ -1,0 +1,77 @@
+/** The checks of the shell's `configure primitive` for a change of the page or the API, with the agents on this host. */
+import { parseXml } from '../core/xml/parse.ts';
+import {
+  type AgentChanges,
+  type ChangedPrimitive,
+  describeMissingAlertAgent,
+  MAX_VALIDATIONS,
+  REJECTION,
+} from '../planning/agents/changed-agents.ts';
+import { findMetadataProblems, formatAgent, suggestName } from '../planning/agents/metadata-checks.ts';
+import type { Primitive } from '../planning/agents/primitives.ts';
+import type { ChangeProblem } from '../planning/change.ts';
+import type { Agents } from './services.ts';
+
+/** An agent can execute its parameters, so the user needs the permission to configure any resource. */
+export async function checkAgents(
+  agents: Agents,
+  { primitives, alerts }: AgentChanges,
+): Promise<readonly ChangeProblem[]> {
+  const problems: ChangeProblem[] = alerts
+    .filter(({ path }) => !agents.isProgram(path))
+    .map(({ id, path }) => ({ object: id, message: describeMissingAlertAgent(path) }));
+  const checks = new Map<string, Check>();
+  const describe = async (primitive: Primitive | undefined): Promise<readonly string[]> => {
+    if (primitive === undefined) return [];
+    const name = formatAgent(primitive.agent);
+    if (!checks.has(name)) checks.set(name, await createCheck(agents, name));
+    return checks.get(name)?.(primitive) ?? [];
+  };
+  for (const { primitive, old } of primitives) {
+    const known = await describe(old);
+    for (const message of await describe(primitive))
+      if (!known.includes(message)) problems.push({ object: primitive.id, message });
+  }
+  const restarted = primitives.filter(
+    ({ primitive, needsValidation }) =>
+      needsValidation && agents.list().includes(formatAgent(primitive.agent)),
+  );
+  const rejections = await Promise.all(
+    restarted.slice(0, MAX_VALIDATIONS).map(part => validate(agents, part)),
+  );
+  return [...rejections.flat(), ...problems];
+}
+
+type Check = (primitive: Primitive) => readonly string[];
+
+async function createCheck(agents: Agents, name: string): Promise<Check> {
+  if (name.startsWith('systemd:')) {
+    // Generators of systemd create more units, and a template has many instances.
+    const isKnown =
+      /[.@]/.test(name.replace(/\.service$/, '')) ||
+      agents.listUnits().includes(name.replace(/\.service$/, ''));
+    return () => (isKnown ? [] : [`this host has no unit file for ${name}`]);
+  }
+  if (!/^(?:ocf|stonith):/.test(name)) return () => [];
+  // Any other name could be the path of a program.
+  if (!agents.list().includes(name)) {
+    const hint = suggestName(name, agents.list());
+    return () => [`agent ${name} is not installed on this host${hint === undefined ? '' : `; ${hint}`}`];
+  }
+  const metadata = parseXml((await agents.readMetadata(name)) ?? '');
+  if (!metadata.ok) return () => [`agent ${name} prints no valid metadata`];
+  return primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message);
+}
+
+async function validate(
+  agents: Agents,
+  { primitive, old }: ChangedPrimitive,
+): Promise<readonly ChangeProblem[]> {
+  // The values of the primitive itself come last.
+  const run = ({ id, agent, values }: Primitive) =>
+    agents.validate({ id, agent: formatAgent(agent), parameters: Object.fromEntries(values) });
+  const { ok, message } = await run(primitive);
+  // An agent can reject all parameters on this host, or without root.
+  const isRejected = !ok && old !== undefined && (await run(old)).ok;
+  return isRejected ? [{ object: primitive.id, message: `it ${REJECTION}: ${message}` }] : [];
+}
