@@ -6,25 +6,31 @@ import { listClusterNodes, resolveNodeNameInCib } from '../../cib/cluster-nodes.
 import { findNodeState } from '../../cib/node-state.ts';
 import { isRemoteState, readRemoteState, readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
-import type { ClientReply, ControllerRequest } from '../../messages/client.ts';
+import type { ClientReply, ControllerRequest, Refusal } from '../../messages/client.ts';
 import type { PingReference } from '../../messages/controller.ts';
 import { formatBundleKey } from '../../model/executor-options.ts';
-import { findBundleId, type NodeName, nodeName, resourceId, stripInstanceNumber } from '../../model/names.ts';
-import { findHistoryElement } from '../../operation-history/node-history.ts';
+import {
+  findBundleId,
+  type NodeName,
+  nodeName,
+  type ResourceId,
+  resourceId,
+  stripInstanceNumber,
+} from '../../model/names.ts';
 import {
   isDiscovery,
   isFailure,
   mayBeActive,
   readOperationRecords,
 } from '../../operation-history/operation-record.ts';
-import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../xml/element.ts';
+import { attribute, child, childrenNamed, element, idOf, walk, type XmlElement } from '../../xml/element.ts';
 import { quoteXPath } from '../../xml/xpath/quote.ts';
 import { DENIED, isPermitted } from '../client-access.ts';
 import type { ClientId } from '../contract.ts';
 import type { ClientEvent } from '../daemon-messages.ts';
 import { hostNow } from '../host-clock.ts';
 import { clearFailCounts, createFailCountPattern } from './dc/fail-counts.ts';
-import { xpathOfResource } from './node/history.ts';
+import { listHistories, xpathOfNodeState, xpathOfResource } from './node/history.ts';
 import { startShutdown } from './node/shutdown.ts';
 import { findServingPeer } from './remote/conditions.ts';
 import { sendHistoryRequest } from './remote/routing.ts';
@@ -35,29 +41,20 @@ export function handleClientRequest(
   turn: Turn,
   { client, request, body: givenBody, identity }: ClientEvent<ControllerRequest>,
 ): void {
-  const { cib } = turn.state;
+  const { cib, startedAt, view } = turn.state;
   const body =
     'node' in givenBody && givenBody.node !== undefined
       ? { ...givenBody, node: resolveNodeNameInCib(cib, givenBody.node) }
       : givenBody;
+  const answer = (reply: ClientReply) => turn.effects.push({ kind: 'reply', client, request, reply });
   if (!isPermitted(cib, identity, hostNow(turn.env), () => describeChanges(turn, body))) {
-    turn.effects.push({ kind: 'reply', client, request, reply: DENIED });
-    return;
-  }
-  if (body.operation === 'ping' && body.node !== undefined && body.node !== turn.env.node.name) {
-    const { startedAt, view } = turn.state;
-    if (startedAt !== undefined && view.peers.has(body.node)) {
-      send(turn, body.node, {
-        kind: 'ping',
-        reference: { run: startedAt, client: encodeClient(client), request },
-      });
-      return;
-    }
-    const reply = createRefusal('no-such-object', `node ${body.node} is not online`);
-    turn.effects.push({ kind: 'reply', client, request, reply });
-    return;
-  }
-  turn.effects.push({ kind: 'reply', client, request, reply: executeRequest(turn, body) });
+    answer(DENIED);
+  } else if (body.operation !== 'ping' || body.node === undefined || body.node === turn.env.node.name) {
+    answer(executeRequest(turn, body));
+  } else if (startedAt !== undefined && view.peers.has(body.node)) {
+    const reference = { run: startedAt, client: encodeClient(client), request };
+    send(turn, body.node, { kind: 'ping', reference });
+  } else answer(refuseOffline(body.node));
 }
 
 /** A message has no negative numbers, but a tool on a remote node has a negative id. */
@@ -72,11 +69,8 @@ export function handlePingReply(turn: Turn, node: NodeName, reference: PingRefer
   turn.effects.push({ kind: 'reply', client: decodeClient(client), request, reply: { ok: true, output } });
 }
 
-const createRefusal = (refusal: 'no-dc' | 'no-such-object' | 'invalid', message: string): ClientReply => ({
-  ok: false,
-  refusal,
-  message,
-});
+const createRefusal = (refusal: Refusal, message: string): ClientReply => ({ ok: false, refusal, message });
+const refuseOffline = (node: NodeName) => createRefusal('no-such-object', `node ${node} is not online`);
 
 const xpathOfState = (node: NodeName): string => `/cib/status/node_state[@uname=${quoteXPath(node)}]`;
 
@@ -199,8 +193,9 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
   const histories: ResourceHistory[] = [];
   for (const state of childrenNamed(sectionOf(cib, 'status') ?? element('status'), 'node_state')) {
     const uname = attribute(state, 'uname');
-    if (isLost(turn, state) || (body.node ?? uname) !== uname) continue;
-    for (const resource of resourcesOf(state)) {
+    const isServed = findServingPeer(turn.state, nodeName(uname ?? '')) !== undefined;
+    if ((!isServed && isExpectedUp(state)) || (body.node ?? uname) !== uname) continue;
+    for (const resource of listHistories(state)) {
       const id = attribute(resource, 'id') ?? '';
       if (
         resources !== undefined &&
@@ -211,12 +206,7 @@ function selectHistories(turn: Turn, cib: XmlElement, body: Refresh): readonly R
       if (body.failuresOnly === true && !hasMatchingFailure(resource, body) && !hasFailCount(state, id, body))
         continue;
       // A node that was stopped in maintenance mode cannot probe, and its service may continue.
-      if (
-        findServingPeer(turn.state, nodeName(uname ?? '')) === undefined &&
-        mayBeActive(readOperationRecords(resource))
-      )
-        continue;
-      histories.push({ state, id });
+      if (isServed || !mayBeActive(readOperationRecords(resource))) histories.push({ state, id });
     }
   }
   return histories;
@@ -229,13 +219,14 @@ function deleteHistory(turn: Turn, { state, id }: ResourceHistory, body: Refresh
   for (const resource of new Set([id, stripInstanceNumber(id)]))
     clearFailCounts(turn, { resource, node, failedOperation, interval });
   if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(id) })) return;
-  const xpath = xpathOfResource(attribute(state, 'id') ?? '', id);
-  writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
+  deleteFromCib(turn, xpathOfResource(attribute(state, 'id') ?? '', id));
 }
 
-const isLost = (turn: Turn, state: XmlElement): boolean =>
-  findServingPeer(turn.state, nodeName(attribute(state, 'uname') ?? '')) === undefined &&
-  (isRemoteState(state) ? readRemoteState(state).isExpectedUp : attribute(state, 'expected') === 'member');
+const deleteFromCib = (turn: Turn, xpath: string) =>
+  writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
+
+const isExpectedUp = (state: XmlElement): boolean =>
+  isRemoteState(state) ? readRemoteState(state).isExpectedUp : attribute(state, 'expected') === 'member';
 
 /** Ids of a primitive, or of all primitives in a group, clone or bundle. */
 function primitivesOf(cib: XmlElement, id: string): ReadonlySet<string> {
@@ -249,11 +240,6 @@ function primitivesOf(cib: XmlElement, id: string): ReadonlySet<string> {
     }
   }
   return primitives;
-}
-
-function resourcesOf(nodeState: XmlElement): readonly XmlElement[] {
-  const resources = findHistoryElement(nodeState);
-  return resources === undefined ? [] : childrenNamed(resources, 'lrm_resource');
 }
 
 function hasMatchingFailure(resource: XmlElement, { failedOperation, interval }: Refresh): boolean {
@@ -274,14 +260,10 @@ function hasFailCount(state: XmlElement, id: string, { failedOperation, interval
   return [...walk(attributes)].some(pair => pattern.test(attribute(pair, 'name') ?? ''));
 }
 
-function failResource(turn: Turn, resource: ReturnType<typeof resourceId>, node: NodeName): ClientReply {
-  if (findServingPeer(turn.state, node) === undefined)
-    return createRefusal('no-such-object', `node ${node} is not online`);
-  const state = findNodeState(turn.state.cib, node);
-  const resources = state === undefined ? [] : resourcesOf(state).map(resource => attribute(resource, 'id'));
-  if (!resources.includes(resource)) {
+function failResource(turn: Turn, resource: ResourceId, node: NodeName): ClientReply {
+  if (findServingPeer(turn.state, node) === undefined) return refuseOffline(node);
+  if (!listHistories(findNodeState(turn.state.cib, node)).some(history => idOf(history) === resource))
     return createRefusal('no-such-object', `${resource} has no history on ${node}`);
-  }
   sendHistoryRequest(turn, node, { kind: 'lrm_fail', resource });
   return { ok: true };
 }
@@ -290,33 +272,26 @@ function removeNode(turn: Turn, node: NodeName): ClientReply {
   const { cib, view } = turn.state;
   if (view.members.has(node)) return createRefusal('invalid', `node ${node} is still in the cluster`);
   const remote = readRemoteStates(cib).get(node);
-  if (remote?.holder !== undefined)
-    return createRefusal(
-      'invalid',
-      `node ${node} is still connected to ${remote.holder}: stop its connection first`,
-    );
+  if (remote?.holder !== undefined) {
+    const message = `node ${node} is still connected to ${remote.holder}: stop its connection first`;
+    return createRefusal('invalid', message);
+  }
   // The DC deletes the `node_state` of a remote node after the last history of its connection.
   if (remote !== undefined)
     refreshHistory(turn, { kind: 'controller', operation: 'refresh', resource: resourceId(node) });
   const entry = childrenNamed((cib && sectionOf(cib, 'nodes')) ?? element('nodes'), 'node').find(
     element => attribute(element, 'uname') === node,
   );
-  const id = quoteXPath((entry && attribute(entry, 'id')) ?? '');
-  const xpaths = [`/cib/configuration/nodes/node[@id=${id}]`];
-  if (remote === undefined) xpaths.push(`/cib/status/node_state[@id=${id}]`);
-  for (const xpath of entry === undefined ? [] : xpaths) {
-    writeCib(turn, { operation: 'delete', xpath }, { kind: 'other' });
-  }
+  const id = entry && idOf(entry);
+  if (id !== undefined) deleteFromCib(turn, `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]`);
+  if (id !== undefined && remote === undefined) deleteFromCib(turn, xpathOfNodeState(id));
   multicast(turn, { kind: 'rm_node_cache', node });
   return { ok: true };
 }
 
 function shutDownNode(turn: Turn, node: NodeName | undefined): ClientReply {
-  if (node === undefined || node === turn.env.node.name) {
-    startShutdown(turn);
-    return { ok: true };
-  }
-  if (!turn.state.view.peers.has(node)) return createRefusal('no-such-object', `node ${node} is not online`);
-  send(turn, node, { kind: 'start_shutdown' });
+  if (node === undefined || node === turn.env.node.name) startShutdown(turn);
+  else if (turn.state.view.peers.has(node)) send(turn, node, { kind: 'start_shutdown' });
+  else return refuseOffline(node);
   return { ok: true };
 }

@@ -8,12 +8,13 @@
  */
 
 import { unreachable } from '../../base/assert.ts';
+import { withoutEntry } from '../../base/map-edits.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerRequest } from '../../messages/client.ts';
-import type { ControllerMessage } from '../../messages/controller.ts';
+import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
 import type { ExecutorReply, ExecutorResult } from '../../messages/executor.ts';
 import { EMPTY_OPTION_TABLE } from '../../model/executor-options.ts';
 import type { NodeName } from '../../model/names.ts';
@@ -52,15 +53,15 @@ import {
 import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
 import { endBurstIfDue } from './node/burst.ts';
-import { checkExecutor, executorCheckDeadline, handleAnswer } from './node/executor-check.ts';
+import { checkExecutor, handleAnswer } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
-import { handleHistoryWrite, rewriteHistory } from './node/history-writes.ts';
+import { handleHistoryWrite, rewriteHistory, scheduleRewrite } from './node/history-writes.ts';
 import { continueJoin, handleJoinAnswer } from './node/join.ts';
-import { loadCheckDeadline, reportLoad } from './node/load.ts';
+import { reportLoad } from './node/load.ts';
 import { addUnrecordedResource, probeUnrecordedResources } from './node/local-probes.ts';
 import { handleMetadata } from './node/metadata.ts';
-import { addQueuedOrders, continueOrderQueue, handleRecall, orderQueueDeadline } from './node/order-queue.ts';
+import { addQueuedOrders, continueOrderQueue, handleRecall } from './node/order-queue.ts';
 import { checkWatchdog } from './node/own-fencing.ts';
 import { handleExecutorConnection, reconcileHistory } from './node/reconciliation.ts';
 import { handleCancellation, handleResult } from './node/results.ts';
@@ -77,10 +78,10 @@ import { readOptions } from './options.ts';
 import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
 import { routeHistoryRequest, routeOrder } from './remote/routing.ts';
-import { loadServedHistories, onAllNodes, onNodeOfWrite, servedNodeDeadlines } from './remote/served-node.ts';
-import { type ControllerState, type HistoryRequest, INITIAL_STATE } from './state.ts';
+import { loadServedHistories, onAllNodes, onNodeOfWrite } from './remote/served-node.ts';
+import { type ControllerState, INITIAL_STATE } from './state.ts';
 import {
-  type Effect as ControllerEffect,
+  type Effect,
   log,
   send,
   sendAlerts,
@@ -111,7 +112,7 @@ export type Event =
   | ClockStepped
   | Tick;
 
-export type Effect = ControllerEffect;
+export type { Effect };
 export type Env = DaemonEnv;
 
 export const initial: State = INITIAL_STATE;
@@ -146,19 +147,18 @@ export function deadline(state: State): Instant | undefined {
     dcDeadline,
     shutdown?.deadline,
     shutdown === undefined ? undefined : executorStartDeadline(state),
-    local.rewriteAt,
-    local.burst?.until,
-    orderQueueDeadline(local),
-    executorCheckDeadline(state),
-    loadCheckDeadline(state),
-    ...local.waitingOrders.map(({ deadline }) => deadline),
-    ...servedNodeDeadlines(state),
+    local.orderQueue.period?.returnAt,
+    local.executorCheck?.until,
+    state.dc === undefined ? undefined : local.lastLoadCheck?.nextAt,
+    ...[state, ...state.servedNodes.values()].flatMap(({ local }) => [
+      local.rewriteAt,
+      local.burst?.until,
+      ...local.waitingOrders.map(({ deadline }) => deadline),
+    ]),
     ...dcDeadlines(state),
   ];
   return earliest(
-    ...deadlines.filter(
-      deadline => deadline !== undefined && (lastStepAt === undefined || deadline > lastStepAt),
-    ),
+    ...deadlines.filter(at => at !== undefined && (lastStepAt === undefined || at > lastStepAt)),
   );
 }
 
@@ -200,7 +200,7 @@ function handleEvent(turn: Turn, event: Event): void {
         hasCibTerm: event.hasTerm === true,
       });
       if (!event.agreed) return;
-      onAllNodes(turn, node => updateLocal(node, { rewriteAt: turn.env.now }));
+      onAllNodes(turn, scheduleRewrite);
       resumeJoinLimits(turn);
       return;
     case 'cib-storage':
@@ -264,8 +264,7 @@ function handleTick(turn: Turn): void {
   const { view } = turn.state;
   const lostPeers = [...view.graceEnds].filter(([, end]) => end <= turn.env.now).map(([name]) => name);
   if (lostPeers.length === 0) return;
-  const graceEnds = new Map([...view.graceEnds].filter(([name]) => !lostPeers.includes(name)));
-  updateState(turn, { view: { ...view, graceEnds } });
+  updateState(turn, { view: { ...view, graceEnds: lostPeers.reduce(withoutEntry, view.graceEnds) } });
   failActionsOn(turn, lostPeers);
   requestTransition(turn, `pacemakerd on ${lostPeers.join(', ')} has not restarted in time`);
 }
@@ -277,10 +276,7 @@ function handleClockStep(turn: Turn, { step }: ClockStepped): void {
   requestTransition(turn, reason);
 }
 
-function handleCibChange(
-  turn: Turn,
-  { before, after }: Extract<Event, { readonly kind: 'cib-changed' }>,
-): void {
+function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: 'cib-changed' }>): void {
   const isFirst = turn.state.cib === undefined;
   const haveOptionsChanged =
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
@@ -402,7 +398,7 @@ function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): 
       handleAcknowledgement(turn, from, message.transitionKey, message.outcome);
       return;
     case 'lrm_invoke_all':
-      for (const order of message.orders) handleOrder(turn, from, { kind: 'lrm_invoke', order });
+      for (const order of message.orders) handleOrder(turn, from, order);
       if (from === turn.state.dc) addQueuedOrders(turn, message.queued);
       return;
     case 'lrm_recall':
@@ -411,18 +407,8 @@ function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): 
     case 'lrm_returned':
       handleReturnedOrders(turn, from, message);
       return;
-    default:
-      handleOrder(turn, from, message);
-  }
-}
-
-type DcOrder = HistoryRequest | Extract<ControllerMessage, { readonly kind: 'lrm_invoke' | 'do_shutdown' }>;
-
-function handleOrder(turn: Turn, from: NodeName, message: DcOrder): void {
-  switch (message.kind) {
     case 'lrm_invoke':
-      if (from === turn.state.dc) routeOrder(turn, message.order);
-      else log(turn, 'info', `ignoring ${message.order.operationKey}: ${from} is not the DC`);
+      handleOrder(turn, from, message.order);
       return;
     case 'do_shutdown':
       if (from === turn.state.dc) stopController(turn, 'ordered by the DC');
@@ -430,6 +416,11 @@ function handleOrder(turn: Turn, from: NodeName, message: DcOrder): void {
     default:
       routeHistoryRequest(turn, message);
   }
+}
+
+function handleOrder(turn: Turn, from: NodeName, order: ResourceOrder): void {
+  if (from === turn.state.dc) routeOrder(turn, order);
+  else log(turn, 'info', `ignoring ${order.operationKey}: ${from} is not the DC`);
 }
 
 function clearNodeCaches(turn: Turn, node: NodeName): void {

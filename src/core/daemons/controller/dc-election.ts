@@ -13,13 +13,12 @@
 
 import { addDuration, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import { findNodeState } from '../../cib/node-state.ts';
 import * as election from '../../cluster/election.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
-import { attribute } from '../../xml/element.ts';
 import { isOverdue, offerJoin } from './dc/joins.ts';
+import { readNodeField } from './node/history.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
 import { createDcState } from './state.ts';
@@ -50,16 +49,9 @@ export function startElectionIfDue(turn: Turn): void {
 /** An overdue DC that is still expected to be up continues: a new DC would renew the limit that has it fenced. */
 export function resignIfDown(turn: Turn): void {
   const { dcState, cib, local } = turn.state;
-  const { name } = turn.env.node;
-  if (
-    dcState === undefined ||
-    cib === undefined ||
-    local.executor === 'ready' ||
-    !isOverdue(turn.state, name)
-  )
-    return;
-  const nodeState = findNodeState(cib, name);
-  if (nodeState === undefined || attribute(nodeState, 'expected') !== 'down') return;
+  const { id, name } = turn.env.node;
+  if (dcState === undefined || local.executor === 'ready' || !isOverdue(turn.state, name)) return;
+  if (readNodeField(cib, id, 'expected') !== 'down') return;
   if (![...dcState.joins.values()].some(({ phase }) => phase === 'confirmed')) return;
   log(turn, 'notice', 'pacemaker-execd does not work: starting the election of another DC');
   startElection(turn);
@@ -135,13 +127,10 @@ function createUuid({ env }: Turn): string {
 export function handleJoinOffer(turn: Turn, from: NodeName, joinId: number): void {
   const { dc, view, cib } = turn.state;
   if (cib === undefined || !view.peers.has(from)) return;
-  if (dc !== undefined && dc !== from) {
-    // Two partitions have merged. Following both DCs could start a service twice.
-    log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
-    startElection(turn);
-    return;
-  }
-  if (turn.state.election.kind === 'voting') {
+  // Two partitions have merged. Following both DCs could start a service twice.
+  const hasOtherDc = dc !== undefined && dc !== from;
+  if (hasOtherDc) log(turn, 'notice', `two DCs, ${from} and ${dc}: starting an election`);
+  if (hasOtherDc || turn.state.election.kind === 'voting') {
     // The vote of this node ends the term in which the offer was sent, or the sender has missed that vote.
     startElection(turn);
     return;

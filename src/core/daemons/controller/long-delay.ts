@@ -4,12 +4,11 @@
  */
 
 import { seconds } from '../../base/time.ts';
-import { findHistoryElement } from '../../operation-history/node-history.ts';
-import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
+import { isPending } from '../../operation-history/operation-record.ts';
 import { getActionAttribute } from '../../transition/active-transition.ts';
 import type { GraphAction } from '../../transition/graph.ts';
-import { child, type XmlElement } from '../../xml/element.ts';
-import { nodeStateOf } from './node/history.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import { nodeStateOf, readRecords } from './node/history.ts';
 
 /** Pacemaker's limit. */
 const MAX_AWAITED_DELAY = seconds(300);
@@ -18,8 +17,8 @@ export const hasLongDelay = ({
   interval,
   startDelay = 0,
 }: {
-  readonly interval: number;
-  readonly startDelay?: number;
+  interval: number;
+  startDelay?: number;
 }): boolean => interval > 0 && startDelay > MAX_AWAITED_DELAY;
 
 export const isDelayedAction = (action: GraphAction): boolean =>
@@ -31,13 +30,9 @@ export const isDelayedAction = (action: GraphAction): boolean =>
 /** The scheduler repeats such an action in each transition. The executor would run it at once if it got it again. */
 export function isWaitingForFirstRun(cib: XmlElement | undefined, action: GraphAction): boolean {
   const { node, resource, operationKey } = action;
-  if (cib === undefined || node === undefined || resource === undefined || !isDelayedAction(action))
-    return false;
-  const resources = findHistoryElement(nodeStateOf(cib, node.uuid));
-  const history = resources && child(resources, 'lrm_resource', resource.id);
-  if (history === undefined) return false;
+  if (node === undefined || resource === undefined || !isDelayedAction(action)) return false;
   const key = operationKey.replace(/:\d+(?=_[^:]*$)/, '');
-  return readOperationRecords(history).some(
+  return readRecords(nodeStateOf(cib, node.uuid), resource.id).some(
     record => isPending(record) && [operationKey, key].includes(record.operationKey),
   );
 }

@@ -1,21 +1,22 @@
 /** Changes of the cluster membership: their effect on the election, on joins and on the running transition. */
 
+import { withoutEntry } from '../../base/map-edits.ts';
 import { seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import { sectionOf } from '../../cib/sections.ts';
 import { findDepartedPeers, findJoinedPeers, updateView, type View } from '../../cluster/view.ts';
-import { type NodeName, nodeName } from '../../model/names.ts';
-import { attribute, childrenNamed, element } from '../../xml/element.ts';
+import type { NodeId, NodeName } from '../../model/names.ts';
+import { element } from '../../xml/element.ts';
 import type { EventOf } from '../daemon-messages.ts';
 import { deleteJoins, offerJoin } from './dc/joins.ts';
 import { completeNodeShutdowns, failActionsOn, isShutDownByTransition } from './dc/results.ts';
 import { requestTransition } from './dc/transition-requests.ts';
 import { announceNode, startElection, stepElection } from './dc-election.ts';
+import { readNodeField } from './node/history.ts';
 import { handleQuorumLoss } from './node/own-fencing.ts';
 import { rejectOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
 import type { ControllerState } from './state.ts';
-import { log, sendAlerts, type Turn, updateDcState } from './turn.ts';
+import { getDcState, log, sendAlerts, type Turn, updateDcState } from './turn.ts';
 
 const DEFAULT_RESTART_TIME = seconds(10);
 
@@ -26,8 +27,6 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
     gracePeriod: event.restartTime ?? DEFAULT_RESTART_TIME,
   });
   const joined = findJoinedPeers(previousView, view);
-  const departed = findDepartedPeers(previousView, view);
-  const lostNodes = [...previousView.members.keys()].filter(name => !view.members.has(name));
   const { peersWithoutDc, unrecordedFencings, joinLimits } = turn.state;
   updateState(turn, {
     view,
@@ -55,54 +54,35 @@ export function handleMembership(turn: Turn, event: EventOf<'membership'>): void
   } else if (turn.state.election.kind !== 'none') {
     stepElection(turn, { kind: 'peers' });
   } else if (turn.state.dcState !== undefined) {
-    const quorumChanged = previousView.quorate !== view.quorate;
-    const hasNewMember = [...view.members.keys()].some(name => !previousView.members.has(name));
-    updateDcMembership(turn, { joined, departed, lostNodes, hasNewMember, quorumChanged });
+    updateDcMembership(turn, previousView);
   } else if (dc === undefined && joined.length > 0) {
     announceNode(turn);
   }
 }
 
 /** Computes `quorumMembers` for the view `next`. */
-function findQuorumMembers(
-  { hasCibTerm, cib, quorumMembers }: ControllerState,
-  next: View,
-): ReadonlySet<NodeName> {
+function findQuorumMembers({ hasCibTerm, cib, quorumMembers }: ControllerState, next: View): Set<NodeName> {
   // A join outside a term can be missing from the CIB that prevails.
-  const isCurrent = hasCibTerm && cib !== undefined;
-  const nodeStates = isCurrent ? childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state') : [];
-  const recordedMembers = nodeStates
-    .filter(state => attribute(state, 'expected') === 'member')
-    .map(state => nodeName(attribute(state, 'uname') ?? ''));
-  return new Set((isCurrent ? recordedMembers : [...quorumMembers]).filter(name => next.members.has(name)));
+  const isKept = ([name, id]: [NodeName, NodeId]) =>
+    hasCibTerm ? readNodeField(cib, id, 'expected') === 'member' : quorumMembers.has(name);
+  return new Set([...next.members].filter(isKept).map(([name]) => name));
 }
 
-interface MembershipChange {
-  readonly joined: readonly NodeName[];
-  readonly departed: readonly NodeName[];
-  /** Nodes that are no members any more. Their `pacemakerd` may have departed earlier. */
-  readonly lostNodes: readonly NodeName[];
-  readonly hasNewMember: boolean;
-  readonly quorumChanged: boolean;
-}
-
-function updateDcMembership(
-  turn: Turn,
-  { joined, departed, lostNodes, hasNewMember, quorumChanged }: MembershipChange,
-): void {
-  const { dcState } = turn.state;
-  if (dcState === undefined) return;
+function updateDcMembership(turn: Turn, previous: View): void {
+  const { view } = turn.state;
+  const [joined, departed] = [findJoinedPeers(previous, view), findDepartedPeers(previous, view)];
+  // Their `pacemakerd` may have departed earlier.
+  const lostNodes = [...previous.members.keys()].filter(name => !view.members.has(name));
+  const hasNewMember = [...view.members.keys()].some(name => !previous.members.has(name));
   deleteJoins(turn, departed);
   failActionsOn(turn, lostNodes);
   completeNodeShutdowns(turn, departed);
-  updateDcState(turn, {
-    shutdownOrders: new Map([...dcState.shutdownOrders].filter(([name]) => !joined.includes(name))),
-  });
+  updateDcState(turn, { shutdownOrders: joined.reduce(withoutEntry, getDcState(turn).shutdownOrders) });
   offerJoin(turn, joined);
   const hasUnplannedLoss = [...departed, ...lostNodes].some(name => !isShutDownByTransition(turn, name));
   // A new member without `pacemakerd` cannot run resources yet. The scheduler only has to start its timeout.
   const startsTimeout = hasNewMember && turn.state.options.nodePendingTimeout > 0;
-  if (quorumChanged || joined.length > 0 || hasUnplannedLoss || startsTimeout) {
+  if (previous.quorate !== view.quorate || joined.length > 0 || hasUnplannedLoss || startsTimeout) {
     requestTransition(turn, 'the membership changed');
   }
 }

@@ -7,7 +7,7 @@ import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
 import { EMPTY_VIEW, type View } from '../../cluster/view.ts';
 import type { ConfiguredNode } from '../../cluster/votes.ts';
-import type { ControllerMessage, ResourceOrder } from '../../messages/controller.ts';
+import type { ControllerMessage, QueuedOrder, ResourceOrder } from '../../messages/controller.ts';
 import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
@@ -17,7 +17,6 @@ import type { OperationRecord } from '../../operation-history/operation-record.t
 import type { ActiveTransition } from '../../transition/active-transition.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { EffectId } from '../contract.ts';
-import { EMPTY_ORDER_QUEUE, type OrderQueue } from './node/order-queue-state.ts';
 import { DEFAULT_OPTIONS, type Options } from './options.ts';
 
 export interface ControllerState {
@@ -134,7 +133,10 @@ export interface LocalState {
   readonly runningParameters: ReadonlyMap<string, Readonly<Record<string, string>>>;
   /** Resources that have no history although they may be active. */
   readonly unrecordedResources: ReadonlyMap<string, UnrecordedResource>;
-  readonly incomingMigrations: IncomingMigrations;
+  /** Live migrations to this node, by source node and resource; see `migration/protocol.ts`. */
+  readonly incomingMigrations: ReadonlyMap<string, IncomingMigration>;
+  /** Inputs of their last check. While they are the same, there is nothing to do. */
+  readonly migrationInputs: readonly unknown[];
   /** Requests to change the history, kept until the history is known. */
   readonly historyRequests: readonly HistoryRequest[];
   /** Orders that cannot start yet. */
@@ -182,8 +184,8 @@ export interface Connection {
 
 /** A measurement of this node's load for the DC. */
 interface LoadCheck extends LoadReport {
-  readonly join: number;
-  readonly options: Options;
+  /** The DC has got it since the present join. */
+  readonly isReported: boolean;
   readonly nextAt: Instant;
 }
 
@@ -220,16 +222,26 @@ export interface WaitingOrder {
     | undefined;
 }
 
-/** Live migrations to this node; see `migration/protocol.ts`. */
-interface IncomingMigrations {
-  /** By source node and resource. */
-  readonly pending: ReadonlyMap<string, IncomingMigration>;
-  /** Inputs of the last check. While they are the same, there is nothing to do. */
-  readonly lastInputs?: {
-    readonly status: XmlElement | undefined;
-    readonly history: History | undefined;
-    readonly running: ReadonlyMap<number, ExecutorAction>;
-  };
+/** See `node/order-queue.ts`. */
+export interface OrderQueue {
+  /** By rank. The next ones have moved to `waitingOrders`. */
+  readonly orders: readonly QueuedOrder[];
+  /** Present while a queued order has not started. */
+  readonly period: { readonly conditions: readonly unknown[]; readonly returnAt: Instant } | undefined;
+  /** Since when the node has queued orders, apart from short breaks. */
+  readonly busySince: Instant | undefined;
+  /** When the queue last became empty. */
+  readonly activeAt: Instant | undefined;
+  /** The starts and promotions in that time, and when the first one began. */
+  readonly activations: { readonly count: number; readonly since: Instant } | undefined;
+  /** Transition keys of the started orders whose results may wait for the end of a long burst. */
+  readonly unawaited: ReadonlyMap<string, true>;
+  /** Transition keys that the DC has not got back yet. */
+  readonly returned: readonly string[];
+  /** The DC waits for the answer to its recall. */
+  readonly isRecalled: boolean;
+  /** Number of the last write that precedes the return. */
+  readonly lastWrite: number;
 }
 
 export interface IncomingMigration {
@@ -310,16 +322,7 @@ export interface DcState {
   readonly fencedInstances: readonly FencedInstance[];
   readonly recheckAt: Instant | undefined;
   /** Inputs of the last attempt to start actions. While they are the same, no further action can start. */
-  readonly lastInputs:
-    | {
-        readonly activeTransition: ActiveTransition;
-        readonly ready: boolean;
-        readonly view: View;
-        readonly options: Options;
-        readonly joins: DcState['joins'];
-        readonly loads: DcState['loads'];
-      }
-    | undefined;
+  readonly lastInputs: readonly unknown[];
   /** When a transition without running actions is replaced. */
   readonly stallDeadline: Instant | undefined;
 }
@@ -356,13 +359,10 @@ export interface Join {
 interface FencingRequest {
   readonly target: NodeName;
   readonly action: 'on' | 'off' | 'reboot';
-  /** Number of the fencing action in the graph of `transition`. */
+  /** Id of the fencing action. It is running until the answer, so each new transition carries it on. */
   readonly actionId: number;
-  readonly transition: number;
   /** When the fencer counts as unresponsive. */
   readonly deadline: Instant;
-  /** Node attributes to set after the node was unfenced. */
-  readonly unfencingAttributes?: Readonly<Record<string, string>>;
 }
 
 const INITIAL_LOCAL_STATE: LocalState = {
@@ -372,10 +372,21 @@ const INITIAL_LOCAL_STATE: LocalState = {
   cancelling: new Map(),
   runningParameters: new Map(),
   unrecordedResources: new Map(),
-  incomingMigrations: { pending: new Map() },
+  incomingMigrations: new Map(),
+  migrationInputs: [],
   historyRequests: [],
   waitingOrders: [],
-  orderQueue: EMPTY_ORDER_QUEUE,
+  orderQueue: {
+    orders: [],
+    period: undefined,
+    busySince: undefined,
+    activeAt: undefined,
+    activations: undefined,
+    unawaited: new Map(),
+    returned: [],
+    isRecalled: false,
+    lastWrite: 0,
+  },
   reloadRules: new Map(),
   metadataRequests: new Map(),
   unsavedResults: [],
@@ -422,13 +433,24 @@ export const INITIAL_STATE: ControllerState = {
   shutdown: undefined,
 };
 
+/** The fields that end with the last running action. */
+export const NO_TRANSITION = {
+  activeTransition: undefined,
+  carried: new Map(),
+  adopted: new Map(),
+  filledQueues: new Set(),
+  recalls: new Map(),
+  recentDispatches: [],
+  actionDeadlines: new Map(),
+  stallDeadline: undefined,
+} satisfies Partial<DcState>;
+
 export const createDcState = (run: string, now: Instant): DcState => ({
+  ...NO_TRANSITION,
   run,
   lastJoinId: 0,
   joins: new Map(),
   loads: new Map(),
-  filledQueues: new Set(),
-  recalls: new Map(),
   shutdownOrders: new Map(),
   transitionRequest: 'a new DC was elected',
   notBefore: now,
@@ -436,18 +458,12 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   lastTransition: 0,
   followUps: 0,
   plannedConfiguration: undefined,
-  carried: new Map(),
-  recentDispatches: [],
-  adopted: new Map(),
-  actionDeadlines: new Map(),
   fencingRequests: new Map(),
   fencingFailures: new Map(),
   fencedInstances: [],
   awaitedFailCount: undefined,
   retryWriteAt: undefined,
   computing: undefined,
-  activeTransition: undefined,
   recheckAt: undefined,
-  lastInputs: undefined,
-  stallDeadline: undefined,
+  lastInputs: [],
 });

@@ -1,14 +1,18 @@
 /** Context of one `step` of the controller: its state so far, the effects it returns, and functions that change both. */
 
+import { expectDefined } from '../../base/assert.ts';
 import type { Instant } from '../../base/time.ts';
 import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { CibRequest } from '../../messages/client.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { NodeName } from '../../model/names.ts';
+import type { ActiveTransition } from '../../transition/active-transition.ts';
+import type { XmlElement } from '../../xml/element.ts';
 import { type AlertEvent, createAlerts } from '../alerts.ts';
 import type { LogLevel } from '../contract.ts';
 import type { CommonEffect, DaemonEnv, EffectOf } from '../daemon-messages.ts';
+import { hostNow } from '../host-clock.ts';
 import type { ControllerState, DcState, LocalState, WritePurpose } from './state.ts';
 
 export type Effect =
@@ -24,6 +28,32 @@ export interface Turn extends MachineTurn<ControllerState, Effect, DaemonEnv> {
 
 /** `on_node` in the records of operations. */
 export const executingNode = ({ holder, env }: Turn): NodeName => holder ?? env.node.name;
+
+/** For the work of the DC, which has a CIB and its own state from the election to the next vote. */
+export const getDcState = ({ state }: Turn): DcState => expectDefined(state.dcState, 'the state of the DC');
+export const getCib = ({ state }: Turn): XmlElement => expectDefined(state.cib, 'the CIB');
+
+export const getTransition = (turn: Turn): ActiveTransition =>
+  expectDefined(getDcState(turn).activeTransition, 'the transition');
+
+/** Compares the inputs of a computation with those of its last run, by reference. */
+export const areSameInputs = (inputs: readonly unknown[], last: readonly unknown[]): boolean =>
+  inputs.every((input, i) => input === last[i]);
+
+/** From then on this node writes its history: the scheduler takes a history in the CIB for up to date. */
+export const isJoinAccepted = ({ join }: ControllerState): boolean =>
+  join?.phase === 'accepted' || join?.phase === 'joined';
+
+export const hasJoined = ({ dcState }: ControllerState, node: NodeName): boolean =>
+  dcState?.joins.get(node)?.phase === 'confirmed';
+
+export const isWriting = (
+  { pendingWrites }: Pick<ControllerState, 'pendingWrites'>,
+  kind: WritePurpose['kind'],
+): boolean => [...pendingWrites.values()].some(purpose => purpose.kind === kind);
+
+/** The time of day as the CIB has it. */
+export const epochSeconds = ({ env }: Turn): number => Math.floor(hostNow(env) / 1000);
 
 export function updateLocal(turn: Turn, change: Partial<LocalState>): void {
   turn.state = { ...turn.state, local: { ...turn.state.local, ...change } };
@@ -61,9 +91,17 @@ export function writeNodeAttribute(turn: Turn, node: NodeName, name: string, val
   turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'attribute-write', body } });
 }
 
-export function deleteNodeAttribute(turn: Turn, node: NodeName, name: string): void {
-  const body = { kind: 'attribute', operation: 'delete', name, node } as const;
-  turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'attribute-write', body } });
+/** Without `which`, all attributes of a node that has left. */
+export function deleteAttributes(
+  turn: Turn,
+  node: NodeName,
+  which?: { name: string } | { pattern: string },
+): void {
+  const body = which && ({ kind: 'attribute', operation: 'delete', ...which, node } as const);
+  turn.effects.push({
+    kind: 'send-to-attributes',
+    body: body ? { kind: 'attribute-write', body } : { kind: 'clear-node', node, reason: 'departed' },
+  });
 }
 
 /** The controller handles no event after this one. */
@@ -73,13 +111,10 @@ export function stopController(turn: Turn, reason: string): void {
   turn.effects.push({ kind: 'exit', outcome: 'stopped', reason });
 }
 
+type Write = Omit<CibRequest, 'kind'>;
+
 /** `purpose` selects the handler of the outcome, see `handleWriteOutcome`. */
-export function writeCib(
-  turn: Turn,
-  body: Omit<CibRequest, 'kind'>,
-  purpose: WritePurpose,
-  sendBy?: Instant,
-): void {
+export function writeCib(turn: Turn, body: Write, purpose: WritePurpose, sendBy?: Instant): void {
   const request = turn.state.nextRequest;
   const pendingWrites = new Map(turn.state.pendingWrites).set(request, purpose);
   updateState(turn, { nextRequest: request + 1, pendingWrites });
@@ -90,5 +125,8 @@ export function writeCib(
 }
 
 /** Writes a node state or a cluster property. The scheduler does not run before the write is durable. */
-export const writeClusterState = (turn: Turn, body: Omit<CibRequest, 'kind'>): void =>
+export const writeClusterState = (turn: Turn, body: Write): void =>
   writeCib(turn, body, { kind: 'cluster-state' });
+
+export const deleteClusterState = (turn: Turn, xpath: string): void =>
+  writeClusterState(turn, { operation: 'delete', xpath });

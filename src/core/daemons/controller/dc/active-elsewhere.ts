@@ -8,10 +8,10 @@
  * - On a remote node whose holder has not written its history yet, after a restart of all `pacemakerd`.
  */
 
-import { hasNeverJoined, isBanned } from '../../../cib/node-state.ts';
+import { listClusterNodes, listNodeStates } from '../../../cib/cluster-nodes.ts';
+import { findNodeState, hasNeverJoined, isBanned } from '../../../cib/node-state.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { sectionOf } from '../../../cib/sections.ts';
-import { nodeName, stripInstanceNumber } from '../../../model/names.ts';
+import { stripInstanceNumber } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
@@ -22,11 +22,13 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { attribute, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
+import { attribute, type XmlElement } from '../../../xml/element.ts';
+import { listHistories } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
+import { hasJoined } from '../turn.ts';
 
 export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction): boolean {
-  const { options, cib } = state;
+  const { options, cib, view } = state;
   // Without fencing, the administrator has accepted that an absent node counts as off.
   if (!options.fencingEnabled || cib === undefined) return false;
   const isClone = getActionAttribute(action, 'CRM_meta_clone') !== undefined;
@@ -37,12 +39,14 @@ export function mayBeActiveElsewhere(state: ControllerState, action: GraphAction
   if (action.resource?.class !== 'stonith' && action.resource?.type !== 'remote' && hasUnknownRemoteNode(cib))
     return true;
   const id = stripInstanceNumber(action.resource?.id ?? '');
-  const nodeStates = childrenNamed(sectionOf(cib, 'status') ?? cib, 'node_state');
-  return unreachableNodes(state, cib, nodeStates).some(({ name, nodeState }) => {
-    const isLost = !state.view.members.has(nodeName(name));
+  return [...listClusterNodes(cib), ...listNodeStates(cib)].some(({ name }) => {
+    const isLost = !view.members.has(name);
+    if (isLost ? view.quorate : hasJoined(state, name)) return false;
+    const nodeState = findNodeState(cib, name);
     // The CIB has no history of the node. Only `startup-fencing=false` declares an absent one as off.
     if (nodeState === undefined || (hasNeverJoined(nodeState) && !isBanned(nodeState)))
       return options.startupFencing || !isLost;
+    if (!isLost && !isJoining(nodeState)) return false;
     // It was fenced, or has left cleanly.
     if (attribute(nodeState, 'expected') !== 'member') return false;
     const histories = historiesOf(nodeState, id).filter(entries => entries.length > 0);
@@ -57,47 +61,13 @@ const hasUnknownRemoteNode = (cib: XmlElement): boolean =>
       holder !== undefined && isExpectedUp && findHistoryElement(xml) === undefined,
   );
 
-interface UnreachableNode {
-  readonly name: string;
-  /** Absent: the node was never a member. */
-  readonly nodeState: XmlElement | undefined;
-}
-
-function unreachableNodes(
-  { view, dcState }: ControllerState,
-  cib: XmlElement,
-  nodeStates: readonly XmlElement[],
-): readonly UnreachableNode[] {
-  const configured = childrenNamed(sectionOf(cib, 'nodes') ?? element('nodes'), 'node').filter(
-    element => !['remote', 'ping'].includes(attribute(element, 'type') ?? ''),
-  );
-  const clustered = nodeStates.filter(state => attribute(state, 'remote_node') === undefined);
-  const names = new Set(
-    [...configured, ...clustered].map(element => nodeName(attribute(element, 'uname') ?? '')),
-  );
-  return [...names]
-    .filter(name =>
-      view.members.has(name) ? dcState?.joins.get(name)?.phase !== 'confirmed' : !view.quorate,
-    )
-    .map(name => ({ name, nodeState: nodeStates.find(state => attribute(state, 'uname') === name) }))
-    .filter(
-      ({ name, nodeState }) =>
-        !view.members.has(name) ||
-        isJoining(nodeState) ||
-        nodeState === undefined ||
-        (hasNeverJoined(nodeState) && !isBanned(nodeState)),
-    );
-}
-
 /** The same rule as in the scheduler, which neither demotes resources on such a node nor fences it. */
-const isJoining = (nodeState: XmlElement | undefined): boolean =>
-  nodeState !== undefined &&
-  attribute(nodeState, 'crmd') === 'online' &&
-  attribute(nodeState, 'join') !== 'member';
+const isJoining = (nodeState: XmlElement): boolean =>
+  attribute(nodeState, 'crmd') === 'online' && attribute(nodeState, 'join') !== 'member';
 
 /** The records of each instance. */
 function historiesOf(nodeState: XmlElement, id: string): readonly (readonly OperationRecord[])[] {
-  return (findHistoryElement(nodeState)?.children ?? [])
+  return listHistories(nodeState)
     .filter(resource => stripInstanceNumber(attribute(resource, 'id') ?? '') === id)
     .map(readOperationRecords);
 }

@@ -8,6 +8,7 @@
  * 3. Held actions are dropped. The scheduler runs again after the action that they have waited for, and after each
  *    action of an aborted transition.
  */
+
 import { assert } from '../../../base/assert.ts';
 import { lookUp } from '../../../base/table.ts';
 import { sectionOf } from '../../../cib/sections.ts';
@@ -27,7 +28,7 @@ import type { GraphAction, TransitionGraph } from '../../../transition/graph.ts'
 import { findHeldActions, identifyAction } from '../../../transition/held-actions.ts';
 import { element, type XmlElement } from '../../../xml/element.ts';
 import type { CarriedAction, ControllerState, DcState } from '../state.ts';
-import { log, type Turn, updateDcState } from '../turn.ts';
+import { getDcState, getTransition, log, type Turn, updateDcState } from '../turn.ts';
 
 export const getConfiguration = ({ cib }: ControllerState): XmlElement =>
   (cib && sectionOf(cib, 'configuration')) ?? element('configuration');
@@ -36,25 +37,19 @@ export const isOpen = (transition: ActiveTransition, id: number): boolean =>
   ['waiting', 'running'].includes(getActionPhase(transition, id));
 
 /** The action of the transition that a key names. The key of a carried or adopted action is from an earlier transition. */
-export function findOrderedAction(
-  dcState: DcState | undefined,
-  transitionKey: string,
-): GraphAction | undefined {
+export function findOrderedAction(dcState: DcState | undefined, keyText: string): GraphAction | undefined {
   const transition = dcState?.activeTransition;
   if (dcState === undefined || transition === undefined) return undefined;
-  const adoptedId = dcState.adopted.get(transitionKey);
+  const adoptedId = dcState.adopted.get(keyText);
   if (adoptedId !== undefined) return findAction(transition, adoptedId);
-  const key = parseTransitionKey(transitionKey);
+  const key = parseTransitionKey(keyText);
   if (key?.run !== dcState.run) return undefined;
   const since = dcState.carried.get(key.action)?.since ?? transition.graph.id;
   return key.transition >= since ? findAction(transition, key.action) : undefined;
 }
 
-export function findRunningAction(
-  dcState: DcState | undefined,
-  transitionKey: string,
-): GraphAction | undefined {
-  const action = findOrderedAction(dcState, transitionKey);
+export function findRunningAction(dcState: DcState | undefined, keyText: string): GraphAction | undefined {
+  const action = findOrderedAction(dcState, keyText);
   const transition = dcState?.activeTransition;
   return action && transition && getActionPhase(transition, action.id) === 'running' ? action : undefined;
 }
@@ -74,20 +69,13 @@ export interface Continuation {
   readonly started: readonly GraphAction[];
 }
 
-/** Joins the graph with the open actions of `previous`. `inFlightIds` were open when the scheduler got its input. */
+/** Joins the graph with the open actions of the transition. `inFlightIds` were open when the scheduler got its input. */
 export function carryActions(
   turn: Turn,
-  dcState: DcState,
-  {
-    previous,
-    inFlightIds,
-    graph,
-  }: {
-    readonly previous: ActiveTransition;
-    readonly inFlightIds: readonly number[];
-    readonly graph: TransitionGraph;
-  },
+  graph: TransitionGraph,
+  inFlightIds: readonly number[],
 ): Continuation {
+  const [dcState, previous] = [getDcState(turn), getTransition(turn)];
   const configuration = getConfiguration(turn.state);
   const findOrigin = (id: number): CarriedAction =>
     dcState.carried.get(id) ?? {
@@ -97,11 +85,7 @@ export function carryActions(
     };
   const inFlight = inFlightIds.flatMap(id => findAction(previous, id) ?? []);
   const earlierConfigurations = inFlightIds.map(id => findOrigin(id).configuration);
-  const held = findHeldActions(graph.synapses, {
-    inFlight,
-    configuration,
-    earlierConfigurations,
-  });
+  const held = findHeldActions(graph.synapses, { inFlight, configuration, earlierConfigurations });
   const waiting = groupByCause(listActions(graph.synapses), held, inFlight);
   const isAwaited = (id: number) => previous.abortPriority > 0 || findOrigin(id).isAwaited || waiting.has(id);
   const open = listOpenSynapses(previous);
@@ -118,11 +102,7 @@ export function carryActions(
   );
   const ended = inFlight.find(({ id }) => !carried.has(id) && isAwaited(id));
   const adopted = new Map([...dcState.adopted].filter(([, id]) => carried.has(id)));
-  updateDcState(turn, {
-    carried,
-    adopted,
-    fencingRequests: moveFencingRequests(dcState, previous, graph.id),
-  });
+  updateDcState(turn, { carried, adopted });
   for (const cause of inFlight) logWaiting(turn, cause, findOrigin(cause.id), waiting.get(cause.id));
   const reason = `${ended?.operationKey} has ended`;
   return {
@@ -148,18 +128,6 @@ function groupByCause(
   );
 }
 
-const moveFencingRequests = (
-  { fencingRequests }: DcState,
-  previous: ActiveTransition,
-  transition: number,
-): DcState['fencingRequests'] =>
-  new Map(
-    [...fencingRequests].map(([number, request]) => [
-      number,
-      request.transition === previous.graph.id ? { ...request, transition } : request,
-    ]),
-  );
-
 const MAX_LOGGED_NAMES = 5;
 const NOUNS: Readonly<Record<string, string>> = {
   promote: 'promotion',
@@ -183,11 +151,8 @@ function logWaiting(
     cause.resource === undefined
       ? describeSubject(cause)
       : `the ${lookUp(NOUNS, cause.operation) ?? cause.operation} of ${cause.resource.id} on ${cause.node?.name}`;
-  log(
-    turn,
-    origin.isAwaited ? 'info' : 'notice',
-    `waiting for ${awaited}: ${names.slice(0, MAX_LOGGED_NAMES).join(', ')}${more}`,
-  );
+  const text = `waiting for ${awaited}: ${names.slice(0, MAX_LOGGED_NAMES).join(', ')}${more}`;
+  log(turn, origin.isAwaited ? 'info' : 'notice', text);
 }
 
 function describeSubject(action: GraphAction): string {

@@ -12,27 +12,19 @@ import {
 } from '../../../xml/element.ts';
 import { type Turn, writeClusterState } from '../turn.ts';
 
-/** Returns whether anything had to be written. */
-export function writeClusterProperties(turn: Turn): boolean {
-  const { cib } = turn.state;
-  if (cib === undefined) return false;
-  return [writeRootAttributes(turn, cib), writeProperties(turn, cib)].includes(true);
-}
-
-function writeRootAttributes(turn: Turn, cib: XmlElement): boolean {
+export function writeRootAttributes(turn: Turn, cib: XmlElement): void {
   const attributes = {
     'have-quorum': turn.state.view.quorate ? '1' : '0',
     'dc-uuid': turn.env.node.id,
     // An older Pacemaker refuses a CIB with a higher feature set, and an adopted cluster must be able to go back.
     crm_feature_set: attribute(cib, 'crm_feature_set') ?? FEATURE_SET,
   };
-  if (Object.entries(attributes).every(([name, value]) => attribute(cib, name) === value)) return false;
-  writeClusterState(turn, { operation: 'modify', input: element('cib', attributes) });
-  return true;
+  if (Object.entries(attributes).some(([name, value]) => attribute(cib, name) !== value))
+    writeClusterState(turn, { operation: 'modify', input: element('cib', attributes) });
 }
 
 /** A property is corrected in each set that has it, and is otherwise added to the set of the tools. */
-function writeProperties(turn: Turn, cib: XmlElement): boolean {
+export function writeClusterProperties(turn: Turn, cib: XmlElement): void {
   const sets = childrenNamed(sectionOf(cib, 'crm_config') ?? element('crm_config'), 'cluster_property_set');
   const names = new Set(sets.flatMap(listPairs).map(pair => attribute(pair, 'name')));
   const { watchdogTimeout, clusterInfrastructure, clusterName } = turn.env.host;
@@ -46,16 +38,14 @@ function writeProperties(turn: Turn, cib: XmlElement): boolean {
   const added = [...properties]
     .filter(([name]) => !names.has(name))
     .map(([name, value]) => element('nvpair', { id: `${BOOTSTRAP_SET}-${name}`, name, value }));
-  const changedSets = [
+  // One set at a time, since the set of the tools can be in the list twice.
+  const changed = [
     ...sets.map(set => createSet(idOf(set), listCorrections(set, properties))),
     createSet(BOOTSTRAP_SET, added),
-  ].filter(({ children }) => children.length > 0);
-  // One set at a time, since the set of the tools can be in the list twice.
-  const [changed] = changedSets;
-  if (changed === undefined) return false;
+  ].find(({ children }) => children.length > 0);
+  if (changed === undefined) return;
   const input = element('crm_config', {}, [changed]);
   writeClusterState(turn, { operation: 'modify', section: 'crm_config', input, allowCreate: true });
-  return true;
 }
 
 const listPairs = (set: XmlElement): readonly XmlElement[] => childrenNamed(set, 'nvpair');

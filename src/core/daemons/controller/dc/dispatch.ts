@@ -20,7 +20,15 @@ import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
-import { log, send, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import {
+  deleteClusterState,
+  getDcState,
+  getTransition,
+  log,
+  send,
+  type Turn,
+  updateDcState,
+} from '../turn.ts';
 import { findRunningAction } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
@@ -39,8 +47,8 @@ interface Orders {
 
 /** The actions already count as running. All orders for a node share one message. */
 export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): void {
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined || actions.length === 0) return;
+  if (actions.length === 0) return;
+  const { index } = getTransition(turn);
   const messages = new Map<NodeName, Orders>();
   assertCurrentCib(turn.state);
   for (const action of actions) {
@@ -58,9 +66,7 @@ export function dispatchActions(turn: Turn, actions: readonly GraphAction[]): vo
       dispatchOtherAction(turn, action);
       continue;
     }
-    const place = isQueued(turn.state, action)
-      ? findQueuePlaces(activeTransition.index).get(action.id)
-      : undefined;
+    const place = isQueued(turn.state, action) ? findQueuePlaces(index).get(action.id) : undefined;
     const message = messages.get(node) ?? { orders: [], queued: [] };
     messages.set(node, message);
     if (place === undefined) message.orders.push(order);
@@ -79,29 +85,18 @@ function sendOrders(turn: Turn, messages: Map<NodeName, Orders>): void {
 }
 
 function dispatchOtherAction(turn: Turn, action: GraphAction): void {
-  switch (action.kind) {
-    case 'rsc_op':
-      log(
-        turn,
-        'err',
-        `${action.operationKey} cannot run: the transition names no node or no resource for it`,
-      );
-      completeAction(turn, action.id, { failed: true });
-      return;
-    case 'crm_event':
-      dispatchClusterAction(turn, action);
-      return;
-    case 'pseudo_event':
-      completeAction(turn, action.id, { failed: false });
-  }
+  const failed = action.kind === 'rsc_op';
+  if (failed)
+    log(turn, 'err', `${action.operationKey} cannot run: the transition names no node or no resource for it`);
+  const isRunning = action.kind === 'crm_event' && startClusterAction(turn, action);
+  if (!isRunning) completeAction(turn, action.id, { failed });
 }
 
 function createOrder(turn: Turn, action: GraphAction): ResourceOrder | undefined {
-  const transitionKey = transitionKeyOf(turn, action);
   const { node, resource } = action;
-  if (transitionKey === undefined || node === undefined || resource === undefined) return undefined;
+  if (node === undefined || resource === undefined) return undefined;
   return {
-    transitionKey,
+    transitionKey: transitionKeyOf(turn, action),
     operation: action.operation,
     operationKey: action.operationKey,
     node: { name: nodeName(node.name), id: nodeId(node.uuid) },
@@ -112,16 +107,12 @@ function createOrder(turn: Turn, action: GraphAction): ResourceOrder | undefined
 
 type Returned = Extract<ControllerMessage, { readonly kind: 'lrm_returned' }>;
 
-export function handleReturnedOrders(
-  turn: Turn,
-  from: NodeName,
-  { transitionKeys, isRecalled }: Returned,
-): void {
-  if (isRecalled) endRecall(turn, from);
+export function handleReturnedOrders(turn: Turn, from: NodeName, returned: Returned): void {
+  if (returned.isRecalled) endRecall(turn, from);
   const { dcState } = turn.state;
   const activeTransition = dcState?.activeTransition;
   if (dcState === undefined || activeTransition === undefined) return;
-  const ids = transitionKeys.flatMap(key => findRunningAction(dcState, key)?.id ?? []);
+  const ids = returned.transitionKeys.flatMap(key => findRunningAction(dcState, key)?.id ?? []);
   updateDcState(turn, {
     activeTransition: returnActions(activeTransition, ids),
     actionDeadlines: ids.reduce(withoutEntry, dcState.actionDeadlines),
@@ -131,21 +122,17 @@ export function handleReturnedOrders(
     requestTransition(turn, `${from} has returned carried actions`);
 }
 
-function transitionKeyOf(turn: Turn, action: GraphAction): string | undefined {
-  const { dcState } = turn.state;
-  if (dcState?.activeTransition === undefined) return undefined;
-  return formatTransitionKey({
+const transitionKeyOf = (turn: Turn, action: GraphAction): string =>
+  formatTransitionKey({
     action: action.id,
-    transition: dcState.activeTransition.graph.id,
+    transition: getTransition(turn).graph.id,
     expectedExitStatus: Number(getActionAttribute(action, 'CRM_meta_op_target_rc') ?? 0),
-    run: dcState.run,
+    run: getDcState(turn).run,
   });
-}
 
 /** The result has to arrive within the timeouts of the action and its repetitions, `cluster-delay`, and the time in its node's queue. */
 export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0): void {
-  const { dcState } = turn.state;
-  const setting = dcState?.activeTransition?.graph.settings['cluster-delay'];
+  const setting = getTransition(turn).graph.settings['cluster-delay'];
   const clusterDelay = parseInterval(setting ?? '') ?? DEFAULT_CLUSTER_DELAY;
   const timeout = extendTimeout(
     action.operation,
@@ -155,66 +142,40 @@ export function setActionDeadline(turn: Turn, action: GraphAction, queueTime = 0
   const startDelay = Number(getActionAttribute(action, 'CRM_meta_start_delay')) || 0;
   const start = addDuration(turn.env.now, milliseconds(queueTime));
   const deadline = addDuration(start, milliseconds(timeout + startDelay + clusterDelay));
-  updateDcState(turn, {
-    actionDeadlines: withEntry(dcState?.actionDeadlines ?? new Map(), action.id, deadline),
-  });
+  updateDcState(turn, { actionDeadlines: withEntry(getDcState(turn).actionDeadlines, action.id, deadline) });
 }
 
-function dispatchClusterAction(turn: Turn, action: GraphAction): void {
+/** Returns whether the action is still running. */
+function startClusterAction(turn: Turn, action: GraphAction): boolean {
+  const node = nodeName(action.node?.name ?? '');
+  const resource = action.node && action.resource && resourceId(action.resource.id);
   switch (action.operation) {
     case 'stonith':
       requestFencing(turn, action);
-      return;
+      return true;
     case 'do_shutdown':
-      orderShutdown(turn, action);
-      return;
+      if (!turn.state.view.peers.has(node)) return false;
+      // The action ends when the node has left the cluster.
+      setActionDeadline(turn, action);
+      updateDcState(turn, { shutdownOrders: withEntry(getDcState(turn).shutdownOrders, node, 'unsent') });
+      return true;
     case 'clear_failcount':
-      clearFailCount(turn, action);
-      return;
-    case 'lrm_delete':
-      deleteHistory(turn, action);
-      return;
+      if (resource === undefined) return false;
+      clearFailCounts(turn, { resource, node });
+      sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
+      return false;
+    case 'lrm_delete': {
+      if (resource === undefined) return false;
+      // A peer deletes the resource from its own history; for other nodes the DC deletes it from the CIB.
+      const transitionKey = transitionKeyOf(turn, action);
+      const isSent = sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource, transitionKey });
+      if (isSent) setActionDeadline(turn, action);
+      else deleteClusterState(turn, xpathOfResource(action.node?.uuid ?? '', resource));
+      return isSent;
+    }
     default:
       // Pacemaker has no others. An action of a later release must not block the rest of the transition.
       log(turn, 'warning', `skipping unknown cluster action ${action.operation}`);
-      completeAction(turn, action.id, { failed: false });
+      return false;
   }
-}
-
-/** The action ends when the node has left the cluster. */
-function orderShutdown(turn: Turn, action: GraphAction): void {
-  const node = nodeName(action.node?.name ?? '');
-  if (!turn.state.view.peers.has(node)) {
-    completeAction(turn, action.id, { failed: false });
-    return;
-  }
-  setActionDeadline(turn, action);
-  updateDcState(turn, { shutdownOrders: new Map(turn.state.dcState?.shutdownOrders).set(node, 'unsent') });
-}
-
-function clearFailCount(turn: Turn, action: GraphAction): void {
-  const resource = action.resource?.id;
-  const node = action.node === undefined ? undefined : nodeName(action.node.name);
-  if (resource !== undefined && node !== undefined) {
-    clearFailCounts(turn, { resource, node });
-    sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource: resourceId(resource) });
-  }
-  completeAction(turn, action.id, { failed: false });
-}
-
-/** A peer deletes the resource from its own history; for other nodes the DC deletes it from the CIB. */
-function deleteHistory(turn: Turn, action: GraphAction): void {
-  const resource = action.resource?.id;
-  const transitionKey = transitionKeyOf(turn, action);
-  if (resource === undefined || action.node === undefined || transitionKey === undefined) {
-    completeAction(turn, action.id, { failed: false });
-    return;
-  }
-  const node = nodeName(action.node.name);
-  if (sendHistoryRequest(turn, node, { kind: 'lrm_delete', resource: resourceId(resource), transitionKey })) {
-    setActionDeadline(turn, action);
-    return;
-  }
-  writeClusterState(turn, { operation: 'delete', xpath: xpathOfResource(action.node.uuid, resource) });
-  completeAction(turn, action.id, { failed: false });
 }

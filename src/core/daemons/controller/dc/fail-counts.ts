@@ -9,9 +9,8 @@
 
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import type { NodeName } from '../../../model/names.ts';
+import { type NodeName, nodeId } from '../../../model/names.ts';
 import { parseOperationKey } from '../../../model/operation-key.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isFailure,
   isLastFailure,
@@ -21,10 +20,10 @@ import {
 import { OUTSIDE_TRANSITION, parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import { getActionAttribute } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { hostNow } from '../../host-clock.ts';
-import { nodeStateOf } from '../node/history.ts';
-import type { Options } from '../options.ts';
-import { log, type Turn, updateDcState } from '../turn.ts';
+import type { Member } from '../../contract.ts';
+import { listHistories, nodeStateOf } from '../node/history.ts';
+import type { ControllerState } from '../state.ts';
+import { deleteAttributes, epochSeconds, log, type Turn, updateDcState } from '../turn.ts';
 import { resultIdentity } from './cib-changes.ts';
 
 /** No attribute changes if the failure was counted before. */
@@ -47,20 +46,19 @@ export function confirmFailCount(turn: Turn, node: string): void {
 
 /** Counts the failures in the history of a node that has just joined, and in those of the remote nodes that it serves. */
 export function countRecordedFailures(turn: Turn, node: NodeName): void {
-  countFailuresOf(turn, node, turn.state.view.members.get(node));
-  for (const { name, holder } of readRemoteStates(turn.state.cib).values()) {
-    if (holder === node) countFailuresOf(turn, name, name);
+  for (const { name, id } of listServedNodes(turn.state, node)) {
+    for (const record of listHistories(nodeStateOf(turn.state.cib, id)).flatMap(readOperationRecords))
+      if (isLastFailure(record) && isFailure(record)) countFailure(turn, name, record, { ignored: false });
   }
 }
 
-function countFailuresOf(turn: Turn, node: NodeName, id: string | undefined): void {
-  const { cib } = turn.state;
-  const resources =
-    cib === undefined || id === undefined ? undefined : findHistoryElement(nodeStateOf(cib, id));
-  for (const record of resources?.children.flatMap(readOperationRecords) ?? []) {
-    if (isLastFailure(record) && isFailure(record)) countFailure(turn, node, record, { ignored: false });
-  }
-}
+/** A peer, and the remote nodes whose holder it is. */
+export const listServedNodes = ({ cib, view }: ControllerState, peer: NodeName): readonly Member[] => [
+  { name: peer, id: view.members.get(peer) ?? nodeId('') },
+  ...[...readRemoteStates(cib).values()].flatMap(({ name, holder }) =>
+    holder === peer ? { name, id: nodeId(name) } : [],
+  ),
+];
 
 /** `ignored`: sets `last-failure` only (`on-fail=ignore`). Returns whether the failure counts. */
 export function countFailure(
@@ -75,8 +73,10 @@ export function countFailure(
   const { resource, operation, interval } = parsed;
   // Failures by `crm_resource --fail` count for all operations.
   const isReportedByTool = parseTransitionKey(record.transitionKey)?.transition === OUTSIDE_TRANSITION;
-  const count = failCountValue(turn.state.options, operation, interval, isReportedByTool);
-  if (count === undefined) return false;
+  // The failure of a probe or a notification does not count.
+  if (interval === 0 && !COUNTED_OPERATIONS.includes(operation) && !isReportedByTool) return false;
+  const isFatal = operation === 'stop' || (operation === 'start' && turn.state.options.startFailureIsFatal);
+  const count = isFatal ? 'INFINITY' : 'value++';
   log(turn, 'info', `${operationKey} failed on ${node}`);
   const failure = {
     kind: 'failure',
@@ -84,23 +84,13 @@ export function countFailure(
     operation: `${resource}#${operation}_${interval}`,
     failureId: resultIdentity(record),
     // Not before the time in the history, even if that node's clock is ahead.
-    epochSeconds: Math.max(Math.floor(hostNow(turn.env) / 1000), record.lastChange ?? 0),
+    epochSeconds: Math.max(epochSeconds(turn), record.lastChange ?? 0),
   } as const;
   turn.effects.push({ kind: 'send-to-attributes', body: ignored ? failure : { ...failure, count } });
   return true;
 }
 
-/** Change of the fail count. Absent: the failure does not count, such as that of a probe or a notification. */
-function failCountValue(
-  { startFailureIsFatal }: Options,
-  operation: string,
-  interval: number,
-  isReportedByTool: boolean,
-): string | undefined {
-  if (operation === 'stop' || (operation === 'start' && startFailureIsFatal)) return 'INFINITY';
-  const counts = interval > 0 || ['start', 'promote', 'demote'].includes(operation) || isReportedByTool;
-  return counts ? 'value++' : undefined;
-}
+const COUNTED_OPERATIONS = ['start', 'stop', 'promote', 'demote'];
 
 export const isFailureIgnored = (action: GraphAction | undefined): boolean =>
   action !== undefined && getActionAttribute(action, 'CRM_meta_on_fail') === 'ignore';
@@ -122,18 +112,7 @@ export function createFailCountPattern({ resource, failedOperation, interval }: 
 /** Deletes the fail counts of a resource on a node: those of one operation, or all. */
 export function clearFailCounts(
   turn: Turn,
-  { node, ...selection }: FailCountSelection & { readonly node: NodeName },
+  selection: FailCountSelection & { readonly node: NodeName },
 ): void {
-  turn.effects.push({
-    kind: 'send-to-attributes',
-    body: {
-      kind: 'attribute-write',
-      body: {
-        kind: 'attribute',
-        operation: 'delete',
-        pattern: createFailCountPattern(selection),
-        node,
-      },
-    },
-  });
+  deleteAttributes(turn, selection.node, { pattern: createFailCountPattern(selection) });
 }

@@ -1,11 +1,12 @@
 /**
  * Fencing for a transition, and the effect of any fencing on the state of the DC. Invariants:
  *
- * 1. A node counts as fenced only when the fencer reports success; a timeout or the node's absence prove nothing.
- * 2. The success counts only while the incarnation that it names is the last one that has joined (`../../incarnations.ts`).
- * 3. After `fencing-max-attempts` failures in a row, or a few without a device, the DC waits for a change in the cluster.
+ * 1. A node counts as fenced only when the fencer reports a success that names the incarnation that has joined last
+ *    (`../../incarnations.ts`). A timeout or the node's absence prove nothing.
+ * 2. After `fencing-max-attempts` failures in a row, or a few without a device, the DC waits for a change in the cluster.
  */
 
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { findNodeState, isConfirmedManually } from '../../../cib/node-state.ts';
@@ -13,68 +14,50 @@ import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
 import { parseInterval } from '../../../model/interval.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import {
-  abortActions,
+  findAction,
   getActionAttribute,
   getFencingAction,
   INFINITE_PRIORITY,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import type { XmlElement } from '../../../xml/element.ts';
-import { attribute, child } from '../../../xml/element.ts';
+import { attribute, child, type XmlElement } from '../../../xml/element.ts';
 import type { FenceOutcome, FencingEnded } from '../../daemon-messages.ts';
-import { hostNow } from '../../host-clock.ts';
 import { isSameBoot, readIncarnation } from '../../incarnations.ts';
 import { handleOwnFencing } from '../node/own-fencing.ts';
 import type { ControllerState } from '../state.ts';
-import { log, type Turn, updateDcState, writeNodeAttribute } from '../turn.ts';
+import {
+  epochSeconds,
+  getDcState,
+  getTransition,
+  log,
+  type Turn,
+  updateDcState,
+  writeNodeAttribute,
+} from '../turn.ts';
 import { addFencedNode } from './fenced-instances.ts';
 import { completeAction } from './results.ts';
-import { requestFollowUp, requestTransition } from './transition-requests.ts';
+import { abortTransition, requestFollowUp, requestTransition } from './transition-requests.ts';
 
 const DEFAULT_TIMEOUT = 60_000;
 /** The fencer gets this many times the timeout, because it may try several levels, each more than once. */
 const FENCER_TIMEOUT_FACTOR = 20;
 
 export function requestFencing(turn: Turn, action: GraphAction): void {
-  const { dcState, nextRequest: request } = turn.state;
-  const activeTransition = dcState?.activeTransition;
-  if (dcState === undefined || activeTransition === undefined || action.node === undefined) return;
-  const target = nodeName(action.node.name);
-  const fencingAction = getFencingAction(action);
-  const { settings } = activeTransition.graph;
+  if (action.node === undefined) return;
+  const { nextRequest: request } = turn.state;
+  const fencing = { target: nodeName(action.node.name), action: getFencingAction(action) };
+  const { settings } = getTransition(turn).graph;
   const timeout =
     parseInterval(settings['fencing-timeout'] ?? settings['stonith-timeout'] ?? '') || DEFAULT_TIMEOUT;
   const delay = seconds(Number(getActionAttribute(action, 'CRM_meta_priority_fencing_delay') ?? 0) || 0);
   updateState(turn, { nextRequest: request + 1 });
-  updateDcState(turn, {
-    fencingRequests: new Map(dcState.fencingRequests).set(request, {
-      target,
-      action: fencingAction,
-      actionId: action.id,
-      transition: activeTransition.graph.id,
-      deadline: addDuration(turn.env.now, milliseconds(timeout * FENCER_TIMEOUT_FACTOR + delay)),
-      ...(fencingAction === 'on' ? { unfencingAttributes: getUnfencingAttributes(action) } : {}),
-    }),
-  });
-  log(turn, 'info', `requesting fencing of ${target} (${fencingAction})`);
-  turn.effects.push({
-    kind: 'send-to-fencer',
-    body: {
-      kind: 'fence',
-      request,
-      target,
-      action: fencingAction,
-      timeout: milliseconds(timeout),
-      ...(delay > 0 ? { delay } : {}),
-    },
-  });
+  const deadline = addDuration(turn.env.now, milliseconds(timeout * FENCER_TIMEOUT_FACTOR + delay));
+  const entry = { ...fencing, actionId: action.id, deadline };
+  updateDcState(turn, { fencingRequests: withEntry(getDcState(turn).fencingRequests, request, entry) });
+  log(turn, 'info', `requesting fencing of ${fencing.target} (${fencing.action})`);
+  const body = { kind: 'fence', request, ...fencing, timeout: milliseconds(timeout) } as const;
+  turn.effects.push({ kind: 'send-to-fencer', body: delay > 0 ? { ...body, delay } : body });
 }
-
-/** Digests of the devices that unfence the node. If they change, the scheduler unfences it again. */
-const getUnfencingAttributes = (action: GraphAction): Readonly<Record<string, string>> => ({
-  '#digests-all': getActionAttribute(action, 'CRM_meta_digests_all') ?? '',
-  '#digests-secure': getActionAttribute(action, 'CRM_meta_digests_secure') ?? '',
-});
 
 /** Handles the fencer's answer to a request of this DC. */
 export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
@@ -82,50 +65,31 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
   const request = dcState?.fencingRequests.get(outcome.request);
   if (dcState === undefined || request === undefined) return;
   const { target, actionId } = request;
-  const fencingRequests = new Map(dcState.fencingRequests);
-  fencingRequests.delete(outcome.request);
-  const fencingFailures = new Map(dcState.fencingFailures);
-  const failureCount = outcome.ok ? 0 : (fencingFailures.get(target) ?? 0) + 1;
-  if (outcome.ok) fencingFailures.delete(target);
-  else fencingFailures.set(target, failureCount);
-  updateDcState(turn, { fencingRequests, fencingFailures });
-  const isCurrent = dcState.activeTransition?.graph.id === request.transition;
+  const failures = (dcState.fencingFailures.get(target) ?? 0) + 1;
+  updateDcState(turn, {
+    fencingRequests: withoutEntry(dcState.fencingRequests, outcome.request),
+    fencingFailures: outcome.ok
+      ? withoutEntry(dcState.fencingFailures, target)
+      : withEntry(dcState.fencingFailures, target, failures),
+  });
+  // After a failure, the actions that wait for the fencing do not run: the services of the target stay down.
+  completeAction(turn, actionId, { failed: !outcome.ok });
   if (outcome.ok) {
-    if (request.action === 'on') recordUnfencedNode(turn, target, request.unfencingAttributes ?? {});
-    if (isCurrent) completeAction(turn, actionId, { failed: false });
+    if (request.action === 'on') recordUnfencedNode(turn, target, findAction(getTransition(turn), actionId));
     return;
   }
-  log(
-    turn,
-    outcome.refusal === 'timeout' ? 'warning' : 'info',
-    `fencing of ${target} failed: ${outcome.message}`,
-  );
-  // The actions that wait for the fencing do not run: the services of the target stay down.
-  if (isCurrent) completeAction(turn, actionId, { failed: true });
-  if (failureCount >= turn.state.options.maxFencingAttempts) {
-    waitForChange(turn, target);
-  } else if (outcome.refusal === 'no-device') {
-    waitForChange(turn, target);
-    // The fencer of a peer may be about to register its device.
-    requestFollowUp(turn);
-  } else {
+  const level = outcome.refusal === 'timeout' ? 'warning' : 'info';
+  log(turn, level, `fencing of ${target} failed: ${outcome.message}`);
+  const hasAttemptsLeft = failures < turn.state.options.maxFencingAttempts;
+  if (hasAttemptsLeft && outcome.refusal !== 'no-device') {
     requestTransition(turn, `fencing of ${target} failed`);
+    return;
   }
-}
-
-/** Ends the running transition without requesting another one, which would only try the same fencing again. */
-function waitForChange(turn: Turn, target: NodeName): void {
+  // Another transition would only try the same fencing again.
   log(turn, 'err', `cannot fence ${target}: waiting for a change in the cluster`);
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined) return;
-  const reason = 'fencing is impossible';
-  updateDcState(turn, {
-    activeTransition: abortActions(activeTransition, {
-      priority: INFINITE_PRIORITY,
-      completion: 'wait',
-      reason,
-    }),
-  });
+  abortTransition(turn, { priority: INFINITE_PRIORITY, completion: 'wait', reason: 'fencing is impossible' });
+  // The fencer of a peer may be about to register its device.
+  if (hasAttemptsLeft) requestFollowUp(turn);
 }
 
 /** Fails the requests that the fencer has not answered in time. */
@@ -137,11 +101,15 @@ export function enforceFencingTimeouts(turn: Turn): void {
   }
 }
 
-/** Sets the node attributes by which the scheduler knows that the node is unfenced. They are lost when the node leaves. */
-function recordUnfencedNode(turn: Turn, target: NodeName, digests: Readonly<Record<string, string>>): void {
-  const time = String(Math.floor(hostNow(turn.env) / 1000));
-  for (const [name, value] of Object.entries({ '#node-unfenced': time, ...digests })) {
-    writeNodeAttribute(turn, target, name, value);
+/**
+ * Sets the node attributes by which the scheduler knows that the node is unfenced. They are lost when the node leaves. If the
+ * digests of the devices change, the scheduler unfences it again.
+ */
+function recordUnfencedNode(turn: Turn, target: NodeName, action: GraphAction | undefined): void {
+  writeNodeAttribute(turn, target, '#node-unfenced', String(epochSeconds(turn)));
+  for (const kind of ['all', 'secure']) {
+    const digests = action && getActionAttribute(action, `CRM_meta_digests_${kind}`);
+    writeNodeAttribute(turn, target, `#digests-${kind}`, digests ?? '');
   }
 }
 
@@ -162,7 +130,7 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
     return;
   }
   updateState(turn, {
-    unrecordedFencings: new Map(unrecordedFencings).set(target, { incarnation, isManual }),
+    unrecordedFencings: withEntry(unrecordedFencings, target, { incarnation, isManual }),
   });
   // Every peer keeps the result until the CIB has it, since the DC may end first. A request of the DC continues its own
   // transition.

@@ -1,15 +1,16 @@
 /**
  * Peers join the DC in four messages: offer, request, acknowledgement, confirmation. Invariants:
  *
- * 1. The scheduler does not run while a peer is joining, for at most `JOIN_WAIT`. The peer can still join later.
- * 2. The DC does not accept a node during its fencing, and that time does not make the node overdue. Afterwards the scheduler
+ * 1. The DC does not accept a node during its fencing, and that time does not make the node overdue. Afterwards the scheduler
  *    waits for the join: the node may have started services under another DC since the agent has run.
- * 3. The DC refuses a node with an incompatible feature set.
- * 4. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
+ * 2. The DC refuses a node with an incompatible feature set.
+ * 3. A member that has got an offer must confirm a join within the join limit. Otherwise it is overdue, and counts as lost
  *    (`node-states.ts`). Only a confirmed join ends or renews the limit: a restart of its `pacemakerd` does not.
  */
+
 import { assert } from '../../../base/assert.ts';
 import { formatDuration } from '../../../base/duration-text.ts';
+import { withoutEntry } from '../../../base/map-edits.ts';
 import { addDuration, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
@@ -18,13 +19,13 @@ import type { ControllerMessage } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
 import type { ControllerState, DcState, Join } from '../state.ts';
-import { log, send, type Turn, updateDcState } from '../turn.ts';
+import { getDcState, hasJoined, log, send, type Turn, updateDcState } from '../turn.ts';
 import { countRecordedFailures } from './fail-counts.ts';
 import { failActionsOn } from './results.ts';
 import { adoptActions, listRecordedOrders, replaceRunningActions } from './running-actions.ts';
 import { requestTransition } from './transition-requests.ts';
 
-/** A join takes milliseconds, or the time that an executor needs for a restart. */
+/** The longest wait of the scheduler for a join, which takes milliseconds, or the restart of an executor. A peer can join later. */
 const JOIN_WAIT = seconds(5);
 
 /** Starts the join of these peers, from the beginning even if they had joined. */
@@ -64,20 +65,16 @@ type Message<Kind extends ControllerMessage['kind']> = Extract<ControllerMessage
 export function handleJoinRequest(turn: Turn, from: NodeName, message: Message<'join_request'>): void {
   const join = turn.state.dcState?.joins.get(from);
   if (join === undefined || join.id !== message.join || join.phase !== 'offered') return;
-  const reason = refusalReason(message.featureSet);
-  if (reason === undefined) {
+  const { featureSet } = message;
+  const hasSameMajor = featureSet.split('.')[0] === FEATURE_SET.split('.')[0];
+  if (hasSameMajor && compareFeatureSets(featureSet, FEATURE_SET) >= 0) {
     setJoin(turn, from, { ...join, phase: 'integrated' });
     return;
   }
+  const reason = `feature set ${featureSet} is incompatible with ${FEATURE_SET}`;
   log(turn, 'err', `refusing the join of ${from}: ${reason}`);
   setJoin(turn, from, { id: join.id, phase: 'refused' });
   send(turn, from, { kind: 'join_ack_nack', join: join.id, accepted: false, reason });
-}
-
-function refusalReason(featureSet: string): string | undefined {
-  const sameMajor = featureSet.split('.')[0] === FEATURE_SET.split('.')[0];
-  if (sameMajor && compareFeatureSets(featureSet, FEATURE_SET) >= 0) return undefined;
-  return `feature set ${featureSet} is incompatible with ${FEATURE_SET}`;
 }
 
 export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'join_confirm'>): void {
@@ -85,19 +82,18 @@ export function handleJoinConfirm(turn: Turn, from: NodeName, message: Message<'
   if (join === undefined || join.id !== message.join || join.phase !== 'accepted') return;
   const ownsActions = peerCan(turn.env, from, 'owns-actions');
   setJoin(turn, from, { id: join.id, phase: 'confirmed', incarnation: message.incarnation, ownsActions });
-  updateState(turn, { joinLimits: new Map([...turn.state.joinLimits].filter(([name]) => name !== from)) });
+  updateState(turn, { joinLimits: withoutEntry(turn.state.joinLimits, from) });
   if (join.awaitedUntil === undefined) requestTransition(turn, `${from} has joined`);
   countRecordedFailures(turn, from);
-  const fencingFailures = new Map(turn.state.dcState?.fencingFailures);
-  if (fencingFailures.delete(from)) updateDcState(turn, { fencingFailures });
+  updateDcState(turn, { fencingFailures: withoutEntry(getDcState(turn).fencingFailures, from) });
   replaceRunningActions(turn, from, ownsActions ? message.running : listRecordedOrders(turn.state, from));
 }
 
 /** The executor of a member continues while its `pacemakerd` is away. The actions of other nodes have failed. */
 export function adoptActionsOfAbsentNodes(turn: Turn): void {
-  const { view, dcState } = turn.state;
+  const { view } = turn.state;
   for (const node of [...view.peers, ...view.graceEnds.keys()]) {
-    if (dcState?.joins.get(node)?.phase !== 'confirmed' && !isOverdue(turn.state, node))
+    if (!hasJoined(turn.state, node) && !isOverdue(turn.state, node))
       adoptActions(turn, node, listRecordedOrders(turn.state, node));
   }
 }
@@ -114,32 +110,26 @@ export function deleteJoins(turn: Turn, nodes: readonly NodeName[]): void {
 
 /** Accepts the peers that have requested to join; returns whether the scheduler has to wait for any peer. */
 export function continueJoins(turn: Turn): boolean {
-  const { dcState } = turn.state;
-  if (dcState === undefined) return false;
-  let isAwaited = false;
-  for (const [name, join] of dcState.joins) {
-    if (join.phase === 'integrated' && !isBeingFenced(dcState, name)) {
-      isAwaited = acceptJoin(turn, name, join) || isAwaited;
-    } else if (join.phase === 'integrated') {
+  const { now } = turn.env;
+  for (const [name, join] of getDcState(turn).joins) {
+    if (join.phase !== 'integrated') {
+      // A slow node must not delay the recovery on the others for longer. It gets no action until it has joined.
+      if (join.awaitedUntil !== undefined && join.awaitedUntil <= now)
+        setJoin(turn, name, { ...join, awaitedUntil: undefined });
+    } else if (isBeingFenced(getDcState(turn), name)) {
       // The node must get no action now: the result of its fencing would delete the record of it.
       if (!join.isDeferred) setJoin(turn, name, { id: join.id, phase: 'integrated', isDeferred: true });
-    } else if (join.awaitedUntil !== undefined) {
-      // A slow node must not delay the recovery on the others for longer. It gets no action until it has joined.
-      if (join.awaitedUntil > turn.env.now) isAwaited = true;
-      else setJoin(turn, name, { ...join, awaitedUntil: undefined });
-    }
+    } else acceptJoin(turn, name, join);
   }
-  return isAwaited;
+  return [...getDcState(turn).joins.values()].some(({ awaitedUntil }) => awaitedUntil !== undefined);
 }
 
-/** Returns whether the scheduler waits for the confirmation. */
-function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): boolean {
-  assert(turn.state.dcState && !isBeingFenced(turn.state.dcState, name), 'no node joins during its fencing');
+function acceptJoin(turn: Turn, name: NodeName, { id, isDeferred }: Join): void {
+  assert(!isBeingFenced(getDcState(turn), name), 'no node joins during its fencing');
   const awaitedUntil = isDeferred ? addDuration(turn.env.now, JOIN_WAIT) : findEndOfWait(turn, name);
   if (isDeferred) resumeJoinLimits(turn, [name]);
   setJoin(turn, name, { id, phase: 'accepted', awaitedUntil });
   send(turn, name, { kind: 'join_ack_nack', join: id, accepted: true });
-  return awaitedUntil !== undefined;
 }
 
 const isBeingFenced = ({ fencingRequests }: DcState, name: NodeName): boolean =>

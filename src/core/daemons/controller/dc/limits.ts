@@ -2,19 +2,17 @@
  * Limits on the start of actions, in addition to the orderings in the transition graph and to the numbers in `queues.ts`.
  * Invariants:
  *
- * 1. No action starts while the CIB lacks the present state of the cluster. Resource actions start on joined nodes only.
- * 2. A node shuts down only when its probes have ended and no resource is migrating to it: what they find or bring has
+ * 1. A node shuts down only when its probes have ended and no resource is migrating to it: what they find or bring has
  *    to be stopped first. An instance is promoted only when all probes of its clone have ended: they may find another
  *    promoted instance. The graph has no ordering for either.
- * 3. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
- * 4. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
+ * 2. No resource starts that may be active on a node which can neither be asked nor fenced (`active-elsewhere.ts`).
+ * 3. Without quorum, no resource starts on a node that joined after the quorum was lost: a quorate partition may treat
  *    that node as stopped, and recover its resources without fencing it.
- * 5. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
+ * 4. A failure is cleared after the stop of its resource, unless an action waits for that. Until then only the failure shows that
  *    the service may have ended.
  */
 
 import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { sectionOf } from '../../../cib/sections.ts';
 import type { ControllerMessage } from '../../../messages/controller.ts';
 import { type NodeName, nodeName, stripInstanceNumber } from '../../../model/names.ts';
 import {
@@ -27,56 +25,43 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
 import { waitsForConnection } from '../remote/conditions.ts';
 import type { ControllerState } from '../state.ts';
-import { type Turn, updateDcState } from '../turn.ts';
+import { hasJoined, type Turn, updateDcState } from '../turn.ts';
 import { mayBeActiveElsewhere } from './active-elsewhere.ts';
 import { isOpen } from './carried-actions.ts';
 import { createCapacityCheck, findBatchLimit, nodeOf } from './queues.ts';
 
-/** `ready`: the CIB has the present state of the cluster. */
-export function limitsFor(
-  state: ControllerState,
-  activeTransition: ActiveTransition,
-  ready: boolean,
-): Limits {
-  const hasCapacity = createCapacityCheck(state, activeTransition);
+/** `ready`: the CIB has the present state of the cluster, see `transitions.ts`. */
+export function limitsFor(state: ControllerState, transition: ActiveTransition, ready: boolean): Limits {
+  const hasCapacity = createCapacityCheck(state, transition);
   return {
-    batch: findBatchLimit(state, activeTransition),
+    batch: findBatchLimit(state, transition),
     hasRoom: (action, running) => {
       if (!ready) return false;
       const node = nodeOf(action);
       if (action.operation === 'do_shutdown') {
-        return !hasOpenActions(activeTransition, node) && !hasIncomingMigration(state, node);
+        return !hasOpenActions(transition, node) && !hasIncomingMigration(state, node);
       }
-      if (action.operation === 'clear_failcount') return !followsStop(activeTransition, action);
+      if (action.operation === 'clear_failcount') return !followsStop(transition, action);
       if (action.kind !== 'rsc_op') return true;
-      if (node === undefined || !hasJoined(state, node)) return false;
+      if (node === undefined || !state.view.peers.has(node) || !hasJoined(state, node)) return false;
       // Most actions of a large transition wait for capacity, which is the cheaper condition.
       return (
         hasCapacity(action, running) &&
         // After an abort no connection starts. The order is rejected, which ends it.
-        (activeTransition.abortPriority > 0 || !waitsForConnection(state, action, running)) &&
-        !isUnsafe(state, activeTransition, action)
+        (transition.abortPriority > 0 || !waitsForConnection(state, action, running)) &&
+        !(action.operation === 'promote' && hasOpenProbe(state, transition, action)) &&
+        !mayBeActiveElsewhere(state, action) &&
+        !isOnUnknownNode(state, action)
       );
     },
   };
 }
 
-/** See invariants 2 to 4. */
-function isUnsafe(state: ControllerState, activeTransition: ActiveTransition, action: GraphAction): boolean {
-  if (action.operation === 'promote' && hasOpenProbe(state, activeTransition, action)) return true;
-  return mayBeActiveElsewhere(state, action) || isOnUnknownNode(state, action);
-}
-
 type ThrottleMessage = Extract<ControllerMessage, { readonly kind: 'throttle' }>;
 
 export function handleLoadReport(turn: Turn, from: NodeName, { kind: _, ...report }: ThrottleMessage): void {
-  const { dcState } = turn.state;
-  if (dcState === undefined) return;
-  updateDcState(turn, { loads: new Map(dcState.loads).set(from, report) });
+  updateDcState(turn, { loads: new Map(turn.state.dcState?.loads).set(from, report) });
 }
-
-const hasJoined = ({ view, dcState }: ControllerState, node: NodeName): boolean =>
-  view.peers.has(node) && dcState?.joins.get(node)?.phase === 'confirmed';
 
 /** Whether the action starts a resource on a node that joined after this partition lost its quorum. */
 function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, action: GraphAction): boolean {
@@ -90,19 +75,19 @@ function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, acti
   return node !== undefined && !quorumMembers.has(node);
 }
 
-const hasOpenActions = (activeTransition: ActiveTransition, node: NodeName | undefined): boolean =>
-  activeTransition.index.actions.some(
-    action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(activeTransition, action.id),
+const hasOpenActions = (transition: ActiveTransition, node: NodeName | undefined): boolean =>
+  transition.index.actions.some(
+    action => action.kind === 'rsc_op' && nodeOf(action) === node && isOpen(transition, action.id),
   );
 
 /** The graph orders the stop of a deleted resource, and the start of a connection, after the end of the failure. */
-function followsStop(activeTransition: ActiveTransition, { id, resource, node }: GraphAction): boolean {
-  const { graph, index } = activeTransition;
+function followsStop(transition: ActiveTransition, { id, resource, node }: GraphAction): boolean {
+  const { graph, index } = transition;
   const isOpenStop = (action: GraphAction) =>
     action.operation === 'stop' &&
     action.resource?.id === resource?.id &&
     action.node?.name === node?.name &&
-    isOpen(activeTransition, action.id);
+    isOpen(transition, action.id);
   return (
     index.actions.some(isOpenStop) &&
     !graph.synapses.some(({ inputs }) => inputs.some(input => input.id === id))
@@ -110,9 +95,7 @@ function followsStop(activeTransition: ActiveTransition, { id, resource, node }:
 }
 
 const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefined): boolean =>
-  cib !== undefined &&
-  node !== undefined &&
-  [...findMigrationsTo(node, sectionOf(cib, 'status')).values()].some(({ hasEnded }) => !hasEnded);
+  node !== undefined && [...findMigrationsTo(node, cib).values()].some(({ hasEnded }) => !hasEnded);
 
 /**
  * Whether a probe of the clone is outstanding. Probes on remote nodes that are down are left out: their connection may
@@ -120,16 +103,16 @@ const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefin
  */
 function hasOpenProbe(
   { cib }: ControllerState,
-  activeTransition: ActiveTransition,
+  transition: ActiveTransition,
   { resource }: GraphAction,
 ): boolean {
   const id = stripInstanceNumber(resource?.id ?? '');
-  return activeTransition.index.actions.some(
+  return transition.index.actions.some(
     action =>
       isProbe(action) &&
       (action.routerNode === undefined ||
         readRemoteStates(cib).get(action.node?.name ?? '')?.isExpectedUp === true) &&
       stripInstanceNumber(action.resource?.id ?? '') === id &&
-      isOpen(activeTransition, action.id),
+      isOpen(transition, action.id),
   );
 }

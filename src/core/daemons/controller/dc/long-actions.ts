@@ -36,17 +36,13 @@ export function findLongAt({ activeTransition, recentDispatches, recalls }: DcSt
   return instant(Math.max(longAt ?? 0, ...recalls.values()));
 }
 
-function haveOnlyLongActions(dcState: DcState, transition: ActiveTransition, now: Instant): boolean {
-  return (findLongAt(dcState) ?? now) <= now && getRunningActions(transition).length > 0;
-}
-
 /** Why the scheduler runs during the transition; `undefined` if it does not. */
 export function findEarlyRun(
   dcState: DcState,
   transition: ActiveTransition,
   now: Instant,
 ): 'change' | 'follow-up' | undefined {
-  if (!haveOnlyLongActions(dcState, transition, now)) return undefined;
+  if ((findLongAt(dcState) ?? now) > now || getRunningActions(transition).length === 0) return undefined;
   const { carried, recheckAt, followUps, plannedConfiguration } = dcState;
   if (transition.completion === 'restart' || (recheckAt !== undefined && recheckAt <= now)) return 'change';
   for (const [id, { isAwaited }] of carried) if (isAwaited && !isOpen(transition, id)) return 'change';

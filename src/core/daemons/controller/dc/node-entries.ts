@@ -6,14 +6,16 @@
  *    to the list later is not fenced while the administrator sets it up.
  * 3. A node that is not a member does not replace one that may still run resources.
  */
+
 import { listClusterNodes, listNodeStates, type NodeEntry } from '../../../cib/cluster-nodes.ts';
 import { isNamed } from '../../../cluster/node-identity.ts';
 import { findNodeByName, isSameNodeName } from '../../../model/names.ts';
-import { attribute, element, type XmlElement } from '../../../xml/element.ts';
+import { element, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
-import { nodeStateOf } from '../node/history.ts';
-import type { ControllerState } from '../state.ts';
-import { log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+import { readNodeField, xpathOfNodeState } from '../node/history.ts';
+import { deleteClusterState, log, type Turn, updateDcState, writeClusterState } from '../turn.ts';
+
+type Entries = readonly NodeEntry[];
 
 const overlaps = (left: NodeEntry, right: NodeEntry): boolean =>
   left.id === right.id || isSameNodeName(left.name, right.name);
@@ -25,7 +27,7 @@ export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
   const { view, dcState } = turn.state;
   const [entries, states] = [listClusterNodes(cib), listNodeStates(cib)];
   const members = [...view.members].map(([name, id]) => ({ id, name }));
-  const listedNodes = dcState?.hasAddedListedNodes ? [] : selectListedNodes(turn.state, cib, members);
+  const listedNodes = dcState?.hasAddedListedNodes ? [] : selectListedNodes(turn, cib, members);
   const nodes = [...members, ...listedNodes];
   const missing = nodes.filter(
     node =>
@@ -41,32 +43,28 @@ export function writeNodeEntries(turn: Turn, cib: XmlElement): boolean {
     if (dcState?.hasAddedListedNodes === false) updateDcState(turn, { hasAddedListedNodes: true });
     return false;
   }
-  for (const entry of outdated.nodes) logReplacement(turn, entry, nodes);
-  for (const section of ['nodes', 'status'] as const)
-    for (const entry of outdated[section]) correctEntry(turn, section, entry, nodes);
+  const findName = (id: string) => nodes.find(node => node.id === id)?.name;
+  for (const entry of outdated.nodes) correctEntry(turn, entry, findName(entry.id));
+  for (const { id } of outdated.status) {
+    const input = element('node_state', { id, uname: findName(id) });
+    if (findName(id) === undefined) deleteClusterState(turn, xpathOfNodeState(id));
+    else writeClusterState(turn, { operation: 'modify', section: 'status', input });
+  }
   if (missing.length > 0) {
-    const input = element(
-      'nodes',
-      {},
-      missing.map(({ id, name }) => element('node', { id, uname: name })),
-    );
+    const added = missing.map(({ id, name }) => element('node', { id, uname: name }));
+    const input = element('nodes', {}, added);
     writeClusterState(turn, { operation: 'modify', section: 'nodes', input, allowCreate: true });
   }
   return true;
 }
 
-function selectListedNodes(
-  { configuredNodes }: ControllerState,
-  cib: XmlElement,
-  members: readonly NodeEntry[],
-): readonly NodeEntry[] {
-  const expectedNodes = listNodeStates(cib).filter(({ id }) => {
-    const state = nodeStateOf(cib, id);
-    return state !== undefined && attribute(state, 'expected') === 'member';
-  });
+function selectListedNodes({ state }: Turn, cib: XmlElement, members: Entries): Entries {
+  const expectedNodes = listNodeStates(cib).filter(
+    ({ id }) => readNodeField(cib, id, 'expected') === 'member',
+  );
   const otherNodes = [...members, ...expectedNodes];
   const entries = listClusterNodes(cib);
-  return configuredNodes
+  return state.configuredNodes
     .filter(isNamed)
     .flatMap(({ id, name }) => (id === undefined ? [] : [{ id, name }]))
     .filter(({ name }) => findNodeByName(entries, name) === undefined)
@@ -74,25 +72,9 @@ function selectListedNodes(
 }
 
 /** As in Pacemaker, attributes belong to the id: a new name keeps them, a new id does not. */
-function correctEntry(
-  turn: Turn,
-  section: 'nodes' | 'status',
-  { id }: NodeEntry,
-  nodes: readonly NodeEntry[],
-): void {
-  const name = nodes.find(node => node.id === id)?.name;
-  const tag = section === 'nodes' ? 'node' : 'node_state';
-  if (name === undefined) {
-    const parent = section === 'nodes' ? '/cib/configuration/nodes' : '/cib/status';
-    writeClusterState(turn, { operation: 'delete', xpath: `${parent}/${tag}[@id=${quoteXPath(id)}]` });
-  } else if (section === 'status') {
-    writeClusterState(turn, { operation: 'modify', section, input: element(tag, { id, uname: name }) });
-  }
-}
-
-function logReplacement(turn: Turn, { id, name }: NodeEntry, nodes: readonly NodeEntry[]): void {
-  const newName = nodes.find(node => node.id === id)?.name;
-  if (newName === undefined)
+function correctEntry(turn: Turn, { id, name }: NodeEntry, newName: string | undefined): void {
+  if (newName === undefined) {
     log(turn, 'warning', `${name} has a new id: deleting the entry with the id ${id}, and its attributes`);
-  else log(turn, 'notice', `the node with the id ${id} is now named ${newName}, and no longer ${name}`);
+    deleteClusterState(turn, `/cib/configuration/nodes/node[@id=${quoteXPath(id)}]`);
+  } else log(turn, 'notice', `the node with the id ${id} is now named ${newName}, and no longer ${name}`);
 }

@@ -1,18 +1,19 @@
 /**
  * A node queues its orders and applies its own limit of parallel actions (`node/order-queue.ts`). For the DC, a queued action
- * is running. The DC applies the limits that span nodes. Invariants:
+ * is running. The DC applies the limits that span nodes, and recalls the queued orders whenever it could not send them any more.
+ * Invariant:
  *
  * 1. The DC counts an action against the limits of its nodes, and the node starts it at once, only if it involves two nodes:
  *    a migration, or an action on a remote node. So it does for a node that cannot own its limit.
- * 2. The DC recalls the queued orders after an abort, and whenever it could not send them any more. A returned action is
- *    waiting again.
  */
+
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
 import { getBatchLimit, getNodeLimit, leaveRoom, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { QueuedOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
+import { isMigration } from '../../../operation-history/operation-record.ts';
 import {
   type ActiveTransition,
   getActionAttribute,
@@ -22,7 +23,7 @@ import {
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { ControllerState } from '../state.ts';
-import { send, type Turn, updateDcState } from '../turn.ts';
+import { hasJoined, send, type Turn, updateDcState } from '../turn.ts';
 import { listCarriedAgents } from './carried-actions.ts';
 
 /** In the whole cluster. The DC encodes so many in about 0.1 s. Further ones follow the results. */
@@ -33,38 +34,30 @@ export function isQueued({ dcState }: ControllerState, action: GraphAction): boo
   return dcState?.joins.get(nodeName(action.node?.name ?? ''))?.ownsActions === true;
 }
 
-export function findBatchLimit(
-  { dcState, view }: ControllerState,
-  activeTransition: ActiveTransition,
-): number {
-  const configured = Number(activeTransition.graph.settings['batch-limit'] ?? 0);
+export function findBatchLimit({ dcState, view }: ControllerState, transition: ActiveTransition): number {
+  const configured = Number(transition.graph.settings['batch-limit'] ?? 0);
   const levels = [...(dcState?.loads ?? [])].flatMap(([node, { level }]) =>
     view.peers.has(node) ? level : [],
   );
-  const carried = listCarriedAgents(dcState, activeTransition).length;
+  const carried = listCarriedAgents(dcState, transition).length;
   return leaveRoom(getBatchLimit(configured, levels, view.peers.size), { carried, configured });
 }
 
 /** Returns a function that checks the limits of the action's nodes. It requires that `running` only grows. */
-export function createCapacityCheck(
-  state: ControllerState,
-  activeTransition: ActiveTransition,
-): Limits['hasRoom'] {
-  const migrationLimit = Number(activeTransition.graph.settings['migration-limit'] ?? -1);
+export function createCapacityCheck(state: ControllerState, transition: ActiveTransition): Limits['hasRoom'] {
+  const migrationLimit = Number(transition.graph.settings['migration-limit'] ?? -1);
   // Under a batch limit, the queue of a busy node would take the places of the other nodes.
-  const hasBatchLimit = findBatchLimit(state, activeTransition) > 0;
+  const hasBatchLimit = findBatchLimit(state, transition) > 0;
   const share = hasBatchLimit ? 0 : Math.ceil(MAX_QUEUED_ORDERS / Math.max(1, state.view.peers.size));
-  const carried = listCarriedAgents(state.dcState, activeTransition).flatMap(findBusyNodes);
+  const carried = listCarriedAgents(state.dcState, transition).flatMap(findBusyNodes);
   const counts = new Map<NodeName, { actions: number; migrations: number; readonly limit: number }>();
+  const findLimit = (node: NodeName) =>
+    getNodeLimit(
+      state.dcState?.loads.get(node) ?? UNKNOWN_LOAD,
+      carried.filter(name => name === node).length,
+    );
   const countOn = (node: NodeName) => {
-    const count = counts.get(node) ?? {
-      actions: 0,
-      migrations: 0,
-      limit: getNodeLimit(
-        state.dcState?.loads.get(node) ?? UNKNOWN_LOAD,
-        carried.filter(name => name === node).length,
-      ),
-    };
+    const count = counts.get(node) ?? { actions: 0, migrations: 0, limit: findLimit(node) };
     counts.set(node, count);
     return count;
   };
@@ -100,9 +93,6 @@ function findBusyNodes(action: GraphAction): readonly NodeName[] {
   const node = nodeOf(action);
   return node === undefined ? [] : [node];
 }
-
-const isMigration = ({ operation }: GraphAction): boolean =>
-  operation === 'migrate_to' || operation === 'migrate_from';
 
 /** The node that executes the action: for a resource on a remote node, the node with its connection. */
 export const nodeOf = ({ node, routerNode }: GraphAction): NodeName | undefined => {
@@ -160,7 +150,7 @@ export function recallQueuedOrders(turn: Turn, ready: boolean): void {
   const recalls = new Map(dcState.recalls);
   for (const node of dcState.filledQueues) {
     // A node returns its orders at the end of its join.
-    if (!busyNodes.has(node) || dcState.joins.get(node)?.phase !== 'confirmed') continue;
+    if (!busyNodes.has(node) || !hasJoined(turn.state, node)) continue;
     recalls.set(node, addDuration(turn.env.now, MAX_RECALL_TIME));
     send(turn, node, { kind: 'lrm_recall' });
   }

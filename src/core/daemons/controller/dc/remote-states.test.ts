@@ -18,8 +18,7 @@ const describeWrites = turn =>
 function write(status: string, state = {}) {
   const turn = createDcTurn();
   updateState(turn, state);
-  const hasWritten = writeRemoteStates(turn, setCib(turn, status, CONFIGURED));
-  assert.equal(hasWritten, listWrites(turn).length > 0);
+  writeRemoteStates(turn, setCib(turn, status, CONFIGURED));
   return { text: describeWrites(turn), effects: turn.effects };
 }
 

@@ -1,10 +1,8 @@
 /**
- * The DC's part of the `node_state` of remote and guest nodes; `remote/holder.ts` has the rules for its fields. Invariants:
+ * The DC's part of the `node_state` of remote and guest nodes; `remote/holder.ts` has the rules for its fields. Invariant:
  *
  * 1. A fenced node is recorded as fenced, and has no history and no attributes, before the next action starts. For a guest
  *    node, the fencing is the pseudo-action that follows the stop of its container.
- * 2. The DC clears `holder` only when that node is fenced or has left in order, or if it is lost and nodes are not fenced.
- * 3. The attribute `shutdown` ends with the connection on which it was requested. It would keep the next one from starting.
  */
 
 import { memoize } from '../../../base/memoize.ts';
@@ -22,23 +20,30 @@ import {
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
-import { attribute, child, element, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
-import { hostNow } from '../../host-clock.ts';
 import { readIncarnation } from '../../incarnations.ts';
+import { listHistories, xpathOfNodeState } from '../node/history.ts';
 import { deleteShutdownAttribute } from '../node/shutdown.ts';
-import { deleteAttributes } from '../remote/daemon-requests.ts';
 import type { ControllerState } from '../state.ts';
-import { log, sendAlerts, type Turn, updateDcState, writeCib, writeClusterState } from '../turn.ts';
+import {
+  deleteAttributes,
+  deleteClusterState,
+  epochSeconds,
+  log,
+  sendAlerts,
+  type Turn,
+  updateDcState,
+  writeCib,
+  writeClusterState,
+} from '../turn.ts';
 import { addFencedNode } from './fenced-instances.ts';
 import { requestTransition } from './transition-requests.ts';
 
-/** Returns whether anything had to be written. */
-export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
-  const { nextRequest, unrecordedFencings } = turn.state;
+export function writeRemoteStates(turn: Turn, cib: XmlElement): void {
+  const { unrecordedFencings } = turn.state;
   const remotes = readRemoteStates(cib);
   for (const [name, { incarnation }] of unrecordedFencings) {
     if (isRemoteNode(cib, name) && remotes.get(name)?.isFenced !== true)
@@ -46,49 +51,39 @@ export function writeRemoteStates(turn: Turn, cib: XmlElement): boolean {
   }
   for (const remote of remotes.values()) {
     const { name, holder, isFenced, xml } = remote;
+    const [xpath, hasHistory] = [xpathOfNodeState(name), child(xml, 'lrm') !== undefined];
     if (holder !== undefined && isGone(turn.state, cib, holder)) clearHolder(turn, remote);
     if (holder === undefined)
       deleteShutdownAttribute(turn, { id: nodeId(name), name }, { kind: 'cluster-state' });
     if (holder === undefined && isObsolete(cib, remote)) {
-      writeClusterState(turn, {
-        operation: 'delete',
-        xpath: `/cib/status/node_state[@id=${quoteXPath(name)}]`,
-      });
+      deleteClusterState(turn, xpath);
       deleteAttributes(turn, name);
       continue;
     }
-    if (child(xml, SAVED_HISTORY) !== undefined && (isFenced || child(xml, 'lrm') !== undefined))
-      writeClusterState(turn, {
-        operation: 'delete',
-        xpath: `/cib/status/node_state[@id=${quoteXPath(name)}]/${SAVED_HISTORY}`,
-      });
-    if (!isFenced || child(xml, 'lrm') === undefined) continue;
+    if (child(xml, SAVED_HISTORY) && (isFenced || hasHistory))
+      deleteClusterState(turn, `${xpath}/${SAVED_HISTORY}`);
+    if (!isFenced || !hasHistory) continue;
     // The condition spares the history of a connection that has started meanwhile.
-    const xpath = `/cib/status/node_state[@id=${quoteXPath(name)}][@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`;
-    writeClusterState(turn, { operation: 'delete', xpath });
+    deleteClusterState(turn, `${xpath}[@node_fenced=${quoteXPath(attribute(xml, 'node_fenced') ?? '')}]/lrm`);
   }
-  return turn.state.nextRequest !== nextRequest;
 }
 
 /** The incarnation is written, too: the fencing must not count for a connection that is recorded at the same moment. */
 function recordFencing(turn: Turn, name: NodeName, incarnation: string): void {
-  const node_fenced = Math.max(1, Math.floor(hostNow(turn.env) / 1000));
+  const node_fenced = Math.max(1, epochSeconds(turn));
+  const fields = { in_ccm: 'false', node_fenced, expected_up: 'false', incarnation };
   deleteAttributes(turn, name);
-  writeClusterState(
-    turn,
-    createRemoteStateUpdate(name, { in_ccm: 'false', node_fenced, expected_up: 'false', incarnation }),
-  );
+  writeClusterState(turn, createRemoteStateUpdate(name, fields));
 }
 
 /** While a cluster node has a history of the connection, the scheduler would fence a node without a `node_state`. */
 function isObsolete(cib: XmlElement, { name, isExpectedUp }: RemoteState): boolean {
   if (isExpectedUp || listConfiguredRemoteNodes(cib).includes(name)) return false;
-  const histories = (sectionOf(cib, 'status')?.children ?? []).flatMap(
-    state => findHistoryElement(state) ?? [],
-  );
-  return !histories.some(resources => child(resources, 'lrm_resource', name) !== undefined);
+  const histories = sectionOf(cib, 'status')?.children.flatMap(listHistories) ?? [];
+  return !histories.some(history => idOf(history) === name);
 }
 
+/** Whether a holder is fenced or has left cleanly, or is lost while nodes are not fenced. */
 function isGone({ view, options }: ControllerState, cib: XmlElement, holder: NodeName): boolean {
   const nodeState = findNodeState(cib, holder);
   if (nodeState !== undefined) {
@@ -150,25 +145,18 @@ export function handleRemoteStateChanges(
     const { name, isConnected, incarnation, holder, isExpectedUp } = remote;
     const previous = previousStates.get(name);
     if (previous === remote) continue;
+    const wasConnected = previous?.isConnected === true;
     // A transition from before was computed without the attributes of the node, even without its name.
-    if (isConnected && previous?.isConnected !== true) requestTransition(turn, `${name} is connected`);
-    const isDc = turn.state.dcState !== undefined;
-    if (
-      isConnected !== (previous?.isConnected ?? false) &&
-      (isDc || (holder ?? previous?.holder) === turn.env.node.name)
-    )
-      sendAlerts(turn, {
-        kind: 'node',
-        node: name,
-        nodeId: nodeId(name),
-        state: isConnected ? 'member' : 'lost',
-      });
-    if (
-      incarnation !== previous?.incarnation ||
-      holder !== previous?.holder ||
-      isExpectedUp !== previous?.isExpectedUp
-    )
-      requestNextTransition(turn, `the connection to ${name} has changed`);
+    if (isConnected && !wasConnected) requestTransition(turn, `${name} is connected`);
+    const isSender = turn.state.dcState !== undefined || (holder ?? previous?.holder) === turn.env.node.name;
+    const state = isConnected ? 'member' : 'lost';
+    if (isSender && isConnected !== wasConnected)
+      sendAlerts(turn, { kind: 'node', node: name, nodeId: nodeId(name), state });
+    const isSame = incarnation === previous?.incarnation && holder === previous?.holder;
+    if (isSame && isExpectedUp === previous?.isExpectedUp) continue;
+    // The running transition continues: it has usually caused the change.
+    const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
+    updateDcState(turn, { transitionRequest });
   }
 }
 
@@ -183,9 +171,4 @@ function keepExpectedNodes(turn: Turn, previous: ReadonlyMap<string, RemoteState
     const saved = history === undefined ? [] : [element(SAVED_HISTORY, { id: name }, [history])];
     writeCib(turn, createRemoteStateUpdate(name, { expected_up: 'true' }, saved), { kind: 'other' });
   }
-}
-
-/** The running transition continues: it has usually caused the change. */
-function requestNextTransition(turn: Turn, reason: string): void {
-  updateDcState(turn, { transitionRequest: turn.state.dcState?.transitionRequest ?? reason });
 }

@@ -1,11 +1,9 @@
 /**
  * The DC compares results with the running transition. Invariants:
  *
- * 1. A result completes only the running action that its transition key names. Any other result makes the DC request a new
- *    transition.
- * 2. Each result is handled once, even if its history entry is written again.
- * 3. Fencing deletes the target's history and attributes. That does not abort the transition that ordered the fencing.
- * 4. A node that leaves by an order of the running transition does not abort it either.
+ * 1. A result completes only the running action that its transition key names, and only once, even if its history entry is
+ *    written again. Any other result makes the DC request a new transition.
+ * 2. A transition is not aborted by its own effects: a history that it deletes, or a node that it fences or shuts down.
  */
 
 import { withoutEntry } from '../../../base/map-edits.ts';
@@ -22,23 +20,23 @@ import {
   type TransitionKey,
 } from '../../../operation-history/transition-key.ts';
 import {
-  abortActions,
   findAction,
   findSynapse,
   getActionAttribute,
   getActionPhase,
   getFencingAction,
+  getRunningActions,
   recordResult,
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { isDelayedAction } from '../long-delay.ts';
 import type { DcState } from '../state.ts';
-import { log, type Turn, updateDcState } from '../turn.ts';
+import { getDcState, getTransition, log, type Turn, updateDcState } from '../turn.ts';
 import { findOrderedAction, findRunningAction, isOpen } from './carried-actions.ts';
 import type { CibChange } from './cib-changes.ts';
 import { awaitFailCount, confirmFailCount, countFailure, isFailureIgnored } from './fail-counts.ts';
 import { nodeOf } from './queues.ts';
-import { requestTransition } from './transition-requests.ts';
+import { abortTransition, requestTransition } from './transition-requests.ts';
 
 export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): void {
   for (const change of changes) {
@@ -56,7 +54,12 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
         }
         break;
       case 'history-deleted':
-        handleDeletedHistory(turn, change.node, change.resource);
+        // The next transition probes the resource.
+        if (
+          !isFencedByTransition(turn, change.node) &&
+          !isDeletedByTransition(turn, change.node, change.resource)
+        )
+          requestTransition(turn, `history of ${change.resource} on ${change.node} was deleted`);
         break;
       case 'failure-deleted':
         // The record of a failed monitor is deleted with it, possibly after the end of the transition.
@@ -69,33 +72,25 @@ export function handleCibChanges(turn: Turn, changes: readonly CibChange[]): voi
   }
 }
 
-/** Requests a transition, which will probe the resource, unless the running transition has deleted the history itself. */
-function handleDeletedHistory(turn: Turn, node: string, resource: string): void {
-  if (isFencedByTransition(turn, node)) return;
-  const activeTransition = turn.state.dcState?.activeTransition;
-  const isPartOfTransition = activeTransition?.index.actions.some(
+/** Whether the running transition has started such an action for the node. */
+function hasStarted({ state }: Turn, node: string, matches: (action: GraphAction) => boolean): boolean {
+  const transition = state.dcState?.activeTransition;
+  if (transition === undefined) return false;
+  return transition.index.actions.some(
     action =>
-      (action.operation === 'delete' || action.operation === 'lrm_delete') &&
-      action.resource?.id === resource &&
-      action.node?.name === node &&
-      getActionPhase(activeTransition, action.id) !== 'waiting',
+      action.node?.name === node && matches(action) && getActionPhase(transition, action.id) !== 'waiting',
   );
-  if (isPartOfTransition !== true) requestTransition(turn, `history of ${resource} on ${node} was deleted`);
 }
 
+const isDeletedByTransition = (turn: Turn, node: string, id: string): boolean =>
+  hasStarted(turn, node, ({ operation, resource }) => resource?.id === id && DELETIONS.includes(operation));
+
+const DELETIONS = ['delete', 'lrm_delete'];
+
 /** Whether the running transition has fenced this node, and the node has not rejoined since. */
-function isFencedByTransition(turn: Turn, node: string): boolean {
-  const { dcState, view } = turn.state;
-  const activeTransition = dcState?.activeTransition;
-  if (activeTransition === undefined || view.peers.has(nodeName(node))) return false;
-  return activeTransition.index.actions.some(
-    action =>
-      action.operation === 'stonith' &&
-      action.node?.name === node &&
-      getFencingAction(action) !== 'on' &&
-      getActionPhase(activeTransition, action.id) !== 'waiting',
-  );
-}
+const isFencedByTransition = (turn: Turn, node: string): boolean =>
+  !turn.state.view.peers.has(nodeName(node)) &&
+  hasStarted(turn, node, action => action.operation === 'stonith' && getFencingAction(action) !== 'on');
 
 /** Whether the node has left by an order of the running transition, which has no unfinished or failed action on it. */
 export function isShutDownByTransition({ state }: Turn, node: string): boolean {
@@ -129,7 +124,7 @@ function handleResult(turn: Turn, node: NodeName, record: OperationRecord): void
     completeAction(turn, running.id, { failed });
     if (failed) abortAfterFailure(turn, running, `${description} failed`);
   } else if (action === undefined || !isHandled(dcState, action, record)) {
-    requestTransition(turn, `${description} ${describeOrigin(dcState, magic.key, record)}`);
+    requestTransition(turn, `${description} ${describeOrigin(turn, magic.key, record)}`);
   }
   if (isFailure(record) && countFailure(turn, node, record, { ignored })) awaitFailCount(turn, node);
 }
@@ -141,24 +136,15 @@ function isHandled(dcState: DcState | undefined, { id }: GraphAction, record: Op
   return interval === 0 || (executionStatus === EXECUTION.done && exitStatus === expectedExitStatus);
 }
 
-function describeOrigin(
-  dcState: DcState | undefined,
-  key: TransitionKey,
-  { interval }: OperationRecord,
-): string {
+function describeOrigin({ state }: Turn, key: TransitionKey, { interval }: OperationRecord): string {
   if (key.transition === OUTSIDE_TRANSITION) return 'was reported by an administrator';
-  if (key.run !== dcState?.run) return 'was ordered by another DC';
+  if (key.run !== state.dcState?.run) return 'was ordered by another DC';
   return interval > 0 ? 'changed' : 'arrived after its transition';
 }
 
 /** Handles the outcome of an order that has no history entry, such as a cancellation or a notification. */
-export function handleAcknowledgement(
-  turn: Turn,
-  from: NodeName,
-  transitionKey: string,
-  outcome: OrderOutcome,
-): void {
-  const action = findRunningAction(turn.state.dcState, transitionKey);
+export function handleAcknowledgement(turn: Turn, from: NodeName, key: string, outcome: OrderOutcome): void {
+  const action = findRunningAction(turn.state.dcState, key);
   if (action === undefined) return;
   completeAction(turn, action.id, { failed: outcome.kind === 'lost' });
   if (outcome.kind !== 'lost') return;
@@ -179,13 +165,9 @@ export function completeAction(turn: Turn, id: number, outcome: { readonly faile
 
 /** Actions with a higher priority than the failed one continue. */
 function abortAfterFailure(turn: Turn, { id }: GraphAction, reason: string): void {
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined) return;
   log(turn, 'info', reason);
-  const priority = (findSynapse(activeTransition, id)?.priority ?? 0) + 1;
-  updateDcState(turn, {
-    activeTransition: abortActions(activeTransition, { priority, completion: 'restart', reason }),
-  });
+  const priority = (findSynapse(getTransition(turn), id)?.priority ?? 0) + 1;
+  abortTransition(turn, { priority, completion: 'restart', reason });
 }
 
 /** Fails the resource actions of nodes that will not carry them out. A waiting notification would outlast the abort. */
@@ -193,27 +175,17 @@ export function failActionsOn(turn: Turn, nodes: readonly NodeName[]): void {
   const transition = turn.state.dcState?.activeTransition;
   if (transition === undefined || nodes.length === 0) return;
   for (const action of transition.index.actions) {
-    if (
-      action.kind === 'rsc_op' &&
-      nodes.some(node => node === nodeOf(action)) &&
-      isOpen(transition, action.id)
-    )
-      completeAction(turn, action.id, { failed: true });
+    const isAffected = action.kind === 'rsc_op' && nodes.some(node => node === nodeOf(action));
+    if (isAffected && isOpen(transition, action.id)) completeAction(turn, action.id, { failed: true });
   }
 }
 
 /** Confirms the shutdown actions of these nodes: they have left the cluster. */
 export function completeNodeShutdowns(turn: Turn, departedPeers: readonly NodeName[]): void {
-  const activeTransition = turn.state.dcState?.activeTransition;
-  if (activeTransition === undefined) return;
-  for (const { id, operation, node } of activeTransition.index.actions) {
-    if (
-      operation !== 'do_shutdown' ||
-      getActionPhase(activeTransition, id) !== 'running' ||
-      node === undefined
-    )
-      continue;
-    if (departedPeers.includes(nodeName(node.name))) completeAction(turn, id, { failed: false });
+  const transition = turn.state.dcState?.activeTransition;
+  for (const { id, operation, node } of transition === undefined ? [] : getRunningActions(transition)) {
+    if (operation === 'do_shutdown' && departedPeers.some(name => name === node?.name))
+      completeAction(turn, id, { failed: false });
   }
 }
 
@@ -226,12 +198,11 @@ export const findFirstDeadline = memoize(
 
 /** Fails the actions without a result in time. */
 export function enforceActionTimeouts(turn: Turn): void {
-  const { dcState } = turn.state;
-  const first = dcState && findFirstDeadline(dcState.actionDeadlines).at;
-  if (dcState === undefined || first === undefined || first > turn.env.now) return;
-  for (const [id, deadline] of dcState.actionDeadlines) {
-    const activeTransition = turn.state.dcState?.activeTransition;
-    const action = activeTransition === undefined ? undefined : findAction(activeTransition, id);
+  const { actionDeadlines } = getDcState(turn);
+  const first = findFirstDeadline(actionDeadlines).at;
+  if (first === undefined || first > turn.env.now) return;
+  for (const [id, deadline] of actionDeadlines) {
+    const action = findAction(getTransition(turn), id);
     if (deadline > turn.env.now || action === undefined) continue;
     const timeout = getActionAttribute(action, 'CRM_meta_timeout');
     const limit = timeout === undefined ? 'in time' : `within ${Number(timeout) / 1000} s`;

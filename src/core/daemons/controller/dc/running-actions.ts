@@ -6,11 +6,9 @@
  *
  * An adoption aborts the transition, so the next one carries the action on and holds what depends on it (`carried-actions.ts`).
  */
-import { readRemoteStates } from '../../../cib/remote-states.ts';
-import { sectionOf } from '../../../cib/sections.ts';
+
 import type { ResourceOrder } from '../../../messages/controller.ts';
-import { type NodeName, nodeId } from '../../../model/names.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
+import type { NodeName } from '../../../model/names.ts';
 import {
   isPending,
   type OperationRecord,
@@ -22,11 +20,12 @@ import { addRunningActions, findFreeId } from '../../../transition/continuation.
 import type { GraphAction } from '../../../transition/graph.ts';
 import { idOf } from '../../../xml/element.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
-import { nodeStateOf, readAgent } from '../node/history.ts';
+import { listHistories, nodeStateOf, readAgent } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
 import { log, type Turn, updateDcState } from '../turn.ts';
 import { findRunningAction } from './carried-actions.ts';
 import { setActionDeadline } from './dispatch.ts';
+import { listServedNodes } from './fail-counts.ts';
 import { nodeOf } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
@@ -65,11 +64,8 @@ export function adoptActions(turn: Turn, node: NodeName, orders: readonly Resour
   for (const [index, { transitionKey }] of unknown.entries()) adopted.set(transitionKey, firstId + index);
   updateDcState(turn, { activeTransition: addRunningActions(transition, actions), lastTransition, adopted });
   for (const action of actions) setActionDeadline(turn, action);
-  log(
-    turn,
-    'info',
-    `still running on ${node}: ${unknown.map(({ operationKey }) => operationKey).join(', ')}`,
-  );
+  const names = unknown.map(({ operationKey }) => operationKey);
+  log(turn, 'info', `still running on ${node}: ${names.join(', ')}`);
   requestTransition(turn, `${node} runs actions of an earlier transition`);
 }
 
@@ -85,20 +81,15 @@ const createAction = (id: number, order: ResourceOrder, peer: NodeName): GraphAc
 });
 
 /** The orders of the node and its remote nodes, according to their pending records. */
-export function listRecordedOrders({ cib, view }: ControllerState, peer: NodeName): readonly ResourceOrder[] {
-  if (cib === undefined) return [];
-  const served = [...readRemoteStates(cib).values()].filter(({ holder }) => holder === peer);
-  const nodes = [
-    { name: peer, id: view.members.get(peer) ?? nodeId('') },
-    ...served.map(({ name }) => ({ name, id: nodeId(name) })),
-  ];
-  return nodes.flatMap(node => {
-    const arrivals = [...findMigrationsTo(node.name, sectionOf(cib, 'status')).values()];
+export function listRecordedOrders(state: ControllerState, peer: NodeName): readonly ResourceOrder[] {
+  const { cib } = state;
+  return listServedNodes(state, peer).flatMap(node => {
+    const arrivals = [...findMigrationsTo(node.name, cib).values()];
     // Before its `migrate_from` is ordered, the target has a pending record with the key of `migrate_to`.
     const isOrdered = ({ operation, transitionKey }: OperationRecord, id: string) =>
       operation !== 'migrate_from' ||
       arrivals.some(to => to.resource === id && to.hasEnded && to.transitionKey !== transitionKey);
-    return (findHistoryElement(nodeStateOf(cib, node.id))?.children ?? []).flatMap(history => {
+    return listHistories(nodeStateOf(cib, node.id)).flatMap(history => {
       const resource = { ...readAgent(history), id: idOf(history) ?? '' };
       return readOperationRecords(history)
         .filter(record => isPending(record) && isOrdered(record, resource.id))

@@ -1,6 +1,6 @@
 import { addDuration, instant } from '../../../base/time.ts';
-import { abortActions, INFINITE_PRIORITY } from '../../../transition/active-transition.ts';
-import { log, type Turn, updateDcState } from '../turn.ts';
+import { type Abort, abortActions, INFINITE_PRIORITY } from '../../../transition/active-transition.ts';
+import { getDcState, log, type Turn, updateDcState } from '../turn.ts';
 
 /** Aborts the running transition and lets the scheduler compute another one. No effect if this node is not the DC. */
 export function requestTransition(turn: Turn, reason: string): void {
@@ -16,13 +16,12 @@ export function requestTransition(turn: Turn, reason: string): void {
       notBefore: instant(Math.max(dcState.notBefore, settledAt)),
     });
   }
-  if (dcState.activeTransition === undefined) return;
-  const activeTransition = abortActions(dcState.activeTransition, {
-    priority: INFINITE_PRIORITY,
-    completion: 'restart',
-    reason,
-  });
-  updateDcState(turn, { activeTransition });
+  abortTransition(turn, { priority: INFINITE_PRIORITY, completion: 'restart', reason });
+}
+
+export function abortTransition(turn: Turn, abort: Abort): void {
+  const transition = turn.state.dcState?.activeTransition;
+  if (transition !== undefined) updateDcState(turn, { activeTransition: abortActions(transition, abort) });
 }
 
 const MAX_FOLLOW_UPS = 5;
@@ -33,18 +32,17 @@ const MAX_FOLLOW_UPS = 5;
  * a row the configuration seems to have no stable state, and the DC waits for the next recheck.
  */
 export function requestFollowUp(turn: Turn): void {
-  const { dcState } = turn.state;
-  if (dcState === undefined || dcState.transitionRequest !== undefined) return;
-  if (dcState.followUps >= MAX_FOLLOW_UPS) {
+  const { transitionRequest, followUps } = getDcState(turn);
+  if (transitionRequest !== undefined) return;
+  if (followUps < MAX_FOLLOW_UPS)
+    updateDcState(turn, {
+      transitionRequest: 'the previous transition has finished',
+      followUps: followUps + 1,
+    });
+  else
     log(
       turn,
       'warning',
       `more to do after ${MAX_FOLLOW_UPS} transitions in a row: waiting for the next recheck`,
     );
-    return;
-  }
-  updateDcState(turn, {
-    transitionRequest: 'the previous transition has finished',
-    followUps: dcState.followUps + 1,
-  });
 }

@@ -1,8 +1,8 @@
 /**
  * The DC runs the scheduler and then the transition that it has computed, again and again. Invariants:
  *
- * 1. The scheduler runs only when no peer is joining and the ring is not changing, and when the CIB is agreed and has the present node states,
- *    cluster properties and quorum.
+ * 1. The scheduler runs, and actions start, only while the CIB is agreed and has the present node states, cluster properties
+ *    and quorum, no peer is joining, and the ring is not changing. Only a joined node gets orders.
  * 2. A computed transition is dropped if a new one has been requested in the meantime.
  * 3. A transition ends when all its actions have ended or, after an abort, when the running ones have. The next one starts
  *    then, or when only long actions are running: it carries these on (`long-actions.ts`, `carried-actions.ts`).
@@ -28,10 +28,20 @@ import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
 import { assertCurrentCib } from '../assertions.ts';
 import { isDelayedAction } from '../long-delay.ts';
-import type { ControllerState, DcState } from '../state.ts';
-import { log, send, type Turn, updateDcState } from '../turn.ts';
+import { type ControllerState, type DcState, NO_TRANSITION } from '../state.ts';
+import {
+  areSameInputs,
+  getCib,
+  getDcState,
+  getTransition,
+  isWriting,
+  log,
+  send,
+  type Turn,
+  updateDcState,
+} from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
-import { writeClusterProperties } from './cluster-properties.ts';
+import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
 import { dispatchActions } from './dispatch.ts';
 import { dropAnnouncedInstances, keepPlannedInstances } from './fenced-instances.ts';
 import { enforceFencingTimeouts } from './fencing.ts';
@@ -72,22 +82,20 @@ export function continueDcWork(turn: Turn): void {
 /** Brings node states and cluster properties up to date. Returns whether the scheduler may run. */
 function prepareCib(turn: Turn): boolean {
   const isAnyNodeJoining = continueJoins(turn);
-  const { cibAgreed, isRingChanging, pendingWrites, cib } = turn.state;
-  const { retryWriteAt } = turn.state.dcState ?? {};
-  if (!cibAgreed || isRingChanging || cib === undefined || isWriting(pendingWrites)) return false;
+  const { cibAgreed, isRingChanging, cib } = turn.state;
+  const { retryWriteAt } = getDcState(turn);
+  if (!cibAgreed || isRingChanging || cib === undefined || isWriting(turn.state, 'cluster-state'))
+    return false;
   if (retryWriteAt !== undefined && retryWriteAt > turn.env.now) return false;
   if (retryWriteAt !== undefined) updateDcState(turn, { retryWriteAt: undefined });
   if (deleteOutdatedNodeStates(turn, cib)) return false;
+  writeRootAttributes(turn, cib);
+  writeClusterProperties(turn, cib);
   // Node states are found by the ids and names of the entries.
-  const haveWritten = [
-    writeClusterProperties(turn),
-    writeNodeEntries(turn, cib) || writeNodeStates(turn),
-  ].includes(true);
-  return !haveWritten && !isAnyNodeJoining;
+  if (writeNodeEntries(turn, cib)) return false;
+  writeNodeStates(turn);
+  return !isWriting(turn.state, 'cluster-state') && !isAnyNodeJoining;
 }
-
-const isWriting = (pendingWrites: ControllerState['pendingWrites']): boolean =>
-  [...pendingWrites.values()].some(({ kind }) => kind === 'cluster-state');
 
 /** Requires that the CIB has `expected="down"` for these nodes: without it, a node that leaves would be fenced. */
 function sendShutdownOrders(turn: Turn): void {
@@ -100,19 +108,18 @@ function sendShutdownOrders(turn: Turn): void {
 
 /** Starts the actions that are due; returns whether there were any. They may have ended already. */
 function advanceTransition(turn: Turn, ready: boolean): boolean {
-  const { dcState, view, options } = turn.state;
-  const activeTransition = dcState?.activeTransition;
-  if (dcState === undefined || activeTransition === undefined) return false;
-  const { joins, loads } = dcState;
-  const inputs = { activeTransition, ready, view, options, joins, loads };
-  if (areEqualInputs(inputs, dcState.lastInputs)) {
-    checkForStall(turn, activeTransition, ready);
+  const { view, options } = turn.state;
+  const { activeTransition, joins, loads, lastInputs } = getDcState(turn);
+  if (activeTransition === undefined) return false;
+  const inputs = [ready, view, options, joins, loads];
+  if (areSameInputs([activeTransition, ...inputs], lastInputs)) {
+    checkForStall(turn, ready);
     return false;
   }
   const selection = selectActions(activeTransition, limitsFor(turn.state, activeTransition, ready));
   updateDcState(turn, {
     activeTransition: selection.activeTransition,
-    lastInputs: { ...inputs, activeTransition: selection.activeTransition },
+    lastInputs: [selection.activeTransition, ...inputs],
   });
   const hasChangedNodes = applyPseudoActions(turn, activeTransition, selection.activeTransition);
   dispatchActions(turn, selection.actions);
@@ -121,60 +128,37 @@ function advanceTransition(turn: Turn, ready: boolean): boolean {
     dropAnnouncedInstances(turn, selection.actions);
     return true;
   }
-  if (selection.verdict !== 'active') finishTransition(turn, selection.activeTransition, selection.verdict);
-  else checkForStall(turn, selection.activeTransition, ready);
+  if (selection.verdict !== 'active') finishTransition(turn, selection.verdict);
+  else checkForStall(turn, ready);
   return hasChangedNodes;
 }
-
-type AdvanceInputs = NonNullable<DcState['lastInputs']>;
-
-const areEqualInputs = (left: AdvanceInputs, right: AdvanceInputs | undefined): boolean =>
-  right !== undefined &&
-  left.activeTransition === right.activeTransition &&
-  left.ready === right.ready &&
-  left.view === right.view &&
-  left.options === right.options &&
-  left.joins === right.joins &&
-  left.loads === right.loads;
 
 /** How long a transition may wait, without a running action, for nodes that have not joined. */
 const STALL_TIMEOUT = seconds(60);
 
-function checkForStall(turn: Turn, activeTransition: ActiveTransition, ready: boolean): void {
-  const { dcState } = turn.state;
-  if (getRunningActions(activeTransition).length > 0) {
+function checkForStall(turn: Turn, ready: boolean): void {
+  const { stallDeadline } = getDcState(turn);
+  if (getRunningActions(getTransition(turn)).length > 0) {
     updateDcState(turn, { stallDeadline: undefined });
     return;
   }
   // A `pacemakerd` in a crash loop interrupts the agreement again and again, which must not renew the wait.
   if (!ready) return;
-  if (dcState?.stallDeadline === undefined) {
+  if (stallDeadline === undefined) {
     updateDcState(turn, { stallDeadline: addDuration(turn.env.now, STALL_TIMEOUT) });
-  } else if (dcState.stallDeadline <= turn.env.now) {
+  } else if (stallDeadline <= turn.env.now) {
     requestTransition(turn, 'the transition has stalled');
     // The abort alone would leave the notifications waiting.
-    finishTransition(turn, turn.state.dcState?.activeTransition ?? activeTransition, 'incomplete');
+    finishTransition(turn, 'incomplete');
   }
 }
 
-function finishTransition(
-  turn: Turn,
-  activeTransition: ActiveTransition,
-  verdict: 'complete' | 'incomplete' | 'terminated',
-): void {
+function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'terminated'): void {
+  const activeTransition = getTransition(turn);
   assert(getRunningActions(activeTransition).length === 0, 'a transition ends after its running actions');
-  const { carried = [], computing } = turn.state.dcState ?? {};
+  const { carried, computing } = getDcState(turn);
   const hasHeldActions = computing !== undefined || [...carried].some(([, { isAwaited }]) => isAwaited);
-  updateDcState(turn, {
-    activeTransition: undefined,
-    carried: new Map(),
-    adopted: new Map(),
-    filledQueues: new Set(),
-    recalls: new Map(),
-    recentDispatches: [],
-    stallDeadline: undefined,
-    actionDeadlines: new Map(),
-  });
+  updateDcState(turn, NO_TRANSITION);
   const { id } = activeTransition.graph;
   const reason = activeTransition.reason === undefined ? '' : `: ${activeTransition.reason}`;
   const level = verdict === 'terminated' ? 'err' : 'info';
@@ -216,12 +200,13 @@ function findRunReason(dcState: DcState, now: Instant): 'change' | 'follow-up' |
 }
 
 function runScheduler(turn: Turn): void {
-  const reason = turn.state.dcState && findRunReason(turn.state.dcState, turn.env.now);
-  if (reason !== undefined) adoptActionsOfAbsentNodes(turn);
-  const { dcState, cib, nextEffect } = turn.state;
-  if (reason === undefined || dcState === undefined || cib === undefined) return;
+  const reason = findRunReason(getDcState(turn), turn.env.now);
+  if (reason === undefined) return;
+  adoptActionsOfAbsentNodes(turn);
+  const dcState = getDcState(turn);
+  const { nextEffect } = turn.state;
   assertCurrentCib(turn.state);
-  assert(!isWriting(turn.state.pendingWrites), 'the scheduler gets the present node states');
+  assert(!isWriting(turn.state, 'cluster-state'), 'the scheduler gets the present node states');
   assert(dcState.computing === undefined, 'the scheduler computes one transition at a time');
   const { activeTransition, notBefore } = dcState;
   const inFlight = activeTransition === undefined ? [] : listActions(listOpenSynapses(activeTransition));
@@ -240,7 +225,7 @@ function runScheduler(turn: Turn): void {
   turn.effects.push({
     kind: 'compute-transition',
     effect: nextEffect,
-    cib: addFencedInstances(addQuorumLoss(turn.state, cib), dcState.fencedInstances),
+    cib: addFencedInstances(addQuorumLoss(turn.state, getCib(turn)), dcState.fencedInstances),
     now: hostNow(turn.env),
     transition,
   });
@@ -265,9 +250,7 @@ export function startTransition(turn: Turn, effect: number, { graph }: ComputedT
   const previous = dcState.activeTransition;
   if (previous !== undefined) publishTransition(turn, previous.graph.id, 'incomplete');
   const { activeTransition, started } =
-    previous === undefined
-      ? beginAlone(numbered)
-      : carryActions(turn, dcState, { previous, inFlightIds, graph: numbered });
+    previous === undefined ? beginAlone(numbered) : carryActions(turn, numbered, inFlightIds);
   log(turn, 'info', `transition ${transition} starts: ${started.length} actions`);
   const recheckAt = toDeadline(turn.env, graph.recheckAt);
   updateDcState(turn, {

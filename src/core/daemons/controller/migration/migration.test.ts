@@ -117,7 +117,7 @@ test('the target keeps results from after the end of migrate_to', () => {
   );
   bench.run(5000);
   assert.deepEqual(bench.history('c'), ['r_last_0 0:7', 'r_migrate_from_0 0:0']);
-  assert.deepEqual([...bench.controller('c').local.incomingMigrations.pending], []);
+  assert.deepEqual([...bench.controller('c').local.incomingMigrations], []);
   bench.killSupervisor('b');
   bench.killExecutor('b');
   bench.startExecutor('b');

@@ -19,17 +19,13 @@
 import { memoize } from '../../../base/memoize.ts';
 import { type Instant, instant, milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import type { ResourceOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
-import {
-  isMigration,
-  isPending,
-  OperationRecord,
-  readOperationRecords,
-} from '../../../operation-history/operation-record.ts';
-import { attribute, child, type XmlElement } from '../../../xml/element.ts';
-import { nodeStateOf, readAgent } from '../node/history.ts';
+import { isMigration, isPending, OperationRecord } from '../../../operation-history/operation-record.ts';
+import { attribute, child, idOf, type XmlElement } from '../../../xml/element.ts';
+import { readAgent, readRecords } from '../node/history.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';
 import type { Turn } from '../turn.ts';
 
@@ -50,13 +46,16 @@ export interface OutgoingMigration {
   readonly hasEnded: boolean;
 }
 
+const listStatus = (cib: XmlElement | undefined): readonly XmlElement[] =>
+  (cib && sectionOf(cib, 'status'))?.children ?? [];
+
 /** Finds the migrations to a node in the histories of all sources; by source and resource. */
 export function findMigrationsTo(
   target: NodeName,
-  status: XmlElement | undefined,
-): ReadonlyMap<string, OutgoingMigration> {
+  cib: XmlElement | undefined,
+): Map<string, OutgoingMigration> {
   const migrations = new Map<string, OutgoingMigration>();
-  for (const nodeState of status?.children ?? []) {
+  for (const nodeState of listStatus(cib)) {
     const resources = findHistoryElement(nodeState);
     for (const { resource, record } of resources === undefined ? [] : findMigrateToRecords(resources)) {
       if (record.migrationTarget !== target) continue;
@@ -99,18 +98,14 @@ const findMigrateToRecords = (resources: XmlElement): readonly MigrateToRecord[]
     return entry === undefined ? [] : [{ resource, record: new OperationRecord(entry) }];
   });
 
-/** Whether the target has recorded the migration with this transition key as pending. */
-export function isRecordedByTarget(
-  cib: XmlElement,
-  { target, resource, transitionKey }: { target: string; resource: string; transitionKey: string },
-): boolean {
-  const resources = findHistoryElement(nodeStateOf(cib, target));
-  const history = resources === undefined ? undefined : child(resources, 'lrm_resource', resource);
-  const entry = history === undefined ? undefined : child(history, 'lrm_rsc_op', migrateFromKey(resource));
-  if (entry === undefined) return false;
-  const record = new OperationRecord(entry);
-  return isPending(record) && record.transitionKey === transitionKey;
-}
+/** Whether the target has recorded the migration of this order as pending. */
+export const isRecordedByTarget = (target: XmlElement | undefined, order: ResourceOrder): boolean =>
+  readRecords(target, order.resource.id).some(
+    record =>
+      record.id === migrateFromKey(order.resource.id) &&
+      isPending(record) &&
+      record.transitionKey === order.transitionKey,
+  );
 
 /** Whether an operation of the resource is running on this node, apart from recurring ones. */
 export const isOperationRunning = ({ running }: LocalState, resource: string): boolean =>
@@ -118,34 +113,20 @@ export const isOperationRunning = ({ running }: LocalState, resource: string): b
 
 /** The time to record for an operation at `time`: for a resource that migrates, after all records of other nodes. */
 export function changeTimeAfterPeers(
-  turn: Turn,
+  { state, env }: Turn,
   { resource, operation }: { readonly resource: string; readonly operation: string },
   time: Instant,
 ): Instant {
-  if (!isMigration({ operation }) && !hasMigratedOnPeer(turn, resource)) return time;
-  const records = recordsOfPeers(turn, resource);
+  const peers = listStatus(state.cib).filter(nodeState => idOf(nodeState) !== env.node.id);
+  const hasMigrated = (nodeState: XmlElement) => {
+    const resources = findHistoryElement(nodeState);
+    return resources !== undefined && findMigratedResources(resources).has(resource);
+  };
+  if (!isMigration({ operation }) && !peers.some(hasMigrated)) return time;
+  const records = peers.flatMap(nodeState => readRecords(nodeState, resource));
   // Records have times in seconds. Within the same second, neither record counts as the later one.
   const latest = Math.max(0, ...records.map(({ lastChange = 0 }) => lastChange));
   return Math.floor(time / 1000) < latest ? instant((latest + 1) * 1000) : time;
-}
-
-function hasMigratedOnPeer({ state: { cib }, env }: Turn, resource: string): boolean {
-  return (
-    (cib && sectionOf(cib, 'status'))?.children.some(nodeState => {
-      const resources =
-        attribute(nodeState, 'id') === env.node.id ? undefined : findHistoryElement(nodeState);
-      return resources !== undefined && findMigratedResources(resources).has(resource);
-    }) === true
-  );
-}
-
-function recordsOfPeers({ state: { cib }, env }: Turn, resource: string): readonly OperationRecord[] {
-  const status = cib === undefined ? undefined : sectionOf(cib, 'status');
-  return (status?.children ?? []).flatMap(nodeState => {
-    const resources = attribute(nodeState, 'id') === env.node.id ? undefined : findHistoryElement(nodeState);
-    const history = resources === undefined ? undefined : child(resources, 'lrm_resource', resource);
-    return history === undefined ? [] : readOperationRecords(history);
-  });
 }
 
 /** The nodes that any history names as the target of a migration. */

@@ -1,17 +1,18 @@
 /** The target of live migrations. The invariants are in `protocol.ts`. */
 
+import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords } from '../../../operation-history/format-record.ts';
 import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
-import { withoutRecords, withRecords } from '../node/history.ts';
+import { addRecords, deleteRecords, listRecords } from '../node/history.ts';
 import { writeResourceHistory } from '../node/history-writes.ts';
 import { isConfigured } from '../node/local-probes.ts';
 import { deleteResourceHistory } from '../node/orders.ts';
 import type { IncomingMigration } from '../state.ts';
-import { executingNode, type Turn, updateLocal } from '../turn.ts';
+import { areSameInputs, executingNode, isJoinAccepted, type Turn, updateLocal } from '../turn.ts';
 import {
   changeTimeAfterPeers,
   findMigrationsTo,
@@ -22,37 +23,28 @@ import {
 
 /** Adapts this node's history to the migrations that other nodes have recorded with this node as target. */
 export function trackIncomingMigrations(turn: Turn): void {
-  const { cib, cibAgreed, join, local } = turn.state;
-  const { history, running, incomingMigrations, executor } = local;
-  if (cib === undefined || !cibAgreed || history === undefined || executor !== 'ready') return;
-  if (join?.phase !== 'accepted' && join?.phase !== 'joined') return;
-  const status = sectionOf(cib, 'status');
-  const { lastInputs } = incomingMigrations;
-  if (lastInputs?.status === status && lastInputs?.history === history && lastInputs?.running === running) {
-    return;
-  }
-  const migrations = findMigrationsTo(turn.env.node.name, status);
+  const { cib, cibAgreed, local } = turn.state;
+  if (!cibAgreed || local.executor !== 'ready' || !isJoinAccepted(turn.state)) return;
+  // The inputs from before this check: changes that it makes are checked next time.
+  const migrationInputs = [cib && sectionOf(cib, 'status'), local.history, local.running];
+  if (areSameInputs(migrationInputs, local.migrationInputs)) return;
+  updateLocal(turn, { migrationInputs });
+  const migrations = findMigrationsTo(turn.env.node.name, cib);
   for (const [key, migration] of migrations) followMigration(turn, key, migration);
-  for (const [key, migration] of turn.state.local.incomingMigrations.pending) {
+  for (const [key, migration] of turn.state.local.incomingMigrations) {
     if (!migrations.has(key)) handleMissingSource(turn, key, migration);
   }
-  // The inputs from before this check: changes that it has made are checked next time.
-  updateLocal(turn, {
-    incomingMigrations: { ...turn.state.local.incomingMigrations, lastInputs: { status, history, running } },
-  });
-}
-
-/** After a new comparison of executor and history, pending migrations are recorded again. */
-export function resetIncomingMigrations(turn: Turn): void {
-  updateLocal(turn, { incomingMigrations: { pending: new Map() } });
 }
 
 function followMigration(turn: Turn, key: string, migration: OutgoingMigration): void {
   const { resource, transitionKey, hasEnded } = migration;
-  const incoming = turn.state.local.incomingMigrations.pending.get(key);
+  const incoming = turn.state.local.incomingMigrations.get(key);
   if (!hasEnded) {
     const isRecorded = incoming?.transitionKey === transitionKey && hasPendingRecord(turn, resource);
-    if (!isRecorded) recordMigration(turn, key, migration, incoming?.firstCall);
+    if (isRecorded) return;
+    const firstCall = incoming?.firstCall ?? turn.state.local.nextCall;
+    setMigration(turn, key, { resource, transitionKey, firstCall });
+    recordMigration(turn, migration);
   } else if (incoming?.transitionKey !== transitionKey) {
     return;
   } else if (incoming.firstCallAfterEnd === undefined) {
@@ -63,14 +55,7 @@ function followMigration(turn: Turn, key: string, migration: OutgoingMigration):
 }
 
 /** Records a pending `migrate_from`, which allows the source to start. */
-function recordMigration(
-  turn: Turn,
-  key: string,
-  { resource, agent, source, transitionKey }: OutgoingMigration,
-  firstCall: number | undefined,
-): void {
-  const { history, nextCall } = turn.state.local;
-  if (history === undefined) return;
+function recordMigration(turn: Turn, { resource, agent, source, transitionKey }: OutgoingMigration): void {
   const operation = 'migrate_from';
   const records = createRecords({
     resource,
@@ -86,10 +71,7 @@ function recordMigration(
     parameters: { CRM_meta_migrate_source: source, CRM_meta_migrate_target: turn.env.node.name },
     origin: 'record_pending_op',
   });
-  setMigration(turn, key, { resource, transitionKey, firstCall: firstCall ?? nextCall });
-  updateLocal(turn, {
-    history: withRecords(history, resource, history.get(resource)?.agent ?? agent, records),
-  });
+  addRecords(turn, resource, { agent: turn.state.local.history?.get(resource)?.agent ?? agent, records });
   writeResourceHistory(turn, resource, []);
 }
 
@@ -124,43 +106,31 @@ function handleMissingSource(turn: Turn, key: string, migration: IncomingMigrati
  */
 function discardResults(turn: Turn, key: string, migration: IncomingMigration): void {
   const { cib, local } = turn.state;
-  const { history, incomingMigrations, nextCall } = local;
   const { resource } = migration;
   const isMigrateFrom = ({ id }: OperationRecord) => id === migrateFromKey(resource);
-  if (isConfigured(cib, resource) || history === undefined || !hasPendingRecord(turn, resource)) {
-    const pending = new Map(
-      [...incomingMigrations.pending].filter(([, incoming]) => incoming.resource !== resource),
-    );
-    updateLocal(turn, { incomingMigrations: { ...incomingMigrations, pending } });
-    if (history !== undefined) {
-      updateLocal(turn, { history: withoutRecords(history, resource, isMigrateFrom) });
-    }
+  if (isConfigured(cib, resource) || !hasPendingRecord(turn, resource)) {
+    const others = [...local.incomingMigrations].filter(([, incoming]) => incoming.resource !== resource);
+    updateLocal(turn, { incomingMigrations: new Map(others) });
+    deleteRecords(turn, resource, isMigrateFrom);
     deleteResourceHistory(turn, resource);
     return;
   }
-  const remaining = withoutRecords(history, resource, record => !isMigrateFrom(record));
-  if (remaining === history && migration.firstCallAfterEnd !== undefined) return;
-  setMigration(turn, key, { ...migration, firstCallAfterEnd: nextCall });
-  updateLocal(turn, { history: remaining });
+  const hasDeleted = deleteRecords(turn, resource, record => !isMigrateFrom(record));
+  if (!hasDeleted && migration.firstCallAfterEnd !== undefined) return;
+  setMigration(turn, key, { ...migration, firstCallAfterEnd: local.nextCall });
   writeResourceHistory(turn, resource, []);
 }
 
 function setMigration(turn: Turn, key: string, migration: IncomingMigration): void {
-  const { incomingMigrations } = turn.state.local;
-  const pending = new Map(incomingMigrations.pending).set(key, migration);
-  updateLocal(turn, { incomingMigrations: { ...incomingMigrations, pending } });
+  updateLocal(turn, { incomingMigrations: withEntry(turn.state.local.incomingMigrations, key, migration) });
 }
 
 /** For a migration after which a result shows whether the resource is here: deletes its pending record, too. */
 function removeMigration(turn: Turn, key: string, { resource, transitionKey }: IncomingMigration): void {
-  const { incomingMigrations, history } = turn.state.local;
-  const pending = new Map(incomingMigrations.pending);
-  pending.delete(key);
-  updateLocal(turn, { incomingMigrations: { ...incomingMigrations, pending } });
+  updateLocal(turn, { incomingMigrations: withoutEntry(turn.state.local.incomingMigrations, key) });
   const record = migrateFromRecord(turn, resource);
-  if (history === undefined || record === undefined) return;
-  if (!isPending(record) || record.transitionKey !== transitionKey) return;
-  updateLocal(turn, { history: withoutRecords(history, resource, other => other === record) });
+  if (record === undefined || !isPending(record) || record.transitionKey !== transitionKey) return;
+  deleteRecords(turn, resource, other => other === record);
   writeResourceHistory(turn, resource, []);
 }
 
@@ -174,6 +144,4 @@ function hasPendingRecord(turn: Turn, resource: string): boolean {
 
 /** Whether this node has recorded a result of the resource with this call or a later one. */
 const hasResultSince = ({ state }: Turn, resource: string, firstCall: number): boolean =>
-  [...(state.local.history?.get(resource)?.records.values() ?? [])].some(
-    ({ interval, call }) => interval === 0 && call >= firstCall,
-  );
+  listRecords(state, resource).some(({ interval, call }) => interval === 0 && call >= firstCall);

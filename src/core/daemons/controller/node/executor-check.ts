@@ -2,8 +2,7 @@
  * Finds out whether the executor hangs. It then neither runs monitors nor stops services, while the node seems to work.
  * Its successor continues with the services and their monitors, so a hanging executor is killed.
  */
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
-import type { ControllerState } from '../state.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 
 const PING_INTERVAL = seconds(10);
@@ -11,9 +10,6 @@ const ANSWER_TIMEOUT = seconds(20);
 
 /** If the deadline was missed by more than this, `pacemakerd` itself was stopped, and the answer may be waiting. */
 const MAX_DELAY = seconds(5);
-
-export const executorCheckDeadline = ({ local }: ControllerState): Instant | undefined =>
-  local.executorCheck?.until;
 
 /** The executor has to answer until the timeout is over. */
 export const expectAnswer = (turn: Turn): void =>

@@ -7,9 +7,9 @@ import { addDuration, type Instant, milliseconds, seconds } from '../../../base/
 import type { ClientReply } from '../../../messages/client.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
-import { child, element, idOf, type XmlElement } from '../../../xml/element.ts';
+import { child, childrenNamed, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History, WritePurpose } from '../state.ts';
-import { log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
+import { isJoinAccepted, isWriting, log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
 import { formatHistory, formatResource, nodeStateOf, xpathOfLrm, xpathOfResource } from './history.ts';
 
 type HistoryWrite = Extract<WritePurpose, { readonly kind: 'history' }>;
@@ -37,12 +37,8 @@ export function writeResourceHistory(
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });
   } else if (isInCib(turn.state, id, resource)) {
-    writeCib(
-      turn,
-      { operation: 'replace', xpath, input: formatResource(resource, history) },
-      purpose,
-      sendBy,
-    );
+    const input = formatResource(resource, history);
+    writeCib(turn, { operation: 'replace', xpath, input }, purpose, sendBy);
   } else {
     addToCib(turn, formatHistory(new Map([[resource, history]]), id), purpose, sendBy);
   }
@@ -59,7 +55,7 @@ function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resour
     purpose => purpose.kind === 'history' && purpose.resource === resource,
   );
   if (lastWrite?.kind === 'history') return lastWrite.isDeletion !== true;
-  const resources = cib === undefined ? undefined : findHistoryElement(nodeStateOf(cib, nodeId));
+  const resources = findHistoryElement(nodeStateOf(cib, nodeId));
   return resources !== undefined && child(resources, 'lrm_resource', resource) !== undefined;
 }
 
@@ -72,48 +68,40 @@ function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: I
   writeCib(turn, { operation: 'modify', section: 'status', input, allowCreate: true }, purpose, sendBy);
 }
 
-export function handleHistoryWrite(
-  turn: Turn,
-  { resource, results }: HistoryWrite,
-  outcome: ClientReply,
-): void {
+export function handleHistoryWrite(turn: Turn, write: HistoryWrite, outcome: ClientReply): void {
+  const { resource = 'all resources', results } = write;
   if (outcome.ok) {
     acknowledgeResults(turn, results);
     return;
   }
-  const subject = resource ?? 'all resources';
-  log(turn, 'warning', `writing the history of ${subject} failed (${outcome.refusal}): trying again`);
+  log(turn, 'warning', `writing the history of ${resource} failed (${outcome.refusal}): trying again`);
   updateLocal(turn, {
     rewriteAt: addDuration(turn.env.now, RETRY_DELAY),
     unsavedResults: [...turn.state.local.unsavedResults, ...results],
   });
 }
 
-function acknowledgeResults(turn: Turn, results: readonly number[]): void {
+export function acknowledgeResults(turn: Turn, results: readonly number[]): void {
   for (const result of results) sendToExecutor(turn, { kind: 'acknowledge', result });
 }
 
+export const scheduleRewrite = (turn: Turn): void => updateLocal(turn, { rewriteAt: turn.env.now });
+
 /** At `rewriteAt`, corrects the history in the CIB: for a few resources only theirs, and else the whole one. */
 export function rewriteHistory(turn: Turn): void {
-  const { cib, cibAgreed, local, pendingWrites, join } = turn.state;
+  const { cib, cibAgreed, local } = turn.state;
   const { history, rewriteAt, unsavedResults } = local;
-  // The scheduler takes a history in the CIB for up to date. So there must be none before the node joins.
-  if (join?.phase !== 'accepted' && join?.phase !== 'joined') return;
-  if (rewriteAt === undefined || rewriteAt > turn.env.now) return;
-  if (history === undefined || cib === undefined || !cibAgreed) return;
-  if ([...pendingWrites.values()].some(({ kind }) => kind === 'history')) return;
+  if (rewriteAt === undefined || rewriteAt > turn.env.now || history === undefined) return;
+  if (!isJoinAccepted(turn.state) || !cibAgreed || isWriting(turn.state, 'history')) return;
   updateLocal(turn, { rewriteAt: undefined, unsavedResults: [] });
   const { id } = turn.env.node;
   const nodeState = nodeStateOf(cib, id);
-  const oldLrm = nodeState === undefined ? undefined : child(nodeState, 'lrm');
   const newLrm = formatHistory(history, id);
   const purpose = { kind: 'history', results: unsavedResults } as const;
-  if (oldLrm === undefined) {
-    addToCib(turn, newLrm, purpose);
-    return;
-  }
   const changed = findChangedResources(findHistoryElement(nodeState), history);
-  if (changed?.length === 0) {
+  if (nodeState === undefined || child(nodeState, 'lrm') === undefined) {
+    addToCib(turn, newLrm, purpose);
+  } else if (changed?.length === 0) {
     acknowledgeResults(turn, unsavedResults);
   } else if (changed !== undefined && unsavedResults.length === 0 && changed.length < history.size / 4) {
     const sendBy = addDuration(turn.env.now, milliseconds(1));
@@ -124,18 +112,12 @@ export function rewriteHistory(turn: Turn): void {
 }
 
 /** The resources whose histories differ from the recorded ones. `undefined` if the CIB has not one element for each. */
-function findChangedResources(
-  recorded: XmlElement | undefined,
-  history: History,
-): readonly string[] | undefined {
-  const elements = new Map(
-    recorded?.children.filter(({ name }) => name === 'lrm_resource').map(xml => [idOf(xml), xml]),
-  );
-  if (elements.size !== recorded?.children.length || elements.has(undefined)) return undefined;
-  return [...new Set([...history.keys(), ...elements.keys()])].flatMap(id => {
-    const [old, present] = [elements.get(id), history.get(id ?? '')];
-    const isEqual =
-      old !== undefined && present !== undefined && isEqualTree(old, formatResource(id ?? '', present));
-    return isEqual ? [] : (id ?? []);
+function findChangedResources(recorded: XmlElement | undefined, history: History): string[] | undefined {
+  const resources = recorded === undefined ? [] : childrenNamed(recorded, 'lrm_resource');
+  const elements = new Map(resources.map(xml => [idOf(xml) ?? '', xml]));
+  if (elements.size !== recorded?.children.length || elements.has('')) return undefined;
+  return [...new Set([...history.keys(), ...elements.keys()])].filter(id => {
+    const [old, present] = [elements.get(id), history.get(id)];
+    return old === undefined || present === undefined || !isEqualTree(old, formatResource(id, present));
   });
 }

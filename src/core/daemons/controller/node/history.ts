@@ -3,33 +3,57 @@
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
+import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isDiscovery,
   isFailure,
   isLastFailure,
-  isMigration,
   isPending,
   OperationRecord,
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
-import { attribute, child, element, withAttribute, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, element, walk, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
-import type { History, ResourceHistory } from '../state.ts';
+import type { ControllerState, History, ResourceHistory } from '../state.ts';
+import { type Turn, updateLocal } from '../turn.ts';
 
-/** Replaces records with the same ids. Removes the resource's shutdown lock. */
-export function withRecords(
-  history: History,
-  resource: string,
-  agent: ResourceHistory['agent'],
-  newRecords: readonly OperationRecord[],
-): History {
-  const records = new Map(history.get(resource)?.records);
-  for (const record of newRecords) {
+export const listRecords = ({ local }: ControllerState, resource: string): readonly OperationRecord[] => [
+  ...(local.history?.get(resource)?.records.values() ?? []),
+];
+
+/** Changes the history of this node; `history-writes.ts` passes that on to the CIB. `undefined` deletes the resource. */
+export function setResourceHistory(turn: Turn, resource: string, value: ResourceHistory | undefined): void {
+  const { history } = turn.state.local;
+  if (history === undefined) return;
+  updateLocal(turn, {
+    history: value ? withEntry(history, resource, value) : withoutEntry(history, resource),
+  });
+}
+
+type Addition = Pick<ResourceHistory, 'agent' | 'lock'> & { readonly records: readonly OperationRecord[] };
+
+/** Replaces records with the same ids. Removes the resource's shutdown lock, unless it is given. */
+export function addRecords(turn: Turn, resource: string, added: Addition): void {
+  const records = new Map(turn.state.local.history?.get(resource)?.records);
+  for (const record of added.records) {
     const proof = record.operation === 'demote' ? findProofOfRecovery(records, resource) : undefined;
     if (proof !== undefined) records.set(proof.id ?? '', proof);
     records.set(record.id ?? '', record);
   }
-  return withEntry(history, resource, { agent, records });
+  setResourceHistory(turn, resource, { ...added, records });
+}
+
+/** Returns whether there were any. */
+export function deleteRecords(
+  turn: Turn,
+  resource: string,
+  isDeleted: (record: OperationRecord) => boolean,
+): boolean {
+  const history = turn.state.local.history?.get(resource);
+  if (history === undefined || ![...history.records.values()].some(isDeleted)) return false;
+  const records = new Map([...history.records].filter(([, record]) => !isDeleted(record)));
+  setResourceHistory(turn, resource, { ...history, records });
+  return true;
 }
 
 /**
@@ -47,53 +71,14 @@ function findProofOfRecovery(
   return new OperationRecord(withAttribute(last.xml, 'id', last.operationKey));
 }
 
-export function withLock(history: History, resource: string, lock: string): History {
-  const resourceHistory = history.get(resource);
-  if (resourceHistory === undefined) return history;
-  return withEntry(history, resource, { ...resourceHistory, lock });
-}
-
-/** Returns the same object if no record matches. */
-export function withoutRecords(
-  history: History,
-  resource: string,
-  isDeleted: (record: OperationRecord) => boolean,
-): History {
-  const resourceHistory = history.get(resource);
-  if (resourceHistory === undefined || ![...resourceHistory.records.values()].some(isDeleted)) return history;
-  const records = new Map([...resourceHistory.records].filter(([, record]) => !isDeleted(record)));
-  return withEntry(history, resource, { ...resourceHistory, records });
-}
-
-export const withoutResource = (history: History, resource: string): History =>
-  withoutEntry(history, resource);
-
-/** Drops the history of a resource, except records of a pending migration. */
-export function withPendingMigrationOnly(history: History, resource: string): History {
-  const resourceHistory = history.get(resource);
-  const records = new Map(
-    [...(resourceHistory?.records ?? [])].filter(([, record]) => isPending(record) && isMigration(record)),
-  );
-  if (resourceHistory === undefined || records.size === 0) return withoutResource(history, resource);
-  return withEntry(history, resource, { agent: resourceHistory.agent, records });
-}
-
 export function formatResource(
   id: string,
   { agent, lock, needsProbe, records }: ResourceHistory,
 ): XmlElement {
   const { type, class: standard, provider, container } = agent;
-  const attributes = {
-    id,
-    type,
-    class: standard,
-    provider,
-    container,
-    'shutdown-lock': lock,
-    'needs-probe': needsProbe,
-  };
+  const marks = { 'shutdown-lock': lock, 'needs-probe': needsProbe };
   const entries = [...records.values()].map(({ xml }) => xml);
-  return element('lrm_resource', attributes, entries);
+  return element('lrm_resource', { id, type, class: standard, provider, container, ...marks }, entries);
 }
 
 export function formatHistory(history: History, nodeId: string): XmlElement {
@@ -129,11 +114,34 @@ export function readAgent(resource: XmlElement): ResourceHistory['agent'] {
   };
 }
 
-export function nodeStateOf(cib: XmlElement, nodeId: string): XmlElement | undefined {
-  const status = sectionOf(cib, 'status');
-  return status === undefined ? undefined : child(status, 'node_state', nodeId);
+export function nodeStateOf(cib: XmlElement | undefined, nodeId: string): XmlElement | undefined {
+  const status = cib && sectionOf(cib, 'status');
+  return status && child(status, 'node_state', nodeId);
 }
 
-export const xpathOfLrm = (nodeId: string): string => `/cib/status/node_state[@id=${quoteXPath(nodeId)}]/lrm`;
+export function readNodeField(cib: XmlElement | undefined, nodeId: string, name: string): string | undefined {
+  const nodeState = nodeStateOf(cib, nodeId);
+  return nodeState && attribute(nodeState, name);
+}
+
+export function readTransientAttribute(nodeState: XmlElement | undefined, name: string): string | undefined {
+  const attributes = nodeState && child(nodeState, 'transient_attributes');
+  const pair = attributes && [...walk(attributes)].find(pair => attribute(pair, 'name') === name);
+  return pair && attribute(pair, 'value');
+}
+
+/** The elements `lrm_resource`. */
+export const listHistories = (nodeState: XmlElement | undefined): readonly XmlElement[] =>
+  findHistoryElement(nodeState)?.children ?? [];
+
+/** The records of one resource in the CIB. */
+export function readRecords(nodeState: XmlElement | undefined, resource: string): readonly OperationRecord[] {
+  const resources = findHistoryElement(nodeState);
+  const history = resources && child(resources, 'lrm_resource', resource);
+  return history === undefined ? [] : readOperationRecords(history);
+}
+
+export const xpathOfNodeState = (id: string): string => `/cib/status/node_state[@id=${quoteXPath(id)}]`;
+export const xpathOfLrm = (nodeId: string): string => `${xpathOfNodeState(nodeId)}/lrm`;
 export const xpathOfResource = (nodeId: string, resource: string): string =>
   `${xpathOfLrm(nodeId)}/lrm_resources/lrm_resource[@id=${quoteXPath(resource)}]`;

@@ -6,7 +6,8 @@ import { FEATURE_SET } from '../../../model/version.ts';
 import { areServedNodesWritten } from '../remote/holder.ts';
 import { onAllNodes } from '../remote/served-node.ts';
 import type { ControllerState } from '../state.ts';
-import { log, send, stopController, type Turn, updateLocal, writeNodeAttribute } from '../turn.ts';
+import { isWriting, log, send, stopController, type Turn, writeNodeAttribute } from '../turn.ts';
+import { scheduleRewrite } from './history-writes.ts';
 import { restoreOrder } from './local-probes.ts';
 import { applyStartState } from './start-state.ts';
 import { updateStorageAttributes } from './storage.ts';
@@ -25,7 +26,7 @@ export function continueJoin(turn: Turn): void {
   } else if (join.phase === 'accepted' && isHistoryWritten(turn.state) && areServedNodesWritten(turn.state)) {
     // After the confirmation, the scheduler takes the CIB for all that runs here. A standby at the start must be there, too.
     applyStartState(turn);
-    if ([...turn.state.pendingWrites.values()].some(({ kind }) => kind === 'start-state')) return;
+    if (isWriting(turn.state, 'start-state')) return;
     updateState(turn, { join: { id: join.id, phase: 'joined' } });
     const { incarnation } = turn.env.host;
     send(turn, dc, { kind: 'join_confirm', join: join.id, incarnation, running: listRunningOrders(turn) });
@@ -59,12 +60,13 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
     return;
   }
   updateState(turn, { join: { id: answer.join, phase: 'accepted' } });
-  onAllNodes(turn, node => updateLocal(node, { rewriteAt: turn.env.now }));
+  onAllNodes(turn, scheduleRewrite);
   writeNodeAttribute(turn, turn.env.node.name, '#feature-set', FEATURE_SET);
   updateStorageAttributes(turn);
 }
 
-function isHistoryWritten({ cibAgreed, local, pendingWrites }: ControllerState): boolean {
-  if (!cibAgreed || local.executor !== 'ready' || local.rewriteAt !== undefined) return false;
-  return ![...pendingWrites.values()].some(({ kind }) => kind === 'history');
-}
+const isHistoryWritten = (state: ControllerState): boolean =>
+  state.cibAgreed &&
+  state.local.executor === 'ready' &&
+  state.local.rewriteAt === undefined &&
+  !isWriting(state, 'history');

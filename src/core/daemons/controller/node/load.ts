@@ -1,14 +1,13 @@
 /** This node reports its load to the DC: when it joins, and when the load or a limit has changed. */
 
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import { computeLoadLevel, getNodeLimit, type LoadLevel, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { parseTransitionKey } from '../../../operation-history/transition-key.ts';
 import { hasLongDelay } from '../long-delay.ts';
 import type { ControllerState } from '../state.ts';
-import { log, send, type Turn, updateLocal } from '../turn.ts';
+import { isJoinAccepted, log, send, type Turn, updateLocal } from '../turn.ts';
 
-const NO_JOIN = 0;
 const CHECK_INTERVAL = seconds(30);
 /** For each processor, if neither the cluster nor the host has a limit. */
 const ACTIONS_PER_PROCESSOR = 2;
@@ -18,25 +17,21 @@ const ACTIONS_PER_PROCESSOR = 2;
  * later: it is always high while a host is starting, when the cluster should start its services without delay.
  */
 export function reportLoad(turn: Turn): void {
-  const { dc, join, local, options } = turn.state;
+  const { dc, local, options } = turn.state;
   const last = local.lastLoadCheck;
-  if (dc === undefined || (join?.phase !== 'accepted' && join?.phase !== 'joined')) {
-    // Each DC counts its joins from 1, so the next join can have the same number.
-    if (last !== undefined && last.join !== NO_JOIN)
-      updateLocal(turn, { lastLoadCheck: { ...last, join: NO_JOIN } });
+  if (dc === undefined || !isJoinAccepted(turn.state)) {
+    if (last?.isReported) updateLocal(turn, { lastLoadCheck: { ...last, isReported: false } });
     return;
   }
   const { host, now } = turn.env;
   const isDue = last !== undefined && last.nextAt <= now;
-  const isSameJoin = last?.join === join.id;
-  if (isSameJoin && last?.options === options && !isDue) return;
   const level = isDue ? measureLevel(turn, last.level) : (last?.level ?? 'normal');
   const actionLimit =
     (host.actionLimit ?? options.nodeActionLimit) || host.processors * ACTIONS_PER_PROCESSOR;
   const nextAt = last === undefined || isDue ? addDuration(now, CHECK_INTERVAL) : last.nextAt;
-  updateLocal(turn, { lastLoadCheck: { join: join.id, options, nextAt, level, actionLimit } });
-  if (isSameJoin && last?.level === level && last.actionLimit === actionLimit) return;
-  send(turn, dc, { kind: 'throttle', level, actionLimit });
+  const isNew = !last?.isReported || last.level !== level || last.actionLimit !== actionLimit;
+  if (isNew || isDue) updateLocal(turn, { lastLoadCheck: { isReported: true, nextAt, level, actionLimit } });
+  if (isNew) send(turn, dc, { kind: 'throttle', level, actionLimit });
 }
 
 /** How many further operations this node may start now, beginning with this order. Those on its remote nodes count. */
@@ -64,6 +59,3 @@ function measureLevel(turn: Turn, lastLevel: LoadLevel): LoadLevel {
   }
   return level;
 }
-
-export const loadCheckDeadline = ({ dc, local }: ControllerState): Instant | undefined =>
-  dc === undefined ? undefined : local.lastLoadCheck?.nextAt;

@@ -2,6 +2,7 @@
  * Probes that this node starts by itself. The DC probes only configured resources. A resource that is neither configured
  * nor in the history would stay active unnoticed.
  */
+import { withEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
@@ -16,27 +17,24 @@ import { acceptOrder } from './waiting-orders.ts';
 
 /** Handles the executor's report that a resource without a history may be active. */
 export function addUnrecordedResource(turn: Turn, action: ExecutorAction): void {
-  const unrecordedResources = new Map(turn.state.local.unrecordedResources);
-  updateLocal(turn, { unrecordedResources: unrecordedResources.set(action.resource, { action }) });
+  const unrecordedResources = withEntry(turn.state.local.unrecordedResources, action.resource, { action });
+  updateLocal(turn, { unrecordedResources });
 }
 
 /** Probes the unrecorded resources that are not configured. While one is configured, it waits for the DC's probe. */
 export function probeUnrecordedResources(turn: Turn): void {
   const { cib, local } = turn.state;
-  const { executor, history } = local;
-  if (executor !== 'ready' || history === undefined || cib === undefined) return;
-  const resources = sectionOf(cib, 'resources');
+  if (local.executor !== 'ready') return;
+  const resources = cib && sectionOf(cib, 'resources');
   for (const [resource, { action, configuredIn }] of local.unrecordedResources) {
-    const hasHistory = history.has(resource);
+    const hasHistory = local.history?.has(resource);
     if (!hasHistory && configuredIn !== undefined && configuredIn === resources) continue;
     const waitsForDc = !hasHistory && isConfigured(cib, resource);
     const unrecordedResources = new Map(turn.state.local.unrecordedResources);
     unrecordedResources.delete(resource);
-    if (waitsForDc && resources !== undefined) {
-      unrecordedResources.set(resource, { action, configuredIn: resources });
-    }
+    if (waitsForDc && resources) unrecordedResources.set(resource, { action, configuredIn: resources });
     updateLocal(turn, { unrecordedResources });
-    if (!hasHistory && !waitsForDc) acceptOrder(turn, createLocalProbe(turn, action));
+    if (!hasHistory && !waitsForDc) runLocally(turn, 'monitor', action);
   }
 }
 
@@ -45,9 +43,6 @@ export function isConfigured(cib: XmlElement | undefined, resource: string): boo
   const id = stripInstanceNumber(resource);
   return resources !== undefined && [...walk(resources)].some(element => attribute(element, 'id') === id);
 }
-
-export const createLocalProbe = (turn: Turn, action: ExecutorAction): ResourceOrder =>
-  createLocalOrder(turn, action, { operation: 'monitor', expectedExitStatus: OCF.notRunning });
 
 /** The order that has caused an action. */
 export const restoreOrder = (
@@ -62,19 +57,17 @@ export const restoreOrder = (
   transitionKey: userData,
 });
 
-/** Creates an order with the parameters of an earlier operation. */
-export const createLocalOrder = (
-  turn: Turn,
-  action: ExecutorAction,
-  { operation, expectedExitStatus }: { readonly operation: string; readonly expectedExitStatus: number },
-): ResourceOrder => ({
-  ...restoreOrder(turn, { ...action, operation, interval: milliseconds(0) }),
-  attributes: { ...action.parameters, CRM_meta_interval: '0', CRM_meta_timeout: String(action.timeout) },
-  transitionKey: formatTransitionKey({
-    // Makes the key unique.
-    action: turn.state.local.nextCall,
-    transition: LOCAL_TRANSITION,
-    expectedExitStatus,
-    run: NO_DC,
-  }),
-});
+/** The key of a probe or a stop that no DC has ordered. The call makes it unique. */
+export function formatLocalKey(operation: 'monitor' | 'stop', call: number): string {
+  const expectedExitStatus = operation === 'stop' ? OCF.ok : OCF.notRunning;
+  return formatTransitionKey({ action: call, transition: LOCAL_TRANSITION, expectedExitStatus, run: NO_DC });
+}
+
+/** Probes or stops a resource with the parameters of an earlier action. */
+export function runLocally(turn: Turn, operation: 'monitor' | 'stop', action: ExecutorAction): void {
+  acceptOrder(turn, {
+    ...restoreOrder(turn, { ...action, operation, interval: milliseconds(0) }),
+    attributes: { ...action.parameters, CRM_meta_interval: '0', CRM_meta_timeout: String(action.timeout) },
+    transitionKey: formatLocalKey(operation, turn.state.local.nextCall),
+  });
+}

@@ -20,6 +20,7 @@ import {
 } from '../../../operation-history/format-record.ts';
 import type { LocalState } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { listRecords, setResourceHistory } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { parseReloadRules } from './reload-rules.ts';
 
@@ -57,10 +58,7 @@ export function requestMetadata(turn: Turn, action: ExecutorAction): void {
 }
 
 /** If the agent fails, its earlier metadata stay in use. */
-export function handleMetadata(
-  turn: Turn,
-  reply: Extract<ExecutorReply, { readonly kind: 'metadata' }>,
-): void {
+export function handleMetadata(turn: Turn, reply: Extract<ExecutorReply, { kind: 'metadata' }>): void {
   const { reloadRules, metadataRequests } = turn.state.local;
   const request = metadataRequests.get(reply.request);
   if (request === undefined) return;
@@ -71,39 +69,27 @@ export function handleMetadata(
   if (JSON.stringify(rules) === JSON.stringify(reloadRules.get(agentName))) return;
   updateLocal(turn, { reloadRules: withEntry(reloadRules, agentName, rules) });
   const actionsByResource = Map.groupBy(request.actions, ({ resource }) => resource);
-  for (const [resource, { agent }] of turn.state.local.history ?? []) {
-    if (formatAgent({ ...agent, standard: agent.class }) === agentName)
-      correctDigests(turn, resource, rules, actionsByResource.get(resource) ?? []);
+  const { history = [], runningParameters } = turn.state.local;
+  for (const [resource, old] of history) {
+    if (formatAgent({ ...old.agent, standard: old.agent.class }) !== agentName) continue;
+    const actions = actionsByResource.get(resource) ?? [];
+    const candidates = [
+      runningParameters.get(resource) ?? {},
+      ...actions.map(({ parameters }) => parameters),
+    ];
+    const records = new Map(old.records);
+    for (const [id, record] of records) records.set(id, withRuleDigests(record, rules, candidates));
+    if ([...records].every(([id, record]) => record === old.records.get(id))) continue;
+    setResourceHistory(turn, resource, { ...old, records });
+    // The corrections for all resources of the agent share a message.
+    writeResourceHistory(turn, resource, [], { sendBy: addDuration(turn.env.now, milliseconds(1)) });
   }
-}
-
-function correctDigests(
-  turn: Turn,
-  resource: string,
-  rules: ReloadRules,
-  actions: readonly ExecutorAction[],
-): void {
-  const { history, runningParameters } = turn.state.local;
-  const resourceHistory = history?.get(resource);
-  if (history === undefined || resourceHistory === undefined) return;
-  const candidates = [runningParameters.get(resource) ?? {}, ...actions.map(({ parameters }) => parameters)];
-  const records = new Map(
-    [...resourceHistory.records].map(([id, record]) => [id, withRuleDigests(record, rules, candidates)]),
-  );
-  if ([...records].every(([id, record]) => record === resourceHistory.records.get(id))) return;
-  updateLocal(turn, { history: withEntry(history, resource, { ...resourceHistory, records }) });
-  // The corrections for all resources of the agent share a message.
-  writeResourceHistory(turn, resource, [], { sendBy: addDuration(turn.env.now, milliseconds(1)) });
 }
 
 /**
  * Whether the metadata rule out a reload. The DC can have planned it from a record that has been corrected since; its next
  * transition restarts the resource.
  */
-export function isReloadImpossible(turn: Turn, { agent, resource }: ExecutorAction): boolean {
-  const records = [...(turn.state.local.history?.get(resource)?.records.values() ?? [])];
-  return (
-    reloadRulesOf(turn, agent) !== undefined &&
-    records.every(({ restartDigest }) => restartDigest === undefined)
-  );
-}
+export const isReloadImpossible = (turn: Turn, { agent, resource }: ExecutorAction): boolean =>
+  reloadRulesOf(turn, agent) !== undefined &&
+  listRecords(turn.state, resource).every(({ restartDigest }) => restartDigest === undefined);

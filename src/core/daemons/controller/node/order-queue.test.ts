@@ -4,13 +4,7 @@ import { advance, b, createDcTurn, listSent, NOW, setCib } from '../../../../tes
 import { updateState } from '../../../base/turn.ts';
 import { updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
-import {
-  addQueuedOrders,
-  continueOrderQueue,
-  expireOrderQueue,
-  handleRecall,
-  orderQueueDeadline,
-} from './order-queue.ts';
+import { addQueuedOrders, continueOrderQueue, expireOrderQueue, handleRecall } from './order-queue.ts';
 
 /** A node that has joined the DC `b`, with a limit of two actions. */
 function createNodeTurn(level = 'normal') {
@@ -57,7 +51,7 @@ test('a node starts its orders by their ranks, within its limit', () => {
   assert.equal(listRunning(turn), 'pq');
   updateLocal(turn, { running: new Map() });
   continueOrderQueue(turn);
-  assert.deepEqual([listRunning(turn), orderQueueDeadline(turn.state.local)], ['rs', undefined]);
+  assert.deepEqual([listRunning(turn), turn.state.local.orderQueue.period?.returnAt], ['rs', undefined]);
 });
 
 test('a high load leaves room for one action beside those of earlier transitions, within the configured limit', () => {
@@ -88,7 +82,7 @@ for (const [name, change] of Object.entries({
   'the loss of the executor': turn => updateLocal(turn, { executor: 'disconnected' }),
   'a failure': expireOrderQueue,
   'a recall': handleRecall,
-  '60 s': turn => Object.assign(turn.env, { now: orderQueueDeadline(turn.state.local) }),
+  '60 s': turn => Object.assign(turn.env, { now: turn.state.local.orderQueue.period?.returnAt }),
 }))
   test(`after ${name}, a node returns its queued orders`, () => {
     const turn = createNodeTurn();

@@ -4,19 +4,19 @@
  *
  * 1. A queued order starts only under the conditions in which it arrived: the same DC, join, membership and configuration, a
  *    working executor, no failure on this node and no recall since, and within `MAX_QUEUE_TIME`. Otherwise the node returns
- *    all its queued orders.
+ *    all its queued orders, and they are waiting again on the DC.
  * 2. The DC gets the returned orders after the CIB has withdrawn their pending records, and has all earlier results.
  */
+
 import { withEntry } from '../../../base/map-edits.ts';
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, seconds } from '../../../base/time.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { MAX_QUEUE_TIME, type QueuedOrder } from '../../../messages/controller.ts';
-import type { ControllerState, LocalState } from '../state.ts';
-import { send, type Turn, updateLocal } from '../turn.ts';
+import type { ControllerState, OrderQueue } from '../state.ts';
+import { areSameInputs, send, type Turn, updateLocal } from '../turn.ts';
 import { endBurst, findBurstDuration, shortenBurst } from './burst.ts';
 import { sendWaitingWrites } from './history-writes.ts';
 import { countFreeSlots } from './load.ts';
-import type { OrderQueue } from './order-queue-state.ts';
 import { isWrittenAhead } from './orders.ts';
 import { createWaitingOrder, startWaitingOrders } from './waiting-orders.ts';
 import { withdrawRecord } from './write-ahead.ts';
@@ -43,21 +43,9 @@ export function addQueuedOrders(turn: Turn, added: readonly QueuedOrder[]): void
     updateQueue(turn, { busySince: now, activations: undefined });
 }
 
-const readConditions = ({
-  dc,
-  join,
-  view,
-  isRingChanging,
-  cib,
-  local,
-}: ControllerState): readonly unknown[] => [
-  dc,
-  join,
-  view,
-  isRingChanging,
-  cib && sectionOf(cib, 'configuration'),
-  local.executor,
-];
+function readConditions({ dc, join, view, isRingChanging, cib, local }: ControllerState): readonly unknown[] {
+  return [dc, join, view, isRingChanging, cib && sectionOf(cib, 'configuration'), local.executor];
+}
 
 export function handleRecall(turn: Turn): void {
   returnQueuedOrders(turn);
@@ -75,15 +63,12 @@ export function expireOrderQueue(turn: Turn): void {
 export function continueOrderQueue(turn: Turn): void {
   const { period } = turn.state.local.orderQueue;
   if (period !== undefined) {
-    const hasChanged = readConditions(turn.state).some((value, i) => value !== period.conditions[i]);
+    const hasChanged = !areSameInputs(readConditions(turn.state), period.conditions);
     if (hasChanged || period.returnAt <= turn.env.now) returnQueuedOrders(turn);
     else startQueuedOrders(turn);
   }
   sendReturnedOrders(turn);
 }
-
-export const orderQueueDeadline = ({ orderQueue }: LocalState): Instant | undefined =>
-  orderQueue.period?.returnAt;
 
 function startQueuedOrders(turn: Turn): void {
   do startWaitingOrders(turn);
@@ -91,9 +76,13 @@ function startQueuedOrders(turn: Turn): void {
   const { orderQueue, waitingOrders } = turn.state.local;
   if (orderQueue.orders.length > 0 || waitingOrders.some(({ isQueued }) => isQueued)) return;
   // The results let the DC send further orders.
-  updateQueue(turn, { period: undefined, activeAt: turn.env.now, unawaited: new Map() });
-  sendWaitingWrites(turn);
+  endPeriod(turn);
   shortenBurst(turn);
+}
+
+function endPeriod(turn: Turn): void {
+  updateQueue(turn, { orders: [], period: undefined, activeAt: turn.env.now, unawaited: new Map() });
+  sendWaitingWrites(turn);
 }
 
 const isActivation = (queued: QueuedOrder | undefined): boolean =>
@@ -142,16 +131,8 @@ function returnQueuedOrders(turn: Turn): void {
   for (const waitingOrder of taken) withdrawRecord(turn, waitingOrder);
   endBurst(turn);
   const keys = [...taken, ...orderQueue.orders].map(({ order }) => order.transitionKey);
-  const returned = [...orderQueue.returned, ...keys];
-  updateQueue(turn, {
-    orders: [],
-    period: undefined,
-    activeAt: turn.env.now,
-    unawaited: new Map(),
-    returned,
-  });
-  sendWaitingWrites(turn);
-  updateQueue(turn, { lastWrite: turn.state.nextRequest - 1 });
+  updateQueue(turn, { returned: [...orderQueue.returned, ...keys], lastWrite: turn.state.nextRequest - 1 });
+  endPeriod(turn);
 }
 
 function sendReturnedOrders(turn: Turn): void {

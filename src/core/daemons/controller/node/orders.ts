@@ -1,7 +1,7 @@
 /** Executes orders of the DC: sends operations to the executor, and deletes history. */
 
 import { assert } from '../../../base/assert.ts';
-import { withEntry } from '../../../base/map-edits.ts';
+import { withoutEntry } from '../../../base/map-edits.ts';
 import { type Duration, milliseconds } from '../../../base/time.ts';
 import type { OrderOutcome, ResourceOrder } from '../../../messages/controller.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
@@ -11,19 +11,19 @@ import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords, isReload } from '../../../operation-history/format-record.ts';
 import {
   isLastFailure,
+  isMigration,
   isPending,
   isRecurring,
   mayBeActive,
 } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
-import type { ResourceHistory } from '../state.ts';
+import type { LocalState, ResourceHistory } from '../state.ts';
 import { executingNode, send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
-import { withoutRecords, withPendingMigrationOnly, withRecords } from './history.ts';
+import { addRecords, deleteRecords, listRecords, setResourceHistory } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf, requestMetadata } from './metadata.ts';
-import { findStartParameters } from './start-parameters.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
 
@@ -33,18 +33,25 @@ export function acknowledgeOrder(turn: Turn, transitionKey: string, outcome: Ord
   if (dc !== undefined) send(turn, dc, { kind: 'lrm_ack', transitionKey, outcome });
 }
 
+/** Gives up running operations that will have no result. */
+export function dropOperations(
+  turn: Turn,
+  isDropped: (action: ExecutorAction) => boolean,
+  outcome: OrderOutcome,
+): void {
+  const { running } = turn.state.local;
+  const dropped = [...running.values()].filter(isDropped);
+  if (dropped.length === 0) return;
+  updateLocal(turn, { running: new Map([...running].filter(([, action]) => !isDropped(action))) });
+  for (const { userData = '' } of dropped) acknowledgeOrder(turn, userData, outcome);
+}
+
 export function executeOrder(turn: Turn, order: ResourceOrder): void {
-  switch (order.operation) {
-    case 'cancel':
-      cancelOperation(turn, order);
-      return;
-    case 'delete':
-      deleteResourceHistory(turn, order.resource.id);
-      acknowledgeOrder(turn, order.transitionKey, SUCCESS);
-      return;
-    default:
-      startOperation(turn, order);
-  }
+  if (order.operation === 'cancel') cancelOperation(turn, order);
+  else if (order.operation === 'delete') {
+    deleteResourceHistory(turn, order.resource.id);
+    acknowledgeOrder(turn, order.transitionKey, SUCCESS);
+  } else startOperation(turn, order);
 }
 
 const intervalOf = ({ attributes }: ResourceOrder): Duration =>
@@ -67,33 +74,26 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
  * active, the executor reports that, and `local-probes.ts` handles the report.
  */
 export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
-  const { history } = turn.state.local;
-  if (history === undefined) return;
+  const { history, runningParameters } = turn.state.local;
   sendToExecutor(turn, { kind: 'forget', resource });
   // A stop that the DC has already planned needs the parameters of the active service.
-  const runningParameters = new Map(turn.state.local.runningParameters);
-  if (!mayBeActive([...(history.get(resource)?.records.values() ?? [])])) runningParameters.delete(resource);
-  const next =
-    remainder === undefined
-      ? withPendingMigrationOnly(history, resource)
-      : withEntry(history, resource, remainder);
-  updateLocal(turn, { history: next, runningParameters });
+  if (!mayBeActive(listRecords(turn.state, resource)))
+    updateLocal(turn, { runningParameters: withoutEntry(runningParameters, resource) });
+  setResourceHistory(turn, resource, remainder ?? selectPendingMigration(history?.get(resource)));
   writeResourceHistory(turn, resource, []);
-  reportDroppedMonitors(turn, resource);
+  // With the history, the executor drops recurring operations without a result. The DC may still wait for the first one.
+  const reason = 'the history of the resource was deleted';
+  dropOperations(turn, action => action.resource === resource && action.interval > 0, {
+    kind: 'lost',
+    reason,
+  });
 }
 
-/** With the history, the executor drops recurring operations without a result. The DC may still wait for the first one. */
-function reportDroppedMonitors(turn: Turn, resource: string): void {
-  const dropped = [...turn.state.local.running.values()].filter(
-    action => action.resource === resource && action.interval > 0,
+function selectPendingMigration(history: ResourceHistory | undefined): ResourceHistory | undefined {
+  const records = [...(history?.records ?? [])].filter(
+    ([, record]) => isPending(record) && isMigration(record),
   );
-  if (dropped.length === 0) return;
-  const running = new Map(turn.state.local.running);
-  for (const { call } of dropped) running.delete(call);
-  updateLocal(turn, { running });
-  for (const { userData = '' } of dropped) {
-    acknowledgeOrder(turn, userData, { kind: 'lost', reason: 'the history of the resource was deleted' });
-  }
+  return history && records.length > 0 ? { agent: history.agent, records: new Map(records) } : undefined;
 }
 
 /** Operations that leave the resource as it is. Its recurring operations continue meanwhile. */
@@ -107,7 +107,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
   if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
     // The monitor would fail although nothing is wrong. The next transition orders it again if it is still needed.
-    if (isMigratedInstance(turn, order)) deleteResourceHistory(turn, order.resource.id);
+    if (order.attributes.CRM_meta_clone !== undefined) deleteMigratedInstance(turn, order);
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
     return;
   }
@@ -151,10 +151,10 @@ function needsProbeFirst(turn: Turn, { resource, attributes }: ResourceOrder): b
  * After an interrupted migration, the scheduler counts the instance of a clone as active on the source for ever. Without
  * its history, the instance is probed.
  */
-const isMigratedInstance = (turn: Turn, order: ResourceOrder): boolean =>
-  order.attributes.CRM_meta_clone !== undefined &&
-  turn.state.local.history?.has(order.resource.id) === true &&
-  needsProbeFirst(turn, order);
+function deleteMigratedInstance(turn: Turn, order: ResourceOrder): void {
+  const { id } = order.resource;
+  if (turn.state.local.history?.has(id) && needsProbeFirst(turn, order)) deleteResourceHistory(turn, id);
+}
 
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
   const { resource, operation } = order;
@@ -181,19 +181,22 @@ const ENDING_OPERATIONS: ReadonlySet<string> = new Set(['demote', 'stop', 'notif
 /** After a change of a resource's agent, the order names the new one. Only the old one can stop the service that it has started. */
 function selectAgent(turn: Turn, { operation, resource }: ResourceOrder): ResourceHistory['agent'] {
   const history = turn.state.local.history?.get(resource.id);
-  return history !== undefined &&
-    ENDING_OPERATIONS.has(operation) &&
-    mayBeActive([...history.records.values()])
-    ? history.agent
-    : resource;
+  const isEnding = ENDING_OPERATIONS.has(operation) && mayBeActive(listRecords(turn.state, resource.id));
+  return history !== undefined && isEnding ? history.agent : resource;
+}
+
+type Parameters = ExecutorAction['parameters'];
+
+/** The parameters with which a resource is active, or is being started. Its stop needs them, also after its deletion. */
+export function findStartParameters(local: LocalState, resource: string): Parameters | undefined {
+  const start = [...local.running.values()].findLast(
+    action => action.resource === resource && ['start', 'migrate_from'].includes(action.operation),
+  );
+  return start?.parameters ?? local.runningParameters.get(resource);
 }
 
 /** A resource is stopped with the parameters that it was started with. Meta-attributes are those of the order. */
-function stopParameters(
-  turn: Turn,
-  resource: string,
-  orderParameters: Readonly<Record<string, string>>,
-): Readonly<Record<string, string>> {
+function stopParameters(turn: Turn, resource: string, orderParameters: Parameters): Parameters {
   const startParameters = findStartParameters(turn.state.local, resource);
   if (startParameters === undefined) return orderParameters;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith('CRM_meta_');
@@ -205,31 +208,20 @@ function stopParameters(
 
 /** Cancels the recurring operations before an operation that changes the resource; the transition schedules them again. */
 function cancelRecurringOperations(turn: Turn, resource: string): void {
-  const { history } = turn.state.local;
-  const resourceHistory = history?.get(resource);
-  if (history === undefined || resourceHistory === undefined) return;
-  for (const record of resourceHistory.records.values()) {
-    if (!isRecurring(record)) continue;
-    const { operation = 'monitor', interval } = record;
+  for (const { operation = 'monitor', interval } of listRecords(turn.state, resource).filter(isRecurring))
     sendToExecutor(turn, { kind: 'cancel', resource, operation, interval: milliseconds(interval) });
-  }
-  updateLocal(turn, {
-    history: withoutRecords(history, resource, record => isRecurring(record) && !isLastFailure(record)),
-  });
+  deleteRecords(turn, resource, record => isRecurring(record) && !isLastFailure(record));
 }
 
 /** Records an operation before it starts: if the DC is lost meanwhile, the next DC waits for the result. */
 export function recordPending(turn: Turn, action: ExecutorAction): void {
-  if (turn.state.local.history === undefined) return;
   addPendingRecord(turn, action);
   writeResourceHistory(turn, action.resource, []);
 }
 
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
-  const { history } = turn.state.local;
-  if (history === undefined) return;
   // Until the result of its probe, the resource must count as running.
-  if (action.operation === 'monitor' && history.get(action.resource)?.needsProbe === true) return;
+  if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,
@@ -242,7 +234,7 @@ export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
     changedAt: changeTimeAfterPeers(turn, action, hostNow(turn.env)),
     origin: 'record_pending_op',
   });
-  updateLocal(turn, { history: withRecords(history, action.resource, agentOf(action), records) });
+  addRecords(turn, action.resource, { agent: agentOf(action), records });
 }
 
 export const agentOf = ({ agent, parameters }: ExecutorAction): ResourceHistory['agent'] => ({

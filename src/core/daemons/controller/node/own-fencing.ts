@@ -6,14 +6,13 @@ import { updateState } from '../../../base/turn.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { isTrue } from '../../../model/boolean.ts';
 import { isSameNodeName, type NodeName } from '../../../model/names.ts';
-import { OCF } from '../../../model/operation-status.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
-import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { attribute, walk, type XmlElement } from '../../../xml/element.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
 import { log, sendToExecutor, type Turn } from '../turn.ts';
+import { formatLocalKey } from './local-probes.ts';
+import { findStartParameters } from './orders.ts';
 import { startShutdown } from './shutdown.ts';
-import { findStartParameters } from './start-parameters.ts';
 
 /** The configured timeouts of the stops are not known here. */
 const STOP_TIMEOUT = seconds(120);
@@ -41,7 +40,6 @@ function stopServices(turn: Turn): void {
     if (agent.class === 'stonith' || !mayBeActive([...records.values()])) continue;
     const { class: standard, ...name } = agent;
     const call = nextCall + index;
-    const key = { action: call, transition: LOCAL_TRANSITION, expectedExitStatus: OCF.ok, run: NO_DC };
     sendToExecutor(turn, {
       kind: 'execute',
       action: {
@@ -53,7 +51,7 @@ function stopServices(turn: Turn): void {
         interval: milliseconds(0),
         timeout: STOP_TIMEOUT,
         parameters: findStartParameters(turn.state.local, resource) ?? {},
-        userData: formatTransitionKey(key),
+        userData: formatLocalKey('stop', call),
       },
     });
   }

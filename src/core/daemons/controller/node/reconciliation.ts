@@ -1,18 +1,17 @@
 /**
  * After each connection to the executor, its list of operations is compared with the history. Invariants:
  *
- * 1. The history of a resource is deleted, so that the resource is probed, if it does not fit the executor's list:
+ * 1. The history of a resource is deleted, so that the resource is probed, if it has no shutdown lock and does not fit the list:
  *    a. The executor has no operation of the resource: the history is from before a restart of the executor. The history
  *       of a remote node can be from its previous holder, see `remote/takeover.ts`.
  *    b. A pending operation is neither running nor finished: its result is lost.
  *    c. The history has the resource as stopped, but the executor has started it: newer records are lost, for example
  *       because the older CIB of another partition has prevailed.
  * 2. A result that the history already has is acknowledged and not recorded again, so that no failure counts twice.
- * 3. The history of a resource with a shutdown lock stays until the resource is started.
- * 4. The history and the executor have the same recurring operations. A record without an operation is deleted, so that the
- *    DC schedules it again. An operation without a record is cancelled, because the scheduler would never do that.
- * 5. Running and queued operations have pending records.
- * 6. A resource that may be active and has no history is probed by this node itself: if it is not configured either, the DC
+ * 3. The history has the operations that the executor has. A running or queued one gets a pending record. The record of a
+ *    recurring one that is missing is deleted, so that the DC schedules it again. A recurring one without a record is
+ *    cancelled, because the scheduler would never do that.
+ * 4. A resource that may be active and has no history is probed by this node itself: if it is not configured either, the DC
  *    would never probe it.
  */
 
@@ -28,23 +27,18 @@ import {
   type OperationRecord,
 } from '../../../operation-history/operation-record.ts';
 import { formatTransitionMagic } from '../../../operation-history/transition-key.ts';
-import { resetIncomingMigrations } from '../migration/target.ts';
 import type { History, Listing } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
-import { nodeStateOf, withoutRecords, withoutResource } from './history.ts';
+import { deleteRecords, listRecords, nodeStateOf, setResourceHistory } from './history.ts';
 import { executeHistoryRequests } from './history-requests.ts';
-import { createLocalProbe } from './local-probes.ts';
+import { runLocally } from './local-probes.ts';
 import { requestMetadata } from './metadata.ts';
-import { acknowledgeOrder, recordPending } from './orders.ts';
+import { dropOperations, recordPending } from './orders.ts';
 import { handleResult } from './results.ts';
 import { restoreHistory } from './saved-history.ts';
-import { acceptOrder } from './waiting-orders.ts';
 
-export function handleExecutorConnection(
-  turn: Turn,
-  kind: 'executor-connected' | 'executor-disconnected',
-): void {
+export function handleExecutorConnection(turn: Turn, kind: `executor-${'connected' | 'disconnected'}`): void {
   updateLocal(turn, { listing: undefined, executorCheck: undefined });
   if (kind === 'executor-disconnected') {
     updateLocal(turn, { executor: 'disconnected', metadataRequests: new Map() });
@@ -59,31 +53,27 @@ export function handleExecutorConnection(
 export function reconcileHistory(turn: Turn): void {
   const { cib, cibAgreed, local } = turn.state;
   const { listing } = local;
-  if (listing === undefined || cib === undefined || !cibAgreed) return;
-  updateLocal(turn, { listing: undefined });
+  if (listing === undefined || !cibAgreed) return;
   const results = listing.unacknowledged.filter(({ action }) => action.asker === 'controller');
   const recorded = findHistoryElement(nodeStateOf(cib, turn.env.node.id));
   const oldHistory = local.history ?? restoreHistory(recorded, local.savedHistory);
-  const history = withoutOutdatedRecords(oldHistory, listing, {
-    results,
-    isRemote: turn.holder !== undefined,
-  });
-  resetIncomingMigrations(turn);
   updateLocal(turn, {
+    listing: undefined,
     executor: 'ready',
-    history,
+    history: oldHistory,
     nextCall: Math.max(local.nextCall, findHighestCall(oldHistory, listing) + 1),
     runningParameters: new Map([
-      ...listing.recurring
-        .map(({ resource, parameters }) => [resource, parameters] as const)
-        .filter(() => turn.holder !== undefined),
+      ...listParameters(turn.holder === undefined ? [] : listing.recurring),
       ...local.runningParameters,
-      ...[...listing.known, ...listing.begun.filter(isUnfinishedStart)].map(
-        ({ resource, parameters }) => [resource, parameters] as const,
-      ),
+      ...listParameters([...listing.known, ...listing.begun.filter(isUnfinishedStart)]),
     ]),
     rewriteAt: turn.env.now,
+    // Pending migrations are recorded again.
+    incomingMigrations: new Map(),
+    migrationInputs: [],
   });
+  deleteOutdatedRecords(turn, listing, results);
+  const { history } = turn.state.local;
   requestMetadataOfActiveResources(turn, listing);
   reportLostOrders(turn, listing, results);
   recordRunningOperations(turn, listing.running);
@@ -103,10 +93,13 @@ export function reconcileHistory(turn: Turn): void {
 /** Their records can be from an earlier release, or from a time when the metadata could not be read. */
 function requestMetadataOfActiveResources(turn: Turn, { known, running, recurring }: Listing): void {
   for (const action of [...known, ...running, ...recurring]) {
-    const records = turn.state.local.history?.get(action.resource)?.records.values() ?? [];
-    if (action.asker === 'controller' && mayBeActive([...records])) requestMetadata(turn, action);
+    if (action.asker === 'controller' && mayBeActive(listRecords(turn.state, action.resource)))
+      requestMetadata(turn, action);
   }
 }
+
+const listParameters = (actions: readonly ExecutorAction[]) =>
+  actions.map(({ resource, parameters }) => [resource, parameters] as const);
 
 /** Such a start has no result, but its stop needs its parameters. */
 function isUnfinishedStart({ unfinished }: ExecutorAction): boolean {
@@ -128,16 +121,13 @@ function probeResourcesWithoutHistory(turn: Turn, { begun, running }: Listing): 
   const busyResources = new Set(running.map(({ resource }) => resource));
   for (const action of begun) {
     if (busyResources.has(action.resource) || turn.state.local.history?.has(action.resource)) continue;
-    acceptOrder(turn, createLocalProbe(turn, action));
+    runLocally(turn, 'monitor', action);
   }
 }
 
-/** Deletes the records that do not fit the executor's list: invariants 1, 3 and 4. */
-function withoutOutdatedRecords(
-  oldHistory: History,
-  { known, running, recurring, begun }: Listing,
-  { results, isRemote }: { readonly results: readonly ExecutorResult[]; readonly isRemote: boolean },
-): History {
+/** Deletes the records that do not fit the executor's list: invariants 1 and 3. */
+function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly ExecutorResult[]): void {
+  const { known, running, recurring, begun } = listing;
   const executorResources = new Set(known.map(({ resource }) => resource));
   const possiblyActive = new Set(begun.map(({ resource }) => resource));
   const currentOperations = new Set([...running, ...results.map(({ action }) => action)].map(operationKeyOf));
@@ -146,17 +136,16 @@ function withoutOutdatedRecords(
     isPending(record) && !isRecurring(record) && !currentOperations.has(record.operationKey);
   const isDropped = (record: OperationRecord) =>
     isRecurring(record) && !isLastFailure(record) && !recurringOperations.has(record.operationKey);
-  let history = oldHistory;
-  for (const [resource, { records, lock }] of oldHistory) {
+  for (const [resource, { records, lock }] of turn.state.local.history ?? []) {
     if (lock !== undefined) continue;
     const resourceRecords = [...records.values()];
     const isOutdated =
-      (!isRemote && !executorResources.has(resource)) ||
+      (turn.holder === undefined && !executorResources.has(resource)) ||
       (possiblyActive.has(resource) && !mayBeActive(resourceRecords)) ||
       resourceRecords.some(isLost);
-    history = isOutdated ? withoutResource(history, resource) : withoutRecords(history, resource, isDropped);
+    if (isOutdated) setResourceHistory(turn, resource, undefined);
+    else deleteRecords(turn, resource, isDropped);
   }
-  return history;
 }
 
 const operationKeyOf = ({ resource, operation, interval }: ExecutorAction): string =>
@@ -176,17 +165,10 @@ function findHighestCall(history: History, { running, recurring, unacknowledged,
 
 /** Reports the orders that the executor neither runs nor has finished: it has not received them, or has restarted. */
 function reportLostOrders(turn: Turn, listing: Listing, results: readonly ExecutorResult[]): void {
-  const listedCalls = new Set(
-    [...listing.running, ...listing.recurring, ...results.map(({ action }) => action)].map(
-      ({ call }) => call,
-    ),
-  );
-  const lostActions = [...turn.state.local.running.values()].filter(({ call }) => !listedCalls.has(call));
-  const running = new Map([...turn.state.local.running].filter(([call]) => listedCalls.has(call)));
-  updateLocal(turn, { running });
-  for (const { userData = '' } of lostActions) {
-    acknowledgeOrder(turn, userData, { kind: 'lost', reason: 'the connection to the executor was lost' });
-  }
+  const listed = [...listing.running, ...listing.recurring, ...results.map(({ action }) => action)];
+  const listedCalls = new Set(listed.map(({ call }) => call));
+  const reason = 'the connection to the executor was lost';
+  dropOperations(turn, ({ call }) => !listedCalls.has(call), { kind: 'lost', reason });
 }
 
 /** Adopts the running and queued operations of an executor that has outlived the previous controller. */
@@ -210,8 +192,8 @@ const pendingRecordId = (action: ExecutorAction): string =>
   replacesLastRecord(action) ? lastRecordId(action.resource) : operationKeyOf(action);
 
 /** Whether the history has this very result. */
-function isRecorded(history: History, { action, status, exitStatus }: ExecutorResult): boolean {
+function isRecorded(history: History | undefined, { action, status, exitStatus }: ExecutorResult): boolean {
   const magic = formatTransitionMagic(status, exitStatus, action.userData ?? '');
-  const records = [...(history.get(action.resource)?.records.values() ?? [])];
+  const records = [...(history?.get(action.resource)?.records.values() ?? [])];
   return records.some(({ call, transitionMagic }) => call === action.call && transitionMagic === magic);
 }

@@ -1,5 +1,6 @@
 /** Records the results of operations in the history. */
 
+import { withoutEntry } from '../../../base/map-edits.ts';
 import { durationBetween, type Instant, instant } from '../../../base/time.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
@@ -11,12 +12,11 @@ import {
   replacesLastRecord,
 } from '../../../operation-history/format-record.ts';
 import { isFailure, isProbe } from '../../../operation-history/operation-record.ts';
-import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
-import type { History } from '../state.ts';
-import { executingNode, sendAlerts, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { changeTimeAfterPeers } from '../migration/protocol.ts';
+import { executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
-import { withLock, withoutRecords, withRecords } from './history.ts';
-import { writeResourceHistory } from './history-writes.ts';
+import { addRecords, deleteRecords, listRecords } from './history.ts';
+import { acknowledgeResults, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
 import { expireOrderQueue } from './order-queue.ts';
 import { acknowledgeOrder, agentOf, SUCCESS } from './orders.ts';
@@ -27,57 +27,36 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
   const running = new Map(turn.state.local.running);
   if (running.delete(action.call)) updateLocal(turn, { running });
-  if (status === EXECUTION.cancelled) {
-    sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
-    handleCancellation(turn, action);
-  } else if (action.operation === 'notify') {
-    sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
-    // The exit status of a notification is ignored.
-    acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
-  } else {
-    recordResult(turn, result);
-  }
+  // The history may have been deleted, and the recurring operation with it, before this result arrived.
+  const isOutdated = action.interval > 0 && !turn.state.local.history?.has(action.resource);
+  const hasRecord = status !== EXECUTION.cancelled && action.operation !== 'notify' && !isOutdated;
+  if (hasRecord) recordResult(turn, result);
+  else acknowledgeResults(turn, [result.result]);
+  if (status === EXECUTION.cancelled) handleCancellation(turn, action);
+  // The exit status of a notification is ignored.
+  else if (action.operation === 'notify') acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
 }
 
+type Cancelled = Pick<ExecutorAction, 'resource' | 'operation' | 'interval' | 'userData'>;
+
 /** Also called if there was no operation to cancel. */
-export function handleCancellation(
-  turn: Turn,
-  {
-    resource,
-    operation,
-    interval,
-    userData,
-  }: Pick<ExecutorAction, 'resource' | 'operation' | 'interval' | 'userData'>,
-): void {
+export function handleCancellation(turn: Turn, { resource, operation, interval, userData }: Cancelled): void {
   if (interval === 0) {
     acknowledgeOrder(turn, userData ?? '', { kind: 'lost', reason: 'the operation was cancelled' });
     return;
   }
   const key = formatOperationKey(resource, operation, interval);
-  const cancelling = new Map(turn.state.local.cancelling);
-  const transitionKey = cancelling.get(key);
+  const transitionKey = turn.state.local.cancelling.get(key);
   if (transitionKey === undefined) return;
-  cancelling.delete(key);
-  updateLocal(turn, { cancelling });
-  const { history } = turn.state.local;
-  if (history !== undefined) {
-    const remaining = withoutRecords(history, resource, ({ id }) => id === key);
-    updateLocal(turn, { history: remaining });
-    if (remaining !== history) writeResourceHistory(turn, resource, []);
-  }
+  updateLocal(turn, { cancelling: withoutEntry(turn.state.local.cancelling, key) });
+  if (deleteRecords(turn, resource, ({ id }) => id === key)) writeResourceHistory(turn, resource, []);
   acknowledgeOrder(turn, transitionKey, SUCCESS);
 }
 
 function recordResult(turn: Turn, result: ExecutorResult): void {
-  const { history, runningParameters } = turn.state.local;
-  if (history === undefined) return;
+  const { runningParameters } = turn.state.local;
   const { action } = result;
   const { resource } = action;
-  if (action.interval > 0 && !history.has(resource)) {
-    // The history was deleted, and the recurring operation with it, before this result arrived.
-    sendToExecutor(turn, { kind: 'acknowledge', result: result.result });
-    return;
-  }
   // After a move of its connection, only a monitor shows the parameters of a service on a remote node.
   const isInherited = turn.holder !== undefined && action.interval > 0 && !runningParameters.has(resource);
   if (setsParameters(result) || isInherited) {
@@ -85,23 +64,14 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   }
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
-  let newHistory = isAbsent(result) ? withoutMigrateTo(history, resource) : history;
-  if (isInstanceStarted(result)) {
-    newHistory = withoutRecords(newHistory, resource, ({ operation }) => operation === 'migrate_to');
-  }
+  if (endsMigration(result)) deleteRecords(turn, resource, ({ operation }) => operation === 'migrate_to');
   if (replacesLastRecord(action) && !superseded) {
-    // `withRecords` may have set the record of a promotion aside for this demotion.
+    // `addRecords` may have set the record of a promotion aside for this demotion.
     const kept = action.operation === 'demote' ? 'promote' : undefined;
-    newHistory = withoutRecords(
-      newHistory,
-      resource,
-      record => isSuperseded(record) && record.operation !== kept,
-    );
+    deleteRecords(turn, resource, record => isSuperseded(record) && record.operation !== kept);
   }
-  newHistory = withRecords(newHistory, resource, agentOf(action), records);
   const lock = findShutdownLock(turn, result);
-  if (lock !== undefined) newHistory = withLock(newHistory, resource, lock);
-  updateLocal(turn, { history: newHistory });
+  addRecords(turn, resource, { agent: agentOf(action), records, ...(lock && { lock }) });
   if (records.some(isFailure)) expireOrderQueue(turn);
   const sendBy = records.some(isFailure) ? undefined : findSendTime(turn, action);
   writeResourceHistory(turn, resource, [result.result], { sendBy });
@@ -118,34 +88,22 @@ function hasRunningSuccessor(turn: Turn, action: ExecutorAction): boolean {
   return replacesLastRecord(action) && successors.some(replacesLastRecord);
 }
 
-/** Whether a probe has found the resource stopped. */
-const isAbsent = ({ action, status, exitStatus }: ExecutorResult): boolean =>
-  isProbe(action) && status === EXECUTION.done && exitStatus === OCF.notRunning;
-
 /**
- * After a migration from this node, the record of the probe replaces that of the final stop. The `migrate_to` record must
- * go, too: without the stop, it would look like an unfinished migration.
+ * After these results, an earlier `migrate_to` would look unfinished. A probe that finds the resource stopped replaces the
+ * record of the final stop. For an instance of a clone, the scheduler reads a failed `migrate_to` as unfinished even after
+ * a later start, and stops the instance again and again.
  */
-function withoutMigrateTo(history: History, resource: string): History {
-  const key = migrateToKey(resource);
-  return withoutRecords(history, resource, ({ id }) => id === key);
+function endsMigration(result: ExecutorResult): boolean {
+  const { action, status, exitStatus } = result;
+  if (isProbe(action)) return status === EXECUTION.done && exitStatus === OCF.notRunning;
+  return action.operation === 'start' && action.parameters.CRM_meta_clone !== undefined && isSuccess(result);
 }
-
-/**
- * For an instance of a clone, the scheduler reads a failed `migrate_to` as unfinished even after a later start, and
- * stops the instance again and again.
- */
-const isInstanceStarted = (result: ExecutorResult): boolean =>
-  result.action.operation === 'start' &&
-  result.action.parameters.CRM_meta_clone !== undefined &&
-  isSuccess(result);
 
 /** With `shutdown-lock`, a resource that stops for a shutdown stays reserved for this node. Returns the shutdown time. */
 function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefined {
   const { options, cib } = turn.state;
   const { operation, agent, parameters } = result.action;
-  if (!options.shutdownLock || cib === undefined || operation !== 'stop' || !isSuccess(result))
-    return undefined;
+  if (!options.shutdownLock || operation !== 'stop' || !isSuccess(result)) return undefined;
   if (agent.standard === 'stonith' || parameters.CRM_meta_clone !== undefined) return undefined;
   return findShutdownTime(cib, turn.env.node.id);
 }
@@ -156,7 +114,7 @@ function findShutdownLock(turn: Turn, result: ExecutorResult): string | undefine
  */
 function changeTimeAfterEarlierRuns({ state }: Turn, result: ExecutorResult): Instant {
   const { action, status, exitStatus, startedAt, changedAt = startedAt } = result;
-  const others = [...(state.local.history?.get(action.resource)?.records.values() ?? [])].filter(
+  const others = listRecords(state, action.resource).filter(
     record =>
       record.call === action.call && (record.executionStatus !== status || record.exitStatus !== exitStatus),
   );

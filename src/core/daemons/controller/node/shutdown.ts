@@ -8,13 +8,12 @@ import { addDuration, type Instant, instant, seconds } from '../../../base/time.
 import { updateState } from '../../../base/turn.ts';
 import type { NodeId, NodeName } from '../../../model/names.ts';
 import { mayBeActive } from '../../../operation-history/operation-record.ts';
-import { attribute, child, walk, type XmlElement } from '../../../xml/element.ts';
-import { quoteXPath } from '../../../xml/xpath/quote.ts';
+import type { XmlElement } from '../../../xml/element.ts';
 import type { Member } from '../../contract.ts';
-import { hostNow } from '../../host-clock.ts';
 import type { ControllerState, WritePurpose } from '../state.ts';
 import {
-  deleteNodeAttribute,
+  deleteAttributes,
+  epochSeconds,
   log,
   send,
   stopController,
@@ -22,7 +21,7 @@ import {
   writeCib,
   writeNodeAttribute,
 } from '../turn.ts';
-import { nodeStateOf } from './history.ts';
+import { nodeStateOf, readNodeField, readTransientAttribute, xpathOfNodeState } from './history.ts';
 
 const EXECUTOR_TIMEOUT = seconds(5);
 
@@ -66,10 +65,8 @@ const isUnexpectedWithoutExecutor = (turn: Turn): boolean => {
   return cibAgreed && !isExpected(turn) && local.history === undefined && !isAnyResourceActive(turn);
 };
 
-function isExpected({ state, env }: Turn): boolean {
-  const nodeState = state.cib && nodeStateOf(state.cib, env.node.id);
-  return nodeState !== undefined && attribute(nodeState, 'expected') === 'member';
-}
+const isExpected = ({ state, env }: Turn): boolean =>
+  readNodeField(state.cib, env.node.id, 'expected') === 'member';
 
 /** Without an agreed CIB, the executor's list is not turned into a history. */
 function isIdle(turn: Turn): boolean {
@@ -96,21 +93,17 @@ function isAnyResourceActive(turn: Turn): boolean {
 export function handleShutdownRequest(turn: Turn, node: NodeName): void {
   if (turn.state.dcState === undefined) return;
   log(turn, 'info', `${node} requests its shutdown`);
-  writeNodeAttribute(turn, node, 'shutdown', String(Math.floor(hostNow(turn.env) / 1000)));
+  writeNodeAttribute(turn, node, 'shutdown', String(epochSeconds(turn)));
 }
 
-/** Deletes the request of a `pacemakerd` that has ended. Returns whether the CIB has one. */
-export function deleteShutdownAttribute(turn: Turn, { id, name }: Member, purpose: WritePurpose): boolean {
-  if (turn.state.cib === undefined || findShutdownTime(turn.state.cib, id) === undefined) return false;
-  deleteNodeAttribute(turn, name, 'shutdown');
-  const xpath = `/cib/status/node_state[@id=${quoteXPath(id)}]/transient_attributes//nvpair[@name='shutdown']`;
+/** Deletes the request of a `pacemakerd` or a connection that has ended. It would stop the next one, or spare the node its fencing. */
+export function deleteShutdownAttribute(turn: Turn, { id, name }: Member, purpose: WritePurpose): void {
+  if (findShutdownTime(turn.state.cib, id) === undefined) return;
+  deleteAttributes(turn, name, { name: 'shutdown' });
+  const xpath = `${xpathOfNodeState(id)}/transient_attributes//nvpair[@name='shutdown']`;
   writeCib(turn, { operation: 'delete', xpath }, purpose);
-  return true;
 }
 
 /** When the node has requested its shutdown, in seconds since 1970. */
-export function findShutdownTime(cib: XmlElement, id: NodeId): string | undefined {
-  const attributes = child(nodeStateOf(cib, id) ?? cib, 'transient_attributes');
-  const pair = attributes && [...walk(attributes)].find(pair => attribute(pair, 'name') === 'shutdown');
-  return pair && attribute(pair, 'value');
-}
+export const findShutdownTime = (cib: XmlElement | undefined, id: NodeId): string | undefined =>
+  readTransientAttribute(nodeStateOf(cib, id), 'shutdown');

@@ -6,7 +6,7 @@ import { mayBeActive } from '../../../operation-history/operation-record.ts';
 import { attribute, child, childrenNamed, element, type XmlElement } from '../../../xml/element.ts';
 import type { Member } from '../../contract.ts';
 import { log, type Turn, writeCib } from '../turn.ts';
-import { nodeStateOf } from './history.ts';
+import { readNodeField } from './history.ts';
 import { deleteShutdownAttribute } from './shutdown.ts';
 
 /**
@@ -15,13 +15,12 @@ import { deleteShutdownAttribute } from './shutdown.ts';
  * previous `pacemakerd`.
  */
 export function applyStartState(turn: Turn): void {
-  if (turn.state.hasAppliedStartState === true) return;
+  const { hasAppliedStartState, shutdown } = turn.state;
   updateState(turn, { hasAppliedStartState: true });
+  if (hasAppliedStartState || shutdown !== undefined) return;
+  deleteShutdownAttribute(turn, turn.env.node, { kind: 'start-state' });
   const { startState } = turn.env.host;
-  const { cib, shutdown } = turn.state;
-  if (shutdown === undefined) deleteShutdownAttribute(turn, turn.env.node, { kind: 'start-state' });
-  if (startState === undefined || cib === undefined || shutdown !== undefined || isRestart(turn, cib)) return;
-  writeStartState(turn, turn.env.node, startState);
+  if (startState !== undefined && !isRestart(turn)) writeStartState(turn, turn.env.node, startState);
 }
 
 export function writeStartState(
@@ -38,29 +37,21 @@ export function writeStartState(
       element('instance_attributes', { id: set }, [element('nvpair', { id: pair, name: 'standby', value })]),
     ]),
   ]);
-  log(
-    turn,
-    'notice',
-    `${type === undefined ? '' : `${name} is `}joining the cluster in the state ${startState}, as PCMK_node_start_state requires`,
-  );
-  writeCib(
-    turn,
-    { operation: 'modify', section: 'nodes', input, allowCreate: true },
-    { kind: 'start-state' },
-  );
+  const subject = type === undefined ? '' : `${name} is `;
+  const text = `${subject}joining the cluster in the state ${startState}, as PCMK_node_start_state requires`;
+  log(turn, 'notice', text);
+  const write = { operation: 'modify', section: 'nodes', input, allowCreate: true } as const;
+  writeCib(turn, write, { kind: 'start-state' });
 }
 
-function isRestart({ state, env }: Turn, cib: XmlElement): boolean {
-  const nodeState = nodeStateOf(cib, env.node.id);
-  const isMember = nodeState !== undefined && attribute(nodeState, 'join') === 'member';
+function isRestart({ state, env }: Turn): boolean {
+  const isMember = readNodeField(state.cib, env.node.id, 'join') === 'member';
   const histories = [...(state.local.history?.values() ?? [])];
   return isMember || histories.some(({ records }) => mayBeActive([...records.values()]));
 }
 
 /** Ids of the attribute, if the node has it, and of its set. */
-function findStandby(
-  node: XmlElement | undefined,
-): { readonly set: string; readonly pair: string } | undefined {
+function findStandby(node: XmlElement | undefined): { set: string; pair: string } | undefined {
   for (const set of node === undefined ? [] : childrenNamed(node, 'instance_attributes')) {
     const pair = childrenNamed(set, 'nvpair').find(element => attribute(element, 'name') === 'standby');
     if (pair !== undefined) return { set: attribute(set, 'id') ?? '', pair: attribute(pair, 'id') ?? '' };

@@ -1,9 +1,9 @@
 /** Makes a failing disk of this node visible: in alerts, and in node attributes, which `crm_mon` shows. */
+
 import { updateState } from '../../../base/turn.ts';
 import { STORAGE_HEALTH, STORAGE_PROBLEM } from '../../../model/storage-attributes.ts';
-import { attribute, child, walk } from '../../../xml/element.ts';
-import { deleteNodeAttribute, sendAlerts, type Turn, writeNodeAttribute } from '../turn.ts';
-import { nodeStateOf } from './history.ts';
+import { deleteAttributes, sendAlerts, type Turn, writeNodeAttribute } from '../turn.ts';
+import { nodeStateOf, readTransientAttribute } from './history.ts';
 
 export function handleStorageChange(turn: Turn, problem: string | undefined): void {
   updateState(turn, { storageProblem: problem });
@@ -17,11 +17,8 @@ export function handleStorageChange(turn: Turn, problem: string | undefined): vo
 /** When the node joins: the attributes can be missing, or left over from the previous `pacemakerd`. */
 export function updateStorageAttributes(turn: Turn): void {
   const { cib, storageProblem } = turn.state;
-  const nodeState = cib && nodeStateOf(cib, turn.env.node.id);
-  const attributes = nodeState && child(nodeState, 'transient_attributes');
-  const pairs = attributes === undefined ? [] : [...walk(attributes)];
-  const hasProblem = pairs.some(pair => attribute(pair, 'name') === STORAGE_PROBLEM);
-  if (hasProblem || storageProblem !== undefined) writeStorageAttributes(turn);
+  const recorded = readTransientAttribute(nodeStateOf(cib, turn.env.node.id), STORAGE_PROBLEM);
+  if ((storageProblem ?? recorded) !== undefined) writeStorageAttributes(turn);
 }
 
 function writeStorageAttributes(turn: Turn): void {
@@ -29,5 +26,5 @@ function writeStorageAttributes(turn: Turn): void {
   const { name } = turn.env.node;
   writeNodeAttribute(turn, name, STORAGE_HEALTH, storageProblem === undefined ? 'green' : 'red');
   if (storageProblem !== undefined) writeNodeAttribute(turn, name, STORAGE_PROBLEM, storageProblem);
-  else deleteNodeAttribute(turn, name, STORAGE_PROBLEM);
+  else deleteAttributes(turn, name, { name: STORAGE_PROBLEM });
 }

@@ -15,6 +15,7 @@ import { isRecordedByTarget } from '../migration/protocol.ts';
 import { findServingPeer, isConnectionBusy } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
+import { nodeStateOf } from './history.ts';
 import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
 import { acknowledgeOrder, createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
@@ -35,8 +36,8 @@ export function acceptOrder(turn: Turn, order: ResourceOrder): void {
 }
 
 export function startWaitingOrders(turn: Turn): void {
-  const { executor, history, waitingOrders } = turn.state.local;
-  if (executor !== 'ready' || history === undefined || waitingOrders.length === 0) return;
+  const { executor, waitingOrders } = turn.state.local;
+  if (executor !== 'ready' || waitingOrders.length === 0) return;
   updateLocal(turn, { waitingOrders: [] });
   const remaining = waitingOrders.flatMap(waitingOrder => startOrder(turn, waitingOrder) ?? []);
   updateLocal(turn, { waitingOrders: [...remaining, ...turn.state.local.waitingOrders] });
@@ -81,33 +82,23 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   return undefined;
 }
 
-function checkMigrationTarget(
-  { state }: Turn,
-  { operation, attributes, resource, transitionKey }: ResourceOrder,
-): 'offline' | 'unrecorded' | 'ready' {
+function checkMigrationTarget({ state }: Turn, order: ResourceOrder): 'offline' | 'unrecorded' | 'ready' {
+  const { operation, attributes } = order;
   if (operation !== 'migrate_to') return 'ready';
   const name = nodeName(attributes.CRM_meta_migrate_target ?? '');
   const { view, cib } = state;
-  if (findServingPeer(state, name) === undefined || cib === undefined) return 'offline';
+  if (findServingPeer(state, name) === undefined) return 'offline';
   // The id of a remote node is its name.
-  const target = view.members.get(name) ?? name;
-  return isRecordedByTarget(cib, { target, resource: resource.id, transitionKey }) ? 'ready' : 'unrecorded';
+  return isRecordedByTarget(nodeStateOf(cib, view.members.get(name) ?? name), order) ? 'ready' : 'unrecorded';
 }
 
 /** Handles the reply to the write of an order's pending record. */
 export function handleRecordOutcome(turn: Turn, transitionKey: string, outcome: ClientReply): void {
   const isOrder = ({ order }: WaitingOrder) => order.transitionKey === transitionKey;
-  if (!outcome.ok) {
-    rejectOrders(turn, isOrder, 'its record could not be written');
-    return;
-  }
+  if (!outcome.ok) return void rejectOrders(turn, isOrder, 'its record could not be written');
   // The DC decides again: without quorum, fewer starts are safe.
-  if (!turn.state.view.quorate)
-    rejectOrders(
-      turn,
-      waiting => isOrder(waiting) && waiting.record?.hadQuorum === true,
-      'the quorum is lost',
-    );
+  const hadQuorum = (waiting: WaitingOrder) => isOrder(waiting) && waiting.record?.hadQuorum === true;
+  if (!turn.state.view.quorate) rejectOrders(turn, hadQuorum, 'the quorum is lost');
   const waitingOrders = turn.state.local.waitingOrders.map(waiting =>
     isOrder(waiting) ? settleRecord(turn, waiting, outcome) : waiting,
   );

@@ -4,10 +4,11 @@
  * 1. A start, promotion or `migrate_to` reaches the executor only after the CIB has confirmed its pending record. So the
  *    history in the CIB shows every resource that may be active, whenever this `pacemakerd` ends. While an absent node
  *    may be active, the record is only provisional; that is enough for a resource that does not require fencing.
- * 2. The record is written only when no other operation of the resource is running: its result would replace the record.
- * 3. The operation does not run if its record was deleted or replaced meanwhile.
- * 4. The record of an operation that will not run is withdrawn, and the record that it has replaced returns.
+ * 2. The record is still the last one of its resource when the operation starts. So it is written only when no other operation
+ *    of the resource is running, whose result would replace it. The order is rejected if the record was deleted or replaced meanwhile.
+ * 3. The record of an operation that will not run is withdrawn, and the record that it has replaced returns.
  */
+
 import { addDuration, type Instant, milliseconds } from '../../../base/time.ts';
 import { addPlainNvpairs } from '../../../cib/nvpairs.ts';
 import { sectionOf } from '../../../cib/sections.ts';
@@ -15,19 +16,16 @@ import type { ResourceOrder } from '../../../messages/controller.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { stripInstanceNumber } from '../../../model/names.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
-import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
+import { isPending } from '../../../operation-history/operation-record.ts';
 import { idOf, type XmlElement } from '../../../xml/element.ts';
 import { isOperationRunning, migrateToKey } from '../migration/protocol.ts';
 import type { WaitingOrder } from '../state.ts';
-import { type Turn, updateLocal } from '../turn.ts';
-import { withoutRecords, withoutResource, withRecords } from './history.ts';
+import type { Turn } from '../turn.ts';
+import { addRecords, deleteRecords, listRecords, setResourceHistory } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
 import { addPendingRecord, createExecutorAction } from './orders.ts';
 
-const findRecord = (
-  { state }: Turn,
-  { resource: { id }, operation }: ResourceOrder,
-): OperationRecord | undefined =>
+const findRecord = ({ state }: Turn, { resource: { id }, operation }: ResourceOrder) =>
   state.local.history?.get(id)?.records.get(operation === 'migrate_to' ? migrateToKey(id) : lastRecordId(id));
 
 /** The records of queued orders are written in groups, which share a message. */
@@ -51,12 +49,12 @@ export function recordOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrde
 export function settleRecord(
   turn: Turn,
   waitingOrder: WaitingOrder,
-  { provisional }: { readonly provisional?: string },
+  reply: { provisional?: string },
 ): WaitingOrder {
   const { record, order } = waitingOrder;
   const { cib } = turn.state;
   if (record === undefined || cib === undefined) return waitingOrder;
-  const mustWait = provisional !== undefined && requiresFencing(cib, order);
+  const mustWait = reply.provisional !== undefined && requiresFencing(cib, order);
   return { ...waitingOrder, record: { ...record, ...(mustWait ? { heldAt: cib } : { isConfirmed: true }) } };
 }
 
@@ -95,16 +93,11 @@ export function hasRecord(turn: Turn, order: ResourceOrder): boolean {
 export function withdrawRecord(turn: Turn, waitingOrder: WaitingOrder): void {
   const { order, record } = waitingOrder;
   const { id } = order.resource;
-  const { history } = turn.state.local;
-  const agent = history?.get(id)?.agent;
-  if (record === undefined || history === undefined || agent === undefined || !hasRecord(turn, order)) return;
+  const agent = turn.state.local.history?.get(id)?.agent;
+  if (record === undefined || agent === undefined || !hasRecord(turn, order)) return;
   const pending = findRecord(turn, order);
-  const restored =
-    record.replaced === undefined
-      ? withoutRecords(history, id, other => other === pending)
-      : withRecords(history, id, agent, [record.replaced]);
-  updateLocal(turn, {
-    history: restored.get(id)?.records.size === 0 ? withoutResource(history, id) : restored,
-  });
+  if (record.replaced === undefined) deleteRecords(turn, id, other => other === pending);
+  else addRecords(turn, id, { agent, records: [record.replaced] });
+  if (listRecords(turn.state, id).length === 0) setResourceHistory(turn, id, undefined);
   writeResourceHistory(turn, id, [], { sendBy: afterThisStep(turn, waitingOrder) });
 }

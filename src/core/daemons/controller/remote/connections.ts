@@ -3,7 +3,6 @@
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type {
   ConnectionListing,
-  ExecutorAction,
   ExecutorReply,
   ExecutorResult,
   NodeListing,
@@ -12,16 +11,15 @@ import { type ConnectionChange, isConnectionAgent } from '../../../messages/exec
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { isRecurring } from '../../../operation-history/operation-record.ts';
-import { withoutRecords } from '../node/history.ts';
-import { writeResourceHistory } from '../node/history-writes.ts';
-import { createLocalOrder } from '../node/local-probes.ts';
-import { acknowledgeOrder, SUCCESS } from '../node/orders.ts';
-import { acceptOrder } from '../node/waiting-orders.ts';
+import { deleteRecords } from '../node/history.ts';
+import { acknowledgeResults, writeResourceHistory } from '../node/history-writes.ts';
+import { runLocally } from '../node/local-probes.ts';
+import { acknowledgeOrder, dropOperations, SUCCESS } from '../node/orders.ts';
 import type { Connection } from '../state.ts';
-import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
-import { writeCertificateExpiries } from './certificates.ts';
+import { log, type Turn, updateLocal } from '../turn.ts';
 import { endsConnection } from './conditions.ts';
-import { getServedNode, onServedNode, updateServedNode } from './served-node.ts';
+import { writeCertificateExpiries } from './daemon-requests.ts';
+import { getServedNode, onServedNode, updateConnection, updateServedNode } from './served-node.ts';
 import { stopServing } from './takeover.ts';
 
 type ReplyHandler = (turn: Turn, reply: ExecutorReply) => void;
@@ -44,7 +42,7 @@ export function routeExecutorReply(turn: Turn, reply: ExecutorReply, handleReply
   const { isHeld, local } = getServedNode(turn.state, nodeName(node));
   if (isHeld || local.listing !== undefined)
     onServedNode(turn, nodeName(node), inner => handleReply(inner, reply));
-  else if (reply.kind === 'result') acknowledge(turn, [reply.result]);
+  else if (reply.kind === 'result') acknowledgeResults(turn, [reply.result.result]);
 }
 
 function findNode(reply: ExecutorReply): string | undefined {
@@ -52,12 +50,6 @@ function findNode(reply: ExecutorReply): string | undefined {
   if (reply.kind === 'forgotten') return reply.action.node;
   return 'node' in reply ? reply.node : undefined;
 }
-
-function acknowledge(turn: Turn, results: NodeListing['unacknowledged']): void {
-  for (const { result } of results) sendToExecutor(turn, { kind: 'acknowledge', result });
-}
-
-const formatConnectionId = ({ userData, call }: ExecutorAction): string => userData ?? String(call);
 
 function handleListings(turn: Turn, listings: readonly ConnectionListing[] | undefined): void {
   const byName = new Map(listings?.map(listing => [nodeName(listing.node), listing]));
@@ -68,7 +60,8 @@ function handleListings(turn: Turn, listings: readonly ConnectionListing[] | und
     if (previous !== undefined && previous.id !== connection?.id) stopServing(turn, name);
     updateServedNode(turn, name, { connection });
     if (listing === undefined) continue;
-    if (connection === undefined) acknowledge(turn, listing.unacknowledged);
+    const results = listing.unacknowledged.map(({ result }) => result);
+    if (connection === undefined) acknowledgeResults(turn, results);
     else onServedNode(turn, name, inner => setListing(inner, listing));
   }
 }
@@ -80,15 +73,11 @@ const setListing = (turn: Turn, listing: NodeListing): void =>
     metadataRequests: new Map(),
   });
 
-function readConnection({
-  phase,
-  openedBy,
-  daemon,
-  shutdown,
-}: Omit<ConnectionListing, keyof NodeListing>): Connection | undefined {
+function readConnection(listing: Omit<ConnectionListing, keyof NodeListing>): Connection | undefined {
+  const { phase, openedBy, daemon, shutdown } = listing;
   if (openedBy === undefined || phase === 'connecting' || phase === 'closed') return undefined;
   return {
-    id: formatConnectionId(openedBy),
+    id: openedBy.userData ?? String(openedBy.call),
     openedBy,
     daemon,
     isLost: phase === 'lost',
@@ -96,11 +85,6 @@ function readConnection({
     isShutdownRequested: shutdown === 'requested',
     checkedConfiguration: undefined,
   };
-}
-
-export function updateConnection(turn: Turn, name: NodeName, change: Partial<Connection>): void {
-  const { connection } = getServedNode(turn.state, name);
-  if (connection !== undefined) updateServedNode(turn, name, { connection: { ...connection, ...change } });
 }
 
 function handleChange(turn: Turn, name: NodeName, change: ConnectionChange): void {
@@ -123,9 +107,9 @@ function stopInsteadOfFailure(turn: Turn, result: ExecutorResult): boolean {
   const { cib, local } = turn.state;
   if (local.executor !== 'ready' || readRemoteStates(cib).get(action.resource)?.isInMaintenance !== true)
     return false;
-  acknowledge(turn, [result]);
+  acknowledgeResults(turn, [result.result]);
   acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
-  acceptOrder(turn, createLocalOrder(turn, action, { operation: 'stop', expectedExitStatus: OCF.ok }));
+  runLocally(turn, 'stop', action);
   return true;
 }
 
@@ -148,18 +132,11 @@ function followResult(turn: Turn, { action, status, exitStatus, daemon }: Execut
 
 /** The executor ends the recurring operations of a connection that moves. The DC orders them from the next holder. */
 function dropMonitors(turn: Turn): void {
-  const actions = [...turn.state.local.running.values()];
-  for (const { userData = '' } of actions.filter(isRecurring)) acknowledgeOrder(turn, userData, SUCCESS);
-  const remaining = actions.filter(action => !isRecurring(action));
-  updateLocal(turn, { running: new Map(remaining.map(action => [action.call, action])) });
+  dropOperations(turn, isRecurring, SUCCESS);
   for (const resource of turn.state.local.history?.keys() ?? []) {
-    const { history = new Map() } = turn.state.local;
-    const next = withoutRecords(
-      history,
-      resource,
-      ({ id, operationKey, interval }) => interval > 0 && id === operationKey,
-    );
-    updateLocal(turn, { history: next });
-    if (next !== history) writeResourceHistory(turn, resource, []);
+    if (
+      deleteRecords(turn, resource, ({ id, operationKey, interval }) => interval > 0 && id === operationKey)
+    )
+      writeResourceHistory(turn, resource, []);
   }
 }

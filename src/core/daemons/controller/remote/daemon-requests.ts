@@ -1,24 +1,26 @@
-/** What the holder does for the daemon of a remote node, apart from resources: its start state, its watchdog, its shutdown. */
+/** What the holder does for the daemon of a remote node, apart from resources: start state, watchdog, certificate, shutdown. */
+
 import type { RemoteState } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { isSameNodeName, type NodeName, nodeId } from '../../../model/names.ts';
-import { OCF } from '../../../model/operation-status.ts';
-import { hostNow } from '../../host-clock.ts';
+import type { CertificateExpiry } from '../../../messages/executor-remote.ts';
+import { CERTIFICATE_EXPIRY } from '../../../model/certificate-expiry.ts';
+import { isSameNodeName, type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { readWatchdogFencingTimeout, readWatchdogTargets } from '../../watchdog-fencing.ts';
-import { createLocalOrder } from '../node/local-probes.ts';
+import { runLocally } from '../node/local-probes.ts';
 import { writeStartState } from '../node/start-state.ts';
-import { acceptOrder } from '../node/waiting-orders.ts';
 import type { Connection } from '../state.ts';
-import { log, sendToExecutor, type Turn, writeNodeAttribute } from '../turn.ts';
-import { updateConnection } from './connections.ts';
-import { getServedNode } from './served-node.ts';
+import {
+  deleteAttributes,
+  epochSeconds,
+  log,
+  sendToExecutor,
+  type Turn,
+  writeNodeAttribute,
+} from '../turn.ts';
+import { getServedNode, updateConnection } from './served-node.ts';
 
 /** A younger daemon can have restarted while no node was connected to it. The same limit as in Pacemaker. */
 const MIN_UPTIME_SECONDS = 60;
-
-export function deleteAttributes(turn: Turn, node: NodeName): void {
-  turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'clear-node', node, reason: 'departed' } });
-}
 
 /** For a new connection, before the first order. `remote` is the state that the previous holder has left. */
 export function applyDaemonState(turn: Turn, name: NodeName, remote: RemoteState | undefined): void {
@@ -28,15 +30,20 @@ export function applyDaemonState(turn: Turn, name: NodeName, remote: RemoteState
   const { uptimeSeconds = MIN_UPTIME_SECONDS, startState } = connection.daemon ?? {};
   const hasContinued = remote?.isExpectedUp === true;
   if (hasContinued && uptimeSeconds >= MIN_UPTIME_SECONDS) return;
-  if (hasContinued) deleteScores(turn, name);
+  // The agents set their promotion scores again when they are probed.
+  if (hasContinued) deleteAttributes(turn, name, { pattern: '^master-' });
   if (startState === 'standby' || startState === 'online')
     writeStartState(turn, { id: nodeId(name), name, type: 'remote' }, startState);
 }
 
-/** The agents set their promotion scores again when they are probed. */
-function deleteScores(turn: Turn, node: NodeName): void {
-  const body = { kind: 'attribute', operation: 'delete', pattern: '^master-', node } as const;
-  turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'attribute-write', body } });
+/** For the health. The executor repeats its report, and a value that is unchanged causes no write of the CIB. */
+export function writeCertificateExpiries(turn: Turn, expiries: readonly CertificateExpiry[]): void {
+  if (turn.state.join?.phase !== 'joined') return;
+  for (const { node, expiry } of expiries) {
+    const name = node === undefined ? turn.env.node.name : nodeName(node);
+    if (node === undefined || getServedNode(turn.state, name).isHeld)
+      writeNodeAttribute(turn, name, CERTIFICATE_EXPIRY, expiry);
+  }
 }
 
 export function continueDaemonRequests(turn: Turn, remote: RemoteState): void {
@@ -63,9 +70,7 @@ function checkWatchdog(turn: Turn, name: NodeName, { openedBy, checkedConfigurat
 function answerShutdown(turn: Turn, { name, isInMaintenance }: RemoteState, { openedBy }: Connection): void {
   log(turn, 'notice', `${name} requests its shutdown${isInMaintenance ? ' in maintenance mode' : ''}`);
   updateConnection(turn, name, { isShutdownRequested: false });
-  if (!isInMaintenance)
-    writeNodeAttribute(turn, name, 'shutdown', String(Math.floor(hostNow(turn.env) / 1000)));
+  if (!isInMaintenance) writeNodeAttribute(turn, name, 'shutdown', String(epochSeconds(turn)));
   sendToExecutor(turn, { kind: 'answer-shutdown', node: name, isAccepted: !isInMaintenance });
-  if (isInMaintenance)
-    acceptOrder(turn, createLocalOrder(turn, openedBy, { operation: 'stop', expectedExitStatus: OCF.ok }));
+  if (isInMaintenance) runLocally(turn, 'stop', openedBy);
 }

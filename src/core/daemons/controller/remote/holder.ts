@@ -4,13 +4,15 @@
  *
  * 1. A node gives orders only while `holder` in the remote node's `node_state` has its name. It sets that field only if it is
  *    empty, and never for a connection that moves away. The field is cleared by the holder, or by the DC when the holder is
- *    fenced (`dc/remote-states.ts`).
- * 2. When the connection has moved, the holder names its successor, after its last operation has ended and is recorded.
- * 3. `incarnation` identifies the connection. A fencing counts only for the incarnation that it names, and ends that connection.
- * 4. `expected_up` is set before the first order, and cleared only by a fencing or by the stop of a working connection. Until
+ *    fenced (`dc/remote-states.ts`). After a move, the holder names its successor, once its last operation is recorded.
+ * 2. `incarnation` identifies the connection. A fencing counts only for the incarnation that it names, and ends that connection.
+ * 3. `expected_up` is set before the first order, and cleared only by a fencing or by the stop of a working connection. Until
  *    then the scheduler either connects again or fences the node.
- * 5. The node's attributes are deleted when its connection stops or fails. They outlast a move and the loss of the holder.
+ * 4. The node's attributes are deleted when its connection stops or fails. They outlast a move and the loss of the holder.
  */
+
+import { withoutEntry } from '../../../base/map-edits.ts';
+import { updateState } from '../../../base/turn.ts';
 import { findNodeState } from '../../../cib/node-state.ts';
 import {
   createRemoteStateUpdate,
@@ -22,27 +24,34 @@ import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
-import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
   isRecurring,
   type OperationRecord,
-  readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';
-import { createLocalProbe } from '../node/local-probes.ts';
-import { acceptOrder, rejectOrders } from '../node/waiting-orders.ts';
+import { listRecords, readRecords } from '../node/history.ts';
+import { scheduleRewrite } from '../node/history-writes.ts';
+import { runLocally } from '../node/local-probes.ts';
+import { rejectOrders } from '../node/waiting-orders.ts';
 import type { Connection, ControllerState, LocalState } from '../state.ts';
-import { log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
-import { endsConnection, hasRunningOperation } from './conditions.ts';
-import { updateConnection } from './connections.ts';
-import { applyDaemonState, continueDaemonRequests, deleteAttributes } from './daemon-requests.ts';
 import {
-  deleteServedNode,
+  deleteAttributes,
+  isJoinAccepted,
+  isWriting,
+  log,
+  sendToExecutor,
+  type Turn,
+  writeCib,
+} from '../turn.ts';
+import { endsConnection, hasRunningOperation } from './conditions.ts';
+import { applyDaemonState, continueDaemonRequests } from './daemon-requests.ts';
+import {
   getServedNode,
   type NodeWork,
   onServedNode,
+  updateConnection,
   updateServedNode,
 } from './served-node.ts';
 import { startServing, stopServing } from './takeover.ts';
@@ -53,7 +62,8 @@ export function continueRemoteNodes(turn: Turn, nodeWork: NodeWork): void {
   if (local.executor !== 'ready') return;
   for (const [name, node] of servedNodes) {
     if (node.isHeld && hasWork(turn.state, name, node.local)) onServedNode(turn, name, nodeWork);
-    if (cibAgreed && !isWritingState(turn.state, name)) followConnection(turn, name, nodeWork);
+    if (cibAgreed && !isWriting(getServedNode(turn.state, name), 'other'))
+      followConnection(turn, name, nodeWork);
   }
   for (const { name, holder } of cibAgreed ? readRemoteStates(cib).values() : []) {
     if (holder === turn.env.node.name && !servedNodes.has(name)) followConnection(turn, name, nodeWork);
@@ -65,14 +75,9 @@ function hasWork({ cib }: ControllerState, name: NodeName, local: LocalState): b
   return (
     (local.listing ?? local.burst ?? local.rewriteAt) !== undefined ||
     local.waitingOrders.length + local.historyRequests.length > 0 ||
-    local.unrecordedResources.size + local.incomingMigrations.pending.size > 0 ||
+    local.unrecordedResources.size + local.incomingMigrations.size > 0 ||
     (status !== undefined && listMigrationTargets(status).has(name))
   );
-}
-
-function isWritingState(state: ControllerState, name: NodeName): boolean {
-  for (const { kind } of getServedNode(state, name).pendingWrites.values()) if (kind === 'other') return true;
-  return false;
 }
 
 /** Whether the CIB has the present state of all nodes that this node serves. A join is confirmed only then. */
@@ -104,7 +109,7 @@ function followConnection(turn: Turn, name: NodeName, nodeWork: NodeWork): void 
     stopServing(turn, name);
   }
   const current = getServedNode(turn.state, name).connection ?? connection;
-  const successor = findSuccessor(turn.state, name, current);
+  const successor = findSuccessor(turn.state, current);
   if (current.isLost || (successor ?? findEndingOperation(turn.state, current)) !== undefined) {
     // The field `holder` stays until the running operations have their records.
     leave(turn, name, { remote, connection: current, successor });
@@ -127,7 +132,7 @@ function continueServing(turn: Turn, remote: RemoteState): void {
   continueDaemonRequests(turn, remote);
   const { local, pendingWrites } = getServedNode(turn.state, name);
   if (child(xml, 'lrm') === undefined && local.rewriteAt === undefined && pendingWrites.size === 0)
-    onServedNode(turn, name, inner => updateLocal(inner, { rewriteAt: inner.env.now }));
+    onServedNode(turn, name, scheduleRewrite);
 }
 
 interface Claim {
@@ -138,20 +143,16 @@ interface Claim {
 
 /** Also restores the fields of a node that is served already, for example after an older CIB has prevailed. */
 function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Claim): void {
-  const { join } = turn.state;
   // The history is written only from then on, and must precede the fields: with them it counts as that of this connection.
-  if (join?.phase !== 'accepted' && join?.phase !== 'joined') return;
+  if (!isJoinAccepted(turn.state)) return;
   if (getServedNode(turn.state, name).isHeld) {
-    onServedNode(turn, name, inner => updateLocal(inner, { rewriteAt: inner.env.now }));
+    onServedNode(turn, name, scheduleRewrite);
   } else if (getServedNode(turn.state, name).pendingWrites.size > 0) {
     return;
   } else {
     const hasMoved = connection.openedBy.operation === 'migrate_from' && remote?.holder !== undefined;
-    log(
-      turn,
-      'notice',
-      hasMoved ? `the connection to ${name} has moved here` : `connected to the node ${name}`,
-    );
+    const text = hasMoved ? `the connection to ${name} has moved here` : `connected to the node ${name}`;
+    log(turn, 'notice', text);
     startServing(turn, name, hasMoved ? 'moved' : 'new');
     if (!hasMoved) applyDaemonState(turn, name, remote);
   }
@@ -187,13 +188,14 @@ function leave(turn: Turn, name: NodeName, { remote, connection, successor }: De
 function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): void {
   stopServing(turn, name);
   if (remote?.holder === turn.env.node.name) {
-    const records = readOwnRecords(turn.state, name);
+    const records = listRecords(turn.state, name);
     const last = records.find(({ id }) => id === lastRecordId(name));
     const hasFailed = records.some(record => isLastFailure(record) && record.call > (last?.call ?? 0));
     const isStopped = last?.operation === 'stop' && isSuccess(last) && !last.exitReason;
     writeDisconnection(turn, name, isStopped ? 'stopped' : hasFailed ? 'failed' : 'vanished');
   }
-  if (getServedNode(turn.state, name).pendingWrites.size === 0) deleteServedNode(turn, name);
+  if (getServedNode(turn.state, name).pendingWrites.size === 0)
+    updateState(turn, { servedNodes: withoutEntry(turn.state.servedNodes, name) });
 }
 
 /** `vanished`: the connection has ended with the executor, or is being replaced. */
@@ -209,15 +211,10 @@ const writeFields = (turn: Turn, name: NodeName, fields: AttributeValues): void 
 
 /** Without a monitor, the connection would count as working for ever. */
 function probeUnmonitoredConnection(turn: Turn, { openedBy }: Connection): void {
-  const records = readOwnRecords(turn.state, nodeName(openedBy.resource));
+  const records = listRecords(turn.state, openedBy.resource);
   if (!records.some(record => isRecurring(record) && !isLastFailure(record)))
-    acceptOrder(turn, createLocalProbe(turn, openedBy));
+    runLocally(turn, 'monitor', openedBy);
 }
-
-/** The records of the connection resource on this node. */
-const readOwnRecords = ({ local }: ControllerState, name: NodeName): readonly OperationRecord[] => [
-  ...(local.history?.get(name)?.records.values() ?? []),
-];
 
 /** The running operation that ends the connection. */
 function findEndingOperation({ local }: ControllerState, { openedBy }: Connection): string | undefined {
@@ -231,16 +228,11 @@ const isSuccess = ({ executionStatus, exitStatus }: OperationRecord): boolean =>
   executionStatus === EXECUTION.done && exitStatus === OCF.ok;
 
 /** The node to which the connection has moved. Its record is of this move: a pending one has replaced any earlier one. */
-function findSuccessor(
-  { local, cib }: ControllerState,
-  name: NodeName,
-  { openedBy }: Connection,
-): NodeName | undefined {
+function findSuccessor({ local, cib }: ControllerState, { openedBy }: Connection): NodeName | undefined {
+  const name = openedBy.resource;
   const departure = local.history?.get(name)?.records.get(migrateToKey(name));
   if (departure === undefined || departure.call < openedBy.call || !isSuccess(departure)) return undefined;
   const target = nodeName(departure.migrationTarget ?? '');
-  const resources = findHistoryElement(findNodeState(cib, target));
-  const history = resources && child(resources, 'lrm_resource', name);
-  const arrival = history && readOperationRecords(history).find(({ id }) => id === migrateFromKey(name));
+  const arrival = readRecords(findNodeState(cib, target), name).find(({ id }) => id === migrateFromKey(name));
   return arrival !== undefined && isSuccess(arrival) ? target : undefined;
 }

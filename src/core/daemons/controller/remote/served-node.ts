@@ -3,13 +3,12 @@
  * `state.pendingWrites` and `env.node` are those of that node. Their requests to the executor get its name.
  */
 
-import type { Instant } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import type { ExecutorRequest } from '../../../messages/executor.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { element, idOf, type XmlElement } from '../../../xml/element.ts';
 import { loadSavedHistory, saveHistory } from '../node/saved-history.ts';
-import { type ControllerState, INITIAL_STATE, type ServedNode } from '../state.ts';
+import { type Connection, type ControllerState, INITIAL_STATE, type ServedNode } from '../state.ts';
 import type { Effect, Turn } from '../turn.ts';
 
 export type NodeWork = (turn: Turn) => void;
@@ -29,9 +28,9 @@ export function updateServedNode(turn: Turn, name: NodeName, change: Partial<Ser
   updateState(turn, { servedNodes: new Map(turn.state.servedNodes).set(name, node) });
 }
 
-export function deleteServedNode(turn: Turn, name: NodeName): void {
-  const servedNodes = new Map(turn.state.servedNodes);
-  if (servedNodes.delete(name)) updateState(turn, { servedNodes });
+export function updateConnection(turn: Turn, name: NodeName, change: Partial<Connection>): void {
+  const { connection } = getServedNode(turn.state, name);
+  if (connection !== undefined) updateServedNode(turn, name, { connection: { ...connection, ...change } });
 }
 
 export function onServedNode(turn: Turn, name: NodeName, work: NodeWork): void {
@@ -106,10 +105,3 @@ export function loadServedHistories(turn: Turn, status: readonly XmlElement[]): 
     onServedNode(turn, nodeName(name ?? ''), inner => loadSavedHistory(inner, resources));
   }
 }
-
-export const servedNodeDeadlines = ({ servedNodes }: ControllerState): readonly (Instant | undefined)[] =>
-  [...servedNodes.values()].flatMap(({ local }) => [
-    local.rewriteAt,
-    local.burst?.until,
-    ...local.waitingOrders.map(({ deadline }) => deadline),
-  ]);

@@ -8,6 +8,7 @@
  * 3. A start, promotion or migration without a result from the daemon becomes a failed probe, so that the resource is
  *    stopped. Its agent can have outlived the daemon, and then a probe proves nothing.
  */
+
 import { milliseconds } from '../../../base/time.ts';
 import { findLastHistory, readRemoteStates } from '../../../cib/remote-states.ts';
 import type { NodeName } from '../../../model/names.ts';
@@ -19,16 +20,16 @@ import {
   mayBeActive,
   OperationRecord,
 } from '../../../operation-history/operation-record.ts';
-import { formatTransitionKey, LOCAL_TRANSITION, NO_DC } from '../../../operation-history/transition-key.ts';
 import { child, withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
 import { readResources } from '../node/history.ts';
-import { isConfigured } from '../node/local-probes.ts';
+import { acknowledgeResults } from '../node/history-writes.ts';
+import { formatLocalKey, isConfigured } from '../node/local-probes.ts';
 import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
 import { saveHistory } from '../node/saved-history.ts';
 import { rejectOrders } from '../node/waiting-orders.ts';
 import { type History, INITIAL_STATE, type Listing, type ResourceHistory } from '../state.ts';
-import { executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { executingNode, type Turn, updateLocal } from '../turn.ts';
 import { isProbeCertain } from './discovery.ts';
 import { hasFailedSince, selectRunningRecord } from './running-history.ts';
 import { onServedNode, updateServedNode } from './served-node.ts';
@@ -54,7 +55,7 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
     const remote = readRemoteStates(cib).get(name);
     const history = remote && findLastHistory(remote);
     const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
-    const recorded = readResources(resources.map(resource => adoptRecords(resource, executingNode(inner))));
+    const recorded = readResources(resources.map(resource => adoptRecords(resource, turn.env.node.name)));
     updateLocal(inner, {
       history: takeover === 'moved' ? recorded : selectKeptHistory(inner, cib, recorded),
     });
@@ -114,12 +115,11 @@ function findInterruption(resource: string, { records }: ResourceHistory): Opera
 /** A failed probe, which has no fail count. */
 function createFailure(turn: Turn, resource: string, cause: OperationRecord): ResourceHistory['records'] {
   const mayBePromoted = cause.operation === 'promote' || cause.exitStatus === OCF.failedPromoted;
-  const key = { action: 0, transition: LOCAL_TRANSITION, expectedExitStatus: OCF.notRunning, run: NO_DC };
   const records = createRecords({
     resource,
     operation: 'monitor',
     interval: milliseconds(0),
-    transitionKey: formatTransitionKey(key),
+    transitionKey: formatLocalKey('monitor', 0),
     node: executingNode(turn),
     call: 1,
     executionStatus: EXECUTION.done,
@@ -128,12 +128,8 @@ function createFailure(turn: Turn, resource: string, cause: OperationRecord): Re
     changedAt: hostNow(turn.env),
     origin: 'do_update_resource',
   });
-  return new Map(
-    records.map(({ id = '', xml }) => [
-      id,
-      new OperationRecord(withAttribute(xml, 'op-digest', cause.digest)),
-    ]),
-  );
+  const addDigest = (xml: XmlElement) => new OperationRecord(withAttribute(xml, 'op-digest', cause.digest));
+  return new Map(records.map(({ id = '', xml }) => [id, addDigest(xml)]));
 }
 
 /** Ends the orders for the node, and drops its state. Its history stays in the CIB. */
@@ -149,8 +145,10 @@ export function stopServing(turn: Turn, name: NodeName): void {
       ...historyRequests.map(request => (request.kind === 'lrm_delete' ? request.transitionKey : undefined)),
     ];
     for (const key of orders) if (key !== undefined) acknowledgeOrder(inner, key, { kind: 'lost', reason });
-    const results = [...unsavedResults, ...(listing?.unacknowledged.map(({ result }) => result) ?? [])];
-    for (const result of results) sendToExecutor(inner, { kind: 'acknowledge', result });
+    acknowledgeResults(inner, [
+      ...unsavedResults,
+      ...(listing?.unacknowledged.map(({ result }) => result) ?? []),
+    ]);
     updateLocal(inner, { history: new Map() });
     saveHistory(inner);
     updateLocal(inner, { ...INITIAL_STATE.local, nextCall });
