@@ -3,16 +3,23 @@ import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, normalize } from 'node:path';
 import { parseArgs } from 'node:util';
 import { Random } from '../../src/core/base/random.ts';
-import { listMutants, type Mutant } from './mutants.ts';
-import { judgeMutant, measureTestFile, type TestFile } from './test-runs.ts';
+import { KINDS, listMutants, type Mutant } from './mutants.ts';
+import { installMutants, judgeMutant, loadTests, type Test } from './test-runs.ts';
 
 const HELP = `Changes one place of the source at a time, and runs the unit tests of its folder. No file is written.
-A mutant negates a condition, drops a statement, or returns early.
+
+Kinds of mutants:
+  negate   negates a condition
+  drop     drops a statement
+  return   returns in the middle of a function
+  ignore   ignores one operand of && or ||
 
 Usage: npm run mutants -- [OPTION...] FOLDER|FILE|MUTANT...
 
   --count N     draw N of the mutants (default: 20)
   --seed N      the same seed draws the same mutants from the same source (default: 1)
+  --kind KIND   draw this kind; can be repeated (default: negate, drop, return)
+  --seconds N   give up on a mutant after N seconds of processor time
   --test FILE   run this test file instead of those of the folder; can be repeated
 
 A MUTANT is the name that an earlier run has printed, FILE:LINE:COLUMN:KIND. It is always run.`;
@@ -36,8 +43,15 @@ const listSources = (path: string): readonly string[] =>
     : [normalize(path)];
 
 function parseNumber(name: string, text: string): number {
-  if (!/^\d+$/.test(text)) throw new Error(`--${name}: '${text}' is not a number`);
+  if (!/^\d+(?:\.\d+)?$/.test(text)) throw new Error(`--${name}: '${text}' is not a number`);
   return Number(text);
+}
+
+function drawMutants(paths: readonly string[], kinds: readonly string[], seed: number): readonly Mutant[] {
+  const unknown = kinds.find(kind => !KINDS.some(known => known === kind));
+  if (unknown !== undefined) throw new Error(`--kind: '${unknown}' is none of ${KINDS.join(', ')}`);
+  const all = paths.flatMap(listSources).flatMap(file => listMutants(file));
+  return new Random(seed).shuffle(all.filter(({ kind }) => kinds.includes(kind)));
 }
 
 async function main(): Promise<boolean> {
@@ -46,6 +60,8 @@ async function main(): Promise<boolean> {
     options: {
       count: { type: 'string', default: '20' },
       seed: { type: 'string', default: '1' },
+      kind: { type: 'string', multiple: true, default: ['negate', 'drop', 'return'] },
+      seconds: { type: 'string' },
       test: { type: 'string', multiple: true },
       help: { type: 'boolean', default: false },
     },
@@ -57,20 +73,20 @@ async function main(): Promise<boolean> {
   const { ids = [], paths = [] } = Object.groupBy(positionals, word =>
     word.includes(':') ? 'ids' : 'paths',
   );
-  const all = paths.flatMap(listSources).flatMap(file => listMutants(file));
-  const drawn = new Random(parseNumber('seed', values.seed))
-    .shuffle(all)
-    .slice(0, parseNumber('count', values.count));
-  const mutants = [...ids.map(findMutant), ...drawn];
-  const measured = new Map<string, TestFile>();
+  const maxSeconds = values.seconds === undefined ? Infinity : parseNumber('seconds', values.seconds);
+  const drawn = drawMutants(paths, values.kind, parseNumber('seed', values.seed));
+  const chosen = [...ids.map(findMutant), ...drawn.slice(0, parseNumber('count', values.count))];
+  const mutants = chosen.sort(
+    (left, right) => left.file.localeCompare(right.file) || left.start - right.start,
+  );
+  installMutants(mutants);
+  const loaded = new Map<string, readonly Test[]>();
   let noticed = 0;
-  for (const mutant of mutants) {
+  for (const [number, mutant] of mutants.entries()) {
     const testPaths = values.test ?? globSync(`${findTestFolder(mutant.file)}/**/*.test.ts`);
-    for (const path of testPaths) if (!measured.has(path)) measured.set(path, await measureTestFile(path));
-    const verdict = await judgeMutant(
-      mutant,
-      testPaths.flatMap(path => measured.get(path) ?? []),
-    );
+    for (const path of testPaths) if (!loaded.has(path)) loaded.set(path, await loadTests(path));
+    const tests = testPaths.flatMap(path => loaded.get(path) ?? []);
+    const verdict = await judgeMutant(number, mutant, tests, maxSeconds);
     if (verdict === 'noticed') noticed += 1;
     else console.log(`${verdict}: ${mutant.id}\n    ${mutant.original}`);
   }

@@ -1,93 +1,90 @@
-/** Runs test files with a mutant. Only the files that reach its place are run, the quickest first. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import type { Profiler } from 'node:inspector';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+/** Runs tests with a mutant, all in this process. Only the tests that reach its place are run, the quickest first. */
+import { registerHooks } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import type { Mutant } from './mutants.ts';
+import { runInThisContext } from 'node:vm';
+import { collected } from './collected-tests.ts';
+import { insertSwitches, type Mutant } from './mutants.ts';
+import { switches } from './switches.ts';
 
-const MAX_SECONDS = 300;
+/** For an endless loop that passes no switch. */
+const TIMEOUT_MS = 60_000;
 
-/** Processor time of the ended children. Unlike the clock, it does not make a busy machine look like an endless loop. */
-function readChildSeconds(): number {
-  const fields = readFileSync('/proc/self/stat', 'utf8').replace(/.*\) /, '').split(' ');
-  return (Number(fields[13]) + Number(fields[14])) / 100;
-}
-
-export interface TestFile {
+export interface Test {
   readonly path: string;
-  /** Processor time without a mutant. */
+  readonly title: string;
+  readonly body: () => unknown;
+  /** Without a mutant: the processor time, the number of passed switches, and the mutants that these belong to. */
   readonly seconds: number;
-  /** The blocks of each loaded source file, by its URL, with the number of their executions. */
-  readonly blocks: ReadonlyMap<string, readonly Profiler.CoverageRange[]>;
+  readonly passed: number;
+  readonly reached: ReadonlySet<number>;
 }
 
-/** Stops at the first failed test. */
-async function passes(
-  words: readonly string[],
-  variables: Record<string, string>,
-  maxSeconds: number,
-): Promise<boolean> {
-  const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
-  const child = spawn(
-    'sh',
-    [
-      '-c',
-      `ulimit -c 0; ulimit -t ${Math.ceil(maxSeconds)}; exec "$@"`,
-      'sh',
-      process.execPath,
-      '--test-reporter=tap',
-      ...words,
-    ],
-    { env: { ...environment, ...variables }, stdio: ['ignore', 'pipe', 'ignore'] },
-  );
-  child.stdout.on('data', (text: Buffer) => {
-    if (/^\s*not ok \d/m.test(text.toString())) child.kill('SIGKILL');
+export type Verdict = 'noticed' | 'survived' | 'not reached' | 'out of time';
+
+const readSeconds = (): number => process.threadCpuUsage().user / 1e6;
+
+/** Call it before anything imports the source. The switch of a mutant is its index. */
+export function installMutants(mutants: readonly Mutant[]): void {
+  const byUrl = Map.groupBy(mutants.entries(), ([, { file }]) => pathToFileURL(file).href);
+  registerHooks({
+    resolve: (specifier, context, nextResolve) =>
+      nextResolve(
+        specifier === 'node:test' ? import.meta.resolve('./collected-tests.ts') : specifier,
+        context,
+      ),
+    load: (url, context, nextLoad) => {
+      const loaded = nextLoad(url, context);
+      const ofFile = byUrl.get(url);
+      return ofFile === undefined
+        ? loaded
+        : { ...loaded, source: insertSwitches(String(loaded.source), ofFile) };
+    },
   });
-  const [status] = await once(child, 'close');
-  return status === 0;
 }
 
-export async function measureTestFile(path: string): Promise<TestFile> {
-  const folder = mkdtempSync(join(tmpdir(), 'coverage-'));
+async function passes(body: () => unknown, changes: Partial<typeof switches>): Promise<boolean> {
+  Object.assign(switches, { passed: 0, ...changes });
+  Object.assign(globalThis, { $body: body });
   try {
-    const before = readChildSeconds();
-    if (!(await passes([path], { NODE_V8_COVERAGE: folder }, MAX_SECONDS)))
-      throw new Error(`${path} fails without a mutant`);
-    const scripts = readdirSync(folder).flatMap(
-      (name): Profiler.ScriptCoverage[] => JSON.parse(readFileSync(join(folder, name), 'utf8')).result,
-    );
-    const blocks = new Map(
-      scripts.map(({ url, functions }) => [url, functions.flatMap(({ ranges }) => ranges)]),
-    );
-    return { path, seconds: readChildSeconds() - before, blocks };
+    await runInThisContext('$body()', { timeout: TIMEOUT_MS });
+    return true;
+  } catch {
+    return false;
   } finally {
-    rmSync(folder, { recursive: true });
+    Object.assign(switches, { active: -1, reached: undefined, maxPassed: Infinity });
   }
 }
 
-function reaches({ blocks }: TestFile, { file, start }: Mutant): boolean {
-  const [innermost] = (blocks.get(pathToFileURL(file).href) ?? [])
-    .filter(({ startOffset, endOffset }) => startOffset <= start && start < endOffset)
-    .sort((left, right) => left.endOffset - left.startOffset - (right.endOffset - right.startOffset));
-  return innermost !== undefined && innermost.count > 0;
+export async function loadTests(path: string): Promise<readonly Test[]> {
+  await import(pathToFileURL(path).href);
+  const tests: Test[] = [];
+  for (const { title, body } of collected.splice(0)) {
+    const [before, reached] = [readSeconds(), new Set<number>()];
+    if (!(await passes(body, { reached }))) throw new Error(`${path}: '${title}' fails without a mutant`);
+    tests.push({ path, title, body, seconds: readSeconds() - before, passed: switches.passed, reached });
+  }
+  return tests;
 }
 
-export type Verdict = 'noticed' | 'survived' | 'not reached';
-
-export async function judgeMutant(mutant: Mutant, testFiles: readonly TestFile[]): Promise<Verdict> {
-  if (!readFileSync(mutant.file, 'utf8').startsWith(mutant.original, mutant.start))
-    throw new Error(`${mutant.file} has changed during the run`);
-  const rank = ({ path, seconds }: TestFile): number =>
-    path === mutant.file.replace(/\.ts$/, '.test.ts') ? 0 : seconds;
-  const reaching = testFiles
-    .filter(file => reaches(file, mutant))
+export async function judgeMutant(
+  number: number,
+  { file }: Mutant,
+  tests: readonly Test[],
+  maxSeconds = Infinity,
+): Promise<Verdict> {
+  // A test of the mutant's own file fails more probably than another.
+  const rank = ({ path, seconds }: Test): number =>
+    seconds / (path === file.replace(/ts$/, 'test.ts') ? 10 : 1);
+  const reaching = tests
+    .filter(({ reached }) => reached.has(number))
     .sort((left, right) => rank(left) - rank(right));
-  const hook = ['--import', join(import.meta.dirname, 'apply.ts')];
-  for (const { path, seconds } of reaching)
-    if (!(await passes([...hook, path], { MUTANT: JSON.stringify(mutant) }, 2 * seconds + 2)))
-      return 'noticed';
+  const end = readSeconds() + maxSeconds;
+  for (const { path, title, body, passed } of reaching) {
+    if (readSeconds() > end) return 'out of time';
+    if (await passes(body, { active: number, maxPassed: 20 * passed + 50_000 })) continue;
+    // A test or a cache that keeps something of an earlier run would seem to notice every mutant.
+    if (!(await passes(body, {}))) throw new Error(`${path}: '${title}' fails when it is repeated`);
+    return 'noticed';
+  }
   return reaching.length === 0 ? 'not reached' : 'survived';
 }
