@@ -74,6 +74,8 @@ export class FencerCluster {
   readonly queue: { from: NodeName; to?: NodeName; message: FencerMessage }[] = [];
   readonly runningAgents: { node: NodeName; action: ExecutorAction }[] = [];
   readonly log: string[] = [];
+  /** All effects so far. */
+  readonly effects: (fencer.Effect & { readonly node: NodeName })[] = [];
   readonly boots = new Map<string, number>();
   /** The last result announced by each node. */
   readonly lastResults = new Map<NodeName, FencingEnded>();
@@ -133,6 +135,7 @@ export class FencerCluster {
     const [state, effects] = fencer.step(this.states.get(node) ?? fencer.initial, event, env);
     this.states.set(node, state);
     for (const effect of effects) {
+      this.effects.push({ ...effect, node });
       if (this.holds(effect)) this.heldEffects.push([node, effect]);
       else this.perform(node, effect);
     }
@@ -266,6 +269,22 @@ export class FencerCluster {
   /** Removes the log, and returns its answers to the controllers and clients, such as `ok` and `no-device`. */
   takeAnswers(): string[] {
     return this.takeLog().flatMap(line => /^\S+ (?:outcome \d+|reply) (.*)/.exec(line)?.[1] ?? []);
+  }
+
+  /** The lines that a node has logged, each with its level. */
+  listLogLines(name: string): string[] {
+    return this.effects.flatMap(effect =>
+      effect.kind === 'log' && effect.node === name ? `${effect.level}: ${effect.text}` : [],
+    );
+  }
+
+  /** The messages of this kind that all nodes have sent, each with its sender. */
+  listSent(kind: FencerMessage['kind']) {
+    return this.effects.flatMap(effect =>
+      'message' in effect && effect.message.body.kind === kind
+        ? { ...effect.message.body, from: effect.node }
+        : [],
+    );
   }
 
   listRunningAgents(): string[] {

@@ -66,8 +66,11 @@ export function listMutants(file: string, source = readFileSync(file, 'utf8')): 
 
 /** The source with the wrappers of its mutants, which are given with the numbers of their switches. */
 export function insertSwitches(source: string, mutants: readonly (readonly [number, Mutant])[]): string {
+  // An early return is a statement of its own, so it cannot be within the wrapper of another mutant.
+  const isReturn = ({ kind }: Mutant): number => Number(kind === 'return');
   const outermostFirst = mutants.toSorted(
-    ([, left], [, right]) => left.start - right.start || right.end - left.end,
+    ([, left], [, right]) =>
+      left.start - right.start || right.end - left.end || isReturn(right) - isReturn(left),
   );
   const openings = outermostFirst.map(([number, { start, wrapper }]) => ({
     offset: start,

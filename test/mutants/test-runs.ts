@@ -66,24 +66,32 @@ export async function loadTests(path: string): Promise<readonly Test[]> {
   return tests;
 }
 
+/** For each test that has noticed a mutant, the file of the last one. */
+const noticedFiles = new Map<Test, string>();
+
+/** A test that stands beside the file, or has noticed one of its mutants, fails more probably than another. */
+function rankTest(test: Test, file: string): number {
+  const isNear = test.path === file.replace(/ts$/, 'test.ts');
+  return test.seconds / (noticedFiles.get(test) === file ? 100 : isNear ? 10 : 1);
+}
+
 export async function judgeMutant(
   number: number,
   { file }: Mutant,
   tests: readonly Test[],
   maxSeconds = Infinity,
 ): Promise<Verdict> {
-  // A test of the mutant's own file fails more probably than another.
-  const rank = ({ path, seconds }: Test): number =>
-    seconds / (path === file.replace(/ts$/, 'test.ts') ? 10 : 1);
   const reaching = tests
     .filter(({ reached }) => reached.has(number))
-    .sort((left, right) => rank(left) - rank(right));
+    .sort((left, right) => rankTest(left, file) - rankTest(right, file));
   const end = readSeconds() + maxSeconds;
-  for (const { path, title, body, passed } of reaching) {
+  for (const test of reaching) {
     if (readSeconds() > end) return 'out of time';
-    if (await passes(body, { active: number, maxPassed: 20 * passed + 50_000 })) continue;
-    // A test or a cache that keeps something of an earlier run would seem to notice every mutant.
-    if (!(await passes(body, {}))) throw new Error(`${path}: '${title}' fails when it is repeated`);
+    if (await passes(test.body, { active: number, maxPassed: 20 * test.passed + 50_000 })) continue;
+    // A test that keeps something of an earlier run would seem to notice every mutant.
+    if (noticedFiles.get(test) !== file && !(await passes(test.body, {})))
+      throw new Error(`${test.path}: '${test.title}' fails when it is repeated`);
+    noticedFiles.set(test, file);
     return 'noticed';
   }
   return reaching.length === 0 ? 'not reached' : 'survived';

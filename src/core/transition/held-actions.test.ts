@@ -196,3 +196,73 @@ test('a held shutdown holds an agent that would hold the stops on its node again
     held: 'do_shutdown other web',
   });
 });
+
+/** For a graph without orderings, returns each held action with the operation that it waits for. */
+function listHeld(running: string, planned, inFlight, earlier?: string) {
+  const parse = action => (typeof action === 'string' ? parseAction(action) : action);
+  const actions = planned.map((action, i) => ({ ...parse(action), id: i + 1 }));
+  const synapses = actions.map(action => ({ id: action.id, actions: [action], inputs: action.inputs ?? [] }));
+  const [configuration, ...earlierConfigurations] = [running, earlier ?? []]
+    .flat()
+    .map(running => getConfiguration(runScenario({ running })));
+  const held = findHeldActions(synapses, {
+    inFlight: inFlight.map(parse),
+    configuration,
+    earlierConfigurations,
+  });
+  return [...held]
+    .sort()
+    .map(([id, { operation }]) => `${planned[id - 1].operation ?? planned[id - 1]} < ${operation}`);
+}
+
+test('an action that two actions in flight hold waits for the first', () =>
+  assert.deepEqual(listHeld(BASE, ['start web n1'], ['stop web n2', 'on n1']), ['start web n1 < stop']));
+
+test('an action that is held for an unfencing holds its family on other nodes', () =>
+  assert.deepEqual(
+    listHeld(BASE, ['on n1', 'stop web n1', 'start web n2', 'start other n2'], ['start slow n1']),
+    ['on n1 < start', 'stop web n1 < start', 'start web n2 < start'],
+  ));
+
+test('only a held action of a node holds the agents that would hold it again', () => {
+  const running = `${BASE}; primitive a ocf:pacemaker:ping; primitive b ocf:pacemaker:ping; location r web rule 5: defined pingd`;
+  const deletion = { ...parseAction('lrm_delete web n1'), kind: 'crm_event' };
+  const pseudo = { kind: 'pseudo_event', operation: 'running', attributes: [], inputs: [{ id: 1 }] };
+  assert.deepEqual(listHeld(running, [deletion, pseudo, 'start b n2'], ['start a n1']), [
+    'lrm_delete < start',
+    'running < start',
+  ]);
+});
+
+test('a pseudo action on a node neither holds nor is held', () => {
+  const pseudo = { kind: 'pseudo_event', operation: 'stop', node: { name: 'n1' }, attributes: [] };
+  assert.deepEqual(listHeld(BASE, ['start web n1'], [pseudo]), []);
+  assert.deepEqual(listHeld(BASE, [pseudo], ['on n1']), []);
+});
+
+test('a resource counts as deleted although the configuration of its action has it', () =>
+  assert.deepEqual(listHeld(BASE, ['monitor web n1'], ['start old n2'], `${BASE}; ${dummies('old')}`), [
+    'monitor web n1 < start',
+  ]));
+
+const SIZED = `${dummies('other')}; property placement-strategy=utilization
+  primitive slow Dummy utilization cpu=0; primitive web Dummy utilization cpu=0`;
+
+test('only the arrival of a resource with a utilization waits for capacity', () => {
+  const waits = (action: string) => listHeld(SIZED, [action], ['stop slow n1']).length > 0;
+  for (const action of ['start web n1', 'migrate_to web n1', 'migrate_from web n1'])
+    assert.ok(waits(action), action);
+  for (const action of ['stop web n1', 'promote web n1', 'start other n1']) assert.ok(!waits(action), action);
+});
+
+test('capacity is certain during a promotion, and during a start that the graph counts', () => {
+  const waits = (action: string) => listHeld(SIZED, ['start web n1', action], [action]).length > 1;
+  assert.deepEqual(['promote slow n1', 'start slow n1', 'stop slow n1'].map(waits), [false, false, true]);
+});
+
+test('an action on a remote node holds the stop of its connection, but not its start or monitor', () => {
+  const running = `${BASE}; primitive far ocf:pacemaker:remote`;
+  const waits = (operation: string) =>
+    listHeld(running, [`${operation} far n1`], ['start web far n1']).length > 0;
+  assert.deepEqual(['stop', 'start', 'monitor'].map(waits), [true, false, false]);
+});

@@ -272,9 +272,10 @@ test('a CIB whose content was deleted wins over an older one with resources', ()
   assert.ok(!hasMatch(third.state.cib, "//node[@id='deleted']"));
 });
 
-test('random faults lose no write that a quorate partition answered, and all nodes end with the same CIB', () => {
-  for (let seed = 1; seed <= 150; seed += 1) runSeed(seed);
-});
+for (let first = 1; first <= 150; first += 5)
+  test(`random faults lose no confirmed write, and all nodes end with the same CIB: seeds from ${first}`, () => {
+    for (let seed = first; seed < first + 5; seed += 1) runSeed(seed);
+  });
 
 /** Performs random actions; afterwards all writes answered in a quorate partition must be in the CIB. */
 function runSeed(seed: number): void {

@@ -107,3 +107,22 @@ test('a recurring operation is logged again only if its result or output changes
     ['info monitor of web printed: slow disk', 'info monitor of web printed: very slow disk'],
   );
 });
+
+test('an alert agent that survives SIGKILL is given up', () => {
+  const bench = new ExecutorBench();
+  bench.request(alert());
+  bench.advanceTo(9000);
+  assert.equal(bench.messages.at(-1), 'warning alert mail to ann: timed out after 9000 ms');
+});
+
+test('the log says once that alerts are dropped, and later how many', () => {
+  const bench = new ExecutorBench();
+  for (let i = 0; i < 50; i += 1) bench.request(alert());
+  bench.state = { ...bench.state, waitingAlerts: new Array(10_000).fill(createAlert('ann')) };
+  for (const _ of [1, 2, 3]) bench.request(alert());
+  bench.exit(1, 0);
+  assert.deepEqual(
+    bench.messages.filter(line => line.startsWith('err')),
+    ['err dropping alerts: 10000 are waiting for slow agents', 'err dropped 3 alerts'],
+  );
+});

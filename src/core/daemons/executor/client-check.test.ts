@@ -30,3 +30,12 @@ test('a pacemakerd of an earlier version, which sends no pings, is not killed', 
   bench.advanceTo(300_000);
   assert.deepEqual(bench.takeLog(), []);
 });
+
+test('a pacemakerd is not killed before its time, or after it has disconnected', () => {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'ping' });
+  bench.feed({ kind: 'tick' });
+  bench.feed({ kind: 'disconnected' });
+  bench.advanceTo(200_000);
+  assert.deepEqual(bench.takeLog(), ['pong']);
+});

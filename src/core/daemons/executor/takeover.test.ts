@@ -91,3 +91,40 @@ test('an executor is not taken over during an action, or before its results are 
   }
   assert.equal(canBeTakenOver(list(bench)), false, 'the failure between two successes would be lost');
 });
+
+test('the successor logs what it has taken over', () =>
+  assert.deepEqual(replace(startMonitored(0)).messages, [
+    'notice took over 1 resources and 1 recurring operations from the previous executor',
+  ]));
+
+test('the start delay of a monitor counts again only if the monitor has not run yet', () => {
+  const action = createAction(2, 'monitor', { ...EVERY_SECOND, startDelay: milliseconds(500) });
+  const old = new ExecutorBench();
+  old.request({ kind: 'execute', action });
+  assert.equal(executor.deadline(replace(old).state), 500);
+  old.advanceTo(500);
+  old.exit(1, 0);
+  assert.equal(executor.deadline(replace(old).state), 0);
+});
+
+test('the result of another call or of the fencer is not that of a monitor', () => {
+  const listing = list(startMonitored(0));
+  const [result] = listing.unacknowledged;
+  for (const change of [{ call: 9 }, { asker: 'fencer' }])
+    assert.ok(
+      !canBeTakenOver({
+        ...listing,
+        unacknowledged: [{ ...result, action: { ...result.action, ...change } }],
+      }),
+    );
+});
+
+test('an executor is taken over with idle connections that are open or lost', () => {
+  const idle = list(new ExecutorBench());
+  const accepts = changes => canBeTakenOver({ ...idle, connections: [{ ...idle, node: 'far', ...changes }] });
+  assert.deepEqual(
+    ['open', 'lost', 'connecting', 'leaving'].map(phase => accepts({ phase })),
+    [true, true, false, false],
+  );
+  assert.ok(!accepts({ phase: 'open', running: [createAction(1, 'start')] }));
+});

@@ -123,3 +123,38 @@ test('a delayed run does not start after its device was removed, or after a manu
   confirmed.advanceTo(20_000);
   assert.deepEqual(confirmed.runningAgents, []);
 });
+
+test('a delayed unfencing still runs after its coordinator has left', () => {
+  const cluster = new FencerCluster();
+  const order = {
+    kind: 'run',
+    id: 'x',
+    run: 1,
+    peer: 'n1',
+    device: 'switch',
+    target: 'n3',
+    action: 'on',
+    delay: 500,
+  };
+  const body = {
+    ...order,
+    timeout: 1000,
+    maxWait: 1000,
+    requestedAction: 'reboot',
+    client: 'a',
+    last: false,
+  };
+  cluster.feed(n1, { kind: 'message', from: 'n2', body });
+  cluster.join(['n1']);
+  cluster.advanceTo(1500);
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch on n3']);
+});
+
+test('the pause between two attempts is no wait for a busy device', () => {
+  const cluster = startCluster({ pcmk_action_limit: '1' });
+  cluster.sendRequest(n1, { operation: 'query-device', device: cluster.devices[0].id });
+  cluster.requestFencing(n1, 'n3');
+  cluster.advanceTo(60_500);
+  for (const exitStatus of [0, 1, 0]) cluster.finishAgent(exitStatus);
+  assert.deepEqual(cluster.takeAnswers(), ['ok', 'ok']);
+});

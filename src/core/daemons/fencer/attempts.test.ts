@@ -14,6 +14,7 @@ import {
   isLastStep,
   type Plan,
   selectPeer,
+  startNextRound,
 } from './attempts.ts';
 
 const [a, b, c] = [nodeName('a'), nodeName('b'), nodeName('c')];
@@ -100,3 +101,47 @@ test('a peer with a working monitor uses the device, then the one with more devi
     undefined,
   );
 });
+
+test('a device keeps the priority of the first peer that offers it, unless only a later one has verified it', () => {
+  const plan = (first, second) =>
+    describe(
+      createPlan(
+        'off',
+        new Map([
+          [a, first],
+          [b, [second]],
+        ]),
+        undefined,
+      ),
+    ).join();
+  const verified = { verified: true };
+  assert.equal(plan([offer('x'), offer('y')], offer('y', { priority: 9 })), 'x off,y off');
+  assert.equal(
+    plan([offer('x', verified), offer('y', verified)], offer('y', { ...verified, priority: 9 })),
+    'x off,y off',
+  );
+});
+
+test('of equally suited peers the first by name is selected, in any order of the peers', () => {
+  const offers = new Map([a, b].map(peer => [peer, [offer('x')]]));
+  for (const peers of [
+    [a, b],
+    [b, a],
+  ])
+    assert.equal(selectPeer(planFor('off', offer('x')), { offers, peers, target: c })?.peer, a);
+});
+
+test('a level is repeated although no peer is left to switch the target on again', () => {
+  const offers = new Map([[c, [offer('x'), offer('y')]]]);
+  const plan = createPlan('reboot', offers, [['x', 'y']]);
+  const next = startNextRound(plan, { offers, peers: [c], target: c }, { isLastResort: true });
+  assert.deepEqual(describe(next), ['x off, y off, x on, y on']);
+});
+
+test('a peer that has failed to switch a device on can still switch it off', () => {
+  const offers = new Map([[a, [offer('x')]]]);
+  const plan = { ...planFor('off', offer('x')), failures: [{ device: 'x', action: 'on', peer: a }] };
+  assert.equal(selectPeer(plan, { offers, peers: [a], target: c })?.peer, a);
+});
+
+test('a level without devices has not fenced', () => assert.ok(!isDone(createPlan('off', new Map(), [[]]))));

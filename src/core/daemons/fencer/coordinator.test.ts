@@ -259,3 +259,17 @@ test('the history names the node whose agent has failed', () => {
   const [entry] = cluster.states.get(nodeName('n1'))?.history ?? [];
   assert.deepEqual([entry?.ok, entry?.delegate], [false, 'n1']);
 });
+
+test('a run has the timeout of the request, and without one fencing-timeout', () => {
+  const cluster = new FencerCluster();
+  for (const [target, timeout] of [
+    ['n2', 7000],
+    ['n3', 0],
+  ])
+    cluster.feed('n1', { kind: 'fence', request: 1, target, action: 'off', timeout });
+  cluster.settle();
+  assert.deepEqual(
+    cluster.listSent('run').map(({ timeout }) => timeout),
+    [7000, 60_000],
+  );
+});

@@ -170,3 +170,47 @@ test('no list is read for a lost node without quorum, or while the last one is v
     assert.deepEqual(cluster.finishAllAgents(), calls);
   }
 });
+
+test('an offer has the priority of the device', () => {
+  const cluster = new FencerCluster({ devices: [defineDevice('a'), defineDevice('b', { priority: '5' })] });
+  assert.deepEqual([fence(cluster), cluster.listSent('run')[0].device], ['reboot ok', 'b']);
+});
+
+test('a device is not offered if it was removed, or the executor lost, during the query', () => {
+  for (const change of [
+    cluster => cluster.configure([]),
+    cluster => cluster.feed('n1', { kind: 'executor-disconnected' }),
+  ]) {
+    const cluster = startCluster();
+    cluster.requestFencing('n1', 'n3');
+    change(cluster);
+    cluster.finishAgent(0, 'n3');
+    assert.deepEqual(cluster.takeAnswers(), ['no-device']);
+  }
+});
+
+test('a peer that has lost its executor during a query offers no device', () => {
+  const cluster = new FencerCluster({ devices: [defineDevice('static'), defineDynamic()], nodes: ['n1'] });
+  cluster.requestFencing('n1', 'n3');
+  cluster.feed('n1', { kind: 'executor-disconnected' });
+  assert.deepEqual(
+    cluster.listSent('offer').map(({ devices }) => devices),
+    [[]],
+  );
+});
+
+test('a query does not wait for the list that a client has requested', () => {
+  const cluster = startCluster();
+  cluster.sendRequest('n1', { operation: 'list-targets', device: 'd', timeout: seconds(600) });
+  cluster.requestFencing('n1', 'n3');
+  for (const _ of ['client', 'query']) cluster.finishAgent(0, 'n3');
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 d reboot n3']);
+});
+
+test('no list is read for a lost node before the metadata show that the agent has that action', () => {
+  const cluster = new FencerCluster({ devices: [], nodes: ['n1', 'n3'] });
+  cluster.holds = effect => effect.request?.kind === 'metadata';
+  cluster.configure([defineDynamic()]);
+  cluster.join(['n1']);
+  assert.deepEqual(cluster.runningAgents, []);
+});

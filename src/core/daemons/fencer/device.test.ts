@@ -14,6 +14,7 @@ import {
   getDelayRange,
   getHostCheck,
   getTimeout,
+  isSameDefinition,
   type Parameters,
   staysOff,
 } from './device.ts';
@@ -119,3 +120,22 @@ test('the delay is between pcmk_delay_base, which can differ for each node, and 
   assert.ok(delays.every(delay => delay >= 1000 && delay <= 3000));
   assert.ok(new Set(delays).size > 50);
 });
+
+test('only a reboot becomes off', () => {
+  for (const device of [createDevice({ action: 'off' }), createDevice({}, { actions: ['on', 'off'] })])
+    assert.deepEqual(
+      ['reboot', 'on', 'monitor'].map(action => getAgentAction(device, action)),
+      ['off', 'on', 'monitor'],
+    );
+});
+
+test('the value dynamic is replaced only in the parameter for the target', () =>
+  assert.equal(createAgentParameters(createDevice({ mode: 'dynamic' }), a).mode, 'dynamic'));
+
+test('fence_legacy gets the target as nodename', () =>
+  assert.deepEqual(createAgentParameters({ ...createDevice(), agent: 'fence_legacy' }, a), {
+    nodename: 'a',
+  }));
+
+test('a device with another agent has another definition', () =>
+  assert.ok(!isSameDefinition(createDevice(), { ...createDevice(), agent: 'fence_other' })));

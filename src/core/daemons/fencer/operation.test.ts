@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
 import { seconds } from '../../base/time.ts';
 import type { FencingAction } from '../../messages/client.ts';
 import { nodeName } from '../../model/names.ts';
@@ -121,4 +121,157 @@ test('a request that was merged into a merged request gets the result', () => {
   cluster.sendRequest('n2', { kind: 'fencer', operation: 'fence', target, action: 'reboot' });
   cluster.finishAllAgents();
   assert.equal(cluster.states.get(n2)?.pendingRequests.size, 0);
+});
+
+const createEntry = (id: string, changes = {}) => ({
+  ...{ id, target: 'n3', action: 'reboot', origin: 'n1', client: 'a', ok: true, completedAt: 1000 },
+  ...changes,
+});
+
+for (const [name, changes] of Object.entries({
+  'a failure': { ok: false },
+  'a success for another node': { target: 'n1' },
+  'an unfencing': { action: 'on' },
+}))
+  test(`a request of the controller that crosses ${name} is carried out`, () => {
+    const cluster = new FencerCluster();
+    const entry = createEntry('earlier', changes);
+    cluster.queue.push({ from: 'n1', message: { kind: 'result', entry, targetIncarnation: 'none' } });
+    cluster.requestFencing('n2', 'n3', { action: entry.action });
+    assert.deepEqual(cluster.listRunningAgents(), [`n1 switch ${entry.action} n3`]);
+  });
+
+test('a request of an administrator that crosses a success is carried out', () => {
+  const cluster = new FencerCluster();
+  const message = { kind: 'result', entry: createEntry('earlier'), targetIncarnation: 'none' };
+  cluster.queue.push({ from: 'n1', message });
+  cluster.sendRequest('n2', { operation: 'fence', target: 'n3', action: 'reboot' });
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
+});
+
+test('a reboot is not merged into a pending unfencing', () => {
+  const cluster = new FencerCluster();
+  for (const action of ['on', 'reboot']) cluster.requestFencing('n1', 'n3', { action });
+  assert.deepEqual(cluster.finishAllAgents(), ['n1 switch on n3', 'n1 switch reboot n3']);
+});
+
+test('two requests before the first run are merged', () => {
+  const cluster = new FencerCluster();
+  cluster.feed('n2', { kind: 'fence', request: 7, target: 'n3', action: 'reboot', timeout: seconds(60) });
+  cluster.requestFencing('n1', 'n3');
+  assert.equal(cluster.finishAllAgents().length, 1);
+  assert.deepEqual(cluster.takeAnswers(), ['ok', 'ok']);
+});
+
+test('a request gets the result of an ended fencing into which its own is merged', () => {
+  for (const ok of [true, false]) {
+    const cluster = new FencerCluster();
+    const deliver = message => cluster.feed('n2', { kind: 'message', from: 'n1', body: message });
+    deliver({ kind: 'request', id: 'first', target: 'n3', action: 'reboot', client: 'a' });
+    cluster.requestFencing('n2', 'n3');
+    deliver({ kind: 'result', entry: createEntry('ended', { ok }) });
+    deliver({ kind: 'merge', id: 'unknown', into: 'ended' });
+    assert.deepEqual(cluster.takeAnswers(), []);
+    deliver({ kind: 'merge', id: 'first', into: 'ended' });
+    assert.deepEqual(cluster.takeAnswers(), [ok ? 'ok' : 'failed']);
+  }
+});
+
+const createOrder = (changes = {}) => ({
+  ...{ kind: 'run', id: 'x', run: 1, peer: 'n2', device: 'switch', target: 'n3', action: 'off', delay: 0 },
+  ...{ timeout: 1000, maxWait: 1000, requestedAction: 'off', client: 'a', last: true, ...changes },
+});
+
+for (const [reason, ...messages] of [
+  ['the fencing has already ended', { kind: 'result', entry: createEntry('x') }, createOrder()],
+  ['device other is not available on n2', createOrder({ device: 'other' })],
+  ['only n3 itself can run on with device disk', createOrder({ device: 'disk', action: 'on' })],
+])
+  test(`the peer of a run refuses it if ${reason}`, () => {
+    const cluster = new FencerCluster({
+      devices: [defineDevice('switch'), defineDevice('disk', {}, 'fence_disk')],
+    });
+    cluster.queue.push(...messages.map(message => ({ from: 'n1', message })));
+    cluster.settle();
+    assert.deepEqual(cluster.runningAgents, []);
+    assert.deepEqual(cluster.listSent('run-result'), [
+      { kind: 'run-result', id: 'x', run: 1, ok: false, refusal: 'failed', reason, from: 'n2' },
+    ]);
+  });
+
+test('only the peer of the last step sends the result for a lost coordinator, with the reason of its agent', () => {
+  for (const exitStatus of [0, 1]) {
+    const cluster = new FencerCluster({ devices: [defineDevice('a', { pcmk_reboot_retries: '1' })] });
+    cluster.requestFencing('n2', 'spare');
+    cluster.join(['n1', 'n3']);
+    cluster.finishAgent(exitStatus);
+    assert.deepEqual(
+      cluster.listSent('result').map(({ from, entry }) => [from, entry.reason]),
+      [['n1', exitStatus === 0 ? undefined : 'the agent failed with exit status 1']],
+    );
+  }
+});
+
+test('the loss of an uninvolved peer does not keep the peer of the last step from sending the result', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n2', 'n3');
+  cluster.join(['n1', 'n2']);
+  cluster.join(['n1']);
+  cluster.finishAgent(0);
+  assert.equal(cluster.lastResults.get('n1')?.ok, true);
+});
+
+test('a failure that arrives twice is announced once', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  const body = { kind: 'result', entry: createEntry('x', { ok: false }) };
+  for (const _ of [1, 2]) cluster.feed('n1', { kind: 'message', from: 'n2', body });
+  assert.deepEqual(cluster.takeLog(), ['n1 ended reboot n3 false']);
+});
+
+test('a result ends a pending fencing although the history of a peer has brought it first', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3');
+  const entry = createEntry(cluster.listSent('request')[0].id);
+  for (const body of [
+    { kind: 'history', entries: [entry] },
+    { kind: 'result', entry },
+  ])
+    cluster.feed('n1', { kind: 'message', from: 'n2', body });
+  assert.deepEqual(cluster.takeAnswers(), ['ok']);
+});
+
+test('a confirmation counts for a running node only on that node, or during a fencing of it', () => {
+  const confirm = (target?: string, action?: FencingAction) => {
+    const cluster = new FencerCluster();
+    cluster.recordIncarnation('n3', 'n3-0/1');
+    if (target !== undefined) cluster.requestFencing('n1', target, { action });
+    cluster.sendRequest('n1', { operation: 'confirm', target: 'n3' });
+    return listIncarnations(cluster);
+  };
+  for (const incarnations of [confirm(), confirm('n2', 'off'), confirm('n3', 'on')])
+    assert.deepEqual(incarnations, [undefined, undefined, 'n3-0/1']);
+  assert.deepEqual(confirm('n3', 'off'), ['n3-0/1', 'n3-0/1', 'n3-0/1']);
+});
+
+test('the coordinator stops after a confirmation, and does not continue when its run ends', () => {
+  const cluster = new FencerCluster();
+  cluster.requestFencing('n1', 'n3');
+  cluster.sendRequest('n2', { operation: 'confirm', target: 'n3' });
+  assert.equal(cluster.states.get('n1').coordinated.size, 0);
+  cluster.finishAgent(1);
+  assert.deepEqual(cluster.runningAgents, []);
+});
+
+test('one peer sends the history, only to a new peer, and only if it has entries', () => {
+  const cluster = new FencerCluster({ nodes: ['n1', 'n2'] });
+  cluster.join(['n1', 'n2', 'n3']);
+  cluster.sendRequest('n1', { operation: 'confirm', target: 'spare' });
+  cluster.join(['n2', 'n3']);
+  assert.deepEqual(cluster.listSent('history'), []);
+  cluster.states.delete('n1');
+  cluster.join(['n1', 'n2', 'n3']);
+  assert.deepEqual(
+    cluster.listSent('history').map(({ from }) => from),
+    ['n2'],
+  );
 });

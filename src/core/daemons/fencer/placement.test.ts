@@ -113,3 +113,67 @@ test('a device that the configuration alone does not allow is usable from its st
   assert.deepEqual(listAfter('start', 0), ['d']);
   assert.deepEqual(listAfter('stop', 0), []);
 });
+
+const countEffects = ({ effects }: FencerCluster, matches) => effects.splice(0).filter(matches).length;
+
+test('the devices are not placed again for a change of the status', () => {
+  const cluster = new FencerCluster({ nodes: [n1] });
+  countEffects(cluster, isPlacement);
+  cluster.holds = isPlacement;
+  cluster.feed(n1, {
+    kind: 'cib-changed',
+    after: element('cib', {}, [cluster.cib.children[0], element('status')]),
+  });
+  assert.equal(countEffects(cluster, isPlacement), 0);
+});
+
+test('metadata are read again for a registered device and before a test, but not for a fencing or without an executor', () => {
+  const cluster = new FencerCluster({ nodes: [n1] });
+  const countRequests = (action: () => void) => {
+    cluster.effects.length = 0;
+    action();
+    return countEffects(cluster, isRequest('metadata'));
+  };
+  const register = () =>
+    cluster.sendRequest(n1, {
+      operation: 'register-device',
+      device: element('d', { id: 'd', agent: 'fence_x' }),
+    });
+  assert.equal(
+    countRequests(() => cluster.requestFencing(n1, 'unknown')),
+    0,
+  );
+  assert.notEqual(countRequests(register), 0);
+  assert.notEqual(
+    countRequests(() => cluster.advanceTo(cluster.states.get(n1).selfTestAt)),
+    0,
+  );
+  cluster.feed(n1, { kind: 'executor-disconnected' });
+  assert.equal(countRequests(register), 0);
+});
+
+test('a fencing does not wait for metadata that are read again', () => {
+  const cluster = new FencerCluster({ nodes: [n1] });
+  cluster.holds = isRequest('metadata');
+  cluster.configure(cluster.devices);
+  cluster.requestFencing(n1, 'n3');
+  assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
+});
+
+test('metadata that this fencer has not requested are ignored', () => {
+  const cluster = new FencerCluster({ nodes: [n1] });
+  cluster.feed(n1, { kind: 'executor-reply', reply: { kind: 'metadata', asker: 'fencer', request: 1 } });
+  assert.deepEqual(cluster.listLogLines(n1), []);
+});
+
+test('the list of targets is deleted with its device', () => {
+  const device = { id: 'd', agent: 'fence_x', parameters: { prints: 'n3' } };
+  const cluster = new FencerCluster({ devices: [device], nodes: [n1] });
+  const listCalls = () => {
+    cluster.sendRequest(n1, { operation: 'devices', target: 'n3' });
+    return cluster.finishAllAgents();
+  };
+  listCalls();
+  for (const devices of [[], [device]]) cluster.configure(devices);
+  assert.deepEqual(listCalls(), ['n1 d list']);
+});

@@ -117,3 +117,82 @@ test('a test of a device has fencing-timeout by default, and its result is recor
   cluster.sendRequest('n1', { operation: 'devices' });
   assert.deepEqual(readLastReply(cluster, 'worked'), ['1000']);
 });
+
+test('a device needs an id and an agent, and can have its parameters as nvpairs', () => {
+  const cluster = new FencerCluster({ devices: [] });
+  const pair = element('nvpair', { name: 'pcmk_host_list', value: 'n2' });
+  for (const attributes of [{ id: 'd' }, { agent: 'fence_x' }, { id: 'd', agent: 'fence_x' }]) {
+    const device = element('device', attributes, [element('instance_attributes', {}, [pair])]);
+    cluster.sendRequest('n1', { operation: 'register-device', device });
+  }
+  assert.deepEqual(cluster.takeAnswers(), ['invalid', 'invalid', 'ok']);
+  cluster.sendRequest('n1', { operation: 'list-targets', device: 'd' });
+  assert.deepEqual(readLastReply(cluster, 'name'), ['n2']);
+});
+
+test('a failed list is no empty list, and a failed test reports the failure of monitor', () => {
+  const cluster = new FencerCluster({ devices: [] });
+  register(cluster, 'd', { pcmk_list_retries: '1', pcmk_monitor_retries: '1' });
+  const request = (operation: string, ...exitStatuses: number[]) => {
+    cluster.sendRequest('n1', { operation, device: 'd' });
+    for (const exitStatus of exitStatuses) cluster.finishAgent(exitStatus, 'n3');
+    return cluster.replies.at(-1);
+  };
+  assert.equal(request('list-targets', 1).refusal, 'failed');
+  assert.equal(request('query-device', 3, 4).message, 'the agent failed with exit status 3');
+  assert.deepEqual(request('query-device', 3, 0), { ok: true });
+});
+
+test('a test of a device is answered if the device is removed meanwhile', () => {
+  const cluster = new FencerCluster();
+  cluster.sendRequest('n1', { operation: 'query-device', device: 'switch' });
+  cluster.configure([]);
+  cluster.finishAgent(1);
+  assert.deepEqual(cluster.takeAnswers(), ['failed']);
+});
+
+test('a successful fencing counts as a test of its device, and a failed one does not', () => {
+  for (const exitStatus of [0, 1]) {
+    const cluster = new FencerCluster({ nodes: ['n1'] });
+    cluster.requestFencing('n1', 'n3');
+    while (cluster.runningAgents.length > 0) cluster.finishAgent(exitStatus);
+    cluster.sendRequest('n1', { operation: 'devices' });
+    assert.deepEqual(readLastReply(cluster, 'worked'), [exitStatus === 0 ? '1000' : undefined]);
+    assert.deepEqual(readLastReply(cluster, 'problem'), [undefined]);
+  }
+});
+
+test('with ACLs, only a user who can write the status can fence', () => {
+  const grant = (user: string, kind: string) =>
+    `<acl_role id="${kind}"><acl_permission id="p-${kind}" kind="${kind}" xpath="/cib"/></acl_role><acl_target id="${user}"><role id="${kind}"/></acl_target>`;
+  const options =
+    '<cluster_property_set id="s"><nvpair id="a" name="enable-acl" value="true"/></cluster_property_set>';
+  const acls = grant('reader', 'read') + grant('writer', 'write');
+  const cib = `<cib><configuration><crm_config>${options}</crm_config><acls>${acls}</acls></configuration><status/></cib>`;
+  const cluster = new FencerCluster({ cib });
+  const body = { kind: 'fencer', operation: 'confirm', target: 'n3' };
+  for (const [node, user] of [
+    ['n1', 'reader'],
+    ['n1', 'writer'],
+    ['n4', 'writer'],
+  ])
+    cluster.feed(node, {
+      kind: 'client-request',
+      client: 1,
+      request: 1,
+      identity: { user, groups: [] },
+      body,
+    });
+  assert.deepEqual(cluster.takeAnswers(), ['denied', 'ok', 'denied']);
+});
+
+test('a tolerance of 0 accepts no earlier fencing, and a step of the clock counts only within the tolerance', () => {
+  const cluster = new FencerCluster();
+  const countRuns = (tolerance: number) => {
+    cluster.sendRequest('n1', { operation: 'fence', target: 'n3', action: 'off', tolerance });
+    return cluster.finishAllAgents().length;
+  };
+  cluster.feed('n1', { kind: 'clock-stepped', step: 5000 });
+  cluster.advanceTo(20_000);
+  assert.deepEqual([0, 0, 10_000].map(countRuns), [1, 1, 0]);
+});

@@ -117,3 +117,9 @@ test('a remote node counts as fenced by its watchdog only if it has no connectio
     assert.deepEqual(cluster.takeAnswers(), [isConnected ? 'failed' : 'ok']);
   }
 });
+
+test('the log says how long the coordinator waits for the watchdog', () => {
+  const cluster = startCluster({ timeout: '30s' });
+  cluster.requestFencing('n1', 'n3');
+  assert.ok(cluster.listLogLines('n1').includes('notice: waiting 30 s for n3 to be reset by its watchdog'));
+});

@@ -31,3 +31,10 @@ test('no device is tested while a fencing is pending', () => {
   cluster.advanceTo(due);
   assert.deepEqual(cluster.listRunningAgents(), ['n1 switch reboot n3']);
 });
+
+test('no test of a device fails for lack of an executor', () => {
+  const cluster = new FencerCluster({ nodes: ['n1'] });
+  cluster.feed(nodeName('n1'), { kind: 'executor-disconnected' });
+  cluster.advanceTo(2 * HOUR);
+  assert.equal(cluster.states.get(nodeName('n1'))?.deviceResults.size, 0);
+});

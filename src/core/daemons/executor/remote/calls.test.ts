@@ -174,3 +174,133 @@ test('a broken link is a loss if the daemon is gone or new, if an order may be l
     assert.match(bench.takeResults()[0] ?? '', /^result 2 monitor 4\/1 Lost/, `case ${i}`);
   }
 });
+
+test('an order has the transition key, and 20 s if its action has no timeout', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start', { timeout: milliseconds(0), userData: 'key' });
+  const { timeout, userData } = bench.takeRequest('execute').action;
+  assert.deepEqual([timeout, userData], [20_000, 'key']);
+});
+
+test('an action on a remote node starts after its delay', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start', { startDelay: milliseconds(500) });
+  bench.advanceTo(499);
+  assert.deepEqual(listKinds(bench), []);
+  bench.advanceTo(500);
+  assert.deepEqual(listKinds(bench), ['register-resource', 'execute']);
+});
+
+test('a pending action is repeated after its pause, whatever happens meanwhile', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'monitor');
+  bench.acceptCall()(0, { status: -1 });
+  assert.deepEqual(listKinds(bench), ['register-resource']);
+});
+
+test('a result with the number of a call, but for another resource, is not its result', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'stop');
+  const finish = bench.acceptCall();
+  for (const [operation, isResent] of [
+    ['start', true],
+    ['monitor', true],
+    ['stop', undefined],
+  ])
+    finish(0, { action: { resource: 'other', operation }, isResent });
+  assert.deepEqual(bench.takeResults(), []);
+  assert.deepEqual(
+    bench.messages.filter(line => line.includes('other')),
+    ['notice remote node far: start of other ended without a connection (exit status 0)'],
+  );
+});
+
+test('a reply after the timeout of its action is ignored', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start', { timeout: milliseconds(1000) });
+  bench.advanceTo(11_000);
+  bench.answer('poke');
+  bench.advanceTo(22_000);
+  assert.match(bench.takeResults().join(), /^result 1 start 2\/1/);
+  bench.answer('execute', -1);
+  assert.deepEqual(bench.takeResults(), []);
+});
+
+test('an action that the daemon refuses after a move has no connection', () => {
+  const bench = openConnection();
+  bench.orderConnection(3, 'migrate_to');
+  bench.orderService(1, 'stop');
+  bench.answer('execute', -1);
+  assert.match(bench.takeResults().at(-1), /^result 1 stop 8\/1/);
+});
+
+test('without a monitor of the connection, the daemon has 30 s to answer after an overdue result', () => {
+  const bench = openConnection();
+  bench.request({ kind: 'cancel', resource: 'far', operation: 'monitor', interval: milliseconds(60_000) });
+  bench.orderService(1, 'start');
+  bench.acceptCall();
+  const phases = [59_999, 60_000].map(time => {
+    bench.advanceTo(time);
+    return bench.list().connections?.[0]?.phase;
+  });
+  assert.deepEqual(phases, ['open', 'lost']);
+});
+
+test('a cancelled monitor gets its result when the connection is lost', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'monitor', EVERY_SECOND);
+  bench.acceptCall()(0);
+  bench.advanceTo(1000);
+  bench.request({ kind: 'cancel', node: 'far', resource: 'web', operation: 'monitor', ...EVERY_SECOND });
+  bench.closeLink();
+  assert.equal(bench.takeResults().at(-1), 'result 1 monitor 1/193');
+});
+
+test('only the XML of a successful meta-data counts as metadata', () => {
+  for (const [exitStatus, output] of [
+    [7, '<a/>'],
+    [0, 'a warning'],
+  ]) {
+    const bench = openConnection();
+    bench.request({
+      kind: 'metadata',
+      node: 'far',
+      asker: 'controller',
+      request: 1,
+      agent: { standard: 'lsb', type: 'x' },
+    });
+    bench.acceptCall()(exitStatus, { output });
+    assert.equal(bench.replies.at(-1).error, 'the agent has no metadata');
+  }
+});
+
+test('the output of a failed action counts as its errors, and an impossible exit status as an error', () => {
+  const run = (exitStatus: number, properties) => {
+    const bench = openConnection();
+    bench.orderService(1, 'start');
+    bench.acceptCall()(exitStatus, properties);
+    const { status, output, errorOutput } = bench.state.unacknowledged.at(-1);
+    return [status, output, errorOutput];
+  };
+  assert.deepEqual(run(0, { output: 'x' }), [0, 'x', undefined]);
+  assert.deepEqual(run(0, {}), [0, undefined, undefined]);
+  assert.deepEqual(run(1, { output: 'x' }), [0, undefined, 'x']);
+  assert.deepEqual(run(0, { output: 'x', status: 2 }), [2, undefined, 'x']);
+  for (const exitStatus of [-1, 256]) assert.deepEqual(run(exitStatus, {}), [4, undefined, undefined]);
+});
+
+test('the log names the remote node of an action', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start');
+  bench.acceptCall()(0);
+  assert.match(bench.messages.at(-1), /^notice remote node far: start of web: /);
+});
+
+test('clearing a resource on a remote node leaves the one of the same name on this node', () => {
+  const bench = openConnection();
+  bench.request({ kind: 'execute', action: createAction(3, 'monitor', EVERY_SECOND) });
+  bench.orderService(1, 'monitor', EVERY_SECOND);
+  bench.request({ kind: 'forget', node: 'far', resource: 'web' });
+  const { recurring, connections } = bench.list();
+  assert.deepEqual([recurring.length, connections?.[0]?.recurring.length], [2, 0]);
+});

@@ -61,3 +61,54 @@ test('the number of channels is limited', () => {
   assert.equal(listMessages(bench.replies).length, 2048);
   assert.equal(listMessages(bench.requests)[0], 'destroy c1024');
 });
+
+test('an answer is sent only on an open channel, and destroy closes it', () => {
+  const bench = openConnection();
+  openChannel(bench, 'a');
+  for (const [kind, channel] of [
+    ['event', 'a'],
+    ['event', 'other'],
+    ['destroy', 'a'],
+    ['response', 'a'],
+  ])
+    bench.request({ kind: 'channel', node: 'far', message: { kind, channel, body } });
+  assert.deepEqual(listMessages(bench.requests), ['event a', 'destroy a']);
+});
+
+test('a request on an unknown channel, or a channel that is opened twice, is ended', () => {
+  const bench = openConnection();
+  openChannel(bench, 'a');
+  bench.receive({ kind: 'channel', message: { kind: 'request', channel: 'b', id: 1, flags: 0, body } });
+  bench.receive({ kind: 'channel', message: { kind: 'new', channel: 'a', service: 'attrd' } });
+  assert.deepEqual(listMessages(bench.requests), ['destroy b', 'destroy a']);
+  assert.deepEqual(listMessages(bench.replies), ['new a', 'request a', 'destroy a']);
+});
+
+test('open channels end as soon as pacemakerd disconnects, but not at a further list', () => {
+  const bench = openConnection();
+  openChannel(bench, 'a');
+  bench.list();
+  assert.deepEqual(listMessages(bench.requests), []);
+  bench.feed({ kind: 'disconnected' });
+  assert.deepEqual(listMessages(bench.requests), ['destroy a']);
+});
+
+test('waiting messages are delivered once, are limited, and end with their link', () => {
+  const deliver = (count: number, change = _ => {}) => {
+    const bench = openConnection();
+    bench.feed({ kind: 'connected' });
+    for (let i = 0; i < count; i += 1) openChannel(bench, `c${i}`);
+    change(bench);
+    for (const _ of [1, 2]) bench.list();
+    return listMessages(bench.replies).filter(line => line.endsWith(' c0')).length;
+  };
+  assert.deepEqual([deliver(1), deliver(129), deliver(1, bench => bench.closeLink())], [2, 0, 0]);
+});
+
+test('the end of a channel is reported once, although the connection is closed after its loss', () => {
+  const bench = openConnection();
+  openChannel(bench, 'a');
+  bench.closeLink();
+  bench.orderConnection(3, 'stop');
+  assert.deepEqual(listMessages(bench.replies), ['new a', 'request a', 'destroy a']);
+});

@@ -258,3 +258,75 @@ test('a connection without a port uses that of PCMK_remote_port', () => {
   assert.equal(findPort({ port: '0' }), 3200);
   assert.equal(findPort({ port: '3121' }), 3121);
 });
+
+test('after a handover, a probe finds no connection and closes the link', () => {
+  const bench = openConnection();
+  bench.orderConnection(3, 'migrate_to');
+  bench.receive({ kind: 'new-client' });
+  bench.takeLog();
+  bench.orderConnection(4, 'monitor');
+  assert.deepEqual(bench.takeLog(), [`close-link ${bench.link}`, 'result 4 monitor 0/7']);
+});
+
+test('a holder that connects after a probe still takes the connection over, and the monitors end', () => {
+  const bench = openConnection();
+  bench.orderConnection(3, 'migrate_to');
+  bench.orderConnection(4, 'monitor');
+  bench.receive({ kind: 'new-client' });
+  assert.equal(bench.list().connections?.[0]?.phase, 'leaving');
+});
+
+test('migrate_to and the stop after a handover wait for an action, each for half its timeout', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'start', { timeout: milliseconds(100_000) });
+  bench.acceptCall();
+  bench.orderConnection(3, 'migrate_to');
+  bench.advanceTo(10_000);
+  bench.receive({ kind: 'new-client' });
+  bench.orderConnection(4, 'stop');
+  bench.advanceTo(19_999);
+  assert.deepEqual(bench.takeResults(), ['result 3 migrate_to 0/0']);
+  bench.advanceTo(20_000);
+  assert.deepEqual(bench.takeResults(), [
+    'result 1 start 8/1 No connection to the remote node far',
+    'result 4 stop 0/0',
+  ]);
+});
+
+test('while a connection moves, another timer starts no monitor on its node', () => {
+  const bench = openConnection();
+  bench.orderService(1, 'monitor', EVERY_SECOND);
+  bench.acceptCall()(0);
+  bench.orderConnection(3, 'migrate_to');
+  bench.advanceTo(60_000);
+  assert.ok(bench.requests.every(({ kind }) => kind !== 'execute'));
+});
+
+test('after a request for a shutdown that was not accepted, the monitor of a lost connection waits for a stop', () => {
+  for (const isAccepted of [undefined, false, true]) {
+    const bench = openConnection();
+    bench.receive({ kind: 'shutdown-request' });
+    if (isAccepted !== undefined) bench.request({ kind: 'answer-shutdown', node: 'far', isAccepted });
+    bench.closeLink();
+    assert.equal(bench.takeResults().length, isAccepted ? 1 : 0);
+    bench.advanceTo(5000);
+    assert.equal(lastResult(bench)?.exitReason, `${LOST}: connection reset`);
+  }
+});
+
+test('an answer to a shutdown that nobody has requested is not sent', () => {
+  const bench = openConnection();
+  bench.request({ kind: 'answer-shutdown', node: 'far', isAccepted: true });
+  assert.deepEqual(bench.requests, []);
+});
+
+test('a monitor sends its own poke, although that of a cancelled one has no answer', () => {
+  const bench = openConnection();
+  bench.orderConnection(3, 'monitor', EVERY_SECOND);
+  bench.request({ kind: 'cancel', resource: 'far', operation: 'monitor', ...EVERY_SECOND });
+  bench.orderConnection(4, 'monitor', EVERY_SECOND);
+  assert.deepEqual(
+    bench.requests.map(({ kind }) => kind),
+    ['poke', 'poke'],
+  );
+});

@@ -1,0 +1,123 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type LoneController, startMember } from '../../../../testing/lone-controller.ts';
+
+const ENDS = 'migrate_source=b migrate_target=a';
+const MIGRATE_TO = `migrate_to r b ${ENDS}`;
+const PROBE = 'monitor r op_target_rc=7';
+const PENDING = 'r_migrate_from_0 migrate_from 193';
+const resources = '<primitive id="r"/>';
+const startMigration = (settings = { resources }) => startMember(settings).record(MIGRATE_TO, 'pending');
+const deleteSource = (node: LoneController) => node.delete("//node_state[@uname='b']/lrm");
+
+test('the target records a pending migration once, and again for the next one', () => {
+  const node = startMigration();
+  assert.deepEqual(node.readHistory(), [PENDING]);
+  assert.deepEqual(
+    node
+      .clear()
+      .setAttributes('c', { x: 1 })
+      .take(/^write/),
+    [],
+  );
+  node.record(MIGRATE_TO, 'pending', { transitionKey: '2:2:0:x' });
+  assert.deepEqual(node.readHistory('a', 'transition-key'), ['r_migrate_from_0 2:2:0:x']);
+});
+
+for (const [lacks, lose, restore] of [
+  ['an agreed CIB', { kind: 'cib-agreed', agreed: false }, { kind: 'cib-agreed', agreed: true }],
+  [
+    'a DC',
+    { kind: 'message', from: 'c', body: { kind: 'vote', round: 1, featureSet: '3.0.0', uptime: 1 } },
+    { kind: 'message', from: 'c', body: { kind: 'join_offer', join: 1 } },
+  ],
+])
+  test(`the target records no migration without ${lacks}`, () => {
+    const node = startMember().feed(lose).record(MIGRATE_TO, 'pending');
+    assert.deepEqual(node.readHistory(), []);
+    assert.deepEqual(node.feed(restore).readHistory(), [PENDING]);
+  });
+
+test('a deletion of the history keeps only the pending migration', () => {
+  const node = startMigration()
+    .run(PROBE, 7)
+    .order('demote r')
+    .receive('b', { kind: 'lrm_delete', resource: 'r' });
+  assert.deepEqual(node.readHistory(), [PENDING]);
+});
+
+test('the result of migrate_from stays, also if it is recorded before the end of migrate_to', () => {
+  const done = ['r_migrate_from_0 migrate_from 0'];
+  const migrateFrom = `migrate_from r ${ENDS}`;
+  assert.deepEqual(deleteSource(startMigration().record(MIGRATE_TO).run(migrateFrom)).readHistory(), done);
+  assert.deepEqual(
+    startMigration().order(migrateFrom).record(MIGRATE_TO).finish(migrateFrom).readHistory(),
+    done,
+  );
+});
+
+test('a probe after the end of migrate_to ends the pending record, and one before it is deleted', () => {
+  const node = startMigration().record(MIGRATE_TO).setAttributes('c', { x: 1 });
+  assert.deepEqual(node.readHistory(), [PENDING]);
+  assert.deepEqual(node.run(PROBE, 7).readHistory(), ['r_last_0 monitor 7']);
+  const early = startMigration().run(PROBE, 7).record(MIGRATE_TO);
+  assert.deepEqual(early.readHistory(), []);
+  assert.deepEqual(deleteSource(early.run(PROBE, 7)).readHistory(), ['r_last_0 monitor 7']);
+});
+
+test('without the record of the source, the history is deleted after the running operation', () => {
+  const node = deleteSource(startMigration().order(PROBE));
+  assert.deepEqual(node.readHistory(), [PENDING]);
+  assert.deepEqual(node.finish(PROBE, 7).readHistory(), []);
+});
+
+test('the pending record of a deleted resource stays until its stop, and is written once', () => {
+  const node = deleteSource(startMigration({}).run(PROBE, 7));
+  assert.deepEqual(node.readHistory(), [PENDING]);
+  assert.deepEqual(
+    node
+      .clear()
+      .setAttributes('c', { x: 1 })
+      .take(/^write/),
+    [],
+  );
+  assert.deepEqual(node.run('stop r').readHistory(), ['r_last_0 stop 0']);
+  assert.deepEqual(deleteSource(startMigration({})).run('stop r').readHistory(), ['r_last_0 stop 0']);
+});
+
+function migrateAway(text = 'migrate_to r migrate_source=a migrate_target=b') {
+  const node = startMember().run('start r').order(text);
+  assert.deepEqual(node.take(/^execute migrate/), []);
+  return node.record('migrate_from r b migrate_source=a migrate_target=b', 'pending').finish(text);
+}
+
+test('after migrate_to the source starts no monitor, until a later operation has run', () => {
+  const monitor = 'monitor r interval=1000';
+  assert.deepEqual(
+    migrateAway()
+      .clear()
+      .order(monitor)
+      .take(/^execute/),
+    [],
+  );
+  assert.deepEqual(
+    migrateAway()
+      .run('start r')
+      .clear()
+      .order(monitor)
+      .take(/^execute/),
+    ['execute monitor r'],
+  );
+});
+
+test('only a probe that finds the resource stopped deletes the record of migrate_to', () => {
+  const isKept = (...result) =>
+    migrateAway()
+      .run(...result)
+      .readHistory()
+      .some(line => line.includes('migrate_to'));
+  assert.deepEqual(
+    [isKept(PROBE, 7), isKept(PROBE, 0), isKept(PROBE, 7, { status: 2 }), isKept('stop r', 7)],
+    [false, true, true, true],
+  );
+});

@@ -1,0 +1,530 @@
+/** What the orders of the DC and the results of the executor do to the history of a node. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  createListedAction,
+  createOrder,
+  createResult,
+  LoneController,
+  startMember,
+} from '../../../../testing/lone-controller.ts';
+import { attribute } from '../../../xml/element.ts';
+
+const MONITOR = 'monitor r interval=1000';
+const PROBE = 'monitor r op_target_rc=7';
+const ACKS = /lrm_ack/;
+const EXECUTOR = /^(execute|cancel|forget)/;
+const REFUSED = { ok: false, refusal: 'failed', message: 'why' };
+const startMonitored = (settings = {}) => startMember(settings).run('start r +ip=1').run(MONITOR).clear();
+
+test('a result is acknowledged when its record is durable, and is saved and alerted', () => {
+  const node = startMember().order('start r').clear();
+  node.holds = /^write/;
+  node.finish('start r', 1, { exitReason: 'why' });
+  assert.deepEqual(node.take(/^(ack|alert|save)/), ['alert resource a error', 'save-status history-r']);
+  assert.deepEqual(node.release().take(/^(ack|save)/), ['acknowledge 1']);
+  assert.deepEqual(node.readHistory('a', 'exit-reason'), ['r_last_0 why', 'r_last_failure_0 why']);
+  assert.equal(attribute(node.select('a', 'lrm_resource')[0], 'provider'), 'heartbeat');
+});
+
+test('a refused record is written again after a second, and then its result is acknowledged', () => {
+  const node = startMember().order('start r').clear();
+  node.holds = /^write/;
+  node.finish('start r').release(REFUSED).advance(999);
+  assert.deepEqual(node.take(/^(ack|log)/), [
+    'log warning: writing the history of r failed (failed): trying again',
+  ]);
+  assert.deepEqual(node.advance(1).take(/^ack/), ['acknowledge 1']);
+  assert.deepEqual(node.readHistory(), ['r_last_0 start 0']);
+});
+
+test('a result whose write counts as refused, but is in the CIB, is acknowledged without a further write', () => {
+  const node = startMember().order('start r');
+  node.holds = /^write/;
+  const { body } = node
+    .clear()
+    .finish('start r')
+    .effects.find(({ kind }) => kind === 'send-to-cib');
+  node.write(body.body).release(REFUSED).clear().advance(1000);
+  assert.deepEqual(node.take(/^(ack|write)/), ['acknowledge 1']);
+});
+
+const agree = (node: LoneController) =>
+  node.clear().feed({ kind: 'cib-agreed', agreed: true, hasTerm: true });
+
+test('after an agreement, only the resources that differ are written, unless they are many', () => {
+  const node = startMember();
+  for (const i of [1, 2, 3, 4, 5]) node.run(`start r${i}`);
+  const history = node.readHistory();
+  assert.deepEqual(agree(node).take(/^write/), []);
+  node.record('stop r1');
+  assert.match(
+    agree(node)
+      .take(/^write/)
+      .join(),
+    /^write replace \S+lrm_resource\[@id='r1'\]$/,
+  );
+  node.record('stop unknown');
+  assert.match(
+    agree(node)
+      .take(/^write/)
+      .join(),
+    /^write delete \S+lrm_resource\[@id='unknown'\]$/,
+  );
+  node.record('stop r1').record('stop r2');
+  assert.match(
+    agree(node)
+      .take(/^write/)
+      .join(),
+    /^write replace \S+\/lrm$/,
+  );
+  node.merge(
+    'status',
+    '<node_state id="1"><lrm id="1"><lrm_resources><other/></lrm_resources></lrm></node_state>',
+  );
+  assert.match(
+    agree(node)
+      .take(/^write/)
+      .join(),
+    /^write replace \S+\/lrm$/,
+  );
+  assert.deepEqual(node.readHistory(), history);
+});
+
+test('the history is not written again before the CIB is agreed, or before the node joins', () => {
+  const node = startMember().order('start r');
+  node.holds = /^write/;
+  node.finish('start r').release(REFUSED).feed({ kind: 'cib-agreed', agreed: false });
+  assert.deepEqual(
+    node
+      .clear()
+      .advance(2000)
+      .take(/^write/),
+    [],
+  );
+  assert.deepEqual(new LoneController().start('none').take(/^write/), []);
+});
+
+test('the history is not written again while a write of it is pending', () => {
+  const node = startMember().order('start r');
+  node.holds = /^write/;
+  assert.deepEqual(agree(node.finish('start r')).take(/^write/), []);
+});
+
+test('a record replaces the pending one, although the write of that has no outcome yet', () => {
+  const node = startMember();
+  node.holds = /^write/;
+  node.order('demote r').finish('demote r');
+  assert.deepEqual(
+    node.take(/^write/).map(line => line.split(' ')[1]),
+    ['modify', 'replace'],
+  );
+});
+
+test('a notification leaves no record, and succeeds whatever its exit status', () => {
+  const node = startMonitored().order('notify r', 5);
+  assert.deepEqual(node.take(EXECUTOR), ['execute notify r']);
+  node.finish('notify r', 1);
+  assert.deepEqual(node.take(/^(ack|write)|lrm_ack/), ['acknowledge 3', 'to b: lrm_ack 5 ended']);
+  assert.deepEqual(node.readHistory(), ['r_last_0 start 0', 'r_monitor_1000 monitor 0']);
+});
+
+test('an operation that changes the resource cancels its monitor and deletes that record, but not the failure', () => {
+  const node = startMonitored().finish(MONITOR, 7).clear().order('demote r');
+  assert.deepEqual(node.take(/^execute/), ['execute demote r']);
+  assert.deepEqual(node.readHistory(), ['r_last_0 demote 193', 'r_last_failure_0 monitor 7']);
+  const other = startMonitored().order([PROBE, 'monitor r interval=5000']);
+  assert.deepEqual(other.take(/^cancel/), []);
+  assert.deepEqual(other.order('stop r').take(/^cancel/), ['cancel monitor r', 'cancel monitor r']);
+});
+
+test('a stop and a probe are recorded as pending only after 250 ms', () => {
+  for (const action of ['stop r', PROBE]) {
+    const node = startMember().run('start r').advance(1000).order(action).advance(249);
+    assert.deepEqual(node.readHistory(), ['r_last_0 start 0']);
+    assert.deepEqual(node.advance(1).readHistory('a', 'rc-code'), ['r_last_0 193']);
+  }
+});
+
+test('a success waits for the other operations of its burst, and a failure does not', () => {
+  for (const [exitStatus, sendBy] of [
+    [7, 1_000_250],
+    [1, undefined],
+  ]) {
+    const node = startMember().order([PROBE, 'monitor s']).finish(PROBE, exitStatus);
+    assert.equal(node.effects.find(({ kind }) => kind === 'send-to-cib').body.sendBy, sendBy);
+  }
+});
+
+for (const [answer, send] of Object.entries({
+  'its result': node => node.finish(MONITOR, 193, { status: 1 }),
+  'the answer that there is none': node =>
+    node.reply({ kind: 'nothing-to-cancel', resource: 'r', operation: 'monitor', interval: 1000 }),
+}))
+  test(`the cancellation of a monitor ends once, with ${answer}`, () => {
+    const node = startMonitored().order('cancel r interval=1000', 5);
+    assert.deepEqual(node.take(/^cancel|lrm_ack/), ['cancel monitor r']);
+    send(send(node));
+    assert.deepEqual(node.take(ACKS), ['to b: lrm_ack 5 ended']);
+    assert.deepEqual(node.readHistory(), ['r_last_0 start 0']);
+  });
+
+test('a cancelled result is acknowledged, and is not recorded', () => {
+  const node = startMonitored().finish(MONITOR, 193, { status: 1 });
+  assert.deepEqual(node.take(/^(ack|write)|lrm_ack/), ['acknowledge 2']);
+});
+
+test('the order delete clears the resource in the executor, and reports a monitor without a result as lost', () => {
+  const node = startMember().run('start r').order(MONITOR, 5).clear().order('delete r', 6);
+  assert.deepEqual(node.take(/^forget|lrm_ack/), [
+    'forget r',
+    'to b: lrm_ack 5 lost the history of the resource was deleted',
+    'to b: lrm_ack 6 ended',
+  ]);
+  assert.equal(node.state.local.running.size, 0);
+  assert.deepEqual(node.finish(MONITOR).take(/^ack/), ['acknowledge 2']);
+  assert.deepEqual(node.readHistory(), []);
+});
+
+test('lrm_delete is acknowledged only if it is an order', () => {
+  for (const [transitionKey, acks] of [
+    [undefined, []],
+    ['5:1:0:x', ['to b: lrm_ack 5 ended']],
+  ]) {
+    const node = startMonitored().receive('b', { kind: 'lrm_delete', resource: 'r', transitionKey });
+    assert.deepEqual([node.take(ACKS), node.readHistory()], [acks, []]);
+  }
+});
+
+test('a request to delete a history waits until the history is known', () => {
+  const node = new LoneController().record('start r');
+  node.listing = { known: [createListedAction('start r')] };
+  node.start('b', { hasExecutor: false }).receive('b', { kind: 'lrm_delete', resource: 'r' });
+  node.feed({ kind: 'executor-connected' }).advance(1000);
+  assert.deepEqual([node.take(/^forget/), node.readHistory()], [['forget r'], []]);
+});
+
+test('a simulated failure is recorded and alerted, unless the resource has no history', () => {
+  const node = startMonitored().receive('b', { kind: 'lrm_fail', resource: 'other' });
+  assert.deepEqual(node.take(/^(alert|write)/), []);
+  assert.deepEqual(node.receive('b', { kind: 'lrm_fail', resource: 'r' }).take(/^alert/), [
+    'alert resource a error',
+  ]);
+  assert.equal(node.readHistory().at(-1), 'r_last_failure_0 asyncmon 1');
+});
+
+test('clearing the failure of a resource without one writes nothing', () =>
+  assert.deepEqual(
+    startMonitored()
+      .receive('b', { kind: 'clear_failcount', resource: 'r' })
+      .take(/^write/),
+    [],
+  ));
+
+test('a stop has the parameters and the agent of the start, also after the deletion of an active history', () => {
+  const readStop = (node, text = 'stop r +ip=2 type=New') => {
+    const { parameters, agent } = node.order(text).findExecuted(text);
+    return `${parameters.ip} ${agent.provider}:${agent.type}`;
+  };
+  assert.equal(readStop(startMonitored()), '1 heartbeat:Dummy');
+  assert.equal(readStop(startMonitored().order('delete r')), '1 heartbeat:New');
+  assert.equal(readStop(startMonitored().run('stop r').order('delete r')), '2 heartbeat:New');
+  assert.equal(readStop(startMonitored().run('stop r')), '1 heartbeat:New');
+  assert.equal(readStop(startMonitored(), 'promote r +ip=2 type=New'), '2 heartbeat:New');
+  assert.equal(
+    readStop(startMember().run('monitor r +ip=1', 7).run(`${MONITOR} op_target_rc=7 +ip=3`, 7)),
+    '2 heartbeat:Dummy',
+  );
+});
+
+for (const [title, prepare, isStarted, monitor = MONITOR] of [
+  ['during a stop', node => node.run('start r').order(['stop r', 'notify r']), false],
+  ['during the stop of another resource', node => node.run('start r').order('stop s'), true],
+  ['during a start after a stop', node => node.run('stop r').order('start r'), true],
+  ['without a history', node => node, false],
+  ['without a history, if it expects a stopped resource', node => node, true, `${MONITOR} op_target_rc=7`],
+])
+  test(`a monitor ${isStarted ? 'starts' : 'is skipped'} ${title}`, () => {
+    const node = prepare(startMember()).clear().order(monitor, 9);
+    assert.deepEqual(node.take(/^execute|lrm_ack/), [
+      isStarted ? 'execute monitor r' : 'to b: lrm_ack 9 ended',
+    ]);
+  });
+
+test('the record of a promotion after a failure outlasts a demotion', () => {
+  const isKept = prepare =>
+    prepare(startMember()).run('demote r').readHistory().includes('r_promote_0 promote 0');
+  assert.ok(isKept(node => node.run('start r', 1).run('promote r')));
+  assert.ok(!isKept(node => node.run('start r', 1).run('promote r').run('demote r').run('stop r')));
+  assert.ok(!isKept(node => node.run('start r').run('promote r')));
+  assert.ok(!isKept(node => node.run(PROBE, 0).run('promote r')));
+  assert.ok(!isKept(node => node.run('promote r').run(MONITOR, 1)));
+  for (const last of [
+    ['start r', 0],
+    ['promote r', 1],
+  ])
+    assert.equal(
+      startMember()
+        .run('start r', 1)
+        .run(...last)
+        .run('demote r')
+        .readHistory().length,
+      2,
+    );
+  assert.equal(startMember().run('start r', 1).run('promote r').run('stop r').readHistory().length, 2);
+});
+
+test('the result of an operation does not replace the pending record of the next one', () => {
+  const node = startMember().order(['demote r', 'reload r class=lsb']).finish('demote r');
+  const other = startMember().order([PROBE, 'demote r']).finish(PROBE, 7);
+  assert.deepEqual(other.readHistory(), ['r_last_0 demote 193', 'r_monitor_0 monitor 7']);
+  assert.deepEqual(other.finish('demote r').readHistory(), ['r_last_0 demote 0']);
+  assert.ok(node.readHistory().includes('r_demote_0 demote 0'));
+});
+
+test('a change of a monitor has the time of the change, and is never earlier than the last one', () => {
+  const node = startMonitored().finish(MONITOR, 7, { changedAt: 2_000_000 });
+  assert.equal(node.readHistory('a', 'last-rc-change').at(-1), 'r_last_failure_0 2000');
+  assert.ok(
+    node
+      .finish(MONITOR, 0, { changedAt: 1_500_000 })
+      .readHistory('a', 'last-rc-change')
+      .includes('r_monitor_1000 2001'),
+  );
+  assert.ok(
+    node.run('monitor r interval=5000').readHistory('a', 'last-rc-change').includes('r_monitor_5000 1000'),
+  );
+});
+
+test('with shutdown-lock, the successful stop of a plain resource during a shutdown locks it', () => {
+  const readLock = (text: string, exitStatus = 0, isEnabled = true) => {
+    const node = startMember({ options: { 'shutdown-lock': isEnabled } }).setAttributes('a', {
+      shutdown: 77,
+    });
+    return attribute(node.run(text, exitStatus).select('a', 'lrm_resource')[0], 'shutdown-lock');
+  };
+  assert.equal(readLock('stop r'), '77');
+  for (const values of [
+    ['stop r', 1],
+    ['stop r', 0, false],
+    ['start r'],
+    ['stop r clone=0'],
+    ['stop r class=stonith'],
+  ])
+    assert.equal(readLock(...values), undefined, values.join());
+});
+
+test('only the connection of a guest has the attribute container', () => {
+  const node = startMember().run('monitor far container=vm', 7).run('monitor r container=vm', 7);
+  assert.deepEqual(
+    node.select('a', 'lrm_resource').map(xml => attribute(xml, 'container')),
+    ['vm', undefined],
+  );
+});
+
+test('an order of a node that is not the DC is ignored', () => {
+  const order = createOrder('stop r');
+  const node = startMember().receive('c', {
+    kind: 'lrm_invoke_all',
+    orders: [order],
+    queued: [{ order, rank: 0 }],
+  });
+  node.receive('c', { kind: 'lrm_recall' }).receive('c', { kind: 'do_shutdown' });
+  assert.deepEqual(node.take(/./), ['log info: ignoring r_stop_0: c is not the DC']);
+});
+
+const reconnect = (node: LoneController, listing) => {
+  node.listing = listing;
+  return node.feed({ kind: 'executor-disconnected' }).clear().feed({ kind: 'executor-connected' });
+};
+
+test('after a reconnection, an order that the executor does not have is lost, and a cancellation is repeated', () => {
+  const node = startMonitored().order(['stop s', 'stop t', 'cancel r interval=1000'], 5);
+  const [start, monitor, , t] = node.executed;
+  reconnect(node, { known: [start, t], recurring: [monitor], running: [t] });
+  assert.deepEqual(node.take(/^cancel|lrm_ack/), [
+    'to b: lrm_ack 5 lost the connection to the executor was lost',
+    'cancel monitor r',
+  ]);
+  assert.deepEqual([...node.state.local.running.keys()], [t.call]);
+});
+
+test('a listed result is recorded unless the history has this very one', () => {
+  const node = startMonitored();
+  const [start, monitor] = node.executed;
+  const listing = { known: [start], recurring: [monitor] };
+  reconnect(node, { ...listing, unacknowledged: [createResult(monitor)] });
+  assert.deepEqual(node.take(/^(ack|alert)/), ['acknowledge 2']);
+  reconnect(node, { ...listing, unacknowledged: [createResult(monitor, { exitStatus: 7 })] });
+  assert.equal(node.readHistory().at(-1), 'r_last_failure_0 monitor 7');
+  reconnect(node, { ...listing, unacknowledged: [createResult({ ...start, call: 8 })] });
+  assert.equal(node.readHistory('a', 'call-id')[0], 'r_last_0 8');
+});
+
+function restart(listing, prepare = node => node, settings = {}) {
+  const node = prepare(new LoneController(settings));
+  node.listing = listing;
+  return node.start('b');
+}
+
+test('a new controller records the running operations once, and reports them when it joins', () => {
+  const running = [createListedAction('start r +secret=1', 4), createListedAction('notify r', 5)];
+  const listing = { known: running, running };
+  const node = restart(listing);
+  assert.deepEqual(node.readHistory(), ['r_last_0 start 193']);
+  const { running: reported } = node.effects.find(({ line }) => line.includes('join_confirm')).message.body;
+  assert.deepEqual(
+    reported.map(({ operationKey, attributes }) => [operationKey, attributes]),
+    [
+      ['r_start_0', { CRM_meta_timeout: '20000' }],
+      ['r_notify_0', { CRM_meta_timeout: '20000' }],
+    ],
+  );
+  assert.deepEqual(
+    node
+      .advance(5000)
+      .clear()
+      .start('b')
+      .take(/^write/),
+    [],
+  );
+  const older = restart(listing, node => node.record('start r', 'pending'));
+  assert.deepEqual(older.readHistory('a', 'transition-key'), ['r_last_0 4:1:0:other-dc']);
+});
+
+test('the calls continue after those of the history and of the executor, but not of the fencer', () => {
+  const findNextCall = (known, call) =>
+    restart({ known }, node => node.record('stop r', 0, { call }))
+      .order('stop s')
+      .findExecuted('stop s').call;
+  const action = createListedAction('stop r', 20);
+  assert.equal(findNextCall([action], 30), 31);
+  assert.equal(findNextCall([action, { ...action, asker: 'fencer', call: 90 }], 10), 21);
+});
+
+test('a monitor without a record is cancelled, unless the fencer owns it', () => {
+  const [start, recorded, other] = ['start r', MONITOR, 'monitor r interval=5000'].map(createListedAction);
+  const recurring = [recorded, other, { ...other, resource: 'device', asker: 'fencer' }];
+  const node = restart({ known: [start], recurring }, node => node.record('start r').record(MONITOR));
+  assert.deepEqual(
+    node.effects.flatMap(({ request }) => (request?.kind === 'cancel' ? request.interval : [])),
+    [5000],
+  );
+});
+
+test('a history that the executor contradicts is deleted, unless it has a shutdown lock', () => {
+  const start = createListedAction('start r');
+  const stop = node => node.record('stop r');
+  assert.deepEqual(restart({ known: [start] }, stop).readHistory(), ['r_last_0 stop 0']);
+  assert.deepEqual(restart({}, stop).readHistory(), []);
+  assert.deepEqual(restart({ known: [start], begun: [start] }, stop).take(/^execute/), ['execute monitor r']);
+  const lock =
+    '<node_state id="1"><lrm id="1"><lrm_resources><lrm_resource id="r" shutdown-lock="5"/></lrm_resources></lrm></node_state>';
+  assert.deepEqual(restart({}, node => stop(node).merge('status', lock)).readHistory(), ['r_last_0 stop 0']);
+});
+
+test('a stop after an interrupted start has the parameters of that start', () => {
+  for (const [unfinished, ip] of [
+    ['start', '1'],
+    ['migrate_from', '1'],
+    ['promote', '2'],
+  ]) {
+    const node = restart({ begun: [{ ...createListedAction('start r +ip=1'), unfinished }] });
+    assert.equal(node.order('stop r +ip=2').findExecuted('stop r').parameters.ip, ip);
+  }
+});
+
+test('the saved history is used if the CIB has none', () => {
+  const old = startMember().run('start r', 1);
+  const status = [old.effects.findLast(({ kind }) => kind === 'save-status').content];
+  const node = new LoneController();
+  node.listing = { known: old.executed };
+  assert.deepEqual(node.start('b', { status }).readHistory(), old.readHistory());
+});
+
+test('a result before the reply listed is part of that reply', () => {
+  const node = new LoneController();
+  node.holds = /^list/;
+  node
+    .start('b')
+    .reply({ kind: 'result', result: createResult(createListedAction('stop r')) })
+    .release();
+  assert.deepEqual(node.readHistory(), []);
+});
+
+test('a resource without a history that may be active is probed when it is not configured any more', () => {
+  const forgotten = { kind: 'forgotten', action: createListedAction('start r') };
+  const resources = '<primitive id="r" class="ocf" provider="heartbeat" type="Dummy"/>';
+  const node = startMember({ resources }).reply(forgotten).setOptions({ change: 1 });
+  assert.deepEqual(node.take(EXECUTOR), []);
+  assert.deepEqual(node.delete('//primitive').advance(1000).take(EXECUTOR), ['execute monitor r']);
+  const probed = startMember({ resources }).reply(forgotten).run(PROBE, 7).order('delete r').clear();
+  assert.deepEqual(probed.delete('//primitive').take(EXECUTOR), []);
+});
+
+const METADATA = `<resource-agent><version>1.1</version><parameters><parameter name="ip"/></parameters>
+  <actions><action name="reload-agent"/></actions></resource-agent>`;
+
+test('metadata are requested for the first action of an agent with parameters, and for each start', () => {
+  const node = startMember();
+  node.metadata = METADATA;
+  const actions = [
+    PROBE,
+    'promote r',
+    'start r',
+    'stop s type=Other',
+    'start t class=lsb',
+    'start u class=stonith',
+    'start far',
+  ];
+  assert.deepEqual(
+    actions.map(text => node.run(text).take(/^metadata/).length),
+    [1, 0, 1, 0, 0, 1, 0],
+  );
+});
+
+test('late metadata add their digests to the records of their agent, once', () => {
+  const node = startMember();
+  node.holds = /^metadata/;
+  node.run('start r +ip=1').run('start s class=lsb').metadata = METADATA;
+  assert.deepEqual(
+    node
+      .clear()
+      .release()
+      .take(/^write/).length,
+    1,
+  );
+  assert.deepEqual(node.readHistory('a', 'op-force-restart'), ['r_last_0   ip  ', 's_last_0']);
+  node.order('start t');
+  assert.equal(node.readHistory('a', 'op-force-restart').at(-1), 't_last_0   ip  ');
+  assert.equal(node.finish('start t').readHistory('a', 'op-force-restart').at(-1), 't_last_0   ip  ');
+  assert.deepEqual(node.clear().reply({ kind: 'metadata', request: 99, xml: '<a/>' }).take(/./), []);
+});
+
+test('a new controller requests the metadata of active resources only', () => {
+  for (const [operation, count] of [
+    ['start', 1],
+    ['stop', 0],
+  ]) {
+    const node = restart({ known: [createListedAction('start r')] }, node => node.record(`${operation} r`));
+    assert.equal(node.take(/^metadata/).length, count);
+  }
+});
+
+test('a reload runs with the action of the agent, and is rejected if the agent has none', () => {
+  for (const [metadata, line] of [
+    [METADATA, 'execute reload-agent r'],
+    ['<resource-agent/>', 'to b: lrm_ack 5 lost the agent cannot apply the change without a restart'],
+  ]) {
+    const node = startMember();
+    node.metadata = metadata;
+    assert.deepEqual(
+      node
+        .run('start r')
+        .clear()
+        .order('reload r', 5)
+        .take(/^execute|lrm_ack/),
+      [line],
+    );
+  }
+});
