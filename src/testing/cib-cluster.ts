@@ -38,6 +38,7 @@ export interface Node {
   /** Replaced CIBs that the node has kept. */
   backups: CibBackup[];
   log: string[];
+  effects: manager.Effect[];
   /** Writes to disk that are not finished. */
   stores: { readonly effect: number; readonly disk: Disk; readonly backup: CibBackup | undefined }[];
   /** Messages to deliver, in the order of the node's partition. */
@@ -77,6 +78,7 @@ export class CibCluster {
       saved: new Map(),
       backups: [],
       log: [],
+      effects: [],
       stores: [],
       inbox: [],
     }));
@@ -107,6 +109,7 @@ export class CibCluster {
     };
     const [state, effects] = manager.step(node.state, event, env);
     node.state = state;
+    node.effects.push(...effects);
     for (const effect of effects) this.perform(node, effect);
   }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Bench, createRunningBench } from '../../../testing/controller-fixture.ts';
-import { formatPairs, LoneController, startDc, startMember } from '../../../testing/lone-controller.ts';
+import { LoneController, startDc, startMember } from '../../../testing/lone-controller.ts';
 import { attribute } from '../../xml/element.ts';
 
 function cleanUp(selection) {

@@ -88,3 +88,22 @@ test('a provisional change that a majority has adopted is not reported when it i
   regroup('n1 n2 n3');
   assert.deepEqual([readNote(), third.backups], ['', []]);
 });
+
+test('a dropped change names a modified or new object, but no part of it and no node_state', () => {
+  const { third, change, regroup, readNote } = start();
+  regroup('n1 n2', 'n3');
+  change(third, modify('nodes', element('node', { id: 'spare', name: 'x', type: 'member' })));
+  change(third, modify('resources', element('group', { id: 'g' }, [element('primitive', { id: 'p' })])));
+  change(third, modify('status', element('node_state', { id: 'state' })));
+  regroup('n1 n2 n3');
+  assert.equal(readNote(), 'spare, g (saved in cib.replaced.TIME.xml)');
+});
+
+test('a write of a daemon is not named as a dropped change', () => {
+  const { cluster, third, regroup, readNote } = start();
+  regroup('n1 n2', 'n3');
+  cluster.writeAsDaemon(third, 1, addNode('by-the-dc'));
+  cluster.settle();
+  regroup('n1 n2 n3');
+  assert.equal(readNote(), '');
+});

@@ -4,6 +4,7 @@ import { Random } from '../../../base/random.ts';
 import { performCall } from '../../../cib/perform-call.ts';
 import { element } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
+import { parseXml } from '../../../xml/parse.ts';
 import { xpathOfResource } from '../../controller/node/history.ts';
 import { DAEMON_IDENTITIES } from '../daemon-identities.ts';
 import { applyHistorySeries } from './history-series.ts';
@@ -78,4 +79,38 @@ test('the same request of a client is no part of a series: ACLs apply to it', ()
   const request = { kind: 'cib', operation: 'modify', section: 'status', input };
   assert.equal(applyHistorySeries(CIB, [{ request, identity }], 0).changes, 1);
   assert.equal(applyHistorySeries(CIB, [{ request, identity: { user: 'bob', groups: [] } }], 0), undefined);
+});
+
+test('a write that only resembles that of a history is no part of a series', () => {
+  const xml =
+    '<status><node_state id="1" uname="a"><lrm id="1"><lrm_resources><lrm_resource id="r"/></lrm_resources></lrm></node_state></status>';
+  const merge = (text: string, changes = {}) => ({
+    operation: 'modify',
+    section: 'status',
+    allowCreate: true,
+    input: parseXml(text).root,
+    ...changes,
+  });
+  const { cib } = performCall(CIB, merge(xml), { validate: () => [] });
+  const isSeries = request => applyHistorySeries(cib, [{ request, identity }], 0) !== undefined;
+  const replace = {
+    operation: 'replace',
+    xpath: xpathOfResource('1', 'r'),
+    input: element('lrm_resource', { id: 'r' }),
+  };
+  assert.ok(isSeries(merge(xml)) && isSeries(replace));
+  for (const request of [
+    ...[{ operation: 'replace' }, { section: 'nodes' }, { xpath: '/cib' }].map(changes =>
+      merge(xml, changes),
+    ),
+    merge(xml.replace('uname="a"', '$& crmd="online"')),
+    merge(xml.replace('uname="a"', 'crmd="online"')),
+    merge(xml.replace('<lrm_resource id="r"/>', '$&<lrm_resource id="s"/>')),
+    merge(xml.replace('<lrm_resource id="r"/>', '<other id="r"/>')),
+    merge(xml.replace('<lrm_resource id="r"/>', '<lrm_resource/>')),
+    { ...replace, operation: 'modify' },
+    { ...replace, input: element('other', { id: 'r' }) },
+    { ...replace, input: element('lrm_resource', { id: 's' }) },
+  ])
+    assert.ok(!isSeries(request), JSON.stringify(request));
 });

@@ -1,13 +1,7 @@
 /** When the DC runs the scheduler, and how it follows the actions of a transition. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  createOrder,
-  formatPairs,
-  LoneController,
-  parseAction,
-  startDc,
-} from '../../../../testing/lone-controller.ts';
+import { formatPairs, LoneController, parseAction, startDc } from '../../../../testing/lone-controller.ts';
 import { attribute } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 
