@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EMPTY_LISTING, type LoneController, startMember } from '../../../../testing/lone-controller.ts';
+import { attribute } from '../../../xml/element.ts';
+
+const connect = (node: LoneController) => node.run('start far');
+
+/** The records that remain when this node connects to a node with the given ones. */
+function takeOver(records, { resources = '<primitive id="r"/>', prepare = node => node, ...settings } = {}) {
+  const node = prepare(startMember({ resources, ...settings }));
+  for (const [operation, ...result] of records) node.record(operation.replace(/^\w+/, '$& r far'), ...result);
+  const [history] = connect(node).select('far', 'lrm_resource');
+  return [
+    ...node.readHistory('far'),
+    ...(history && attribute(history, 'needs-probe') ? ['probe'] : []),
+  ].join(', ');
+}
+
+const RUNS = 'r_last_0 start 0, probe';
+const MUST_STOP = 'r_last_0 monitor 1, r_last_failure_0 monitor 1';
+const INTERRUPTED = {
+  exitReason: 'The connection to the node ended during an operation: the resource must be stopped',
+};
+const DELETED = { resources: '' };
+const NEVER = { constraints: '<rsc_location id="l" rsc="r" node="far" resource-discovery="never"/>' };
+
+for (const [title, records, expected, settings] of [
+  ['a running resource keeps its last record', [['start'], ['monitor interval=5']], RUNS],
+  ['a promoted resource keeps its last record', [['monitor op_target_rc=8', 8]], 'r_last_0 monitor 8, probe'],
+  ['a stopped resource is probed', [['stop']], '', DELETED],
+  ['a failed resource is probed', [['start', 1]], ''],
+  ['a failure of a monitor is dropped', [['start'], ['monitor interval=5', 7]], RUNS],
+  [
+    'a deleted resource keeps a later failure',
+    [['start'], ['monitor interval=5', 7]],
+    'r_last_0 start 0, r_last_failure_0 monitor 7, probe',
+    DELETED,
+  ],
+  [
+    'a deleted resource drops an earlier failure',
+    [['monitor interval=5', 7], ['start'], ['monitor interval=9', 'pending']],
+    RUNS,
+    DELETED,
+  ],
+  ['a resource that has migrated is probed', [['start'], ['migrate_to']], ''],
+  ['a migration before the last start is dropped', [['migrate_to'], ['start']], RUNS],
+  ['a pending start becomes a failure', [['start', 'pending']], MUST_STOP],
+  ['a pending migrate_from becomes a failure', [['start'], ['migrate_from', 'pending']], MUST_STOP],
+  ['a pending stop is probed', [['stop', 'pending']], ''],
+  ['a pending stop of a deleted resource becomes a failure', [['stop', 'pending']], MUST_STOP, DELETED],
+  ['a pending probe of a deleted resource becomes a failure', [['monitor', 'pending']], MUST_STOP, DELETED],
+  ['a pending probe that the DC repeats is dropped', [['monitor', 'pending']], '', NEVER],
+  ['a pending stop of a resource without probes becomes a failure', [['stop', 'pending']], MUST_STOP, NEVER],
+  ['the failure of an interruption stays', [['monitor', 1, INTERRUPTED]], MUST_STOP],
+  [
+    'the failure of an interruption stays during its stop',
+    [
+      ['monitor', 1, INTERRUPTED],
+      ['stop', 'pending'],
+    ],
+    MUST_STOP,
+  ],
+  ['the failure of an interruption ends with its stop', [['monitor', 1, INTERRUPTED], ['stop']], ''],
+  [
+    'another failure is dropped during its stop',
+    [
+      ['monitor', 1],
+      ['stop', 'pending'],
+    ],
+    '',
+  ],
+])
+  test(`at a new connection, ${title}`, () => assert.equal(takeOver(records, settings), expected));
+
+test('at a new connection, a history with a shutdown lock stays', () => {
+  const lock = '<lrm id="far"><lrm_resources><lrm_resource id="r" shutdown-lock="5"/></lrm_resources></lrm>';
+  const prepare = node =>
+    node.merge('status', `<node_state id="far" uname="far" remote_node="true">${lock}</node_state>`);
+  assert.equal(takeOver([['stop']], { prepare }), 'r_last_0 stop 0');
+});
+
+test('a failed history is deleted only if the DC is certain to probe the resource', () => {
+  const isKept = settings =>
+    takeOver([['start', 1]], { resources: '<primitive id="r"/><primitive id="s"/>', ...settings }) !== '';
+  const locate = (...lines: string[]) => ({
+    constraints: lines
+      .map((line, i) =>
+        line.replace(
+          /(\S+) (\S+) (\S+)/,
+          `<rsc_location id="l${i}" resource-discovery="$1" rsc="$2" node="$3"/>`,
+        ),
+      )
+      .join(''),
+  });
+  for (const line of ['never r far', 'never tag far', 'exclusive r b', 'exclusive tag far'])
+    assert.ok(isKept(locate(line)), line);
+  for (const line of ['never s far', 'never r b', 'always r far', 'exclusive r far', 'exclusive s b'])
+    assert.ok(!isKept(locate(line)), line);
+  assert.ok(isKept({ options: { 'enable-startup-probes': false } }));
+  assert.ok(isKept({ prepare: node => node.setAttributes('far', { 'resource-discovery-enabled': false }) }));
+  assert.ok(!isKept({ options: { 'enable-startup-probes': true, other: false } }));
+});
+
+test('a kept record is not replaced by the pending record of its probe, also after a restart', () => {
+  const node = connect(startMember().record('start r far'));
+  node.listing = {
+    known: node.executed,
+    connections: [{ ...EMPTY_LISTING, node: 'far', phase: 'open', openedBy: node.executed[0] }],
+  };
+  assert.deepEqual(node.start('b').order('monitor r far').advance(1000).readHistory('far'), [
+    'r_last_0 start 0',
+  ]);
+  assert.deepEqual(node.order('stop r far').advance(1000).readHistory('far'), ['r_last_0 stop 193']);
+});
