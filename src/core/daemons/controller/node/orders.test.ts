@@ -6,6 +6,7 @@ import type { ResourceOrder } from '../../../messages/controller.ts';
 import { nodeId, nodeName, resourceId } from '../../../model/names.ts';
 import { updateLocal } from '../turn.ts';
 import { handleHistoryWrite } from './history-writes.ts';
+import { executeOrder } from './orders.ts';
 import { dropWaitingOrders } from './waiting-orders.ts';
 
 const { attributes, ...action } = createAction(1, 'b', 'stop');
@@ -119,4 +120,13 @@ test('a resource that is deleted during its start is stopped with the parameters
     ({ operation }) => operation === 'stop',
   );
   assert.equal(stop?.parameters.state, '/tmp/r');
+});
+
+test('a monitor that is ordered again before its first result takes one slot, not two', () => {
+  const turn = createDcTurn();
+  const history = new Map([['r', { agent: order.resource, records: new Map() }]]);
+  updateLocal(turn, { executor: 'ready', history });
+  for (const CRM_meta_interval of ['10000', '20000', '10000'])
+    executeOrder(turn, { ...order, operation: 'monitor', attributes: { CRM_meta_interval } });
+  assert.deepEqual([...turn.state.local.running.keys()], [2, 3]);
 });

@@ -114,10 +114,12 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   const action = createExecutorAction(turn, order);
   const { resource, operation, interval } = action;
   addToBurst(turn, action.call);
-  updateLocal(turn, {
-    nextCall: local.nextCall + 1,
-    running: new Map(local.running).set(action.call, action),
-  });
+  const running = new Map(local.running);
+  // The executor replaces an equal recurring operation. Without a result, the earlier call would keep its slot for ever.
+  for (const [call, other] of interval > 0 ? local.running : [])
+    if (other.resource === resource && other.operation === operation && other.interval === interval)
+      running.delete(call);
+  updateLocal(turn, { nextCall: local.nextCall + 1, running: running.set(action.call, action) });
   if (interval === 0 && !READ_ONLY_OPERATIONS.has(operation)) cancelRecurringOperations(turn, resource);
   if (isRecordedAfterBurst(operation)) addPendingRecord(turn, action);
   else if (operation !== 'notify' && !isWrittenAhead(operation)) recordPending(turn, action);
