@@ -1,48 +1,69 @@
-/** Runs the commands of `docs/start/three-servers.md` on three hosts. */
+/** Runs the commands of `docs/start/three-servers.md`, and then those of `docs/operating/nodes.md`. */
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts } from './hosts.ts';
+import { waitUntil } from './hosts.ts';
+import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 import { readCommands } from './manual.ts';
 
-/** Replaces what cannot work on test hosts. */
-function adapt(command: string): string {
-  // The hosts have no package archive, and their power switch is not IPMI.
-  if (command.startsWith('apt-get install')) return 'dpkg -i /root/pacemaker-ts.deb';
-  return command
+const NODES = ['node1', 'node2', 'node3'];
+
+/** The power switch of the hosts is not IPMI. */
+const adapt = (command: string): string =>
+  command
     .replace('witness', 'node4')
     .replace(/stonith:fence_ipmilan params .* (pcmk_host_list=.*)$/, 'stonith:fence_lab params $1');
-}
 
-const skip = findObstacle() ?? false;
+testOnHosts(
+  'the guide for three servers, and a fourth host as a node and as a quorum device',
+  4,
+  async (hosts, context) => {
+    const cluster = new Cluster(hosts, NODES.length);
+    const outputs: { command: string; output: string }[] = [];
+    const findOutputs = (start: string) =>
+      outputs.filter(({ command }) => command.startsWith(start)).map(({ output }) => output);
 
-test('the guide for three servers', { skip, timeout: 900_000 }, async context => {
-  // The fourth host is the quorum device.
-  const hosts = await Hosts.start(4);
-  const cluster = new Cluster(hosts, 3);
-  try {
-    await hosts.allowSsh();
-    const packageFile = buildPackage(hosts.sharedFolder, '0.0.1');
-    await hosts.executeOnAll(`cp ${packageFile} /root/pacemaker-ts.deb`);
-    const commands = readCommands('start/three-servers.md').map(adapt);
-    assert.ok(commands.length > 15);
-    let hasCluster = false;
-    for (const command of commands) {
-      const start = Date.now();
-      if (command.startsWith('dpkg')) await hosts.executeOnAll(command);
-      else await hosts.execute('node1', command);
-      context.diagnostic(`${((Date.now() - start) / 1000).toFixed(1)} s: ${command}`);
-      hasCluster ||= command.startsWith('crm cluster init');
-      if (hasCluster && /^(?:dpkg|stonith_admin)/.test(command)) await cluster.waitUntilOnline();
+    async function run(host: string, command: string): Promise<void> {
+      if (command.startsWith('systemctl poweroff')) {
+        await hosts.succeeds(host, command);
+        await waitUntil(
+          'the site has moved',
+          async () => ![host, undefined].includes(await cluster.findNodeOf('web')),
+        );
+        return;
+      }
+      const output = await hosts.execute(host, `${adapt(command)} 2>&1`);
+      context.diagnostic(`${host}: ${command}\n${output}`);
+      outputs.push({ command, output });
+      if (command.startsWith('crm cluster join')) await new Cluster(hosts).waitUntilOnline();
     }
-    assert.deepEqual([...new Set(hosts.readFencedHosts())], ['node3'], 'no other host was fenced');
+
+    async function runPage(page: string): Promise<void> {
+      let names = NODES;
+      for (const line of readCommands(page)) {
+        if (line.startsWith('# on ')) names = line.match(/node\d/g) ?? NODES;
+        else if (!line.startsWith('apt-get')) await Promise.all(names.map(host => run(host, line)));
+      }
+      await cluster.waitUntilOnline();
+    }
+
+    await hosts.allowSsh();
+    await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
+    await hosts.execute('node4', 'systemctl disable --now nginx');
+
+    await runPage('start/three-servers.md');
+    assert.match(findOutputs('crm_mon')[0], /Online: \[ node1 node2 node3 \]/);
+    assert.match(findOutputs('curl').join(''), /^node\d\nnode3\nnode[12]\n$/);
+    assert.match(
+      findOutputs('crm history story')[0],
+      /node3 was lost.*node3 was fenced.*web started on node[12]/s,
+    );
+
+    await runPage('operating/nodes.md');
+    assert.match(findOutputs('corosync-quorumtool')[0], /Qdevice/);
     const status = await cluster.readStatus();
     assert.match(status, /<resource id="web"[^>]* role="Started"/);
-    assert.doesNotMatch(status, /<failure /);
-  } catch (error) {
-    context.diagnostic(hosts.saveLogs());
-    throw error;
-  } finally {
-    await hosts.stop();
-  }
-});
+    assert.doesNotMatch(status, /<failure |node4/);
+    assert.deepEqual(hosts.readFencedHosts(), ['node3']);
+  },
+  ['/usr/sbin/nginx', '/usr/bin/corosync-qnetd'],
+);

@@ -1,4 +1,4 @@
-/** Situations in which a service could run twice or a confirmed change could be lost, on real hosts. See docs/concepts/safety.md. */
+/** Situations in which a service could run twice or a confirmed change could be lost, on real hosts. See docs/internals/safety-rules.md. */
 import assert from 'node:assert/strict';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import {

@@ -24,9 +24,12 @@ test('each link to a section leads to a heading', () => {
 });
 
 test('the index links to every page', () => {
+  // The other files directly in `docs` only lead from a released name to its page.
   const unlinked = [...PAGES.keys()].filter(
     path =>
-      !path.endsWith('README.md') && !PAGES.get('docs/README.md').includes(`](${relative('docs', path)})`),
+      path !== 'README.md' &&
+      dirname(path) !== 'docs' &&
+      !PAGES.get('docs/README.md').includes(`](${relative('docs', path)})`),
   );
   assert.deepEqual(unlinked, []);
 });

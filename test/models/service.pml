@@ -6,7 +6,7 @@
  * - A node that has left in order is not fenced.
  * - When nothing can happen any more, the service runs if a working node is left.
  *
- * Each macro WITHOUT_... removes a rule of docs/concepts/safety.md.
+ * Each macro WITHOUT_... removes a rule of docs/internals/safety-rules.md.
  */
 #define NODES 3
 #define ANY(p) (p(0) || p(1) || p(2))

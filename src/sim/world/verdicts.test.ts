@@ -12,7 +12,7 @@ import {
   Verdicts,
 } from './verdicts.ts';
 
-const manual = readFileSync(new URL('../../../docs/internals/simulation.md', import.meta.url), 'utf8');
+const manual = readFileSync(new URL('../../../docs/internals/checkers.md', import.meta.url), 'utf8');
 
 /** The first two columns of the table in a section. */
 function readTable(heading: string) {

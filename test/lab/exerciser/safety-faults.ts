@@ -1,4 +1,4 @@
-/** Faults that last, or that come at the worst moment. docs/concepts/safety.md has the rules that they test. */
+/** Faults that last, or that come at the worst moment. docs/internals/safety-rules.md has the rules that they test. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { CIB_FOLDER, type Hosts, waitUntil } from '../hosts.ts';
 import { ScriptedServices } from '../scripted-services.ts';
