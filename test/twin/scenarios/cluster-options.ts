@@ -284,6 +284,13 @@ export const scenarios: readonly Scenario[] = [
 
 export const accepted: readonly AcceptedDifference[] = [
   {
+    row: '`in_ccm` and `crmd` of a `node_state`',
+    step: /^option-node-pending-timeout\/2$/,
+    fact: /\[node3\] in_ccm$/,
+    pacemaker: /^0$/,
+    ours: /^false$/,
+  },
+  {
     row: 'a change of the configuration without quorum',
     fact: /^command \d+ errors$/,
     pacemaker: /^$/,

@@ -152,6 +152,12 @@ const ABSENT = /^\(absent\)$/;
 
 export const accepted: readonly AcceptedDifference[] = [
   {
+    row: '`cibsecret`: output',
+    step: /^remote-other-port\/3$/,
+    fact: /^command 0 output$/,
+    ours: /^INFO: syncing \S+ to node2 node3 \.\.\.\n$/,
+  },
+  {
     row: '`node_state` of a remote node',
     fact: /node_state\[node3\] (?:holder|expected_up)$/,
     pacemaker: ABSENT,
