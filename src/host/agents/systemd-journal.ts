@@ -5,11 +5,19 @@ const LINES = 10;
 /** The recovery of the service waits for the result. */
 const TIMEOUT_MS = 500;
 
-/** Returns an empty text if `journalctl` fails or is slow. */
-export function readJournal(unit: string): Promise<string> {
+/** `sinceMs`: the last start, since 1970. Returns an empty text if `journalctl` fails or is slow. */
+export function readJournal(unit: string, sinceMs: number): Promise<string> {
   const program = {
     path: 'journalctl',
-    arguments: [`--unit=${unit}`, `--lines=${LINES}`, '--boot', '--output=cat', '--quiet', '--no-pager'],
+    arguments: [
+      `--unit=${unit}`,
+      `--since=@${(Math.floor(sinceMs) / 1000).toFixed(3)}`,
+      `--lines=${LINES}`,
+      '--boot',
+      '--output=cat',
+      '--quiet',
+      '--no-pager',
+    ],
     environment: { PATH: '/usr/bin:/bin' },
   };
   return new Promise(resolve => {

@@ -1,5 +1,5 @@
 /** A unit as systemd reports it, and the settings that it has while it is a resource. */
-import { chmodSync, mkdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, rmdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Refusal, type SystemdConnection } from './systemd-connection.ts';
 
@@ -118,7 +118,11 @@ export function writeOverride(folder: string, unit: string): void {
   // The executor's umask hides new files from other users, and systemd warns about such files at each reload.
   chmodSync(dirname(file), 0o755);
   chmodSync(file, 0o644);
+  // The content never changes. With an old time, systemd needs no reload if it has loaded an earlier copy.
+  utimesSync(file, 1, 1);
 }
+
+export const hasOverride = (folder: string, unit: string): boolean => existsSync(overridePath(folder, unit));
 
 /** Never throws: a unit is stopped even if its override stays. */
 export function removeOverride(folder: string, unit: string): void {

@@ -155,6 +155,34 @@ test('the override is readable for all, and a stop unloads it even if its file h
   assert.equal(unit.hasOverride, false);
 });
 
+test('the recovery of an ended unit needs no reload, unless its files have changed', {
+  skip,
+}, async context => {
+  const { unit, status, changes } = await startFake(context);
+  await status('start');
+  for (const hasChanged of [false, true]) {
+    Object.assign(unit, {
+      state: 'inactive',
+      properties: { NeedDaemonReload: new Variant('b', hasChanged) },
+    });
+    await status('stop');
+    changes.length = 0;
+    assert.equal(await status('start'), 0);
+    assert.deepEqual(changes, hasChanged ? ['Reload', 'StartUnit'] : ['StartUnit']);
+  }
+});
+
+test('an ended unit that does not start again loses its override a moment after its stop', {
+  skip,
+}, async context => {
+  const { unit, status, changes } = await startFake(context);
+  await status('start');
+  unit.state = 'inactive';
+  await status('stop');
+  while (unit.hasOverride) await wait(50);
+  assert.deepEqual(changes.slice(2), ['StopUnit', 'Reload']);
+});
+
 test('a start that has timed out during the reload does not start the unit later', {
   skip,
 }, async context => {

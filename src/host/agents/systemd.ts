@@ -14,7 +14,14 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
-import { removeOverride, toUnitName, Unit, type UnitState, writeOverride } from './systemd-unit.ts';
+import {
+  hasOverride,
+  removeOverride,
+  toUnitName,
+  Unit,
+  type UnitState,
+  writeOverride,
+} from './systemd-unit.ts';
 
 export interface SystemdResult {
   readonly status: number;
@@ -25,6 +32,9 @@ export interface SystemdResult {
 const STATUS = { running: 0, stopped: 3, unknown: 4, notInstalled: 150 };
 const EXIT = { ok: 0, failed: 1, unimplemented: 3, notInstalled: 5 };
 const POLL_MS = 250;
+/** The start of a recovery follows its stop within this time. */
+const LATE_RELOAD_MS = 1000;
+const LATE_RELOAD_TIMEOUT_MS = 30_000;
 const DESCRIPTION_TIMEOUT_MS = 2000;
 
 const RUNNING_STATES = ['active', 'reloading', 'refreshing'];
@@ -133,7 +143,8 @@ class UnitAction {
   readonly #unit: Unit;
   readonly #options: UnitActionOptions;
   #delay = 'systemd has not answered';
-  #isReloadRefused = false;
+  /** A reload was refused or put off. It follows if a job does not end. */
+  #isReloadDue = false;
 
   constructor(systemd: SystemdConnection, options: UnitActionOptions) {
     this.#systemd = systemd;
@@ -165,26 +176,39 @@ class UnitAction {
       return toResult(STATUS.unknown, this.#describeSurvivors());
     const failure = await this.#unit.describeFailure(state);
     if (failure === undefined) return toResult(STATUS.stopped);
-    return this.#addJournal(toResult(STATUS.stopped, failure));
+    const startedAtMs = Number(await this.#unit.readProperty(state, 'Unit.InactiveExitTimestamp')) / 1000;
+    return this.#addJournal(toResult(STATUS.stopped, failure), startedAtMs);
   }
 
   /** The lines go to the log. They are no part of the exit reason, which more people can read. */
-  async #addJournal(result: SystemdResult): Promise<SystemdResult> {
-    return { ...result, stdout: await readJournal(this.#unit.name) };
+  async #addJournal(result: SystemdResult, sinceMs: number): Promise<SystemdResult> {
+    return { ...result, stdout: await readJournal(this.#unit.name, sinceMs) };
   }
 
   async #start(method: 'StartUnit' | 'RestartUnit'): Promise<SystemdResult> {
     const { name, overrideFolder, signal } = this.#options;
     signal.throwIfAborted();
     writeOverride(overrideFolder, name);
-    // Also finds a unit file that has appeared since the probe, for example on a file system of the cluster.
-    await this.#reload();
-    const end = await this.#runJob(method);
+    const startedAtMs = Date.now();
+    // A reload takes longer than most jobs. It also finds a unit file that has appeared since the probe, for example on a
+    // file system of the cluster: that can be the file of a required unit.
+    let end = (await this.#isUpToDate()) ? await this.#runJob(method) : undefined;
+    if (end === undefined || end.refusal !== undefined) {
+      await this.#reload();
+      end = await this.#runJob(method);
+    }
     if (isRunning(end.state)) return toResult(EXIT.ok);
     if (end.refusal?.code !== 'NoSuchUnit')
-      return this.#addJournal(toResult(EXIT.failed, await this.#explainFailedStart(end)));
+      return this.#addJournal(toResult(EXIT.failed, await this.#explainFailedStart(end)), startedAtMs);
     // The missing unit can also be one that this unit requires.
     return toResult(EXIT.notInstalled, end.refusal.message);
+  }
+
+  /** Whether systemd has loaded the present files of the unit, with the override. */
+  async #isUpToDate(): Promise<boolean> {
+    const state = await this.#readState();
+    if (!(await this.#unit.usesOverride(state))) return false;
+    return (await this.#unit.readProperty(state, 'Unit.NeedDaemonReload')) === false;
   }
 
   async #explainFailedStart({ state, refusal, result }: JobEnd): Promise<string> {
@@ -205,7 +229,8 @@ class UnitAction {
     signal.throwIfAborted();
     removeOverride(overrideFolder, name);
     // With the override, the unit's stop would wait for that of pacemaker.service, which waits for this action.
-    if (needsReload) await this.#reload();
+    if (needsReload && isSettled(before) && !isRunning(before)) this.#putOffReload();
+    else if (needsReload) await this.#reload();
     const { state, refusal, result = 'unknown' } = await this.#runJob('StopUnit');
     if (!isSettled(state) || isRunning(state)) {
       const reason = `${name} is ${state.activeState} after its stop job, which has the result '${result}'`;
@@ -218,12 +243,24 @@ class UnitAction {
     return toResult(EXIT.ok);
   }
 
+  /** The unit has ended by itself, and will probably start here again: then neither action needs a reload. */
+  #putOffReload(): void {
+    const { name, overrideFolder } = this.#options;
+    const systemd = this.#systemd;
+    this.#isReloadDue = true;
+    setTimeout(() => {
+      if (hasOverride(overrideFolder, name)) return;
+      // Without it, the unit only keeps its settings until the next reload.
+      systemd.use(() => systemd.reload(AbortSignal.timeout(LATE_RELOAD_TIMEOUT_MS))).catch(() => undefined);
+    }, LATE_RELOAD_MS);
+  }
+
   /** systemd refuses reloads above `ReloadLimitBurst=`, or if /run is almost full. Most jobs succeed without one. */
   async #reload(): Promise<void> {
-    this.#isReloadRefused = false;
+    this.#isReloadDue = false;
     await this.#systemd.reload(this.#options.signal).catch((error: unknown) => {
       if (!(error instanceof Refusal)) throw error;
-      this.#isReloadRefused = true;
+      this.#isReloadDue = true;
     });
   }
 
@@ -251,7 +288,7 @@ class UnitAction {
     while (!isFinal(state)) {
       this.#delay = `${this.#unit.name} is ${state.activeState}${state.job === undefined ? '' : ' and has a job'}`;
       await (state.job === undefined ? wait(POLL_MS) : this.#systemd.waitForJob(state.job, POLL_MS));
-      if (this.#isReloadRefused) await this.#reload();
+      if (this.#isReloadDue) await this.#reload();
       state = await this.#readState();
     }
     return state;
