@@ -15,7 +15,7 @@ import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
-import { ServiceWatch, type WatchEvent } from './watch/service-watch.ts';
+import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 
 const LEFTOVER_POLL_MS = 50;
 const ROUNDS_BEFORE_WARNING = 40;
@@ -32,7 +32,7 @@ export interface PacemakerExecdOptions {
   /** Replaces the socket for `pacemakerd`: `pacemaker-remoted` has its executor in the same process. */
   readonly createListener?: (post: (event: ExecutorEvent) => void) => Listener;
   /** Gets the hints in the place of the machine: in `pacemaker-remoted`, they are for the holder. */
-  readonly passHint?: (hint: Extract<WatchEvent, { readonly kind: 'hint' }>) => void;
+  readonly passHint?: (hint: Hint) => void;
   /** Ends the process. */
   readonly exit: () => void;
 }
@@ -82,7 +82,10 @@ export class PacemakerExecd {
       spawn: effect => this.#spawn(effect),
       watch: service => this.#services.watch(service),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
-      'kill-service': effect => void this.#services.kill(effect.effect, effect),
+      'kill-service': ({ effect, ...service }) =>
+        void this.#services
+          .kill(service)
+          .then(kill => this.#loop.post({ kind: 'service-killed', effect, ...kill })),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
       'spawn-alert': effect => this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {
@@ -122,7 +125,7 @@ export class PacemakerExecd {
     this.#services = new ServiceWatch({
       stateFolder: configuration.paths.agentStateFolder,
       findUnit: agent => this.#agents.findUnit(agent),
-      post: event => (event.kind === 'hint' && passHint ? passHint(event) : this.#loop.post(event)),
+      hint: passHint ?? (hint => this.#loop.post(hint)),
       log: (level, text) => log.write(level, text),
     });
     this.#agents = agents(event => {

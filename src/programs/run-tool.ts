@@ -21,7 +21,14 @@ const CALLER_OPTIONS: ReadonlySet<string> = new Set(['output-to', 'xml-file', 'x
 type Condition = (options: readonly string[], environment: Command['environment']) => boolean;
 
 /** Other commands of `crm_resource` can run agents or the scheduler, or wait for the cluster. */
-const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set(['fail', 'locate', 'resource', 'node', 'quiet']);
+const SHORT_RESOURCE_OPTIONS: ReadonlySet<string> = new Set([
+  'fail',
+  'hint',
+  'locate',
+  'resource',
+  'node',
+  'quiet',
+]);
 
 const isShortResourceCommand: Condition = options =>
   options.includes('resource') && options.every(option => SHORT_RESOURCE_OPTIONS.has(option));

@@ -68,6 +68,7 @@ const COMMANDS: Readonly<Partial<Record<keyof Options, Command>>> = {
   delete: deleteResource,
   fail: reportFailure,
   hint: sendHint,
+  'force-kill': async context => (await import('./resource/kill.ts')).killResource(context),
   restart: restartResource,
   wait: waitUntilSettled,
 };

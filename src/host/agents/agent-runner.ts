@@ -20,7 +20,7 @@ import { readLsbMetadata } from './lsb-metadata.ts';
 import { MetadataCache } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
-import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
+import { type AgentFolders, findUnit, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
 import { findHeaderMistake } from './script-header.ts';
 import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
@@ -132,10 +132,8 @@ export class AgentRunner {
     }
   }
 
-  /** The name of the systemd unit, if the agent is one. */
   findUnit(agent: Spawn['agent']): string | undefined {
-    const resolved = resolveAgent(agent, this.#options.folders);
-    return resolved.kind === 'systemd' ? toUnitName(resolved.unit) : undefined;
+    return findUnit(agent, this.#options.folders);
   }
 
   /** Signals the process group of an agent. Does nothing if the agent has exited. */

@@ -2,6 +2,7 @@
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import type { AgentReference, SpawnFailure } from '../../core/daemons/contract.ts';
+import { toUnitName } from './systemd-unit.ts';
 
 export interface AgentFolders {
   /** `OCF_ROOT`, which contains `resource.d/PROVIDER/TYPE`. */
@@ -62,6 +63,12 @@ export function resolveAgent(agent: AgentReference, folders: AgentFolders): Reso
     default:
       return unresolved('not-installed', `unsupported agent standard ${standard}`);
   }
+}
+
+/** The name of the systemd unit, if the agent is one. */
+export function findUnit(agent: AgentReference, folders: AgentFolders): string | undefined {
+  const resolved = resolveAgent(agent, folders);
+  return resolved.kind === 'systemd' ? toUnitName(resolved.unit) : undefined;
 }
 
 /** Plugins have names such as `ssh` and `external/ipmi`; those of fence agents begin with `fence_`. */

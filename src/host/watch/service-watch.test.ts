@@ -25,7 +25,7 @@ function setUp(context) {
     new ServiceWatch({
       stateFolder: folder,
       findUnit: () => undefined,
-      post: event => events.push(event),
+      hint: event => events.push(event),
       log: (_, text) => assert.fail(text),
     });
   const watch = create();
@@ -107,7 +107,7 @@ test('the end of the process in a pid file is a hint', async context => {
 });
 
 test('a kill ends the daemon and its worker, but no other service, and no process of a stale pid file', async context => {
-  const { folder, events, watch, run, service, start, find } = setUp(context);
+  const { folder, watch, run, service, start, find } = setUp(context);
   await run(daemon('stranger'));
   await start(service('db'), daemon('db'));
   const others = await Promise.all(['stranger', 'stranger-worker', 'db', 'db-worker'].map(find));
@@ -116,8 +116,8 @@ test('a kill ends the daemon and its worker, but no other service, and no proces
   const web = service('web', { pidfile: join(folder, 'stranger'), other_pid: join(folder, 'db') });
   await start(web, daemon('web'));
   const own = [await find('web'), await find('web-worker')];
-  await watch.kill(7, web);
-  assert.deepEqual(events[0].processes.sort(), own.map(({ pid }) => `${pid} (sleep)`).sort());
+  const { processes } = await watch.kill(web);
+  assert.deepEqual(processes.toSorted(), own.map(({ pid }) => `${pid} (sleep)`).sort());
   assert.deepEqual(own.filter(isRunning), []);
   assert.deepEqual(
     others.map(({ pid }) => readProcess(pid).state),
@@ -134,7 +134,7 @@ test('a daemon without the mark is killed by its pid file as it was after the st
   await run(daemon('stranger'));
   const [stranger] = [await find('stranger'), await find('stranger-worker')];
   writeFileSync(join(folder, 'web'), `${stranger.pid}\n`);
-  await create().kill(7, web);
+  await create().kill(web);
   assert.deepEqual(own.filter(isRunning), []);
   assert.equal(readProcess(stranger.pid).state, 'running');
 });
@@ -145,7 +145,7 @@ test('a daemon from before the option is found by the variables of its agent, on
   await run('sleep 100 & echo $! >own', { ...variables, HA_RSCTMP: folder });
   await run('sleep 100 & echo $! >other', { ...variables, HA_RSCTMP: `${folder}/other` });
   const processes = [await find('own'), await find('other')];
-  await watch.kill(7, service('web'));
+  await watch.kill(service('web'));
   assert.deepEqual(processes.map(isRunning), [false, true]);
 });
 

@@ -19,14 +19,14 @@ const SEARCHES = 2;
 const SEARCH_SPACING_MS = 250;
 const MAX_PROCESSES = 16;
 
-export type WatchEvent = Extract<ExecutorEvent, { readonly kind: 'hint' | 'service-killed' }>;
+export type Hint = Extract<ExecutorEvent, { readonly kind: 'hint' }>;
 
 interface ServiceWatchOptions {
   /** `HA_RSCTMP` of the agents. */
   readonly stateFolder: string;
   /** The name of the systemd unit, if the agent is one. */
   readonly findUnit: (agent: Service['agent']) => string | undefined;
-  readonly post: (event: WatchEvent) => void;
+  readonly hint: (hint: Hint) => void;
   readonly log: Log['write'];
 }
 
@@ -92,14 +92,13 @@ export class ServiceWatch {
     this.#hostWatches = [];
   }
 
-  /** Posts one event `service-killed`. */
-  async kill(effect: EffectId, service: Service): Promise<void> {
+  /** Never rejects. */
+  kill(service: Service): Promise<Kill> {
     const signal = AbortSignal.timeout(KILL_TIMEOUT / 2);
     const unit = this.#options.findUnit(service.agent);
     const killing =
       unit === undefined ? this.#processes.kill(service, signal) : this.#units.kill(unit, signal);
-    const kill = await killing.catch((error: Error): Kill => ({ processes: [], problem: error.message }));
-    this.#options.post({ kind: 'service-killed', effect, ...kill });
+    return killing.catch((error: Error): Kill => ({ processes: [], problem: error.message }));
   }
 
   #add(service: Service): Watch {
@@ -167,7 +166,7 @@ export class ServiceWatch {
   }
 
   #hint({ service }: Watch, reason: string): void {
-    this.#options.post({ kind: 'hint', resource: service.resource, reason });
+    this.#options.hint({ kind: 'hint', resource: service.resource, reason });
   }
 
   #warn(subject: string, error: unknown): void {

@@ -199,6 +199,10 @@ export const definition = defineCommand({
     'force-stop': flag('advanced', '(Advanced) Stop the resource on this host, without the cluster'),
     'force-start': flag('advanced', '(Advanced) Start the resource on this host, without the cluster'),
     'force-promote': flag('advanced', '(Advanced) Promote the resource on this host, without the cluster'),
+    'force-kill': flag(
+      'advanced',
+      '(Advanced) Kill the processes of the resource on this host, without the cluster, as stop-escalation does',
+    ),
     'force-check': {
       takes: 'optional-value',
       valueName: 'LEVEL',
