@@ -40,6 +40,11 @@ export class Journal {
     return this.#entries;
   }
 
+  /** The oldest first. */
+  get events(): readonly ClusterEvent[] {
+    return this.#record.events;
+  }
+
   /** The last duration of each successful operation. */
   get durations(): Durations {
     const actions = this.entries

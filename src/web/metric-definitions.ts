@@ -49,6 +49,11 @@ export const METRICS = {
   },
   pacemaker_transitions: { type: 'counter', labels: ['result'], help: 'Transitions that change resources' },
   pacemaker_fencing: { type: 'counter', labels: ['target', 'result'], help: 'Finished fencing actions' },
+  pacemaker_near_misses: {
+    type: 'counter',
+    labels: ['resource', 'node', 'operation'],
+    help: 'Failed monitors and stops that were repeated before they counted',
+  },
   pacemaker_interrupted_seconds: {
     type: 'counter',
     labels: ['resource'],

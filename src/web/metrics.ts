@@ -19,6 +19,9 @@ export class Metrics {
   readonly #transitions = createCounter('pacemaker_transitions');
   readonly #fencings = createCounter('pacemaker_fencing');
   readonly #interruptions = createCounter('pacemaker_interrupted_seconds');
+  readonly #nearMisses = createCounter('pacemaker_near_misses');
+  /** Those in the record. The events of a node that was away arrive behind later ones. */
+  #countedNearMisses: ReadonlySet<string> = new Set();
   /** Earlier events are not counted. */
   readonly #startedAt: number;
   /** The id of the last counted entry of each kind. */
@@ -39,6 +42,7 @@ export class Metrics {
     else {
       const isIdle = state?.overview.resources.every(row => row.state !== 'busy') === true;
       this.#countEntries(isIdle);
+      this.#countNearMisses();
       if (isIdle) this.#handleIdle(state);
       addGauges(registry, listGauges(state, this.#sweep.losses));
       for (const metric of [
@@ -47,6 +51,7 @@ export class Metrics {
         this.#transitions,
         this.#fencings,
         this.#interruptions,
+        this.#nearMisses,
       ])
         registry.registerMetric(metric);
     }
@@ -65,6 +70,15 @@ export class Metrics {
       for (const { resource, durationMs } of entry.absences)
         this.#interruptions.inc({ resource }, durationMs / 1000);
     }
+  }
+
+  #countNearMisses(): void {
+    const events = this.#services.history.journal.events
+      .filter(event => event.kind === 'near-miss')
+      .filter(({ time }) => time >= this.#startedAt);
+    for (const { id, resource, node, operation } of events)
+      if (!this.#countedNearMisses.has(id)) this.#nearMisses.inc({ resource, node, operation });
+    this.#countedNearMisses = new Set(events.map(({ id }) => id));
   }
 
   /** The entries that are not counted yet, without the last `openCount` ones. */

@@ -57,6 +57,7 @@ const endsSeparation = (
 
 function judgePrecision(cause: ClusterEvent): Precision {
   if (cause.kind === 'lost' || cause.kind === 'fencing') return 'estimate';
+  if (cause.kind === 'result' && cause.isHinted) return 'exact';
   return cause.kind === 'result' && /^(?:monitor|probe)$/.test(cause.operation) ? 'upper-limit' : 'exact';
 }
 

@@ -107,6 +107,8 @@ const FACT = variants('kind', {
     durationMs: number(),
     /** The service is not available anywhere since then. */
     awaySince: optional(TIME),
+    /** `awaySince` is the time of a hint, and not that of the last good monitor. */
+    isHinted: FLAG,
     /** The service is available now: for a promotable clone, in the promoted role. */
     isAvailable: FLAG,
     /** No other node provides it. */
@@ -117,6 +119,14 @@ const FACT = variants('kind', {
     timeoutMs: number(),
     usualMs: optional(number()),
     awaySince: optional(TIME),
+  }),
+  /** A failed run of a monitor, probe or stop that has not counted, because it is repeated. */
+  'near-miss': OPERATION.extend({
+    executionStatus: number(),
+    exitStatus: number(),
+    /** After a timeout, it has the summary of the flight record. */
+    exitReason: optional(TEXT),
+    durationMs: number(),
   }),
   /** The last lines of a failed agent. */
   output: OPERATION.extend({ lines: NAMES }),

@@ -24,6 +24,8 @@ export function isCause(event: ClusterEvent): boolean {
   switch (event.kind) {
     case 'result':
       return event.outcome === 'failed' && event.operation === 'monitor';
+    case 'near-miss':
+      return event.operation === 'monitor';
     case 'configuration':
       return event.isByCluster !== true && !isScore(event);
     case 'attribute':

@@ -44,6 +44,8 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       return [`${describeResult(event)}${describeReturn(absence)}`];
     case 'slow':
       return [describeDelay(event)];
+    case 'near-miss':
+      return [describeNearMiss(event)];
     case 'output':
       return event.lines.map(line => `${formatOperation(event)} printed: ${line}`);
     case 'fencing':
@@ -66,6 +68,7 @@ export function isProblem(event: ClusterEvent): boolean {
     case 'lost':
       return event.isBeingFenced !== true;
     case 'slow':
+    case 'near-miss':
     case 'output':
       return true;
     case 'quorum':
@@ -148,7 +151,11 @@ function formatPlaces({ from, to }: Decision): string {
   return (to ?? from) === undefined ? '' : ` on ${to ?? from}`;
 }
 
-const formatOperation = ({ operation, resource, node }: EventOfKind<'result' | 'slow' | 'output'>): string =>
+const formatOperation = ({
+  operation,
+  resource,
+  node,
+}: EventOfKind<'result' | 'slow' | 'output' | 'near-miss'>): string =>
   `${operation} of ${resource} on ${node}`;
 
 const SUCCESSES: ReadonlyMap<string, string> = new Map([
@@ -162,12 +169,21 @@ const SUCCESSES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** `not running (exit status 7): no pid file` */
-function describeFailure({ executionStatus, exitStatus, exitReason }: EventOfKind<'result'>): string {
+function describeFailure({
+  executionStatus,
+  exitStatus,
+  exitReason,
+}: EventOfKind<'result' | 'near-miss'>): string {
   const status =
     executionStatus === EXECUTION.done
       ? `${formatExitStatus(exitStatus)} (exit status ${exitStatus})`
       : formatExecutionStatus(executionStatus).toLowerCase();
   return exitReason ? `${status}: ${exitReason}` : status;
+}
+
+function describeNearMiss(event: EventOfKind<'near-miss'>): string {
+  const kill = event.operation === 'stop' ? ' after a kill of the service' : '';
+  return `${formatOperation(event)} is repeated${kill}: ${describeFailure(event)}`;
 }
 
 function describeResult(event: EventOfKind<'result'>): string {

@@ -26,6 +26,8 @@ export interface OperationResult {
   readonly changedAt?: Instant;
   readonly executionTime?: Duration;
   readonly queueTime?: Duration;
+  /** For an early monitor: the time from its hint to its end. */
+  readonly hintAge?: Duration;
   /** Parameters that the agent received. Default: unknown, and no digest is recorded. */
   readonly parameters?: Readonly<Record<string, string>>;
   readonly reloadRules?: ReloadRules;
@@ -110,6 +112,7 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'last-rc-change': hasTimes ? Math.floor(changedAt / 1000) : undefined,
     'exec-time': hasTimes ? (result.executionTime ?? 0) : undefined,
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
+    'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

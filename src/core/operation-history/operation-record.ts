@@ -108,6 +108,11 @@ export class OperationRecord {
     return parseInteger(attribute(this.xml, 'queue-time'));
   }
 
+  /** For an early monitor: milliseconds from its hint to its end. Pacemaker has no such attribute. */
+  get hintAge(): number | undefined {
+    return parseInteger(attribute(this.xml, 'hint-age'));
+  }
+
   /** `op-digest`: of all parameters. */
   get digest(): string | undefined {
     return attribute(this.xml, 'op-digest');

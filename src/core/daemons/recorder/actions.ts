@@ -2,9 +2,9 @@
 
 import { addDuration, earliest, type Instant, instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
-import type { ExecutorAction, ExecutorResult } from '../../messages/executor.ts';
+import type { ExecutorAction, ExecutorResult, NearMiss } from '../../messages/executor.ts';
 import { EXECUTION } from '../../model/operation-status.ts';
-import { isFailure } from '../../operation-history/operation-record.ts';
+import { isFailure, isProbe } from '../../operation-history/operation-record.ts';
 import { parseExpectedExitStatus } from '../../operation-history/transition-key.ts';
 import { hostNow } from '../host-clock.ts';
 import { isPromotable, isProvidedElsewhere } from './services.ts';
@@ -41,6 +41,28 @@ export function noteActionEnd(turn: Turn, result: ExecutorResult): void {
   const lines = [result.output, result.errorOutput].flatMap(text => selectLastLines(text ?? ''));
   const others = outputs.filter(output => output.transitionKey !== transitionKey).slice(1 - MAX_OUTPUTS);
   updateState(turn, { outputs: lines.length === 0 ? others : [...others, { transitionKey, lines }] });
+}
+
+/** The CIB has no record of a near miss. */
+export function reportNearMiss(turn: Turn, nearMiss: NearMiss): void {
+  const { action, status: executionStatus, exitStatus, exitReason, errorOutput = '', duration } = nearMiss;
+  const subject = {
+    resource: action.resource,
+    operation: isProbe(action) ? 'probe' : action.operation,
+    node: action.node ?? turn.env.node.name,
+  };
+  reportFact(turn, {
+    ...({
+      kind: 'near-miss',
+      ...subject,
+      executionStatus,
+      exitStatus,
+      durationMs: Math.floor(duration),
+    } as const),
+    ...(exitReason && { exitReason: toPrintableLine(exitReason) }),
+  });
+  const lines = selectLastLines(errorOutput);
+  if (lines.length > 0) reportFact(turn, { kind: 'output', ...subject, lines });
 }
 
 /** The CIB has no record of a notification. A quick one is an event only if it outdates a slow one. */

@@ -17,7 +17,13 @@ import type { ActiveTransition } from '../../transition/active-transition.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { SupervisorEffect, SupervisorEvent } from '../contract.ts';
 import type { Announcement, CommonEffect, DaemonEnv, EventOf } from '../daemon-messages.ts';
-import { findSlowDeadline, noteActionEnd, noteActionStart, reportSlowActions } from './actions.ts';
+import {
+  findSlowDeadline,
+  noteActionEnd,
+  noteActionStart,
+  reportNearMiss,
+  reportSlowActions,
+} from './actions.ts';
 import { listChangedChildren } from './changed-children.ts';
 import { observeConfiguration } from './configuration.ts';
 import { followDecisions, noteInput, noteTransition, reportConfirmedDecisions } from './decisions.ts';
@@ -118,6 +124,7 @@ function handleInput(turn: Turn, event: Event): void {
       return;
     case 'executor-reply':
       if (input.reply.kind === 'result') noteActionEnd(turn, input.reply.result);
+      if (input.reply.kind === 'near-miss') reportNearMiss(turn, input.reply);
       return;
     case 'executor-disconnected':
       updateState(turn, { running: [] });

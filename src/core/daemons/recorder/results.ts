@@ -132,7 +132,8 @@ function findEndTime(turn: Turn, { node, record }: Result): Instant {
 
 /** A monitor runs again one interval after its end. Before its first run, the last proof was the start or the probe. */
 function findLastSuccess({ history, record }: Result, time: Instant): Instant {
-  const { call, interval, executionTime = 0, queueTime = 0 } = record;
+  const { call, interval, executionTime = 0, queueTime = 0, hintAge } = record;
+  if (hintAge !== undefined) return instant(Math.floor(time - hintAge));
   if (interval === 0) return instant(Math.floor(time - executionTime));
   const records = readOperationRecords(history);
   const hasSucceeded = records.some(other => other.call === call && !isPending(other) && !isFailure(other));
@@ -162,5 +163,8 @@ function judgeService(result: Result, time: Instant) {
     ? operation === 'demote' || (hasFailed && expectedExitStatus === OCF.runningPromoted)
     : operation === 'stop' || operation === 'migrate_from' || hasFailed;
   if (!hasEnded || isProvidedElsewhere(cib, resource, [node])) return {};
-  return { awaySince: findLastSuccess(result, time) };
+  return {
+    awaySince: findLastSuccess(result, time),
+    ...(record.hintAge !== undefined && { isHinted: true }),
+  };
 }

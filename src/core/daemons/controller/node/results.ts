@@ -137,6 +137,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
         : changeTimeAfterPeers(turn, action, startedAt),
     executionTime: durationBetween(startedAt, endedAt),
     queueTime: durationBetween(queuedAt, startedAt),
+    ...(result.hintedAt !== undefined && { hintAge: durationBetween(result.hintedAt, endedAt) }),
     ...(reloadRules === undefined ? {} : { reloadRules }),
     origin: 'do_update_resource',
   };
