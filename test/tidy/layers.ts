@@ -111,6 +111,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
     'core/report',
     'core/operation-history',
     'core/corosync',
+    'core/events',
     // Only the pure rules by which the fencer selects devices.
     'core/daemons',
     'core/daemons/fencer',

@@ -78,3 +78,13 @@ export const createRemoteStateUpdate = (
 
 /** The fields of a node without a connection. */
 export const DISCONNECTED = { in_ccm: 'false', holder: '' } as const;
+
+/** The field has the id of the connection, so that a later connection to another daemon need not clear it. */
+export const formatOptionSupport = (connection: {
+  readonly id: string;
+  readonly daemon: { readonly supportsOptions?: true } | undefined;
+}): AttributeValues => (connection.daemon?.supportsOptions ? { supports_options: connection.id } : {});
+
+/** Whether the daemon of the node acts on `early-monitor` and the other options of the executor. */
+export const supportsOptions = ({ xml, incarnation }: RemoteState): boolean =>
+  incarnation !== undefined && attribute(xml, 'supports_options') === incarnation;

@@ -18,6 +18,7 @@ import { isShownOnline } from '../status/node-state.ts';
 import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
+import { findIgnoredOptions } from './ignored-options.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
@@ -36,6 +37,7 @@ export const PROBLEM_KINDS = [
   'node-storage',
   'dropped-changes',
   'node-certificate',
+  'node-ignores-options',
   'node-unfenceable',
   'no-fence-device',
   'fencing-disabled',
@@ -76,6 +78,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findIncompleteClones(input),
     ...findNodeProblems(input),
     ...findExpiringCertificates(input),
+    ...findIgnoredOptions(input.status),
     ...findDroppedChanges(input),
     ...findFailures(input),
     ...findLostConnections(input.status),

@@ -120,21 +120,31 @@ export function getFencingLimit(status: ClusterStatus, target: string, { sbd }: 
 }
 
 /** An operation that needs more than this share of its timeout is likely to exceed it under load. */
-const MAX_TIMEOUT_SHARE = 0.5;
+export const MAX_TIMEOUT_SHARE = 0.5;
 
-function checkDurations(status: ClusterStatus): readonly string[] {
+/** Finds a configured primitive by its id in a history. */
+export function indexPrimitives(status: ClusterStatus): (id: string) => ResourceStatus | undefined {
   const primitives = [...status.resourceById.values()].filter(
     ({ kind, flags }) => kind === 'primitive' && !flags.removed,
   );
   const byId = new Map(primitives.map(resource => [getDisplayId(resource), resource]));
-  const runs = [...status.nodeHistories].flatMap(([node, { resources }]) =>
+  return id => byId.get(id) ?? byId.get(stripInstanceNumber(id));
+}
+
+export function listRecordedRuns(status: ClusterStatus) {
+  const findPrimitive = indexPrimitives(status);
+  return [...status.nodeHistories].flatMap(([node, { resources }]) =>
     resources.flatMap(({ id, records }) => {
-      const resource = byId.get(id) ?? byId.get(stripInstanceNumber(id));
+      const resource = findPrimitive(id);
       return resource === undefined
         ? []
         : records.map(record => ({ node, resource, record, ms: record.executionTime ?? 0 }));
     }),
   );
+}
+
+function checkDurations(status: ClusterStatus): readonly string[] {
+  const runs = listRecordedRuns(status);
   const warnings = new Map<string, string>();
   for (const { node, resource, record, ms } of runs.toSorted((left, right) => left.ms - right.ms)) {
     if (record.executionStatus !== EXECUTION.done) continue;
@@ -153,10 +163,10 @@ function checkDurations(status: ClusterStatus): readonly string[] {
   return [...warnings.values()];
 }
 
-function readTimeout(
+export function readTimeout(
   status: ClusterStatus,
   resource: ResourceStatus,
-  { operation: name = '', interval }: OperationRecord,
+  { operation: name = '', interval }: Pick<OperationRecord, 'operation' | 'interval'>,
 ): number {
   const config = findOperation(resource, name, interval, { includeDisabled: false })?.xml;
   const parameters = () => readParameters(status, resource, undefined);

@@ -3,7 +3,7 @@ import { lookUp } from '../base/table.ts';
 import { seconds } from '../base/time.ts';
 import { isTrue } from './boolean.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
-import { readOption } from './options/registry.ts';
+import { readOption, type Settings } from './options/registry.ts';
 
 export const EXECUTOR_OPTION_NAMES = ['early-monitor', 'monitor-retries', 'stop-escalation'] as const;
 
@@ -28,7 +28,7 @@ export const KILL_TIMEOUT = seconds(10);
 /** The executor needs up to this long to end an agent after its timeout. */
 const AGENT_END_TIME = seconds(4);
 
-export function readExecutorOptions(meta: ReadonlyMap<string, string>): ExecutorOptions {
+export function readExecutorOptions(meta: Settings): ExecutorOptions {
   const read = (name: (typeof EXECUTOR_OPTION_NAMES)[number]) => readOption('resource', name, meta).value;
   const managed = meta.get('is-managed')?.toLowerCase() ?? 'default';
   const isManaged = (managed === 'default' || isTrue(managed)) && !isTrue(meta.get('maintenance'));

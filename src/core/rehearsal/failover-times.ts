@@ -1,7 +1,10 @@
-/** Predicts how long each service is away after the loss of its node. */
+/** Predicts how long each service is away after the loss of its node, and after a failure of its own. */
 
-import { getFencingLimit, type HostTimes } from '../health/timing.ts';
+import { lookUp } from '../base/table.ts';
+import { findMonitorInterval } from '../health/recommendations.ts';
+import { getFencingLimit, type HostTimes, readTimeout } from '../health/timing.ts';
 import { listUnfenceableNodes } from '../health/unfenceable-nodes.ts';
+import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts';
 import { parseInterval } from '../model/interval.ts';
 import { stripInstanceNumber } from '../model/names.ts';
 import { type ClusterOptionName, readClusterOption } from '../model/options/registry.ts';
@@ -78,7 +81,57 @@ function predictForNode(
   });
 }
 
-const listTimeouts = ({ graph }: Schedule): Durations =>
+export interface RestartTime {
+  /** The longest wait for the monitor that finds the service ended. 0 with `early-monitor`. */
+  readonly noticeMs: number;
+  /** The same for a service whose monitors hang, with all their repetitions. */
+  readonly slowestNoticeMs: number;
+  /** Its stop and start, by the recorded durations. */
+  readonly restartMs: number;
+  /** If both succeed just before their timeouts, the stop in its last run. */
+  readonly slowestRestartMs: number;
+}
+
+/** The recovery of a failed primitive, without that of other resources. Nothing if it has no monitor. */
+export function predictRestart(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+  durations: Durations,
+): RestartTime | undefined {
+  const interval = findMonitorInterval(resource);
+  if (interval === undefined) return undefined;
+  const options = readExecutorOptions(resource.meta);
+  const getLimit = (operation: string): number =>
+    extendTimeout(
+      operation,
+      readTimeout(status, resource, { operation, interval: operation === 'monitor' ? interval : 0 }),
+      options,
+    );
+  const operations =
+    resource.role === 'Promoted' ? ['demote', 'stop', 'start', 'promote'] : ['stop', 'start'];
+  const sum = (getTime: (operation: string) => number) =>
+    operations.reduce((total, name) => total + getTime(name), 0);
+  return {
+    noticeMs: options.monitorsEarly ? 0 : interval,
+    slowestNoticeMs: interval + getLimit('monitor'),
+    restartMs: sum(operation => lookUp(durations, `${getDisplayId(resource)} ${operation}`) ?? 0),
+    slowestRestartMs: sum(getLimit),
+  };
+}
+
+function addRepetitions(
+  { resourceById }: ClusterStatus,
+  id: string,
+  operation: string,
+  timeoutMs: number,
+): number {
+  const resource = resourceById.get(id) ?? resourceById.get(`${id}:0`);
+  return resource === undefined
+    ? timeoutMs
+    : extendTimeout(operation, timeoutMs, readExecutorOptions(resource.meta));
+}
+
+const listTimeouts = ({ graph, status }: Schedule): Durations =>
   Object.fromEntries(
     graph.synapses
       .flatMap(({ actions }) => actions)
@@ -89,6 +142,11 @@ const listTimeouts = ({ graph }: Schedule): Durations =>
         const timeout = attributes.find(([name]) => name === 'CRM_meta_timeout')?.[1];
         return resource === undefined || timeout === undefined
           ? []
-          : [[`${resource.id} ${operation}`, Number(timeout)]];
+          : [
+              [
+                `${resource.id} ${operation}`,
+                addRepetitions(status, resource.id, operation, Number(timeout)),
+              ],
+            ];
       }),
   );

@@ -2,6 +2,7 @@ import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
 import { createOverview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
+import type { Pause } from '../../core/health/recommendations.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
@@ -19,14 +20,15 @@ export async function checkHealth(session: Session): Promise<boolean> {
   const file = await readHostFile(session.io.runCommand, { path: getCorosyncPath(session) });
   // Without this file, the nodes are not connected by Corosync.
   const corosync = file.status === 0 ? parseDocument(file.output).document : undefined;
-  const areHostsHealthy = corosync === undefined || (await checkHosts(session, corosync));
+  const { areHostsHealthy, pauses } =
+    corosync === undefined ? { areHostsHealthy: true, pauses: [] } : await checkHosts(session, corosync);
   const cib = await session.queryCib();
   if (cib === undefined) return false;
   const status = readClusterStatus({ cib, ...hostTime() });
   const isStatusHealthy = checkStatus(session, status);
   // A host with a cluster on the local bus can have the example file of its distribution.
   const isOnLocalBus = status.options.values.get('cluster-infrastructure') === 'local-bus';
-  await reportTiming(session, status, isOnLocalBus ? undefined : corosync);
+  await reportTiming(session, status, { corosync: isOnLocalBus ? undefined : corosync, pauses });
   const isValid = await verifyDraft(session);
   session.draft = undefined;
   const ok = areHostsHealthy && isStatusHealthy && isValid;
@@ -75,12 +77,16 @@ done
 echo "configuration $(cat /etc/corosync/corosync.conf /etc/corosync/authkey 2>/dev/null | sha256sum)"
 echo "version $(pacemakerd --version | head -n 1)"
 echo "disk $(df --output=pcent /var/lib/pacemaker | tail -n 1 | tr -dc 0-9)"
+corosync-cmapctl -m stats stats.schedmiss 2>/dev/null | sed -n 's/.*[.]delay .*= /pause /p'
 corosync-cfgtool -s | sed -n 's/^LINK ID \\([0-9]*\\).*/\\1/; t keep; s/.*nodeid: *\\([0-9]*\\):.*disconnected.*/\\1/; t show; b; :keep; h; b; :show; G; s/\\n/ /; s/^/disconnected /; p'`;
 
 const MAX_DISK_PERCENT = 95;
 
 /** Checks all hosts in corosync.conf. */
-async function checkHosts(session: Session, corosync: Section): Promise<boolean> {
+async function checkHosts(
+  session: Session,
+  corosync: Section,
+): Promise<{ readonly areHostsHealthy: boolean; readonly pauses: readonly Pause[] }> {
   const nodes = readNodes(corosync);
   const hosts = await findClusterHosts(session, nodes);
   const names = hosts.map(({ name }) => name);
@@ -102,7 +108,10 @@ async function checkHosts(session: Session, corosync: Section): Promise<boolean>
   for (const check of checks) ok = checkHost(session, check, getNodeName) && ok;
   const outputs = checks.map(({ host, lines }) => ({ host: host.name, lines }));
   ok = reportFencingTest(session, names, outputs) && ok;
-  return compareHosts(session, checks) && ok;
+  const pauses = checks.flatMap(check =>
+    listValues(check, 'pause').map(text => ({ node: check.host.name, ms: Number(text) || 0 })),
+  );
+  return { areHostsHealthy: compareHosts(session, checks) && ok, pauses };
 }
 
 interface HostCheck {

@@ -4,9 +4,17 @@ import { availableParallelism } from 'node:os';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import type { Section } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';
+import { DRILL_KINDS, findPassedDrill } from '../../core/events/drills.ts';
+import { listDurations } from '../../core/events/durations.ts';
+import type { ClusterEvent } from '../../core/events/event.ts';
+import { type Pause, recommendTimeouts, recommendToken } from '../../core/health/recommendations.ts';
 import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
-import { predictFailovers } from '../../core/rehearsal/failover-times.ts';
+import { decodeEvents } from '../../core/messages/recorder.ts';
+import { isAnyOptionOn, readExecutorOptions } from '../../core/model/executor-options.ts';
+import { predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
+import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { formatLocalTime } from '../history/local-time.ts';
 import { inspectSbdHosts, readDiskHeader } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -14,7 +22,7 @@ import type { Session } from '../shell/session.ts';
 export async function reportTiming(
   session: Session,
   status: ClusterStatus,
-  corosync: Section | undefined,
+  { corosync, pauses }: { readonly corosync: Section | undefined; readonly pauses: readonly Pause[] },
 ): Promise<void> {
   const times: HostTimes = {
     processors: availableParallelism(),
@@ -22,10 +30,50 @@ export async function reportTiming(
     sbd: corosync !== undefined && status.options.haveWatchdog ? await readSbdTimes(session) : undefined,
   };
   for (const warning of checkTiming(status, times)) session.warn(warning);
+  const reply = await session.request({ kind: 'events', operation: 'query' });
+  const events = reply.ok ? decodeEvents(reply.output) : [];
+  printSection(session, 'Recommended', [
+    ...recommendTimeouts(status, events),
+    ...(times.corosync === undefined ? [] : recommendToken(times.corosync, pauses)),
+  ]);
+  reportFailovers(session, status, times);
+  printSection(session, 'Restart after a failure of the service', describeRestarts(status, events));
+  if (reply.ok) printSection(session, 'Last proven by "crm cluster drill"', describeDrills(events));
+}
+
+function printSection(session: Session, title: string, lines: readonly string[]): void {
+  if (lines.length > 0) session.writeLine([`${title}:`, ...lines].join('\n  '));
+}
+
+const describeDrills = (events: readonly ClusterEvent[]): readonly string[] =>
+  DRILL_KINDS.map(kind => {
+    const drill = findPassedDrill(events, kind);
+    return `${kind}: ${drill === undefined ? 'not in the history' : `${formatLocalTime(drill.time).slice(0, 19)} (${drill.operands})`}`;
+  });
+
+/** Only for the services with an option that changes these times. */
+function describeRestarts(status: ClusterStatus, events: readonly ClusterEvent[]): readonly string[] {
+  const durations = listDurations(events);
+  return status.nodes.flatMap(({ name, activeResources }) =>
+    activeResources.flatMap(resource => {
+      const hasOption =
+        !resource.flags.fenceDevice &&
+        !resource.flags.remoteConnection &&
+        isAnyOptionOn(readExecutorOptions(resource.meta));
+      const times = hasOption ? predictRestart(status, resource, durations) : undefined;
+      if (times === undefined) return [];
+      const expected = `${formatSpan(times.noticeMs + times.restartMs)}${times.noticeMs === 0 ? ' after a hint' : ''}`;
+      const slowest = formatSpan(times.slowestNoticeMs + times.slowestRestartMs);
+      return `${getDisplayId(resource)} on ${name}: ${expected}; ${slowest} if each step and each repetition needs its whole timeout`;
+    }),
+  );
+}
+
+function reportFailovers(session: Session, status: ClusterStatus, times: HostTimes): void {
   const failovers = status.quorate && status.nodes.length > 1 ? predictFailovers(status, times) : [];
   if (failovers.length === 0) return;
   session.writeLine(
-    `Failover after the loss of a node${corosync === undefined ? ', from its detection' : ''}:`,
+    `Failover after the loss of a node${times.corosync === undefined ? ', from its detection' : ''}:`,
   );
   const fencing = status.options.fencingEnabled ? ' plus the fencing' : '';
   for (const { resource, node, times } of failovers) {

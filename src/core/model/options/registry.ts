@@ -38,6 +38,8 @@ function definitionsByName(scope: OptionScope): ReadonlyMap<string, OptionDefini
 export const findOption = (scope: OptionScope, name: string): OptionDefinition | undefined =>
   definitionsByName(scope).get(name);
 
+export type Settings = Pick<ReadonlyMap<string, string>, 'get' | 'has'>;
+
 export interface OptionValue {
   readonly value: string | undefined;
   /** The configured value, if it is invalid and `value` is the default instead. */
@@ -47,11 +49,7 @@ export interface OptionValue {
 }
 
 /** Reads an option from the configured settings. A missing or invalid value is replaced by the default. */
-export function readOption(
-  scope: OptionScope,
-  name: string,
-  settings: ReadonlyMap<string, string>,
-): OptionValue {
+export function readOption(scope: OptionScope, name: string, settings: Settings): OptionValue {
   const option = findOption(scope, name);
   if (option === undefined) return { value: settings.get(name) };
   const usedName = [option.name, ...(option.aliases ?? [])].find(optionName => settings.has(optionName));

@@ -17,6 +17,7 @@ import { findNodeState } from '../../../cib/node-state.ts';
 import {
   createRemoteStateUpdate,
   DISCONNECTED,
+  formatOptionSupport,
   type RemoteState,
   readRemoteStates,
 } from '../../../cib/remote-states.ts';
@@ -158,7 +159,7 @@ function claim(turn: Turn, name: NodeName, { remote, connection, nodeWork }: Cla
   }
   onServedNode(turn, name, nodeWork);
   const fields = { in_ccm: 'true', node_fenced: '0', expected_up: 'true', incarnation: connection.id };
-  writeFields(turn, name, { ...fields, holder: turn.env.node.name });
+  writeFields(turn, name, { ...fields, ...formatOptionSupport(connection), holder: turn.env.node.name });
 }
 
 interface Departure {
