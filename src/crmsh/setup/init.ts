@@ -61,7 +61,7 @@ export async function initializeCluster(session: Session, options: InitOptions):
   if (!(await checkCorosyncConfiguration(session, hosts, files.configuration))) return false;
   const results = await Promise.all(hosts.map(host => installNode(session, host, files)));
   if (results.includes(false) || !(await waitForCluster(session, hosts))) return false;
-  await setStickiness(session);
+  await setResourceDefaults(session);
   if (options.quorumDevice !== undefined) {
     const { addQuorumDevice } = await import('./quorum-device.ts');
     if (!(await addQuorumDevice(session, options.quorumDevice))) return false;
@@ -92,15 +92,18 @@ async function findHosts(
 }
 
 /** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
-async function setStickiness(session: Session): Promise<void> {
-  // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
-  const script =
-    'crm_attribute --type rsc_defaults --set-name rsc-options --name resource-stickiness --update 1';
-  const result = await session.io.runCommand({ script, timeoutSeconds: 60 });
-  if (result.status === 0) return;
-  session.warn(
-    `cannot set a stickiness: ${describeFailure(result)}; type "crm configure rsc_defaults resource-stickiness=1"`,
-  );
+const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true' };
+
+async function setResourceDefaults(session: Session): Promise<void> {
+  for (const [name, value] of Object.entries(RESOURCE_DEFAULTS)) {
+    // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
+    const script = `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`;
+    const result = await session.io.runCommand({ script, timeoutSeconds: 60 });
+    if (result.status !== 0)
+      session.warn(
+        `cannot set ${name}: ${describeFailure(result)}; type "crm configure rsc_defaults ${name}=${value}"`,
+      );
+  }
 }
 
 async function createAdminAddress(session: Session, address: string): Promise<boolean> {

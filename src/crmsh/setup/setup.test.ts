@@ -89,15 +89,17 @@ test('init gives all hosts the same configuration and says what is missing', asy
   assert.match(takeOutput(), /crm configure primitive fence-node2 stonith:fence_ipmilan/);
 });
 
-test('init sets a stickiness, and join leaves it alone', async () => {
+test('init sets a stickiness and early-monitor, and join leaves them alone', async () => {
   const { crm, hosts } = createBench('node1');
   const count = () =>
-    hosts.commands.filter(command => /resource-stickiness --update 1$/.test(command)).length;
+    hosts.commands.filter(command =>
+      /(?:resource-stickiness --update 1|early-monitor --update true)$/.test(command),
+    ).length;
   assert.ok(await crm('init', '-N', 'node2'));
-  assert.equal(count(), 1);
+  assert.equal(count(), 2);
   hosts.files.delete(`node1:${COROSYNC_CONF}`);
   assert.ok(await crm('join', '-c', 'node2'));
-  assert.equal(count(), 1);
+  assert.equal(count(), 2);
 });
 
 test('init does not touch a host of another cluster without a confirmation', async () => {
