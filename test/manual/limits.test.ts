@@ -21,6 +21,8 @@ const CONSTANTS = {
   "bytes of an agent's output, for each stream": 'host/agents/agent-process.ts MAX_OUTPUT_BYTES',
   'results that the executor keeps without `pacemakerd`':
     'core/daemons/executor/result.ts MAX_UNACKNOWLEDGED',
+  '`monitor-retries`': 'core/model/executor-options.ts MAX_MONITOR_RETRIES',
+  'processes of one service that `early-monitor` watches': 'host/watch/service-watch.ts MAX_PROCESSES',
   'alert agents that run at once': 'core/daemons/executor/alerts.ts MAX_RUNNING',
   'alerts that wait': 'core/daemons/executor/alerts.ts MAX_WAITING',
   'entries of the fencing history': 'core/daemons/fencer/operation.ts MAX_HISTORY',
