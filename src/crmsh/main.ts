@@ -8,6 +8,7 @@ import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
 import { runCommand } from '../system/ssh/run-command.ts';
 import { parseArguments, type ShellArguments, USAGE } from './arguments.ts';
+import { isProcedureRunning } from './procedures/interruption.ts';
 import { hasOwnPlan } from './shell/own-plan.ts';
 import { Session } from './shell/session.ts';
 import { readSavedOptions } from './shell/settings.ts';
@@ -98,8 +99,13 @@ async function runCommands(shell: Shell, { file, command }: ShellArguments): Pro
     : runPipe(shell, process.stdin);
 }
 
-// The reader of a pipe can exit early, as in `crm configure show | head`.
-process.stdout.on('error', () => process.exit(0));
+// The reader of a pipe can exit early, as in `crm configure show | head`. A procedure must end cleanly, as after a hang-up.
+let hasHungUp = false;
+process.stdout.on('error', () => {
+  if (hasHungUp) return;
+  if (!isProcedureRunning()) process.exit(0);
+  hasHungUp = process.emit('SIGHUP');
+});
 void main().then(status => {
   process.exitCode = status;
 });

@@ -44,7 +44,7 @@ const REMOVE_OPTIONS = {
 } as const satisfies ParseArgsOptionsConfig;
 
 /** Parses the words of a command. Prints the error for an unknown option. */
-function parseOptions<T extends ParseArgsOptionsConfig>(
+export function parseOptions<T extends ParseArgsOptionsConfig>(
   session: Session,
   words: readonly string[],
   options: T,
@@ -58,7 +58,7 @@ function parseOptions<T extends ParseArgsOptionsConfig>(
 }
 
 /** With `--yes`, confirms all questions of the command. */
-async function runWithAnswers(
+export async function runWithAnswers(
   session: Session,
   yes: boolean | undefined,
   command: () => Promise<boolean>,

@@ -5,7 +5,7 @@ import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
-const AUTHKEY = '/etc/corosync/authkey';
+export const AUTHKEY = '/etc/corosync/authkey';
 
 /** The files that all nodes share. */
 export interface ClusterFiles {

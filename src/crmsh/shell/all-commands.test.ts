@@ -117,7 +117,7 @@ const OPERANDS = [
 
 test('no command with --plan changes a file, runs a command on a host or connects to a daemon', async context => {
   const { createShell, file, takeErrors, effects } = await createObservedBench(context);
-  for (const { level, name, command } of commands) {
+  for (const { level, name, command } of commands.filter(entry => !entry.command.isProcedure)) {
     for (const operands of command.hasPlan && level !== 'configure' ? OPERANDS : ['']) {
       const shell = createShell();
       Object.assign(shell.session.options, { force: true, checkFrequency: 'never' });

@@ -10,6 +10,7 @@ import {
 } from '../../core/base/encoding.ts';
 import { type JoinedLine, LineJoiner, splitLines } from '../../core/crm-language/parse/continued-lines.ts';
 import { type InputText, readInputFile, readInputStream } from '../../system/input-file.ts';
+import { isProcedureRunning } from '../procedures/interruption.ts';
 import { completeLine } from './completion.ts';
 import { getUserPath, readUserFile, writeUserFile } from './settings.ts';
 import type { Shell } from './shell.ts';
@@ -140,6 +141,8 @@ async function* readTerminalLines(reader: Interface, getPrompt: () => string): A
     wakeUp?.();
   });
   reader.on('SIGINT', () => {
+    // The terminal is in raw mode, and sends no signal.
+    if (isProcedureRunning()) return void process.emit('SIGINT');
     // Ctrl-C clears the line, as in other shells.
     process.stdout.write('^C\n');
     reader.write(null, { ctrl: true, name: 'u' });

@@ -95,5 +95,7 @@ export const ROOT = 'root';
 
 export async function loadLevel(name: string): Promise<Level> {
   const entry = lookUp(LEVELS, name);
-  return entry === undefined ? (await import('../commands/root.ts')).ROOT_LEVEL : entry.load();
+  if (entry === undefined) return (await import('../commands/root.ts')).ROOT_LEVEL;
+  const [level, { PROCEDURES }] = await Promise.all([entry.load(), import('../procedures/commands.ts')]);
+  return { ...level, commands: { ...level.commands, ...lookUp(PROCEDURES, name) } };
 }

@@ -3,6 +3,7 @@ import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
+import type { hostTime } from '../../system/clock.ts';
 import type { InputText } from '../../system/input-file.ts';
 import type { CommandRunner } from '../../system/ssh/host-command.ts';
 
@@ -19,6 +20,12 @@ export interface ShellIo {
   readonly readStandardInput: () => Promise<InputText>;
   /** Whether the output is a terminal. */
   readonly isTerminal: boolean;
+  /** For the waits of procedures. Default: the clocks of this host. */
+  readonly clock?: {
+    readonly sleep: (milliseconds: number) => Promise<void>;
+    readonly elapsedMs: () => number;
+    readonly hostTime: typeof hostTime;
+  };
 }
 
 export interface ShellOptions {

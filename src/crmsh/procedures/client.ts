@@ -1,0 +1,99 @@
+/** What all procedures of the shell share: their options, their connection, the interruption and the exit status. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  DEFAULT_TIMEOUT_MS,
+  type Downtime,
+  type ProcedureClient,
+  type ProcedureResult,
+} from '../../client/procedure.ts';
+import { formatElapsed } from '../../core/base/duration-text.ts';
+import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import { parseInterval } from '../../core/model/interval.ts';
+import { element } from '../../core/xml/element.ts';
+import { hostTime } from '../../system/clock.ts';
+import type { Session } from '../shell/session.ts';
+import { withInterruption } from './interruption.ts';
+
+export const PLAN_OPTION = { plan: { type: 'boolean' } } as const;
+export const WAIT_OPTIONS = { ...PLAN_OPTION, timeout: { type: 'string' } } as const;
+export const MAY_STOP_OPTION = { 'may-stop': { type: 'string', multiple: true } } as const;
+
+/** Prints the error. */
+export function readTimeout(session: Session, text: string | undefined): number | undefined {
+  const timeoutMs = text === undefined ? DEFAULT_TIMEOUT_MS : parseInterval(text);
+  // A timer of Node.js cannot be longer than 24 days.
+  if (timeoutMs !== undefined && timeoutMs > 0 && timeoutMs < 2 ** 31) return timeoutMs;
+  session.error(`--timeout needs a time such as 90s or 2h, not "${text}"`);
+  return undefined;
+}
+
+export const requireLiveCluster = (session: Session): boolean =>
+  !session.usesCibFile ||
+  session.error('the command acts on the running cluster, but the shell uses a shadow CIB or a CIB file');
+
+const REAL_CLOCK = { sleep: (time: number) => sleep(time), elapsedMs: () => performance.now(), hostTime };
+
+/** An upgrade of the package restarts `pacemakerd`. */
+const RECONNECT_MS = 60_000;
+const RECONNECT_PAUSE_MS = 500;
+
+class ConnectionError extends Error {}
+
+export const withClient = (
+  session: Session,
+  run: (client: ProcedureClient) => Promise<boolean>,
+): Promise<boolean> =>
+  withInterruption(async isInterrupted => {
+    const clock = session.io.clock ?? REAL_CLOCK;
+    let hasConnected = false;
+    const request = async (message: ClientRequest): Promise<ClientReply> => {
+      for (const end = clock.elapsedMs() + RECONNECT_MS; ; await clock.sleep(RECONNECT_PAUSE_MS)) {
+        const reply = await session.request(message);
+        hasConnected ||= reply.ok;
+        if (reply.ok || reply.refusal !== 'not-connected') return reply;
+        await session.close();
+        if (!hasConnected || isInterrupted() || clock.elapsedMs() > end) return reply;
+      }
+    };
+    const readInput = async () => {
+      const reply = await request({ kind: 'cib', operation: 'query' });
+      if (!reply.ok) throw new ConnectionError(reply.message);
+      return { cib: reply.output ?? element('cib'), ...clock.hostTime() };
+    };
+    try {
+      return await run({
+        ...clock,
+        request,
+        readInput,
+        report: text => session.writeLine(text),
+        isInterrupted,
+      });
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      const lines = [error.message, ...(hasConnected ? ['repeat the command on a node that runs'] : [])];
+      return reportResult(session, { outcome: hasConnected ? 'failed' : 'refused', lines });
+    }
+  });
+
+const EXIT_STATUS = { refused: 1, failed: 2, interrupted: 130 } as const;
+
+export function reportResult(session: Session, { outcome, lines, downtimes }: ProcedureResult): boolean {
+  if (outcome === 'done') {
+    for (const line of lines) session.writeLine(line);
+    if (downtimes !== undefined) printDowntimes(session, downtimes);
+    return true;
+  }
+  session.failureStatus = EXIT_STATUS[outcome];
+  for (const line of lines) session.error(line);
+  return false;
+}
+
+function printDowntimes(session: Session, downtimes: readonly Downtime[]): void {
+  const lines = [...Map.groupBy(downtimes, ({ resource }) => resource)].map(
+    ([resource, parts]) =>
+      `${resource}: ${parts.map(({ durationMs }) => formatElapsed(durationMs)).join(', ')}`,
+  );
+  session.writeLine(
+    lines.length === 0 ? 'No service was interrupted.' : ['Downtime:', ...lines].join('\n  '),
+  );
+}

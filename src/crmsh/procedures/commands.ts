@@ -1,0 +1,108 @@
+/** The procedures, for the levels that have them. Each loads its code when it runs. */
+import { listNodes, listResources } from '../commands/list-ids.ts';
+import type { Command, Level } from '../shell/command.ts';
+
+const PROCEDURE = { hasPlan: false, isProcedure: true, checksOperands: true } as const;
+
+const STATUS_HELP = `Exit status: 0 done; 1 refused, and nothing was changed; 2 stopped at a failure or at the time limit; 130 interrupted.
+The same command continues afterwards.`;
+
+const TIMEOUT_HELP = '--timeout TIME   the longest wait (default: 30min)';
+const MAY_STOP_HELP =
+  '--may-stop RSC   accept that this service stops while the node is empty; can be repeated';
+
+const CHANGES: Command = {
+  ...PROCEDURE,
+  usage: '[COUNT] [--all]',
+  summary: 'list the last changes of the configuration, with their authors (default: 10)',
+  help: '--all   also the notes of agents, and the constraints of procedures',
+  run: async (session, { words }) => (await import('./undo.ts')).printChanges(session, words.slice(1)),
+};
+
+const UNDO: Command = {
+  ...PROCEDURE,
+  usage: '[CHANGE] [--plan | --token TOKEN]',
+  summary: 'take a committed change back (default: the last one)',
+  help: `CHANGE is an id that "changes" prints. Later changes and the notes of agents stay. If a later change has touched the same
+value, nothing is changed. On a terminal, the command shows its plan and asks.`,
+  run: async (session, { words }) => (await import('./undo.ts')).undoChange(session, words.slice(1)),
+};
+
+const SWITCHOVER: Command = {
+  ...PROCEDURE,
+  usage: 'RSC [NODE] [--timeout TIME] [--plan]',
+  summary: 'move a service or a primary, wait until it runs there, and print its downtime',
+  help: `Without NODE, the cluster chooses. The command refuses a replica that is not ready, and a move that would stop another
+service. It leaves no constraint, unless the service would move back without one.
+
+${TIMEOUT_HELP}
+
+${STATUS_HELP}`,
+  run: async (session, { words }) => (await import('./move.ts')).switchOver(session, words.slice(1)),
+  complete: (session, words) => (words.length > 1 ? listNodes(session) : listResources(session)),
+};
+
+const DRAIN: Command = {
+  ...PROCEDURE,
+  usage: 'NODE [--may-stop RSC] [--timeout TIME] [--plan]',
+  summary: 'move the primaries off a node, put it into standby, and wait until it is empty',
+  help: `The command refuses if the node has the last healthy copy of a service, or if the others would have no quorum without it.
+"node online" ends the standby.
+
+${MAY_STOP_HELP}
+${TIMEOUT_HELP}
+
+${STATUS_HELP}`,
+  run: async (session, { words }) => (await import('./move.ts')).drainNode(session, words.slice(1)),
+  complete: listNodes,
+};
+
+const ROLL: Command = {
+  ...PROCEDURE,
+  usage: '[COMMAND] [--reboot] [-N NODE …] [--may-stop RSC] [--timeout TIME] [--plan] | --wait | --abort',
+  summary: 'for one host after the other: drain it, run a command, reboot it, and wait until all is healthy',
+  help: `COMMAND is one word for sh, so it needs quotes. It runs as root, without a terminal.
+
+--reboot         reboot each host after the command
+-N, --node NODE  only these hosts (default: all); the roll chooses their order
+${MAY_STOP_HELP}
+--timeout TIME   the longest time for each step (default: 30min)
+--wait           follow the roll that is running, and return its exit status; 0 if none is unfinished
+--abort          give up a roll that has stopped; a drained node stays in standby
+--from PROCESS   take the roll over from this process; the roll uses it before it reboots its own host
+
+${STATUS_HELP} With 3, this host is about to reboot, and another one continues the roll.`,
+  run: async (session, { words }) => (await import('./roll.ts')).rollCluster(session, words.slice(1)),
+  complete: () => ['--reboot', '--node', '--may-stop', '--timeout', '--plan', '--wait', '--abort'],
+};
+
+const BACKUP: Command = {
+  ...PROCEDURE,
+  usage: 'FILE [--plan]',
+  summary: 'save the configuration, the secrets, the keys and the settings of Corosync and sbd in one file',
+  help: 'Only its owner can read the file. It has neither the data of the services nor your own agents.',
+  run: async (session, { words }) => (await import('./backup.ts')).saveBackup(session, words.slice(1)),
+};
+
+const RESTORE: Command = {
+  ...PROCEDURE,
+  usage: 'FILE [-y] [--timeout TIME] [--plan]',
+  summary:
+    'create the cluster of a backup on new hosts, or give a running cluster its configuration and secrets',
+  help: `New hosts need the old names, the package and the services. A running cluster keeps the state of its agents, its nodes,
+and its settings of Corosync and sbd. The command shows its plan and asks.
+
+-y, --yes        begin without a confirmation
+${TIMEOUT_HELP}
+
+${STATUS_HELP}`,
+  run: async (session, { words }) => (await import('./restore.ts')).restoreBackup(session, words.slice(1)),
+};
+
+/** By the name of their level. */
+export const PROCEDURES: Readonly<Record<string, Level['commands']>> = {
+  configure: { changes: CHANGES, undo: UNDO },
+  resource: { switchover: SWITCHOVER },
+  node: { drain: DRAIN },
+  cluster: { roll: ROLL, backup: BACKUP, restore: RESTORE },
+};

@@ -1,0 +1,71 @@
+/** What a roll does on hosts. */
+import { isSameNodeName } from '../../core/model/names.ts';
+import type { Runner } from '../../planning/procedures/roll-progress.ts';
+import { type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runOnHost } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+
+export const ROLL_UNIT = 'crm-roll';
+const QUERY_TIMEOUT_SECONDS = 20;
+
+export class RollHosts {
+  readonly #session: Session;
+  readonly all: readonly ClusterHost[];
+
+  constructor(session: Session, all: readonly ClusterHost[]) {
+    this.#session = session;
+    this.all = all;
+  }
+
+  get localNode(): string | undefined {
+    return this.all.find(({ host }) => host === undefined)?.name;
+  }
+
+  isLocal(node: string): boolean {
+    return isSameNodeName(this.localNode, node);
+  }
+
+  run(node: string, script: string, timeoutSeconds = QUERY_TIMEOUT_SECONDS): Promise<HostResult> {
+    const host = this.all.find(({ name }) => isSameNodeName(name, node)) ?? { name: node, host: node };
+    return runOnHost(this.#session, host, { script, timeoutSeconds });
+  }
+
+  /** Identifies a process by its boot and its start. Empty if there is no such process; nothing if the host does not answer. */
+  async readStart(node: string, pid: number): Promise<string | undefined> {
+    const { status, output } = await this.run(
+      node,
+      `# start of process ${pid}
+start=$(sed 's/.*) //' /proc/${pid}/stat 2>/dev/null | cut -d ' ' -f 20)
+[ -z "$start" ] || echo "$(cut -c 1-8 /proc/sys/kernel/random/boot_id)-$start"`,
+    );
+    return status === 0 ? output.trim() : undefined;
+  }
+
+  /** The start of the first process also changes when a container reboots. */
+  readBoot(node: string): Promise<string | undefined> {
+    return this.readStart(node, 1);
+  }
+
+  /** Nothing if its host does not answer. */
+  async isRunning({ node, pid, start }: Runner): Promise<boolean | undefined> {
+    const present = await this.readStart(node, pid);
+    return present === undefined ? undefined : present === start;
+  }
+
+  /** The command of an interrupted roll can still run on the host, so a repetition waits for its lock. */
+  runCommand(node: string, command: string, timeoutSeconds: number): Promise<HostResult> {
+    return this.run(node, `exec flock -o /etc/corosync sh -c ${quoteForShell(command)} 2>&1`, timeoutSeconds);
+  }
+
+  /** Starts the shell in a unit that ends with it, and that a reboot does not start again. Fails in a release without the roll. */
+  startRunner(node: string, words: readonly string[]): Promise<HostResult> {
+    // systemd replaces variables in the arguments.
+    const args = words.map(word => quoteForShell(word.replaceAll('$', '$$$$'))).join(' ');
+    return this.run(
+      node,
+      `crm help cluster roll >/dev/null &&
+systemd-run --quiet --collect --unit ${ROLL_UNIT} --description 'crm cluster roll' --setenv HOME="$HOME" -p KillMode=mixed "$(command -v crm)" cluster roll ${args}`,
+    );
+  }
+}

@@ -1,0 +1,254 @@
+/** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
+
+import { INTERRUPTED, queryEvents, writeWithRetries } from '../../client/procedure.ts';
+import { formatSpan } from '../../core/base/duration-text.ts';
+import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { isChanging } from '../../core/rehearsal/timeline.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { createWrite } from '../../planning/change.ts';
+import { takeCensus } from '../../planning/procedures/census.ts';
+import {
+  listObstacles,
+  orderNodes,
+  planRoll,
+  type RollPlan,
+  releaseHolds,
+} from '../../planning/procedures/roll.ts';
+import {
+  type Progress,
+  readProgress,
+  UnreadableProgress,
+  writeProgress,
+} from '../../planning/procedures/roll-progress.ts';
+import { selectHosts } from '../hosts/cluster-hosts.ts';
+import { parseOptions } from '../setup/arguments.ts';
+import { queryDurations } from '../shell/plan.ts';
+import type { Session } from '../shell/session.ts';
+import {
+  MAY_STOP_OPTION,
+  readTimeout,
+  reportResult,
+  requireLiveCluster,
+  WAIT_OPTIONS,
+  withClient,
+} from './client.ts';
+import { RollHosts } from './roll-hosts.ts';
+import { formatRunner, Roll, type RollContext } from './roll-turns.ts';
+import { queryVotes } from './votes.ts';
+
+const OPTIONS = {
+  ...WAIT_OPTIONS,
+  ...MAY_STOP_OPTION,
+  reboot: { type: 'boolean' },
+  node: { type: 'string', short: 'N', multiple: true },
+  wait: { type: 'boolean' },
+  abort: { type: 'boolean' },
+  from: { type: 'string' },
+} as const;
+
+const EXIT_STATUS_LEFT = 3;
+const FOLLOW_INTERVAL_MS = 2000;
+
+export async function rollCluster(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, OPTIONS);
+  if (parsed === undefined) return false;
+  const { values, positionals } = parsed;
+  const [command] = positionals;
+  if (positionals.length > 1) return session.error('a command with blanks needs quotes; -N names a node');
+  const isValid = values.wait || values.abort ? words.length === 1 : command !== undefined || values.reboot;
+  if (!isValid) return session.error('usage: roll [COMMAND] [--reboot] | --wait | --abort');
+  const timeoutMs = readTimeout(session, values.timeout);
+  const all = timeoutMs !== undefined && requireLiveCluster(session) && (await selectHosts(session, []));
+  if (timeoutMs === undefined || !all) return false;
+  const options = { command, reboots: values.reboot === true, mayStop: values['may-stop'] ?? [], timeoutMs };
+  return withClient(session, async client => {
+    const context = { session, client, hosts: new RollHosts(session, all), options };
+    try {
+      if (values.abort) return await abortRoll(context);
+      if (values.wait) return await followRoll(context);
+      return await startRoll(context, { ...values, nodes: values.node?.flatMap(word => word.split(',')) });
+    } catch (error) {
+      if (error instanceof UnreadableProgress) return session.error(error.message);
+      throw error;
+    }
+  });
+}
+
+/** A runner on a host that does not answer may still run, unless the cluster has lost that host, too. */
+async function hasRunner(
+  { hosts }: RollContext,
+  input: ScheduleInput,
+  { runner }: Progress,
+): Promise<boolean> {
+  if (runner === undefined) return false;
+  return (
+    (await hosts.isRunning(runner)) ?? readClusterStatus(input).nodeByName.get(runner.node)?.online === true
+  );
+}
+
+const describeRunner = ({ runner }: Progress): string =>
+  `process ${runner?.pid} on ${runner?.node} carries out a roll`;
+
+const describePlace = ({ nodes, position, step }: Progress): string =>
+  position < nodes.length
+    ? `${nodes[position]} (${position + 1} of ${nodes.length}): ${step}`
+    : 'all nodes are finished';
+
+interface Start {
+  readonly nodes: readonly string[] | undefined;
+  readonly plan?: boolean;
+  readonly from?: string;
+}
+
+async function startRoll(context: RollContext, start: Start): Promise<boolean> {
+  const { session, client, hosts } = context;
+  const input = await client.readInput();
+  const saved = readProgress(input.cib);
+  const names = start.nodes && [...new Set(start.nodes.map(name => resolveNodeNameInCib(input.cib, name)))];
+  if (start.from !== undefined && start.from !== formatRunner(saved?.runner))
+    return session.error(`${start.from} carries out no roll`);
+  if (saved !== undefined && start.from === undefined && (await hasRunner(context, input, saved)))
+    return session.error(`${describeRunner(saved)}; "crm cluster roll --wait" follows it`);
+  if (saved !== undefined && names !== undefined && `${names.toSorted()}` !== `${saved.nodes.toSorted()}`)
+    return session.error(
+      `a roll of ${saved.nodes.join(', ')} is unfinished; continue it without -N, or give it up with --abort`,
+    );
+  const progress = saved ?? (await createProgress(context, input, names));
+  if (progress === undefined) return false;
+  if (saved !== undefined)
+    session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
+  if (saved === undefined || start.plan) {
+    const plan = await createRollPlan(context, input, progress);
+    if (plan.refusals.length > 0) return reportResult(session, { outcome: 'refused', lines: plan.refusals });
+    if (start.plan) return printRollPlan(context, plan);
+  }
+  const node = hosts.localNode;
+  const processStart = node && (await hosts.readStart(node, process.pid));
+  if (!node || !processStart) return session.error('this host is not in corosync.conf');
+  const runner = { node: resolveNodeNameInCib(input.cib, node), pid: process.pid, start: processStart };
+  const result = await new Roll(context, { ...progress, runner }, saved).run();
+  if (result.outcome !== 'left') return reportResult(session, result);
+  for (const line of result.lines) session.writeLine(line);
+  session.failureStatus = EXIT_STATUS_LEFT;
+  return false;
+}
+
+/** Prints the reasons why no roll can begin. */
+async function createProgress(
+  { session, client, hosts }: RollContext,
+  input: ScheduleInput,
+  names: readonly string[] | undefined,
+): Promise<Progress | undefined> {
+  const status = readClusterStatus(input);
+  const members: readonly string[] = hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name));
+  const nodes = names ?? members;
+  const problems = nodes
+    .filter(name => !members.includes(name))
+    .map(name => `there is no node ${name} in corosync.conf`);
+  if (problems.length === 0) problems.push(...listObstacles(status, nodes));
+  for (const node of problems.length === 0 ? nodes : [])
+    if (!(await hosts.readBoot(node))) problems.push(`${node} does not answer over ssh`);
+  for (const problem of problems) session.error(problem);
+  if (problems.length > 0) return undefined;
+  return {
+    format: 1,
+    nodes: orderNodes(status, nodes, hosts.localNode),
+    standbyNodes: nodes.filter(name => status.nodeByName.get(name)?.standby),
+    census: takeCensus(status),
+    firstEvent: (await queryEvents(client))?.at(-1)?.order ?? 0,
+    position: 0,
+    step: 'drain',
+  };
+}
+
+async function createRollPlan(
+  { session, options: { mayStop } }: RollContext,
+  input: ScheduleInput,
+  { nodes, position, standbyNodes }: Progress,
+): Promise<RollPlan> {
+  const keepsQuorum = await queryVotes(session);
+  const drains = nodes.map(
+    (node, i) =>
+      ({
+        kind: 'drain',
+        node,
+        mayStop,
+        keepsQuorum: keepsQuorum(node),
+        finishedNodes: nodes.slice(0, i),
+      }) as const,
+  );
+  return planRoll(input, drains.slice(position), { standbyNodes, durations: await queryDurations(session) });
+}
+
+function printRollPlan({ session, options }: RollContext, { turns, returns, plans }: RollPlan): true {
+  const print = (title: string, lines: readonly string[]) =>
+    session.writeLine([`${title}:`, ...lines].join('\n  '));
+  for (const { node, steps } of turns)
+    print(node, [
+      ...steps,
+      ...(options.command === undefined ? [] : [`run: ${options.command}`]),
+      ...(options.reboots ? [`reboot ${node}`] : []),
+      `wait until ${node} has joined, and all services are as healthy as before`,
+    ]);
+  if (returns.length > 0) print('At the end, because of the preferences in the configuration', returns);
+  const interruptions = plans.flatMap(({ actions, interruptions }) => {
+    const estimate = actions.filter(isChanging).every(({ isMeasured }) => isMeasured) ? 'about' : 'at most';
+    return interruptions.map(({ resource, durationMs }) => ({
+      resource,
+      text: durationMs === null ? 'until its node returns' : `${estimate} ${formatSpan(durationMs)}`,
+    }));
+  });
+  const lines = [...Map.groupBy(interruptions, ({ resource }) => resource)].map(
+    ([resource, parts]) => `${resource}: ${parts.map(({ text }) => text).join(', and ')}`,
+  );
+  if (lines.length > 0) print('Interrupted', lines);
+  session.writeLine(
+    `${lines.length > 0 ? '' : 'No service would be interrupted. '}The cluster has not been changed.`,
+  );
+  return true;
+}
+
+async function followRoll(context: RollContext): Promise<boolean> {
+  const { session, client } = context;
+  let shown = '';
+  let abandoned: string | undefined;
+  for (; !client.isInterrupted(); await client.sleep(FOLLOW_INTERVAL_MS)) {
+    const input = await client.readInput();
+    const progress = readProgress(input.cib);
+    if (progress === undefined)
+      return reportResult(session, { outcome: 'done', lines: ['No roll is unfinished.'] });
+    const place = describePlace(progress);
+    if (place !== shown) session.writeLine(place);
+    shown = place;
+    // The runner may have handed the roll over or ended it since the query, so only a second look counts.
+    const isFinal = progress.runner === undefined || abandoned === formatRunner(progress.runner);
+    abandoned = (await hasRunner(context, input, progress)) ? undefined : formatRunner(progress.runner);
+    if (abandoned === undefined || !isFinal) continue;
+    const lines = [`the roll has stopped: ${progress.trouble ?? 'its process has ended'}`];
+    return reportResult(session, { outcome: 'failed', lines });
+  }
+  return reportResult(session, INTERRUPTED);
+}
+
+async function abortRoll(context: RollContext): Promise<boolean> {
+  const { session, client } = context;
+  const input = await client.readInput();
+  let progress: Progress | undefined;
+  try {
+    progress = readProgress(input.cib);
+  } catch (error) {
+    if (!(error instanceof UnreadableProgress)) throw error;
+  }
+  if (progress !== undefined && (await hasRunner(context, input, progress)))
+    return session.error(`${describeRunner(progress)}; end that process first`);
+  const refusal = await writeWithRetries(client, ({ cib }) =>
+    createWrite(cib, writeProgress(releaseHolds(cib), undefined)),
+  );
+  if (refusal !== undefined) return session.error(`the cluster refused the change: ${refusal}`);
+  session.writeLine('No roll is unfinished.');
+  const node = progress?.nodes[progress.position] ?? '';
+  if (readClusterStatus(input).nodeByName.get(node)?.standby)
+    session.writeLine(`${node} stays in standby until "crm node online ${node}".`);
+  return true;
+}

@@ -1,0 +1,123 @@
+/** `configure changes` and `configure undo`. */
+
+import { INTERRUPTED } from '../../client/procedure.ts';
+import { createWrite } from '../../planning/change.ts';
+import { createPlan } from '../../planning/plan.ts';
+import {
+  hasHiddenValues,
+  isReversal,
+  listChanges,
+  type RecordedChange,
+  undoDifferences,
+} from '../../planning/procedures/undo.ts';
+import { checkBeforeWrite } from '../agents/before-write.ts';
+import { waitIfRequested } from '../commands/tool.ts';
+import { formatLocalTime } from '../history/local-time.ts';
+import { queryRecord } from '../history/record.ts';
+import { parseOptions } from '../setup/arguments.ts';
+import { printPlan, queryDurations } from '../shell/plan.ts';
+import type { Session } from '../shell/session.ts';
+import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from './client.ts';
+import { findSavedDifferences } from './saved-cibs.ts';
+
+const DEFAULT_COUNT = '10';
+
+/** Prints errors. */
+async function queryChanges(session: Session): Promise<readonly RecordedChange[] | undefined> {
+  const events = requireLiveCluster(session) ? await queryRecord(session) : undefined;
+  return events && listChanges(events);
+}
+
+function formatChange({ id, time, user, client, node, subjects, summaries }: RecordedChange): string {
+  const more = subjects.length - summaries.length;
+  const head = `${id}  ${formatLocalTime(time).slice(4, 19)}  ${user} with ${client} on ${node}`;
+  return [head, ...summaries, ...(more > 0 ? [`and ${more} more objects`] : [])].join('\n    ');
+}
+
+export async function printChanges(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, { ...PLAN_OPTION, all: { type: 'boolean' } });
+  if (parsed === undefined) return false;
+  const [count = DEFAULT_COUNT, ...others] = parsed.positionals;
+  if (!/^[1-9]\d*$/.test(count) || others.length > 0) return session.error('usage: changes [COUNT] [--all]');
+  const changes = (await queryChanges(session))?.filter(
+    change => parsed.values.all || change.isByAdministrator,
+  );
+  if (changes?.length === 0) session.info('the record of events has no change');
+  for (const change of changes?.slice(-Number(count)) ?? []) session.writeLine(formatChange(change));
+  return changes !== undefined;
+}
+
+export async function undoChange(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, { ...PLAN_OPTION, token: { type: 'string' } });
+  if (parsed === undefined) return false;
+  const [id, ...others] = parsed.positionals;
+  if (others.length > 0) return session.error('usage: undo [CHANGE]');
+  if (session.draft?.isChanged)
+    return session.error(
+      'undo is for committed changes; commit the present ones, or discard them with "refresh"',
+    );
+  const changes = await queryChanges(session);
+  if (changes === undefined) return false;
+  const own = changes.filter(({ isByAdministrator }) => isByAdministrator);
+  const change = id === undefined ? own.at(-1) : changes.findLast(other => other.id === id);
+  if (change === undefined)
+    return session.error(
+      `the record of events has no change${id === undefined ? '' : ` ${id}; "configure changes" lists them`}`,
+    );
+  // A repeated command must not bring the wrong value back.
+  const earlier =
+    id === undefined ? own.slice(0, -1).findLast(other => isReversal(change, other)) : undefined;
+  if (earlier === undefined) return takeBack(session, change, parsed.values);
+  session.writeLine(
+    `Nothing was changed: the last change has taken ${earlier.id} back. To reverse it, too: undo ${change.id}`,
+  );
+  return true;
+}
+
+interface UndoOptions {
+  readonly plan?: boolean;
+  readonly token?: string;
+}
+
+const takeBack = (session: Session, change: RecordedChange, options: UndoOptions): Promise<boolean> =>
+  withClient(session, async client => {
+    const input = await client.readInput();
+    const isIncomplete = change.differences.length === 0 || hasHiddenValues(change.differences);
+    const exact = isIncomplete ? findSavedDifferences(session, change) : undefined;
+    const result = undoDifferences(input.cib, exact ?? change.differences, { areExact: exact !== undefined });
+    session.writeLine(formatChange(change));
+    if ('problem' in result) return session.error(`cannot take ${change.id} back: ${result.problem}`);
+    for (const warning of result.warnings ?? []) session.warn(warning);
+    const write = createWrite(input.cib, result.cib);
+    if (write === undefined) {
+      session.writeLine('Nothing of this change is left to take back.');
+      return true;
+    }
+    const plan = createPlan(input, result.cib, { durations: await queryDurations(session) });
+    for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
+    if (plan.problems.length > 0) return false;
+    printPlan(session, plan);
+    await checkBeforeWrite(session, { before: input.cib, after: result.cib });
+    if (!(await isApproved(session, plan.token, options))) return options.plan === true;
+    if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
+    const reply = await client.request(write);
+    if (!reply.ok) {
+      const hint = reply.refusal === 'old-data' ? '; another client was faster, so repeat the command' : '';
+      return session.error(`the cluster refused the change: ${reply.message}${hint}`);
+    }
+    session.draft = undefined;
+    session.writeLine(`${change.id} is taken back.`);
+    return waitIfRequested(session);
+  });
+
+/** Prints why not. A script gets no question. */
+async function isApproved(session: Session, token: string, options: UndoOptions): Promise<boolean> {
+  if (options.plan || (options.token ?? token) !== token) {
+    session.writeLine(`The cluster has not been changed. To commit this plan: --token ${token}`);
+    return (
+      !options.plan && session.error('the cluster has changed since the plan was made; the new plan is above')
+    );
+  }
+  const mustAsk = options.token === undefined && session.io.isTerminal && session.promptUser !== undefined;
+  return !mustAsk || (await session.confirm('Take the change back')) || session.error('nothing was changed');
+}

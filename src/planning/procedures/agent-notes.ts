@@ -1,0 +1,10 @@
+/** Some agents keep their state in the configuration, such as the name of the last primary. An old value can get the wrong replica promoted. */
+
+/** The node attributes and cluster properties that the agents of the distributions write. */
+const NOTE =
+  /^(?:master-|rmq-node-attr-|lpa_|hana_|db2hadr_|azure-events)|(?:_REPL_INFO|-data-status|-no-grastate)$/;
+
+export const isAgentNote = (name: string | undefined): boolean => NOTE.test(name ?? '');
+
+/** The constraint with which DRBD keeps the primary away from an outdated replica. */
+export const isAgentConstraint = (id: string): boolean => id.startsWith('drbd-fence-by-handler-');

@@ -1,0 +1,119 @@
+/** The running copies of services, as a procedure judges them. A fence device is no service. */
+import { parseScore } from '../../core/model/score.ts';
+import { getDisplayId, getParts, hasPart } from '../../core/report/status/resource-properties.ts';
+import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+
+/** A primitive on a node. */
+export interface Copy {
+  readonly resource: string;
+  /** For a replica of a bundle, the host of its container. */
+  readonly node: string;
+  readonly isPromoted: boolean;
+  readonly isHealthy: boolean;
+  /** The promotion score, if the agent has set one. */
+  readonly score: number | undefined;
+}
+
+/** A top-level resource. `single` runs on one node, `primary` has one promoted instance, and `several` is any other clone. */
+export interface Service {
+  readonly id: string;
+  readonly kind: 'single' | 'primary' | 'several';
+  readonly copies: readonly Copy[];
+  /** The node of a `single` service, or of the primary. */
+  readonly node: string | undefined;
+}
+
+export const listServices = (status: ClusterStatus): readonly Service[] =>
+  status.resources
+    .filter(root => !root.flags.removed && !hasPart(root, ({ flags }) => flags.fenceDevice))
+    // The connection to a guest follows its virtual machine.
+    .filter(root => !(root.flags.remoteConnection && root.launcher !== undefined))
+    .map(readService);
+
+function readService(root: ResourceStatus): Service {
+  const copies = listPrimitives(root).flatMap(part => part.activeOn.map(node => readCopy(part, node)));
+  const primaries = root.clone?.promotedMax ?? root.bundle?.promotedMax ?? 0;
+  const instances = root.clone?.max ?? root.bundle?.replicas.length ?? 1;
+  const kind = instances === 1 ? 'single' : primaries === 1 ? 'primary' : 'several';
+  const provider = kind === 'several' ? undefined : copies.find(copy => kind === 'single' || copy.isPromoted);
+  return { id: root.id, kind, copies, node: provider?.node };
+}
+
+function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
+  if (resource.bundle !== undefined)
+    return resource.bundle.replicas.map(({ child, container }) => child ?? container);
+  return resource.kind === 'primitive' ? [resource] : getParts(resource).flatMap(listPrimitives);
+}
+
+function readCopy(primitive: ResourceStatus, node: NodeStatus): Copy {
+  const host = (node.connection?.flags.bundled && node.connection.launcher?.activeOn[0]) || node;
+  const resource = getDisplayId(primitive);
+  const name = `${PROMOTION_SCORE_PREFIX}${resource}`;
+  const score = node.attributes.get(name) ?? host.attributes.get(name);
+  return {
+    resource,
+    node: host.name,
+    isPromoted: primitive.role === 'Promoted',
+    isHealthy: node.online && !node.unclean && !primitive.flags.failed,
+    score: score === undefined ? undefined : parseScore(score),
+  };
+}
+
+/** The service that contains a resource. */
+export function findService(status: ClusterStatus, id: string): Service | undefined {
+  let root = status.resourceById.get(id) ?? status.resourceById.get(`${id}:0`);
+  while (root?.parent !== undefined) root = root.parent;
+  return listServices(status).find(service => service.id === root?.id);
+}
+
+/**
+ * Why the instance on a node must not become the primary. A constraint would override the score, by which the agent reports
+ * whether the replica has the data. Some agents set none at all.
+ */
+export function findReplicaProblem({ id, copies }: Service, node: string): string | undefined {
+  const local = copies.filter(copy => copy.node === node);
+  if (local.length === 0) return `${id} has no replica on ${node}`;
+  if (local.some(({ isHealthy }) => !isHealthy)) return `the replica of ${id} on ${node} has failed`;
+  const scores = local.flatMap(({ score }) => score ?? []);
+  const isScored = copies.some(({ score }) => score !== undefined);
+  return !isScored || (scores.length > 0 && scores.every(score => score > 0))
+    ? undefined
+    : `the replica of ${id} on ${node} is not ready to be promoted: its agent has set no positive promotion score`;
+}
+
+export interface Loss {
+  readonly service: string;
+  readonly resource: string;
+  readonly isPrimary: boolean;
+}
+
+/** The primitives that have lost their last healthy copy, or their last primary. */
+export function listLosses(before: readonly Service[], after: readonly Service[]): readonly Loss[] {
+  const remaining = Map.groupBy(
+    after.flatMap(({ copies }) => copies.filter(({ isHealthy }) => isHealthy)),
+    ({ resource }) => resource,
+  );
+  return before.flatMap(({ id, copies }) =>
+    [...Map.groupBy(copies, ({ resource }) => resource)].flatMap(([resource, old]) => {
+      const left = remaining.get(resource) ?? [];
+      const isPrimary = left.length > 0;
+      const isLost = isPrimary ? hasPrimary(old) && !hasPrimary(left) : old.some(copy => copy.isHealthy);
+      return isLost ? { service: id, resource, isPrimary } : [];
+    }),
+  );
+}
+
+const hasPrimary = (copies: readonly Copy[]): boolean => copies.some(({ isPromoted }) => isPromoted);
+
+/** Why the primaries that have moved should not have. */
+export const listBadPromotions = (before: readonly Service[], after: readonly Service[]): readonly string[] =>
+  before.flatMap(service => {
+    const node = after.find(({ id }) => id === service.id)?.node;
+    const isMoved = service.kind === 'primary' && service.node !== undefined && node !== service.node;
+    return (isMoved && node !== undefined && findReplicaProblem(service, node)) || [];
+  });
+
+/** `web`, `the primary of db`. */
+export const nameService = ({ id, kind }: Pick<Service, 'id' | 'kind'>): string =>
+  kind === 'primary' ? `the primary of ${id}` : id;

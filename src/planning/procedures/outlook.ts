@@ -1,0 +1,84 @@
+/** What a procedure needs to know about a CIB: what the cluster is doing, and where the services will run afterwards. */
+import { settle } from '../../core/rehearsal/settle.ts';
+import { isChanging, listPlannedActions } from '../../core/rehearsal/timeline.ts';
+import { type AnswerReason, describeAnswer } from '../../core/report/explanation/answer.ts';
+import { getDisplayId } from '../../core/report/status/resource-properties.ts';
+import { explain } from '../../core/scheduler/explain/explain.ts';
+import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
+import type { ClusterStatus, FailedOperation } from '../../core/status/cluster-status.ts';
+import { attribute, type XmlElement } from '../../core/xml/element.ts';
+import { formatNames } from '../names.ts';
+import { listServices, type Service } from './copies.ts';
+
+export interface Outlook {
+  readonly transitions: readonly Schedule[];
+  /** After all transitions. */
+  readonly services: readonly Service[];
+  readonly status: ClusterStatus;
+}
+
+export function lookAhead(input: ScheduleInput, cib: XmlElement): Outlook {
+  const { transitions, status } = settle({ ...input, cib });
+  return { transitions, services: listServices(status), status };
+}
+
+export const findNodeOf = (services: readonly Service[], id: string): string | undefined =>
+  services.find(service => service.id === id)?.node;
+
+/** What the cluster has yet to do, in words. Nothing if it is idle. A started service counts only after its first monitor. */
+export function describeActivity(present: Schedule): string | undefined {
+  const { status } = present;
+  if (status.dc === undefined) return 'the election of a DC';
+  // A host on which only Corosync runs is pending, too, and can stay so.
+  const joining = status.nodes.find(
+    ({ pending, nodeState }) =>
+      pending && nodeState && !/^(?:offline|0)$/.test(attribute(nodeState, 'crmd') ?? '0'),
+  );
+  if (joining !== undefined) return `the join of ${joining.name}`;
+  const running = [...status.resourceById.values()].flatMap(part =>
+    part.pendingAction === undefined
+      ? []
+      : { operation: part.pendingAction, resource: getDisplayId(part), node: part.pendingNode?.name },
+  );
+  const planned = listPlannedActions(present).toSorted((left, right) => left.startMs - right.startMs);
+  const actions = [...running, ...planned];
+  if (actions.length === 0) return undefined;
+  const changes = (running.some(isChanging) ? running : planned)
+    .filter(isChanging)
+    .map(({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`);
+  return changes.length === 0 ? 'the monitors' : formatNames([...new Set(changes)]);
+}
+
+const identifyFailure = ({ node, resource, record }: FailedOperation): string =>
+  `${node.name} ${resource} ${record.operation} ${record.call}`;
+
+export const listFailureKeys = ({ failures }: ClusterStatus): readonly string[] =>
+  failures.map(identifyFailure);
+
+/** A failure that is not among the known ones, or a lost node or quorum. */
+export function findTrouble(status: ClusterStatus, knownFailures: readonly string[]): string | undefined {
+  const failure = status.failures.find(entry => !knownFailures.includes(identifyFailure(entry)));
+  if (failure !== undefined) {
+    const { resource, node, record } = failure;
+    const reason = record.exitReason ? `: ${record.exitReason}` : '';
+    return `the ${record.operation} of ${resource} has failed on ${node.name}${reason}`;
+  }
+  // The status of a new DC is incomplete.
+  if (status.dc === undefined) return undefined;
+  const lost = status.nodes.find(({ unclean }) => unclean);
+  if (lost !== undefined) return `${lost.name} is lost`;
+  return status.quorate || status.options.noQuorumPolicy === 'ignore'
+    ? undefined
+    : 'the cluster has no quorum';
+}
+
+/** The scheduler's first reason why a resource runs on a node, or does not; with its causes. */
+export function findReason(transition: Schedule, resource: string, node: string): string | undefined {
+  const explanations = explain(transition, { about: 'resource', resource, node });
+  if ('unknown' in explanations) return undefined;
+  const [reason] = explanations.flatMap(explanation => describeAnswer(explanation).reasons);
+  return reason && formatChain(reason);
+}
+
+const formatChain = ({ text, because: [cause] = [] }: AnswerReason): string =>
+  cause === undefined ? text : `${text}, because ${formatChain(cause)}`;

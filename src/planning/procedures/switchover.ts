@@ -1,0 +1,164 @@
+/** Moves a service, or the primary of a promotable clone, to another node. */
+import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { hasPart } from '../../core/report/status/resource-properties.ts';
+import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { idOf, type XmlElement } from '../../core/xml/element.ts';
+import { findPlaces } from '../places.ts';
+import {
+  findReplicaProblem,
+  findService,
+  listBadPromotions,
+  listLosses,
+  listServices,
+  nameService,
+  type Service,
+} from './copies.ts';
+import {
+  createBan,
+  createPreference,
+  listLocations,
+  readPreferredNode,
+  replaceLocations,
+  SWITCHOVER_PREFIX,
+} from './holds.ts';
+import { findNodeOf, findReason, lookAhead } from './outlook.ts';
+import { applyStage, type Beginning, isHoldOf, type Stage, type SwitchoverRequest } from './stage.ts';
+
+interface Situation {
+  readonly input: ScheduleInput;
+  readonly present: Schedule;
+  readonly service: Service;
+}
+
+const getPrefix = (service: string): string => `${SWITCHOVER_PREFIX}${service}`;
+
+export function beginSwitchover(
+  input: ScheduleInput,
+  present: Schedule,
+  request: SwitchoverRequest,
+): Beginning {
+  const service = findService(present.status, request.resource);
+  if (service === undefined) return { refusals: [`there is no service ${request.resource}`] };
+  const problem = findServiceProblem(present.status, service);
+  if (problem !== undefined) return { refusals: [problem] };
+  const situation = { input, present, service };
+  const prefix = getPrefix(service.id);
+  const leftover = listLocations(input.cib).find(location => idOf(location) === prefix);
+  const named = request.node ?? (leftover && readPreferredNode(leftover));
+  const targets = named === undefined ? listTargets(situation) : [resolveNodeNameInCib(input.cib, named)];
+  const refusals: string[] = [];
+  for (const node of targets) {
+    const stages = node === service.node ? [] : createStages(situation, node);
+    if (typeof stages === 'string') refusals.push(stages);
+    else return { request: { kind: 'switchover', resource: service.id, node }, prefix, stages };
+  }
+  return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };
+}
+
+function findServiceProblem(status: ClusterStatus, { id, kind, node, copies }: Service): string | undefined {
+  if (kind === 'several') return `${id} serves on several nodes at once; "crm node drain" takes it off one`;
+  if (node === undefined) return copies.length === 0 ? `${id} is not running` : `${id} has no primary`;
+  const root = status.resourceById.get(id);
+  return root !== undefined && hasPart(root, ({ flags }) => !flags.managed)
+    ? `the cluster does not manage ${id} now`
+    : undefined;
+}
+
+/** The node that the cluster would choose comes first. */
+function listTargets({ input, present, service }: Situation): readonly string[] {
+  const banned = replaceLocations(input.cib, () => false, [createBan(service, SWITCHOVER_PREFIX)]);
+  const choice = findNodeOf(lookAhead(input, banned).services, service.id);
+  return present.status.nodes
+    .filter(({ name, connection }) => name !== service.node && !connection?.flags.bundled)
+    .map(({ name }) => name)
+    .sort((left, right) => Number(right === choice) - Number(left === choice));
+}
+
+/** Returns the reason if the service cannot go there, or only at the cost of another one. */
+function createStages(situation: Situation, node: string): readonly Stage[] | string {
+  const { input, present, service } = situation;
+  const problem = findTargetProblem(situation, node);
+  if (problem !== undefined) return problem;
+  const prefix = getPrefix(service.id);
+  const preference = createPreference(present.status, service, { id: prefix, node });
+  const services = listServices(present.status);
+  let refusal = '';
+  for (const holds of [[preference], [preference, createBan(service, SWITCHOVER_PREFIX)]]) {
+    const text = `move ${nameService(service)} from ${service.node} to ${node}`;
+    const stage = { text, holds, arrivals: [{ id: service.id, kind: service.kind, node }] };
+    const outlook = lookAhead(input, applyStage(input.cib, prefix, stage));
+    if (findNodeOf(outlook.services, service.id) !== node) {
+      refusal = describeObstacle(outlook.transitions[0] ?? present, service, node);
+      continue;
+    }
+    const [loss] = listLosses(services, outlook.services);
+    const [badPromotion] = listBadPromotions(services, outlook.services);
+    return loss === undefined ? (badPromotion ?? [stage]) : `a move to ${node} would stop ${loss.resource}`;
+  }
+  return refusal;
+}
+
+function describeObstacle(transition: Schedule, service: Service, node: string): string {
+  const reason = service.kind === 'single' ? findReason(transition, service.id, node) : undefined;
+  return `${nameService(service)} cannot run on ${node}: ${reason ?? 'the constraints do not allow it'}`;
+}
+
+function findTargetProblem({ present, service }: Situation, name: string): string | undefined {
+  const node = present.status.nodeByName.get(name);
+  if (node === undefined) return `there is no node ${name}`;
+  if (!node.online || node.shutdown) return `${name} is offline`;
+  if (node.standby) return `${name} is in standby`;
+  if (node.maintenance) return `${name} is in maintenance`;
+  if (service.kind === 'primary') return findReplicaProblem(service, name);
+  // A preference would override a negative score, and give the permission that a cluster with symmetric-cluster=false requires.
+  return findPlaces(present.cluster)[service.id]?.includes(name)
+    ? undefined
+    : describeObstacle(present, service, name);
+}
+
+export interface Ending {
+  readonly cib: XmlElement;
+  readonly lines: readonly string[];
+  /** The agents may yet change their scores, and make a constraint unnecessary. */
+  readonly dependsOnScores?: boolean;
+}
+
+/** Deletes the constraints, also that of an earlier move. If the service would leave then, one stays, which `resource clear` deletes. */
+export function endSwitchover(input: ScheduleInput, status: ClusterStatus, id: string): Ending {
+  const service = findService(status, id);
+  const keptId = `cli-prefer-${id}`;
+  const isOwn = (other: string) => isHoldOf(getPrefix(id), other);
+  const cib = replaceLocations(input.cib, other => isOwn(other) || other === keptId);
+  if (service?.node === undefined) return { cib, lines: [] };
+  const { node } = service;
+  const result = `${nameService(service)} is on ${node}`;
+  const outlook = lookAhead(input, cib);
+  const next = findNodeOf(outlook.services, id);
+  if (next === node) return { cib, lines: [result] };
+  const reason = describeReturn(outlook.transitions[0], service, next);
+  return {
+    cib: replaceLocations(cib, isOwn, [createPreference(status, service, { id: keptId, node })]),
+    lines: [
+      result,
+      `the constraint ${keptId} stays: without it, ${nameService(service)} would ${next === undefined ? 'stop' : `move to ${next}`}${reason && ` (${reason})`}`,
+      `"crm resource clear ${id}" deletes it`,
+    ],
+    dependsOnScores: service.kind === 'primary',
+  };
+}
+
+function describeReturn(
+  transition: Schedule | undefined,
+  service: Service,
+  next: string | undefined,
+): string {
+  if (transition === undefined || next === undefined) return '';
+  if (service.kind === 'single') return findReason(transition, service.id, next) ?? '';
+  const [there = 0, here = 0] = [next, service.node].map(
+    node => service.copies.find(copy => copy.node === node && copy.score !== undefined)?.score,
+  );
+  return there > here
+    ? `its agent has set the promotion score ${there} there, and ${here} on ${service.node}`
+    : 'the constraints and the promotion scores do not favour its present node';
+}
