@@ -10,7 +10,7 @@ test('every script creates a valid configuration, with and without its optional 
     [true, false].map(isComplete => {
       const values = Object.entries(template.parameters)
         .filter(([, { isOptional }]) => isComplete || isOptional === undefined)
-        .map(([key]) => [key, 'x y']);
+        .map(([key]) => [key, { resource: `virtual-ip-${isComplete}`, count: '3' }[key] ?? 'x y']);
       const filled = fillTemplate(name, template, {
         id: `${name}-${isComplete}`,
         ...Object.fromEntries(values),

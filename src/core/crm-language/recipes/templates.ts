@@ -31,6 +31,18 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s`,
   },
+  gateway: {
+    category: 'Basic',
+    summary: 'keep a service on the nodes that reach their gateway',
+    parameters: {
+      host_list: { help: 'addresses to ping; one that answers is enough' },
+      resource: { help: 'id of the service' },
+    },
+    text: `primitive {id}-ping ocf:pacemaker:ping params host_list={host_list} name={id} dampen=10s attempts=3 timeout=1 \\
+  op start timeout=60s op stop timeout=20s op monitor interval=10s timeout=60s
+clone {id} {id}-ping
+location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} number:lt 1`,
+  },
   mailto: {
     category: 'Basic',
     summary: 'mail to the administrator when its group moves',
@@ -115,6 +127,30 @@ group {id} {id}-ip {id}-server`,
 primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} \\
   op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
 group {id} {id}-ip {id}-server`,
+  },
+  galera: {
+    category: 'Database',
+    summary: 'MariaDB with Galera, writable on several nodes',
+    parameters: {
+      wsrep_cluster_address: { help: 'the names of the nodes, as in gcomm://node1,node2,node3' },
+      count: { help: 'number of these nodes', default: '3' },
+    },
+    text: `primitive {id}-server ocf:heartbeat:galera params wsrep_cluster_address={wsrep_cluster_address} \\
+  op start timeout=120s op stop timeout=120s op promote timeout=300s op demote timeout=120s \\
+  op monitor interval=10s role=Promoted timeout=30s op monitor interval=11s role=Unpromoted timeout=30s
+clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={count}`,
+  },
+  redis: {
+    category: 'Database',
+    summary: 'Redis with one primary, and an address that follows it',
+    parameters: ADDRESS,
+    text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true \\
+  op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
+  op monitor interval=10s role=Promoted timeout=60s op monitor interval=11s role=Unpromoted timeout=60s
+clone {id} {id}-server meta promotable=true notify=true
+primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
+colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
+order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
   libvirt: {
     category: 'Server',
