@@ -121,3 +121,9 @@ test('only a probe that finds the resource stopped deletes the record of migrate
     [false, true, true, true],
   );
 });
+
+test('a later record of the resource ends the pending one before the CIB has it', () => {
+  const node = startMigration().record(MIGRATE_TO).clear();
+  node.holds = /^write/;
+  assert.equal(node.receive('b', { kind: 'lrm_fail', resource: 'r' }).take(/^write/).length, 2);
+});

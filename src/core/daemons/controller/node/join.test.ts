@@ -95,10 +95,12 @@ test('the load is measured every 30 s, and reported and logged when it changes',
   const take = () => node.take(/throttle|load/).map(line => line.replace(/: load.*/, ''));
   node.advance(15_000).setOptions({ change: 1 }).advance(14_999);
   assert.deepEqual(take(), []);
-  node.advance(30_001);
+  node.advance(1);
   assert.deepEqual(take(), ['log notice: the load of this node is high', 'to b: throttle high']);
   loadAverage = 0;
-  node.advance(30_000);
+  node.advance(29_999);
+  assert.deepEqual(take(), []);
+  node.advance(1);
   assert.deepEqual(take(), ['log info: the load of this node is normal', 'to b: throttle normal']);
   node.setOptions({ 'node-action-limit': 3 });
   assert.deepEqual(take(), ['to b: throttle normal']);

@@ -194,3 +194,10 @@ test('a node counts as busy across a short break, and so its results wait longer
     assert.deepEqual(listSendTimes(node), [wait]);
   }
 });
+
+test('the next queued order does not end the burst, but a group of starts that is recorded ahead does', () => {
+  const start = (...texts: string[]) => queue(startMember({ host: { actionLimit: 2 } }), ...texts);
+  assert.deepEqual(start('stop r', 'stop s', 'stop t').finish('stop r').readHistory(), ['r_last_0 stop 0']);
+  const node = start('stop s', 'start r', 'start t', 'start u').finish('start r');
+  assert.ok(node.readHistory().includes('u_last_0 start 193') && node.readHistory().includes('s_last_0 stop 193'));
+});
