@@ -199,3 +199,10 @@ test('a client can shut down this node or an online peer', () => {
     'reply no-such-object',
   ]);
 });
+
+test('a hint goes to the executor, and a ping for this node is answered without a message', () => {
+  const node = startMember();
+  node.request({ operation: 'hint', resource: 'r' });
+  node.request({ operation: 'ping', node: 'a' });
+  assert.deepEqual(node.take(/./), ['hint r', 'reply ok', 'reply ok']);
+});

@@ -79,3 +79,19 @@ test('the pending migration of a node whose pacemakerd restarts is adopted with 
     'log notice: waiting for the migration of r on b: the shutdown of c',
   ]);
 });
+
+test('a carried action stays awaited, although a later graph has nothing that waits for it', () => {
+  const dc = carry(['start s c', 'start t c']).record('start t c').advance(2000);
+  assert.ok(countRuns(dc) > 1);
+  assert.equal(countRuns(dc.record('start r b', 'pending').advance(2000)), 0);
+  assert.match(
+    dc
+      .record('start r b')
+      .take(/requested/)
+      .join(),
+    /the long actions have ended/,
+  );
+});
+
+test('a held pseudo event is not logged as waiting', () =>
+  assert.deepEqual(carry(['start r b', 'running s b kind=pseudo_event after=1']).take(/waiting for/), []));

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { LoneController, startDc } from '../../../../testing/lone-controller.ts';
 import { formatXml } from '../../../xml/format.ts';
 
+const CONNECTION = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
 const ALL = ['a', 'b', 'c'];
 const listRequests = ({ effects }: LoneController) =>
   effects.filter(({ kind }) => kind === 'send-to-fencer').map(({ body }) => body);
@@ -288,117 +289,123 @@ test('a listed node does not replace the entry of a node that is expected to be 
   }
 });
 
-const CONNECTION = '<primitive id="far" class="ocf" provider="pacemaker" type="remote"/>';
-const CONNECTED = { in_ccm: 'true', holder: 'c', expected_up: 'true', incarnation: 'boot/1' };
-const connect = (fields = {}, options = {}) =>
-  startDc({ resources: CONNECTION, options })
-    .setNodeState('far', { ...CONNECTED, ...fields })
-    .advance(500);
-
-test('the DC alerts each change of a connection, and another node only of its own', () => {
-  const dc = connect().setNodeState('far', { x: 1 }).setNodeState('far', { in_ccm: 'false' });
-  assert.deepEqual(dc.take(/^alert/), ['alert node far member', 'alert node far lost']);
-  for (const [holder, count] of [
-    ['c', 0],
-    ['a', 1],
-  ]) {
-    const node = new LoneController().start('b').clear();
-    node.holds = /^write/;
-    assert.equal(node.setNodeState('far', { ...CONNECTED, holder }).take(/^alert/).length, count);
-  }
-});
-
-test('the scheduler runs after a change of the incarnation, the holder or the expectation of a remote node', () => {
-  const count = fields =>
-    connect()
-      .clear()
-      .setNodeState('far', fields)
-      .take(/^compute/).length;
-  assert.deepEqual(
-    [{ incarnation: 'x' }, { holder: 'b' }, { expected_up: 'false' }, { x: 1 }].map(count),
-    [1, 1, 1, 0],
-  );
-});
-
-test('an unconfigured remote node is deleted with its attributes when it is down and has no holder', () => {
-  const isDeleted = fields => startDc().setNodeState('far', fields).readFields('far') === undefined;
-  assert.deepEqual([{}, { holder: 'c' }, { expected_up: 'true' }].map(isDeleted), [true, false, false]);
-  assert.deepEqual(
+test('a node joins during its unfencing and during the fencing of another node, but not during its own', () => {
+  const joins = (action: string) =>
     startDc()
-      .setNodeState('far', {})
-      .take(/^attribute/),
-    ['attribute clear-node far'],
-  );
-});
-
-test('a remote node whose state is lost stays expected, with a saved history until it has a new one or is fenced', () => {
-  const lose = () => connect().record('start r far').delete("//node_state[@id='far']");
-  const count = (dc: LoneController) => dc.select('far', 'saved_history').length;
-  assert.deepEqual([lose().readFields('far', 'expected_up'), count(lose())], ['true', 1]);
-  assert.deepEqual(
-    [count(lose().record('stop r far')), count(lose().setNodeState('far', { node_fenced: 5 }))],
-    [0, 0],
-  );
-  assert.equal(
-    connect().setNodeState('far', { expected_up: 'false' }).readFields('far', 'expected_up'),
-    'false',
-  );
-});
-
-test('a holder without a node_state is cleared, unless start-up fencing will fence it', () => {
-  const readHolder = (options, isConfigured = true) => {
-    const dc = connect({}, options);
-    if (isConfigured) dc.merge('nodes', '<node id="4" uname="d"/>');
-    return dc.setNodeState('far', { holder: 'd' }).readFields('far', 'holder');
-  };
-  assert.equal(readHolder({}), 'd');
-  assert.deepEqual(
-    [
-      readHolder({}, false),
-      readHolder({ 'stonith-enabled': false }),
-      readHolder({ 'startup-fencing': false }),
-    ],
-    ['-', '-', '-'],
-  );
-});
-
-test('the transition is aborted if the history of a remote node was lost with its holder', () => {
-  const aborts = prepare => {
-    const dc = prepare(connect()).plan(['stop r b']);
-    return dc.setNodeState('far', { holder: 'd' }).state.dcState.activeTransition.abortPriority > 0;
-  };
-  assert.deepEqual([aborts(dc => dc), aborts(dc => dc.record('stop r far'))], [true, false]);
-});
-
-const createPseudo = fields => ({
-  kind: 'pseudo_event',
-  operation: 'stonith',
-  attributes: [],
-  inputs: [],
-  ...fields,
-});
-
-test('the pseudo fencing of a guest records it as fenced, with its instances, and leaves a cluster node alone', () => {
-  const dc = connect()
-    .record('start r far')
-    .plan([createPseudo({ downed: ['far', 'c'] }), 'stop s b']);
-  assert.deepEqual(dc.take(/^log notice/), [
-    'log notice: the guest node far counts as fenced: its container has ended',
+      .plan([action])
+      .clear()
+      .receive('c', { kind: 'join_announce' })
+      .take(/join_ack/).length > 0;
+  assert.deepEqual(['stonith - c stonith_action=on', 'stonith - b', 'stonith - c'].map(joins), [
+    true,
+    true,
+    false,
   ]);
+});
+
+test('a node that is no peer gets no offer', () =>
   assert.deepEqual(
-    [dc.readFields('far', 'expected_up'), dc.readHistory('far'), dc.readFields('c', 'expected')],
-    ['false', [], 'member'],
+    startDc().setMembers(['a', 'b']).clear().receive('c', { kind: 'join_announce' }).take(/./),
+    [],
+  ));
+
+test('an agreement neither shortens the limit of a join nor ends an overdue one', () => {
+  const agree = (dc: LoneController) => dc.feed({ kind: 'cib-agreed', agreed: true });
+  const { dc } = offer();
+  assert.deepEqual(
+    agree(dc)
+      .advance(59_999)
+      .take(/^log err/),
+    [],
   );
+  assert.equal(agree(dc.advance(1)).readFields('c', 'crmd'), 'offline');
+});
+
+test('the fencing of a node that is down deletes its history, and is kept while the ring changes', () => {
+  const dc = startDc().record('stop r c').setMembers(['a', 'b']).setNodeState('c', { expected: 'down' });
+  assert.deepEqual(endFencing(dc).readHistory('c'), []);
+  endFencing(dc.feed({ kind: 'ring-change', isPending: true })).setNodeState('c', { expected: 'member' });
+  assert.equal(dc.feed({ kind: 'ring-change', isPending: false }).readFields('c', 'expected'), 'down');
+});
+
+test('a node that was fenced while absent has a whole limit for its next join', () => {
+  const dc = endFencing(startDc().setMembers(['a', 'b']));
+  dc.holds = /join_offer/;
+  assert.equal(dc.setMembers(ALL).readFields('c', 'crmd'), 'online');
+});
+
+test('only the fencing of the transition, not its unfencing, may delete attributes without an abort', () => {
+  const aborts = (action: string) => {
+    const dc = startDc()
+      .setMembers(ALL, { peers: ['a', 'b'] })
+      .plan([action, 'stop r b'])
+      .clear();
+    return dc.setAttributes('c', { x: 1 }).take(/requested/).length > 0;
+  };
+  assert.deepEqual(['stonith - c', 'stonith - c stonith_action=on', 'clear_failcount r c'].map(aborts), [
+    false,
+    true,
+    true,
+  ]);
+});
+
+test('a node that leaves by its order aborts the transition only if it has further actions', () => {
+  const aborts = (...actions: string[]) =>
+    startDc()
+      .plan(['stop s b', ...actions])
+      .clear()
+      .setMembers(['a', 'b'])
+      .take(/requested/).length > 0;
+  assert.ok(!aborts('do_shutdown - c', 'stopped r c kind=pseudo_event after=1'));
+  assert.ok(aborts('do_shutdown - c after=1'));
+  assert.ok(aborts('clear_failcount r c'));
+});
+
+test('a returning node that is lost is expected again only if the rest has quorum without a majority', () => {
+  const lose = (members: string[], quorate: boolean) => {
+    const dc = startDc().setMembers(['a', 'b']).setNodeState('c', { expected: 'down' });
+    dc.holds = /join_offer/;
+    return dc.setMembers(ALL).setMembers(members, { quorate }).readFields('c', 'expected');
+  };
   assert.deepEqual(
-    dc.state.dcState.fencedInstances.map(({ resource }) => resource),
-    ['r'],
+    [lose(['a'], true), lose(['a'], false), lose(['a', 'b'], true)],
+    ['member', 'down', 'down'],
   );
 });
 
-test('maintenance is recorded only for a remote node that has a node_state', () => {
-  const maintenance = ['far', 'other'].map(id => ({ id, maintenance: '1' }));
-  const dc = connect()
+test('with a quorum from a device, an absent node that the CIB has as stopped counts as never seen', () => {
+  const dc = startDc().setMembers(['a']).setNodeState('c', { expected: 'down' });
+  assert.equal(dc.readFields('c', 'expected'), 'down');
+  assert.equal(dc.setMembers(['a'], { quorate: true }).readFields('c'), undefined);
+});
+
+test('a remote node with an entry gets none of the fields of a cluster node', () => {
+  const dc = startDc({ resources: CONNECTION }).setNodeState('far', { incarnation: 'boot/1' });
+  dc.merge('nodes', '<node id="far" uname="far"/>');
+  assert.equal(endFencing(dc, { target: 'far' }).readFields('far', 'crmd expected_up'), '- false');
+});
+
+test('a pending migrate_from is adopted only after the end of the migrate_to of its resource', () => {
+  const ends = 'migrate_source=b migrate_target=c';
+  const isAdopted = (source: string, result) => {
+    const dc = startDc()
+      .setMembers(ALL, { peers: ['a', 'b'] })
+      .record(`migrate_to ${source} b ${ends}`, result);
+    dc.record(`migrate_from r c ${ends}`, 'pending', { transitionKey: '2:2:0:x' }).plan([]);
+    return dc.take(/still running on c/).length > 0;
+  };
+  assert.deepEqual([isAdopted('r', 0), isAdopted('r', 'pending'), isAdopted('s', 0)], [true, false, false]);
+});
+
+test('the join of a node does not fail its unfencing', () => {
+  const dc = startDc()
+    .plan(['stonith - c stonith_action=on'])
     .clear()
-    .plan([createPseudo({ operation: 'maintenance_nodes', maintenance })]);
-  assert.deepEqual([dc.readFields('far', 'node_in_maintenance'), dc.take(/^write/).length], ['1', 1]);
+    .receive('c', { kind: 'join_announce' });
+  assert.deepEqual(dc.take(/joined without/), []);
+});
+
+test('a failed start counts once without start-failure-is-fatal', () => {
+  const dc = startDc({ options: { 'start-failure-is-fatal': false } });
+  assert.deepEqual(dc.record('start r c', 1).take(/^attribute/), ['attribute failure r#start_0 c value++']);
 });

@@ -127,3 +127,89 @@ test('a later record of the resource ends the pending one before the CIB has it'
   node.holds = /^write/;
   assert.equal(node.receive('b', { kind: 'lrm_fail', resource: 'r' }).take(/^write/).length, 2);
 });
+
+test('the source starts only after the pending migrate_from of this very migration', () => {
+  const starts = (operation: string, result, changes = {}) => {
+    const ends = 'migrate_source=a migrate_target=b';
+    return (
+      startMember()
+        .order(`migrate_to r ${ends}`)
+        .record(`${operation} r b ${ends}`, result, changes)
+        .take(/^execute/).length > 0
+    );
+  };
+  assert.ok(starts('migrate_from', 'pending'));
+  assert.ok(!starts('start', 'pending'));
+  assert.ok(!starts('migrate_from', 0));
+  assert.ok(!starts('migrate_from', 'pending', { transitionKey: '2:2:0:x' }));
+});
+
+test('an operation of another resource does not delay the end of a migration', () =>
+  assert.deepEqual(deleteSource(startMigration().order('notify s')).readHistory(), []));
+
+test('the target records no migration without its executor', () => {
+  const node = startMember()
+    .feed({ kind: 'executor-disconnected' })
+    .receive('b', { kind: 'join_offer', join: 2 });
+  assert.deepEqual(node.record(MIGRATE_TO, 'pending').readHistory(), []);
+});
+
+test('an early result of migrate_from does not count while migrate_to is pending', () =>
+  assert.deepEqual(startMigration().run(`migrate_from r ${ENDS}`).readHistory(), [PENDING]));
+
+test('the result of a monitor does not show whether the resource has arrived', () => {
+  const node = startMigration().record(MIGRATE_TO).run('monitor r interval=5 op_target_rc=7', 7);
+  assert.ok(node.readHistory().includes(PENDING));
+});
+
+test('a probe of a deleted resource during its migration is deleted, and the pending record stays', () => {
+  const node = startMigration({}).run(PROBE, 7).record(MIGRATE_TO);
+  assert.deepEqual(node.readHistory(), [PENDING]);
+});
+
+test('the target of a further migration keeps its pending record when an earlier one ends', () => {
+  const other = 'migrate_to r c migrate_source=c migrate_target=a';
+  const node = startMigration()
+    .record(MIGRATE_TO)
+    .order(PROBE)
+    .record(other, 'pending', { transitionKey: '2:2:0:x' });
+  assert.deepEqual(node.finish(PROBE, 7).readHistory('a', 'transition-key')[0], 'r_migrate_from_0 2:2:0:x');
+});
+
+test('a monitor starts after migrate_to if a later operation is pending', () =>
+  assert.deepEqual(
+    migrateAway()
+      .order('demote r')
+      .clear()
+      .order('monitor r interval=5')
+      .take(/^execute/),
+    ['execute monitor r'],
+  ));
+
+test('the history of an instance is deleted in place of its monitor only if it has migrated away', () => {
+  const forgets = (node: LoneController) =>
+    node
+      .clear()
+      .order('monitor r interval=5 clone=0')
+      .take(/^forget/).length > 0;
+  assert.deepEqual(
+    [migrateAway(), startMember(), startMember().run('start r').order('stop r')].map(forgets),
+    [true, false, false],
+  );
+});
+
+test('only a successful start of an instance deletes the record of migrate_to', () => {
+  const isKept = (...result) =>
+    migrateAway()
+      .run(...result)
+      .readHistory()
+      .some(line => line.includes('migrate_to'));
+  assert.ok(!isKept('start r clone=0'));
+  for (const result of [
+    ['start r'],
+    ['start r clone=0', 1],
+    ['start r clone=0', 0, { status: 2 }],
+    ['stop r clone=0'],
+  ])
+    assert.ok(isKept(...result), result.join());
+});

@@ -387,3 +387,48 @@ test('a reload runs with the action of the agent, and is rejected if the agent h
     );
   }
 });
+
+test('a simulated failure has a call of its own, and clearing a failure leaves the last operation', () => {
+  const node = startMember().run('start r').receive('b', { kind: 'lrm_fail', resource: 'r' }).run('stop r');
+  assert.deepEqual(node.readHistory('a', 'call-id'), ['r_last_0 3', 'r_last_failure_0 2']);
+  const failed = startMember().run('start r', 1).receive('b', { kind: 'clear_failcount', resource: 'r' });
+  assert.deepEqual(failed.readHistory(), ['r_last_0 start 1']);
+});
+
+test('the deletion of a history loses no other order than the monitors of its resource', () => {
+  const node = startMember()
+    .run('start s')
+    .order(['monitor s interval=5', 'notify r'])
+    .clear()
+    .order('delete r', 6);
+  assert.deepEqual(node.take(ACKS), ['to b: lrm_ack 6 ended']);
+});
+
+test('a stop has the parameters of a running start of its own resource only', () => {
+  const readStop = (start: string) =>
+    startMember().order(start).order('stop r +ip=2').findExecuted('stop r').parameters.ip;
+  assert.deepEqual(['start r +ip=1', 'start s +ip=1'].map(readStop), ['1', '2']);
+});
+
+test('a promotion waits for its record, and a start for the running operation of its resource', () => {
+  const node = startMember();
+  node.holds = /^write/;
+  assert.deepEqual(node.order('promote r').take(/^execute/), []);
+  const other = startMember().order(['stop r', 'start r']);
+  assert.deepEqual(
+    [other.take(/^execute/), other.finish('stop r').take(/^execute/)],
+    [['execute stop r'], ['execute start r']],
+  );
+});
+
+test('a result is the last record although an earlier operation is still running', () => {
+  const node = startMember().order(['demote r', PROBE]).finish(PROBE, 7);
+  assert.deepEqual(node.readHistory(), ['r_last_0 monitor 7']);
+});
+
+test('a reload that requests metadata does not share its number with the next action', () => {
+  const node = startMember();
+  node.holds = /^metadata/;
+  node.order(['reload r', 'start s type=Other']);
+  assert.equal(new Set(node.effects.flatMap(({ request }) => request?.request ?? [])).size, 2);
+});

@@ -209,3 +209,29 @@ test('a node without an executor leaves after 5 s, unless the peers expect it', 
   listing.holds = /^list/;
   assert.deepEqual(listing.feed({ kind: 'executor-connected' }).advance(9000).take(/^exit/), []);
 });
+
+test('a node without a DC leaves only outside an election, and when nothing may be active', () => {
+  const leaves = prepare =>
+    prepare(new LoneController().setNodeState('a', { expected: 'down' }).start('none'))
+      .feed(SHUT_DOWN)
+      .take(/^exit/).length > 0;
+  assert.ok(leaves(node => node));
+  assert.ok(!leaves(node => node.receive('b', { kind: 'vote', round: 1, featureSet: '3.0.0', uptime: 1 })));
+  const forgotten = { kind: 'forgotten', action: createListedAction('start r') };
+  assert.ok(!leaves(node => node.merge('resources', '<primitive id="r"/>').reply(forgotten)));
+});
+
+test('the start state does not apply to a node with an active service', () => {
+  const node = new LoneController({ host: { startState: 'standby' } })
+    .setNodeState('a', { join: 'down' })
+    .record('start r');
+  node.listing = { known: [createListedAction('start r')] };
+  assert.deepEqual(node.start('b').take(/^write modify nodes/), []);
+});
+
+test('an extreme load is a notice', () => {
+  const node = startMember({ host: { measureLoad: () => ({ loadAverage: 0, daemonLoad: 2 }) } }).advance(
+    30_000,
+  );
+  assert.match(node.take(/^log/).join(), /^log notice: the load of this node is extreme/);
+});

@@ -151,3 +151,44 @@ test('a new controller requests the metadata of active resources only', () => {
     assert.equal(node.take(/^metadata/).length, count);
   }
 });
+
+test('a new controller adopts neither a call of the fencer nor a run of a monitor', () => {
+  const running = [{ ...createListedAction('off device'), asker: 'fencer' }, createListedAction(MONITOR, 2)];
+  const node = restart({ running });
+  assert.deepEqual([node.readHistory(), node.take(/join_confirm/)], [[], ['to b: join_confirm']]);
+});
+
+test('a monitor without a result, and a resource with a running operation, are left alone', () => {
+  const [start, monitor, stop] = ['start r', MONITOR, 'notify s'].map(createListedAction);
+  const listing = { known: [start], recurring: [monitor], running: [stop], begun: [stop] };
+  const node = restart(listing, node => node.record('start r').record(MONITOR, 'pending'));
+  assert.deepEqual(
+    [node.take(EXECUTOR), node.readHistory()],
+    [[], ['r_last_0 start 0', 'r_monitor_1000 monitor 193']],
+  );
+});
+
+test('the list is not compared with a CIB that is not agreed', () => {
+  const node = startMember().run('start r').feed({ kind: 'cib-agreed', agreed: false });
+  assert.deepEqual(reconnect(node, {}).take(/^save/), []);
+  assert.deepEqual(node.feed({ kind: 'cib-agreed', agreed: true }).take(/^save/), ['save-status history-r']);
+});
+
+test('a probe that this node starts expects a stopped resource, and the agent of a guest is read from the CIB', () => {
+  const start = createListedAction('start r');
+  assert.deepEqual(
+    restart({ begun: [start] })
+      .finish('monitor r', 7)
+      .readHistory(),
+    ['r_last_0 monitor 7'],
+  );
+  const old = startMember().run('monitor far container=vm', 7);
+  old.listing = { known: old.executed };
+  assert.deepEqual(
+    old
+      .clear()
+      .start('b')
+      .take(/^write/),
+    [],
+  );
+});

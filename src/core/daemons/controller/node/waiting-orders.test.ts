@@ -199,5 +199,32 @@ test('the next queued order does not end the burst, but a group of starts that i
   const start = (...texts: string[]) => queue(startMember({ host: { actionLimit: 2 } }), ...texts);
   assert.deepEqual(start('stop r', 'stop s', 'stop t').finish('stop r').readHistory(), ['r_last_0 stop 0']);
   const node = start('stop s', 'start r', 'start t', 'start u').finish('start r');
-  assert.ok(node.readHistory().includes('u_last_0 start 193') && node.readHistory().includes('s_last_0 stop 193'));
+  assert.ok(
+    node.readHistory().includes('u_last_0 start 193') && node.readHistory().includes('s_last_0 stop 193'),
+  );
+});
+
+test('a group that is recorded ahead has only starts, and ends the burst', () => {
+  const node = queue(
+    startMember({ host: { actionLimit: 2 } }),
+    'start q',
+    'stop s',
+    'start r',
+    'start t',
+    'stop u',
+  );
+  node.finish('start q');
+  assert.deepEqual(node.readHistory('a', 'rc-code').sort(), [
+    'q_last_0 0',
+    'r_last_0 193',
+    's_last_0 193',
+    't_last_0 193',
+  ]);
+  const other = queue(startLimited(), 'start q', 'start r', 'stop u').finish('start q').clear();
+  assert.deepEqual(other.state.local.orderQueue.orders.length, 1);
+});
+
+test('a start does not run on the record of a later order', () => {
+  const node = orderStart().order('start r', 2).release();
+  assert.deepEqual(node.take(OUTCOME), ['to b: lrm_ack 1 lost its record was deleted', 'execute start r']);
 });

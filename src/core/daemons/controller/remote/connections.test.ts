@@ -225,7 +225,7 @@ test('the next pacemakerd continues the connection, with the saved history of it
     [node.readHistory('far'), readFields(node), node.take(/^ack|connected to/)],
     [history, 'true a true', ['acknowledge 2']],
   );
-  assert.deepEqual(node.order('stop r far').take(OUTCOME), ['execute stop r far']);
+  assert.deepEqual(node.run('stop r far').readHistory('far'), ['r_last_0 stop 0']);
 });
 
 const reconnect = (node: LoneController, listing) => {

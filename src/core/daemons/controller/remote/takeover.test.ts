@@ -21,6 +21,8 @@ const MUST_STOP = 'r_last_0 monitor 1, r_last_failure_0 monitor 1';
 const INTERRUPTED = {
   exitReason: 'The connection to the node ended during an operation: the resource must be stopped',
 };
+const MUST_DEMOTE = 'r_last_0 monitor 9, r_last_failure_0 monitor 9';
+const LOST = { executionStatus: 8 };
 const DELETED = { resources: '' };
 const NEVER = { constraints: '<rsc_location id="l" rsc="r" node="far" resource-discovery="never"/>' };
 
@@ -46,6 +48,11 @@ for (const [title, records, expected, settings] of [
   ['a migration before the last start is dropped', [['migrate_to'], ['start']], RUNS],
   ['a pending start becomes a failure', [['start', 'pending']], MUST_STOP],
   ['a pending migrate_from becomes a failure', [['start'], ['migrate_from', 'pending']], MUST_STOP],
+  ['a pending promotion becomes a failure of a promoted instance', [['promote', 'pending']], MUST_DEMOTE],
+  ['the failure of an interrupted promotion stays', [['monitor', 9, INTERRUPTED]], MUST_DEMOTE],
+  ['a start that has lost its connection becomes a failure', [['start', 1, LOST]], MUST_STOP],
+  ['such a start does not count after its stop', [['start', 1, LOST], ['stop']], ''],
+  ['a start that has timed out is probed', [['start', 0, { executionStatus: 2 }]], ''],
   ['a pending stop is probed', [['stop', 'pending']], ''],
   ['a pending stop of a deleted resource becomes a failure', [['stop', 'pending']], MUST_STOP, DELETED],
   ['a pending probe of a deleted resource becomes a failure', [['monitor', 'pending']], MUST_STOP, DELETED],
@@ -112,3 +119,53 @@ test('a kept record is not replaced by the pending record of its probe, also aft
   ]);
   assert.deepEqual(node.order('stop r far').advance(1000).readHistory('far'), ['r_last_0 stop 193']);
 });
+
+test('a connection that the executor has opened again meanwhile is a new one', () => {
+  const node = connect(startMember()).run('start r far').run('stop s far');
+  const openedBy = { ...node.executed[0], userData: 'later' };
+  node.listing = {
+    known: [openedBy],
+    connections: [{ ...EMPTY_LISTING, node: 'far', phase: 'open', openedBy }],
+  };
+  node.feed({ kind: 'executor-disconnected' }).feed({ kind: 'executor-connected' });
+  node.receive('b', { kind: 'join_offer', join: 2 });
+  assert.deepEqual(
+    [node.readFields('far', 'incarnation'), node.readHistory('far')],
+    ['later', ['r_last_0 start 0']],
+  );
+});
+
+test('a result after the fencing of a remote node is not recorded', () => {
+  const node = connect(startMember()).order('start r far').setNodeState('far', { node_fenced: 5 });
+  assert.deepEqual(
+    node
+      .clear()
+      .finish('start r far')
+      .take(/^(ack|write)/),
+    ['acknowledge 1'],
+  );
+});
+
+const ENDS = 'migrate_source=a migrate_target=c';
+const migrate = (node: LoneController, ...result) =>
+  node
+    .order(`migrate_to far ${ENDS}`)
+    .record(`migrate_from far c ${ENDS}`, 'pending')
+    .finish(`migrate_to far ${ENDS}`, ...result);
+
+test('the next holder is named only after a successful move of the present connection', () => {
+  const arrive = (node: LoneController, ...result) =>
+    node.record(`migrate_from far c ${ENDS}`, ...result).readFields('far', 'holder');
+  assert.equal(arrive(migrate(connect(startMember()))), 'c');
+  assert.equal(arrive(migrate(connect(startMember())), 0, { executionStatus: 2 }), 'a');
+  assert.equal(arrive(migrate(connect(startMember()), 1)), 'a');
+  assert.equal(arrive(connect(migrate(connect(startMember())))), 'a');
+});
+
+test('a connection that moves keeps the records of the migrations on its node', () => {
+  const node = connect(startMember()).run('migrate_from r far migrate_source=b migrate_target=far');
+  assert.deepEqual(migrate(node).readHistory('far'), ['r_migrate_from_0 migrate_from 0']);
+});
+
+test('the stop of another resource does not end the connection', () =>
+  assert.equal(connect(startMember()).order('stop r').readFields('far', 'holder'), 'a'));
