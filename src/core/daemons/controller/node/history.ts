@@ -2,6 +2,7 @@
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { OCF } from '../../../model/operation-status.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
@@ -9,6 +10,7 @@ import {
   isFailure,
   isLastFailure,
   isPending,
+  isProbe,
   OperationRecord,
   readOperationRecords,
 } from '../../../operation-history/operation-record.ts';
@@ -32,15 +34,27 @@ export function setResourceHistory(turn: Turn, resource: string, value: Resource
 
 type Addition = Pick<ResourceHistory, 'agent' | 'lock'> & { readonly records: readonly OperationRecord[] };
 
-/** Replaces records with the same ids. Removes the resource's shutdown lock, unless it is given. */
+/** Anybody may have started a locked resource while its node was down. Without its records, it is probed. */
+export const withOnlyLock = (history: ResourceHistory): ResourceHistory => ({
+  ...history,
+  records: new Map(),
+});
+
+/** A probe ends a shutdown lock only if it finds the resource active or failed. */
+const keepsLock = (record: OperationRecord): boolean =>
+  isProbe(record) && (isPending(record) || record.exitStatus === OCF.notRunning);
+
+/** Replaces records with the same ids. Removes the resource's shutdown lock, unless it is given or the records keep it. */
 export function addRecords(turn: Turn, resource: string, added: Addition): void {
-  const records = new Map(turn.state.local.history?.get(resource)?.records);
+  const previous = turn.state.local.history?.get(resource);
+  const lock = added.records.every(keepsLock) ? previous?.lock : undefined;
+  const records = new Map(previous?.records);
   for (const record of added.records) {
     const proof = record.operation === 'demote' ? findProofOfRecovery(records, resource) : undefined;
     if (proof !== undefined) records.set(proof.id ?? '', proof);
     records.set(record.id ?? '', record);
   }
-  setResourceHistory(turn, resource, { ...added, records });
+  setResourceHistory(turn, resource, { ...(lock && { lock }), ...added, records });
 }
 
 /** Returns whether there were any. */

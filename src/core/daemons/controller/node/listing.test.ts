@@ -7,6 +7,7 @@ import {
   LoneController,
   startMember,
 } from '../../../../testing/lone-controller.ts';
+import { attribute } from '../../../xml/element.ts';
 
 const MONITOR = 'monitor r interval=1000';
 const PROBE = 'monitor r op_target_rc=7';
@@ -92,7 +93,7 @@ test('a monitor without a record is cancelled, unless the fencer owns it', () =>
   );
 });
 
-test('a history that the executor contradicts is deleted, unless it has a shutdown lock', () => {
+test('a history that the executor contradicts is deleted, except for a shutdown lock', () => {
   const start = createListedAction('start r');
   const stop = node => node.record('stop r');
   assert.deepEqual(restart({ known: [start] }, stop).readHistory(), ['r_last_0 stop 0']);
@@ -100,7 +101,13 @@ test('a history that the executor contradicts is deleted, unless it has a shutdo
   assert.deepEqual(restart({ known: [start], begun: [start] }, stop).take(/^execute/), ['execute monitor r']);
   const lock =
     '<node_state id="1"><lrm id="1"><lrm_resources><lrm_resource id="r" shutdown-lock="5"/></lrm_resources></lrm></node_state>';
-  assert.deepEqual(restart({}, node => stop(node).merge('status', lock)).readHistory(), ['r_last_0 stop 0']);
+  const locked = restart({}, node => stop(node).merge('status', lock));
+  const readLock = () => attribute(locked.select('a', 'lrm_resource')[0], 'shutdown-lock');
+  assert.deepEqual([locked.readHistory(), readLock()], [[], '5']);
+  locked.run('monitor r', 7);
+  assert.equal(readLock(), '5');
+  locked.run('monitor r', 0);
+  assert.equal(readLock(), undefined);
 });
 
 test('a stop after an interrupted start has the parameters of that start', () => {

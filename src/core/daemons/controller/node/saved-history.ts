@@ -8,7 +8,7 @@ import { findChangedKeys } from '../../../base/map-edits.ts';
 import type { XmlElement } from '../../../xml/element.ts';
 import type { History, ResourceHistory } from '../state.ts';
 import { type Turn, updateLocal } from '../turn.ts';
-import { formatResource, readResources } from './history.ts';
+import { formatResource, readResources, withOnlyLock } from './history.ts';
 
 export function loadSavedHistory(turn: Turn, status: readonly XmlElement[]): void {
   updateLocal(turn, { savedHistory: readResources(status) });
@@ -19,12 +19,11 @@ export function loadSavedHistory(turn: Turn, status: readonly XmlElement[]): voi
  * later call. The CIB of another partition can be older than the saved history, and a full `/run` has the opposite effect.
  */
 export function restoreHistory(recorded: XmlElement | undefined, saved: History): History {
-  if (recorded === undefined) return saved;
-  const history = new Map(readResources(recorded.children));
+  const history = new Map(recorded === undefined ? saved : readResources(recorded.children));
   for (const [id, resource] of history) {
-    const savedResource = saved.get(id);
-    if (savedResource !== undefined && findLastCall(savedResource) > findLastCall(resource))
-      history.set(id, savedResource);
+    const savedResource = saved.get(id) ?? resource;
+    const later = findLastCall(savedResource) > findLastCall(resource) ? savedResource : resource;
+    history.set(id, later.lock === undefined ? later : withOnlyLock(later));
   }
   return history;
 }

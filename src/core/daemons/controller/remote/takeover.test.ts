@@ -79,11 +79,11 @@ for (const [title, records, expected, settings] of [
 ])
   test(`at a new connection, ${title}`, () => assert.equal(takeOver(records, settings), expected));
 
-test('at a new connection, a history with a shutdown lock stays', () => {
+test('at a new connection, a resource with a shutdown lock is probed', () => {
   const lock = '<lrm id="far"><lrm_resources><lrm_resource id="r" shutdown-lock="5"/></lrm_resources></lrm>';
   const prepare = node =>
     node.merge('status', `<node_state id="far" uname="far" remote_node="true">${lock}</node_state>`);
-  assert.equal(takeOver([['stop']], { prepare }), 'r_last_0 stop 0');
+  assert.equal(takeOver([['stop']], { prepare }), '');
 });
 
 test('a failed history is deleted only if the DC is certain to probe the resource', () => {

@@ -2,7 +2,7 @@
  * The history of a remote node when its holder changes. Invariants:
  *
  * 1. After a move of the connection the history continues, with its call ids, as that of the new holder.
- * 2. After any other start no history counts as a probe, unless it has a shutdown lock: the scheduler alone decides what is
+ * 2. After any other start no history counts as a probe, and shutdown locks stay: the scheduler alone decides what is
  *    probed. Until then a running resource counts as running: it may be deleted from the configuration first. The history of
  *    another one that may be active is deleted only if a probe is certain.
  * 3. A start, promotion or migration without a result from the daemon becomes a failed probe, so that the resource is
@@ -22,7 +22,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { child, withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
-import { readResources } from '../node/history.ts';
+import { readResources, withOnlyLock } from '../node/history.ts';
 import { acknowledgeResults } from '../node/history-writes.ts';
 import { formatLocalKey, isConfigured } from '../node/local-probes.ts';
 import { acknowledgeOrder, isWrittenAhead } from '../node/orders.ts';
@@ -85,7 +85,7 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
     // Only a resource that is certainly stopped, or will certainly be probed, may lose its history (invariants 2 and 3).
     if (cause !== undefined)
       kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
-    else if (history.lock !== undefined) kept.set(resource, history);
+    else if (history.lock !== undefined) kept.set(resource, withOnlyLock(history));
     else if (running !== undefined) kept.set(resource, running);
     else if (needsRecord && !isProbeRepeated) kept.set(resource, { ...history, needsProbe: true });
   }
