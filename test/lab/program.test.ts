@@ -133,6 +133,22 @@ describe('lab hosts', { skip, timeout: 600_000 }, () => {
     await hosts.control('heal');
   });
 
+  test('a fencing during a boot is no failure of that boot', async () => {
+    for (const seconds of [0, 0.2, 0.5]) {
+      await hosts.control('kill', 'node3');
+      const fencing = hosts.execute('node1', `sleep ${seconds}; fence_lab -o reboot -n node3`);
+      await Promise.all([hosts.control('boot', 'node3'), fencing]);
+    }
+    await hosts.control('boot', 'node3');
+    assert.notEqual(await readBoot('node3'), 'off');
+  });
+
+  test('a host accepts commands while its systemd restarts', async () => {
+    const restarts = hosts.execute('node2', 'for i in 1 2 3 4 5; do systemctl daemon-reexec; done');
+    for (let i = 0; i < 20; i += 1) await hosts.execute('node2', 'true');
+    await restarts;
+  });
+
   test('of two hosts that fence each other, one survives', async () => {
     const start = join(hosts.sharedFolder, 'start');
     const duel = [

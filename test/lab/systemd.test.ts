@@ -186,7 +186,11 @@ describe('systemd', { skip: findObstacle() ?? false, timeout: 1_200_000 }, () =>
       );
       await run('crm_resource --wait');
       const states = await run(`systemctl is-active ${units} | sort -u`);
-      assert.equal(states, stopsAll ? 'inactive\n' : 'active\n');
+      assert.equal(
+        states,
+        stopsAll ? 'inactive\n' : 'active\n',
+        `after ${fault}: ${await run('crm_mon -1r')}`,
+      );
     }
     await run('systemctl start dbus');
     await checkNoFailure();

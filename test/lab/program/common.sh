@@ -67,11 +67,11 @@ remove_cgroup() {
   done
 }
 
-# Sets `pid` to the host's systemd. Fails unless that accepts commands.
+# Sets `pid` to the host's systemd. Fails until that has started its first unit, the socket of the journal.
 find_init() {
   read -r pid 2>/dev/null <"$LAB_DIR/$1/pid" || return
   # After the end of a host, another process may get the id.
-  [[ -S /proc/$pid/root/run/systemd/private && $(<"/proc/$pid/cgroup") == *"/${cgroup##*/}/$1/system"* ]] 2>/dev/null
+  [[ -d /proc/$pid/root/run/systemd/journal && $(<"/proc/$pid/cgroup") == *"/${cgroup##*/}/$1/system"* ]] 2>/dev/null
 }
 
 # The host begins to boot after $2 seconds.
