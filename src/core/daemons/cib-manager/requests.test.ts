@@ -356,3 +356,58 @@ test('further writes do not delay the comparison of the CIBs', () => {
   cluster.tick(30_000);
   assert.ok(take(first, 'multicast').some(({ message }) => message.body.kind === 'check'));
 });
+
+test('an exception at the arrival of a write is logged with its place, and changes nothing', () => {
+  const { cluster, second } = start();
+  const { cib } = second.state;
+  cluster.validate = () => assert.fail('the cause');
+  const write = {
+    kind: 'write',
+    call: 1,
+    request: addNode('a'),
+    identity: { user: 'root', groups: [] },
+    sentAt: 0,
+  };
+  cluster.step(second, { kind: 'message', from: 'n1', body: { kind: 'writes', writes: [write] } });
+  assert.match(second.log.at(-1), /^cannot apply a write of n1: .*the cause at \S/);
+  assert.equal(second.state.cib, cib);
+});
+
+test('only the attribute shutdown shows that a node leaves during the maintenance', () => {
+  const { cluster, first } = start();
+  const attributes =
+    '<transient_attributes><instance_attributes id="i"><nvpair id="p" name="other" value="1"/></instance_attributes></transient_attributes>';
+  cluster.writeAsDaemon(
+    first,
+    1,
+    modify('status', `<node_state id="1" crmd="online">${attributes}</node_state>`),
+  );
+  cluster.writeAsDaemon(first, 2, setMaintenance(true));
+  cluster.request(first, 3, setMaintenance(false));
+  cluster.settle();
+  assert.ok(cluster.replies.get(3).ok);
+});
+
+test('the record of a confirmation is sent after 250 ms, and not before', () => {
+  const { cluster, first } = start();
+  cluster.request(first, 1, addNode('a'));
+  for (const _ of [1, 2]) {
+    cluster.settleMessages();
+    for (const node of cluster.nodes) cluster.finishStore(node);
+  }
+  const isSent = (ms: number) => {
+    cluster.tick(ms);
+    return take(first, 'multicast').some(({ message }) => message.body.confirmed !== undefined);
+  };
+  assert.deepEqual([100, 200].map(isSent), [false, true]);
+});
+
+test('with full disks, the write of a daemon is answered, also if it changes nothing', () => {
+  const { cluster, first } = start();
+  for (const node of cluster.nodes) node.hasFullDisk = true;
+  for (const [i, id] of ['a', 'b', 'b'].entries()) {
+    cluster.writeAsDaemon(first, i, modify('nodes', `<node id="${id}"/>`));
+    cluster.settle();
+    assert.ok(cluster.daemonReplies.get(i).ok);
+  }
+});

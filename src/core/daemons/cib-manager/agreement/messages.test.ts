@@ -6,11 +6,14 @@ import {
   addStatus,
   assertSameCib,
   CibCluster,
+  hasMatch,
   startCibCluster,
 } from '../../../../testing/cib-cluster.ts';
 import { emptyCib } from '../../../cib/empty.ts';
 import { element } from '../../../xml/element.ts';
+import { parseXml } from '../../../xml/parse.ts';
 import { selectCandidates } from './identity.ts';
+import { concludeLineage } from './term.ts';
 
 function start() {
   const cluster = startCibCluster(1);
@@ -196,4 +199,112 @@ test('a CIB without an identity is foreign only if both are configured, and its 
   assert.ok(!isRefused(create(2, []), b));
   assert.ok(!isRefused(a, create(1, [])));
   assert.ok(!isRefused(create(2, ['a', 'b']), { ...b, lineage: { term: 1, writes: 0, cluster: 'x' } }));
+});
+
+test('after a wrong patchset a node has no fingerprint, so that it gets the full CIB', () => {
+  const { first, third, receive } = awaitCib();
+  third.inbox = [];
+  receive(third, { kind: 'patchset', round: first.state.agreement.round, patchset: element('diff') });
+  assert.match(third.log.at(-1), /requesting the full CIB/);
+  receive(third, { kind: 'round', round: 'next' });
+  assert.equal(third.inbox.at(-1).message.body.fingerprint, '');
+});
+
+test('no backup is kept of an empty CIB, or of one that differs only in its status', () => {
+  const { cluster, first, third } = start();
+  cluster.stop(third);
+  third.disk = {};
+  cluster.start(third);
+  cluster.settle();
+  cluster.setPartitions([['n1', 'n2'], ['n3']]);
+  cluster.request(first, 1, addStatus('x'));
+  cluster.settle();
+  cluster.setPartitions([['n1', 'n2', 'n3']]);
+  cluster.settle();
+  assertSameCib(cluster);
+  assert.deepEqual(third.backups, []);
+});
+
+test('a minority stores its CIB at an agreement only if its disk has another one', () => {
+  const cluster = startCibCluster(1, 5);
+  const [first, second] = cluster.nodes;
+  cluster.request(first, 1, addNode('first'));
+  cluster.settle();
+  const regroup = (...partitions: string[][]) => {
+    second.effects = [];
+    cluster.setPartitions([...partitions, ['n3', 'n4', 'n5']]);
+    cluster.settle();
+    return second.effects.some(({ kind }) => kind === 'store-cib');
+  };
+  assert.ok(!regroup(['n1'], ['n2']));
+  cluster.request(first, 2, addNode('provisional'));
+  cluster.settle();
+  assert.ok(regroup(['n1', 'n2']) && hasMatch(second.disk.cib, "//node[@id='provisional']"));
+});
+
+test('a write that arrives during a refused round is answered, and a user without permissions cannot choose', () => {
+  const cluster = new CibCluster(1, 2);
+  const [first] = cluster.nodes;
+  const input = parseXml(
+    '<cluster_property_set id="s"><nvpair id="p" name="enable-acl" value="true"/></cluster_property_set>',
+  ).root;
+  cluster.partitions = [['n1'], ['n2']];
+  for (const [i, node] of cluster.nodes.entries()) {
+    cluster.nodeLists.set(node.name, [node.name]);
+    cluster.start(node);
+    cluster.request(node, -i - 1, { kind: 'cib', operation: 'create', section: 'crm_config', input });
+    cluster.settle();
+  }
+  cluster.tick(1000);
+  cluster.request(first, 1, addStatus('x'));
+  const writes = first.inbox.splice(0);
+  cluster.nodeLists.clear();
+  cluster.setPartitions([['n1', 'n2']]);
+  first.inbox.unshift(...writes);
+  cluster.settle();
+  const identity = { user: 'ann', groups: [] };
+  cluster.step(first, {
+    kind: 'client-request',
+    client: 1,
+    request: 2,
+    identity,
+    body: { kind: 'cib', operation: 'bump' },
+  });
+  assert.deepEqual(
+    [1, 2].map(request => cluster.replies.get(request)?.refusal),
+    ['timeout', 'failed'],
+  );
+});
+
+test('the agreed lineage has the facts of all candidates, and only the holders of the winning CIB can request a term', () => {
+  const mark = { term: 5, writes: 1 };
+  const winner = {
+    fingerprint: 'w',
+    isConfigured: true,
+    sentAt: 0,
+    lineage: { term: 5, writes: 2, changed: mark },
+  };
+  const conclude = (other, quorate = true) => {
+    const positions = new Map([
+      ['a', winner],
+      ['b', { ...winner, ...other }],
+    ]);
+    const view = {
+      peers: ['a', 'b'],
+      configuredNodes: [...'abcd'].map(name => ({ name })),
+      hasMajority: false,
+      quorate,
+    };
+    return concludeLineage(winner, { round: 'r', view, positions, candidates: positions });
+  };
+  const facts = { cluster: 'x', confirmed: mark };
+  assert.deepEqual(conclude({ lineage: { term: 4, writes: 0, ...facts } }).lineage, {
+    ...winner.lineage,
+    ...facts,
+  });
+  assert.equal(conclude({ lineage: { term: 9, writes: 0 } }).lineage.term, 9);
+  assert.deepEqual(conclude({ termRequest: 'change' }).lineage.changed, { term: 6, writes: 0 });
+  assert.deepEqual(conclude({ termRequest: 'fencing' }).lineage.changed, mark);
+  assert.ok(!conclude({ termRequest: 'change', fingerprint: 'other' }).hasOwnTerm);
+  assert.ok(!conclude({ termRequest: 'change' }, false).hasOwnTerm);
 });

@@ -288,3 +288,57 @@ test('a survivor with a CIB from Pacemaker starts the first term only for a chan
   assert.deepEqual(cluster.replies.get(1), { ok: true });
   assert.ok(first.disk.lineage.term > 0 && first.disk.lineage.cluster !== undefined);
 });
+
+test('each waiting change has its own 15 s, and the write of a daemon starts no wait', () => {
+  const { cluster, first, last } = start(2, DEVICE);
+  split(cluster);
+  cluster.settle();
+  record(cluster, first, last, 'member');
+  assert.ok(!first.log.some(line => line.includes('waits for')));
+  for (const request of [1, 2]) {
+    cluster.request(first, request, addNode(`n-${request}`));
+    cluster.settle();
+    cluster.tick(14_000);
+    assert.ok(!cluster.replies.has(request));
+    cluster.tick(1000);
+    assert.equal(cluster.replies.get(request)?.ok, false);
+    assert.ok(!(deadline(first.state) <= cluster.now));
+  }
+});
+
+test('the wait of a change ends with the fencing, which starts one round', () => {
+  const { cluster, first, last } = start(2, DEVICE);
+  split(cluster);
+  cluster.request(first, 1, addNode('waiting'));
+  cluster.settle();
+  first.effects = [];
+  cluster.writeAsDaemon(
+    first,
+    2,
+    modify('status', element('node_state', { id: last.name, crmd: 'offline', expected: 'down' })),
+  );
+  cluster.deliver(first);
+  cluster.step(first, { kind: 'tick' });
+  cluster.settle();
+  assert.equal(first.effects.filter(({ message }) => message?.body.kind === 'round').length, 1);
+  assert.ok(cluster.replies.get(1)?.ok && deadline(first.state) > cluster.now + 15_000);
+});
+
+test('one CIB manager of three continues when an administrator has confirmed that the others are off', () => {
+  const isConfirmed = fields => {
+    const { cluster, first } = start(3, DEVICE);
+    cluster.hostsHaveQuorum = true;
+    for (const node of cluster.nodes.slice(1)) cluster.stop(node);
+    const states = ['n2', 'n3'].map(id =>
+      element('node_state', { id, crmd: 'offline', expected: 'down', ...fields }),
+    );
+    cluster.writeAsDaemon(first, 1, modify('status', ...states));
+    cluster.request(first, 2, addNode('x'));
+    cluster.settle();
+    return cluster.confirmed.has(2);
+  };
+  assert.deepEqual(
+    [isConfirmed({}), isConfirmed({ 'crm-debug-origin': 'manual_confirmation' })],
+    [false, true],
+  );
+});
