@@ -42,3 +42,11 @@ test('a probe of a stopped resource writes no file', () => {
   bench.exit(1, 7);
   assert.deepEqual(bench.takeFullLog(), ['spawn 1 web monitor', 'result 1 monitor 0/7']);
 });
+
+test('a successful stop deletes the record of an interrupted start', () => {
+  const bench = new ExecutorBench();
+  bench.feed({ kind: 'started', activeResources: [createAction(1, 'start', { unfinished: 'start' })] });
+  bench.request({ kind: 'execute', action: createAction(2, 'stop') });
+  bench.exit(1, 0);
+  assert.ok(bench.takeFullLog().includes('save web deleted'));
+});

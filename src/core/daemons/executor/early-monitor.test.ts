@@ -121,3 +121,50 @@ test('the successor of an upgraded executor has the options, and watches again',
   bench.exit(1, 0);
   assert.deepEqual(bench.takeLog(), ['spawn 1 web monitor', 'watch web']);
 });
+
+test('a hint is logged once until its monitor has run', () => {
+  const { bench, hint } = setUp();
+  for (const _ of [1, 2, 3, 4]) hint();
+  assert.deepEqual(
+    bench.messages.filter(line => line.includes('early')),
+    ['notice early monitor of web: it has ended'],
+  );
+});
+
+test('a hint does not postpone a monitor that is due before the next early one', () => {
+  const { bench, hint } = setUp(ON, 2000);
+  for (const effect of [2, 3, 4]) {
+    hint();
+    bench.advanceTo(bench.now);
+    bench.exit(effect, 0);
+  }
+  hint();
+  assert.equal(executor.deadline(bench.state), 3000);
+});
+
+test('a watch ends once, with the first change or with the deletion of the resource', () => {
+  for (const request of [
+    { kind: 'forget', resource: 'web' },
+    { kind: 'execute', action: createAction(2, 'demote') },
+  ]) {
+    const { bench } = setUp();
+    bench.request(request);
+    assert.ok(bench.takeLog().includes('unwatch web'));
+    bench.request({ kind: 'forget', resource: 'web' });
+    assert.ok(!bench.takeLog().includes('unwatch web'));
+  }
+});
+
+test('only a start with an option marks its processes as those of the service', () => {
+  const marks = (options, operation: string, properties = {}) => {
+    const request = { kind: 'execute', action: createAction(1, operation, { options, ...properties }) };
+    const [, effects] = executor.step(executor.initial, { kind: 'request', request }, { now: 0 });
+    return effects.find(({ kind }) => kind === 'spawn').startsService === true;
+  };
+  assert.ok(marks(ON.web, 'start') && marks({ killsService: true }, 'promote'));
+  assert.ok(
+    !marks(ON.web, 'stop') &&
+      !marks({ monitorRetries: 1 }, 'start') &&
+      !marks(ON.web, 'start', { asker: 'fencer' }),
+  );
+});

@@ -127,3 +127,25 @@ for (const [operation, options] of [
     bench.advanceTo(extendTimeout(operation, 20_000, options) + 4000);
     assert.match(bench.takeLog().at(-1), /^result 1 \w+ 2\/1/);
   });
+
+test('a near miss is logged, and so is the success after it', () => {
+  const bench = setUpMonitor(2);
+  bench.messages.length = 0;
+  bench.exit(2, 1);
+  bench.advanceTo(11_000);
+  bench.exit(3, 0);
+  assert.deepEqual(
+    bench.messages.map(line => line.split(' ')[0]),
+    ['warning', 'warning', 'info'],
+  );
+  assert.equal(bench.messages[1], 'warning monitor of web is repeated (1 of 2)');
+});
+
+test('a probe that a signal has ended is repeated, unless its resource was deleted meanwhile', () => {
+  for (const isDeleted of [false, true]) {
+    const bench = setUp({ monitorRetries: 1 }, 'monitor');
+    if (isDeleted) bench.request({ kind: 'forget', resource: 'web' });
+    bench.feed({ kind: 'exited', effect: 1, signal: 'SEGV', stdout: '', stderr: '' });
+    assert.equal(bench.takeLog().includes('spawn 2 web monitor'), !isDeleted);
+  }
+});

@@ -55,13 +55,6 @@ test('during a restart of pacemakerd old channels end, and new ones wait for a l
   assert.deepEqual(listMessages(bench.requests), ['destroy old', 'destroy late']);
 });
 
-test('the number of channels is limited', () => {
-  const bench = openConnection();
-  for (let i = 0; i <= 1024; i += 1) openChannel(bench, `c${i}`);
-  assert.equal(listMessages(bench.replies).length, 2048);
-  assert.equal(listMessages(bench.requests)[0], 'destroy c1024');
-});
-
 test('an answer is sent only on an open channel, and destroy closes it', () => {
   const bench = openConnection();
   openChannel(bench, 'a');
@@ -111,4 +104,12 @@ test('the end of a channel is reported once, although the connection is closed a
   bench.closeLink();
   bench.orderConnection(3, 'stop');
   assert.deepEqual(listMessages(bench.replies), ['new a', 'request a', 'destroy a']);
+});
+
+test('a tool above the limit is refused at once, with a warning', () => {
+  const bench = openConnection();
+  for (let i = 0; i <= 1024; i += 1)
+    bench.receive({ kind: 'channel', message: { kind: 'new', channel: `c${i}`, service: 'attrd' } });
+  assert.deepEqual(listMessages(bench.requests), ['destroy c1024']);
+  assert.match(bench.messages.at(-1), /^warning .* 1024 are connected/);
 });

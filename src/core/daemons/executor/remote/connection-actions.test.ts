@@ -330,3 +330,10 @@ test('a monitor sends its own poke, although that of a cancelled one has no answ
     ['poke', 'poke'],
   );
 });
+
+test('the loss of a connection is not repeated, whatever the options of its resource are', () => {
+  const bench = openConnection();
+  bench.request({ kind: 'set-options', options: { far: { monitorRetries: 3 } } });
+  bench.closeLink();
+  assert.equal(bench.takeResults().length, 1);
+});
