@@ -122,13 +122,12 @@ test('the successor of an upgraded executor has the options, and watches again',
   assert.deepEqual(bench.takeLog(), ['spawn 1 web monitor', 'watch web']);
 });
 
-test('a hint is logged once until its monitor has run', () => {
+test('of several hints, one is logged before the run of the monitor and one during it', () => {
   const { bench, hint } = setUp();
   for (const _ of [1, 2, 3, 4]) hint();
-  assert.deepEqual(
-    bench.messages.filter(line => line.includes('early')),
-    ['notice early monitor of web: it has ended'],
-  );
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web monitor']);
+  const line = 'notice early monitor of web: it has ended';
+  assert.deepEqual(bench.messages.slice(1), [line, line]);
 });
 
 test('a hint does not postpone a monitor that is due before the next early one', () => {
