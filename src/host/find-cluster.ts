@@ -12,7 +12,11 @@ import type { NodeConfiguration } from './node-configuration.ts';
 const RETRY_MS = 200;
 
 /** Resolves when Corosync or the hub of the local bus can be used. */
-export async function findCluster({ localBus, paths }: NodeConfiguration, log: Log): Promise<Cluster> {
+export async function findCluster(
+  { localBus, paths }: NodeConfiguration,
+  log: Log,
+  requestCorosync: () => void,
+): Promise<Cluster> {
   const boot = readBootId(paths.bootIdFile);
   if (localBus !== undefined)
     return { ...(await waitForLocalBus(localBus, (level, text) => log.write(level, text))), boot };
@@ -28,7 +32,8 @@ export async function findCluster({ localBus, paths }: NodeConfiguration, log: L
   for (let attempt = 0; ; attempt += 1) {
     try {
       const configuration = readCorosyncConfiguration();
-      const join: Cluster['join'] = handlers => new CorosyncLayer({ configuration, boot, handlers, log });
+      const join: Cluster['join'] = handlers =>
+        new CorosyncLayer({ configuration, boot, handlers, log, requestCorosync });
       const { self, clusterName } = configuration;
       return { node: self, name: clusterName, boot, infrastructure: 'corosync', join, endMembership };
     } catch (error) {

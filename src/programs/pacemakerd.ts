@@ -69,11 +69,11 @@ async function stopRunning(folder: string | undefined): Promise<ExitCode> {
 async function runPacemakerd(folder: string | undefined): Promise<never> {
   const configuration = readNodeConfiguration(folder);
   const { log, system } = await startService('pacemakerd', configuration);
-  const keeper = system?.startExecutorKeeper();
+  const keeper = system?.startKeeper();
   const stopServicesAtOnce =
     system?.continueAsClusterUser() ?? (() => killNodeProcesses(configuration.folder as string));
   const validator = new SchemaValidator();
-  const cluster = await findCluster(configuration, log);
+  const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
   if ((await system?.waitForPredecessor()) === false) process.exit(exitNumber('ok'));
   const daemon = new Pacemakerd({
@@ -84,7 +84,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     validate: cib => validator.check(cib),
     runCommand: runTool,
     stopServicesAtOnce,
-    requestExecutor: () => keeper?.requestExecutor(),
+    requestExecutor: () => keeper?.request('executor'),
     exit: async outcome => {
       process.exitCode = exitNumber(EXIT_CODES[outcome]);
       await keeper?.close();

@@ -36,6 +36,8 @@ export interface CorosyncLayerOptions {
   readonly boot: string;
   readonly handlers: NodeHandlers;
   readonly log: Log;
+  /** Starts Corosync again if it has crashed. */
+  readonly requestCorosync: () => void;
 }
 
 function formatKey({ nodeid, pid }: Omit<ProcessAddress, 'reason'>): ProcessKey {
@@ -53,7 +55,8 @@ export class CorosyncLayer implements ClusterLayer {
   #reconnectTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
   #isReadingDue = false;
-  #isLossLogged = false;
+  /** While there is no connection: when Corosync is started next, in the milliseconds of `performance.now`. */
+  #restartAt: number | undefined;
 
   constructor(options: CorosyncLayerOptions) {
     this.#options = options;
@@ -147,7 +150,7 @@ export class CorosyncLayer implements ClusterLayer {
         lost: reason => this.#handleLoss(reason),
       });
       this.#options.log.write('notice', 'cluster layer: connected to Corosync');
-      this.#isLossLogged = false;
+      this.#restartAt = undefined;
       // A reload may have happened since the reading above.
       this.#handleReconfiguration();
       this.#flush();
@@ -174,15 +177,23 @@ export class CorosyncLayer implements ClusterLayer {
 
   #handleLoss(reason: string): void {
     if (this.#isClosed) return;
-    if (!this.#isLossLogged)
+    if (this.#restartAt === undefined)
       this.#options.log.write('err', `cluster layer: no connection to Corosync: ${reason}`);
-    this.#isLossLogged = true;
+    this.#restartCorosyncIfDue();
     this.#connection?.close();
     this.#connection = undefined;
     clearTimeout(this.#resendTimer);
     this.#resendTimer = undefined;
     this.#loop.post({ kind: 'disconnected' });
     this.#reconnectTimer = setTimeout(() => this.#connect(), RECONNECT_INTERVAL_MS);
+  }
+
+  /** The other nodes get the time to fence this one first. If none can, as for the survivor of two, only a restart helps. */
+  #restartCorosyncIfDue(): void {
+    const time = performance.now();
+    if (this.#restartAt !== undefined && time < this.#restartAt) return;
+    if (this.#restartAt !== undefined) this.#options.requestCorosync();
+    this.#restartAt = time + 2 * computeRestartTime(milliseconds(this.#configuration.detectionTime));
   }
 
   /** The daemons keep the id and the name with which they have started. */

@@ -5,9 +5,9 @@ import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
 import { allowGroup } from '../corosync/access.ts';
 import type { Log } from '../log.ts';
-import { ExecutorKeeper } from './executor-keeper.ts';
 import { parseResetOptions, prepareHostReset } from './host-reset.ts';
 import { InitNotifier } from './init-notifier.ts';
+import { Keeper } from './keeper.ts';
 import {
   type ClusterAccount,
   dropPrivileges,
@@ -45,8 +45,8 @@ export class SystemService {
   }
 
   /** Must precede `continueAsClusterUser`. */
-  startExecutorKeeper(): ExecutorKeeper | undefined {
-    return this.#notifier.isStartedBySystemd ? ExecutorKeeper.start(this.log) : undefined;
+  startKeeper(): Keeper | undefined {
+    return this.#notifier.isStartedBySystemd ? Keeper.start(this.log) : undefined;
   }
 
   waitForPredecessor(): Promise<boolean> {

@@ -1,7 +1,7 @@
 /**
- * Gets `pacemakerd` an executor for its shutdown. systemd starts no unit while `pacemaker.service` has a stop job, and
- * `pacemakerd` is no longer root then. So it starts `packaging/service-control` as a child while it is root. That script
- * starts an executor only if systemd does not, and ends it when its own input ends.
+ * Starts the daemons that `pacemakerd` needs where systemd does not: an executor while `pacemaker.service` has a stop job, and
+ * a Corosync that has crashed. `pacemakerd` is no longer root then. So it starts `packaging/service-control` as a child while
+ * it is root. That script checks each request, and ends its executor when its own input ends.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -10,20 +10,20 @@ import type { Readable, Writable } from 'node:stream';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import type { Log } from '../log.ts';
 
-export class ExecutorKeeper {
+export class Keeper {
   readonly #script: ChildProcessByStdio<Writable, Readable, null>;
   readonly #ended: Promise<void>;
   #isAnswerPending = false;
   #isClosed = false;
 
   /** Only the packages have the script. */
-  static start(log: Log): ExecutorKeeper | undefined {
+  static start(log: Log): Keeper | undefined {
     const path = join(findProjectFolder(), 'scripts/service-control');
-    return existsSync(path) ? new ExecutorKeeper(path, log) : undefined;
+    return existsSync(path) ? new Keeper(path, log) : undefined;
   }
 
   private constructor(path: string, log: Log) {
-    this.#script = spawn(path, ['keep-executor'], { stdio: ['pipe', 'pipe', 'inherit'] });
+    this.#script = spawn(path, ['keep'], { stdio: ['pipe', 'pipe', 'inherit'] });
     this.#script.stdout.on('data', () => {
       this.#isAnswerPending = false;
     });
@@ -38,11 +38,11 @@ export class ExecutorKeeper {
     });
   }
 
-  /** Called after each failed attempt to connect to the executor. */
-  requestExecutor(): void {
+  /** May be dropped, so the caller repeats it while the daemon is missing. */
+  request(daemon: 'executor' | 'corosync'): void {
     if (this.#isAnswerPending || this.#isClosed) return;
     this.#isAnswerPending = true;
-    this.#script.stdin.write('\n');
+    this.#script.stdin.write(`${daemon}\n`);
   }
 
   /** Resolves when the script's executor has ended, so that it never runs beside the next one of systemd. */
