@@ -110,6 +110,11 @@ export class ExactFailCountChecker extends Checker {
 
   override resultReported(node: NodeName, { action, status, exitStatus, result }: ExecutorResult): void {
     const { resource, operation, interval, userData } = action;
+    // A remote node leaves the cluster when its connection stops or fails, and its attributes go with it.
+    const hasEnded =
+      operation === 'stop' || (interval > 0 && status !== EXECUTION.cancelled && exitStatus !== 0);
+    if (hasEnded && this.#world.findRemoteHost(resource) !== undefined)
+      this.#excuse(count => count.node === resource);
     if (interval === 0 || status === EXECUTION.cancelled || !this.#countedResources.has(resource)) return;
     if (exitStatus === parseTransitionKey(userData ?? '')?.expectedExitStatus) return;
     const { settings, isComplete, now, verdicts } = this.#world;
