@@ -91,17 +91,16 @@ export function writeNodeAttribute(turn: Turn, node: NodeName, name: string, val
   turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'attribute-write', body } });
 }
 
-/** Without `which`, all attributes of a node that has left. */
-export function deleteAttributes(
-  turn: Turn,
-  node: NodeName,
-  which?: { name: string } | { pattern: string },
-): void {
-  const body = which && ({ kind: 'attribute', operation: 'delete', ...which, node } as const);
-  turn.effects.push({
-    kind: 'send-to-attributes',
-    body: body ? { kind: 'attribute-write', body } : { kind: 'clear-node', node, reason: 'departed' },
-  });
+export function deleteMatchingAttributes(turn: Turn, node: NodeName, which: AttributeSelection): void {
+  const body = { kind: 'attribute', operation: 'delete', ...which, node } as const;
+  turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'attribute-write', body } });
+}
+
+type AttributeSelection = { readonly name: string } | { readonly pattern: string };
+
+/** All attributes of a node that has left. */
+export function deleteAttributes(turn: Turn, node: NodeName): void {
+  turn.effects.push({ kind: 'send-to-attributes', body: { kind: 'clear-node', node, reason: 'departed' } });
 }
 
 /** The controller handles no event after this one. */

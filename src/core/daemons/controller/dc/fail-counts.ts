@@ -23,7 +23,7 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import type { Member } from '../../contract.ts';
 import { listHistories, nodeStateOf } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
-import { deleteAttributes, epochSeconds, log, type Turn, updateDcState } from '../turn.ts';
+import { deleteMatchingAttributes, epochSeconds, log, type Turn, updateDcState } from '../turn.ts';
 import { resultIdentity } from './cib-changes.ts';
 
 /** No attribute changes if the failure was counted before. */
@@ -114,5 +114,5 @@ export function clearFailCounts(
   turn: Turn,
   selection: FailCountSelection & { readonly node: NodeName },
 ): void {
-  deleteAttributes(turn, selection.node, { pattern: createFailCountPattern(selection) });
+  deleteMatchingAttributes(turn, selection.node, { pattern: createFailCountPattern(selection) });
 }

@@ -23,7 +23,7 @@ import {
 } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { ControllerState } from '../state.ts';
-import { hasJoined, send, type Turn, updateDcState } from '../turn.ts';
+import { getDcState, hasJoined, send, type Turn, updateDcState } from '../turn.ts';
 import { listCarriedAgents } from './carried-actions.ts';
 
 /** In the whole cluster. The DC encodes so many in about 0.1 s. Further ones follow the results. */
@@ -143,8 +143,8 @@ export function recordQueuedOrders(turn: Turn, node: NodeName): void {
 
 /** `ready`: the CIB has the present state of the cluster. */
 export function recallQueuedOrders(turn: Turn, ready: boolean): void {
-  const { dcState } = turn.state;
-  if (dcState?.activeTransition === undefined || dcState.filledQueues.size === 0) return;
+  const dcState = getDcState(turn);
+  if (dcState.activeTransition === undefined || dcState.filledQueues.size === 0) return;
   if (ready && dcState.activeTransition.abortPriority === 0) return;
   const busyNodes = new Set(getRunningActions(dcState.activeTransition).map(nodeOf));
   const recalls = new Map(dcState.recalls);

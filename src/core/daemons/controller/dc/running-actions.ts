@@ -22,7 +22,7 @@ import { idOf } from '../../../xml/element.ts';
 import { findMigrationsTo } from '../migration/protocol.ts';
 import { listHistories, nodeStateOf, readAgent } from '../node/history.ts';
 import type { ControllerState } from '../state.ts';
-import { log, type Turn, updateDcState } from '../turn.ts';
+import { getDcState, log, type Turn, updateDcState } from '../turn.ts';
 import { findRunningAction } from './carried-actions.ts';
 import { setActionDeadline } from './dispatch.ts';
 import { listServedNodes } from './fail-counts.ts';
@@ -46,7 +46,7 @@ export function replaceRunningActions(turn: Turn, node: NodeName, orders: readon
 }
 
 export function adoptActions(turn: Turn, node: NodeName, orders: readonly ResourceOrder[]): void {
-  const { dcState } = turn.state;
+  const dcState = getDcState(turn);
   // The first run of a monitor changes nothing, and may be hours away. So does a probe that no DC has ordered.
   const unknown = orders.filter(
     ({ transitionKey, operationKey }) =>
@@ -54,7 +54,7 @@ export function adoptActions(turn: Turn, node: NodeName, orders: readonly Resour
       !transitionKey.endsWith(NO_DC) &&
       !findRunningAction(dcState, transitionKey),
   );
-  if (dcState === undefined || unknown.length === 0) return;
+  if (unknown.length === 0) return;
   const lastTransition = dcState.lastTransition + Number(dcState.activeTransition === undefined);
   const transition =
     dcState.activeTransition ?? beginTransition({ id: lastTransition, settings: {}, synapses: [] });

@@ -10,6 +10,7 @@
  */
 
 import { assert } from '../../../base/assert.ts';
+import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { addFencedInstances } from '../../../cib/fenced-instances.ts';
@@ -99,9 +100,9 @@ function prepareCib(turn: Turn): boolean {
 
 /** Requires that the CIB has `expected="down"` for these nodes: without it, a node that leaves would be fenced. */
 function sendShutdownOrders(turn: Turn): void {
-  for (const [node, status] of turn.state.dcState?.shutdownOrders ?? []) {
+  for (const [node, status] of getDcState(turn).shutdownOrders) {
     if (status === 'sent') continue;
-    updateDcState(turn, { shutdownOrders: new Map(turn.state.dcState?.shutdownOrders).set(node, 'sent') });
+    updateDcState(turn, { shutdownOrders: withEntry(getDcState(turn).shutdownOrders, node, 'sent') });
     send(turn, node, { kind: 'do_shutdown' });
   }
 }
@@ -194,9 +195,8 @@ function findRunReason(dcState: DcState, now: Instant): 'change' | 'follow-up' |
   const { transitionRequest, activeTransition, computing, recheckAt } = dcState;
   if (computing !== undefined || findEarliestRun(dcState) > now) return undefined;
   if (activeTransition !== undefined) return findEarlyRun(dcState, activeTransition, now);
-  return transitionRequest !== undefined || (recheckAt !== undefined && recheckAt <= now)
-    ? 'change'
-    : undefined;
+  const isRecheckDue = recheckAt !== undefined && recheckAt <= now;
+  return transitionRequest !== undefined || isRecheckDue ? 'change' : undefined;
 }
 
 function runScheduler(turn: Turn): void {

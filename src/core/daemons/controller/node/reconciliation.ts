@@ -73,6 +73,7 @@ export function reconcileHistory(turn: Turn): void {
     migrationInputs: [],
   });
   deleteOutdatedRecords(turn, listing, results);
+  // The results are compared with the history from before any of them is recorded.
   const { history } = turn.state.local;
   requestMetadataOfActiveResources(turn, listing);
   reportLostOrders(turn, listing, results);
@@ -152,15 +153,10 @@ const operationKeyOf = ({ resource, operation, interval }: ExecutorAction): stri
   formatOperationKey(resource, operation, interval);
 
 function findHighestCall(history: History, { running, recurring, unacknowledged, known }: Listing): number {
-  let highest = 0;
   const actions = [...running, ...recurring, ...known, ...unacknowledged.map(({ action }) => action)];
-  for (const { asker, call } of actions) {
-    if (asker === 'controller') highest = Math.max(highest, call);
-  }
-  for (const { records } of history.values()) {
-    for (const { call } of records.values()) highest = Math.max(highest, call);
-  }
-  return highest;
+  const records = [...history.values()].flatMap(({ records }) => [...records.values()]);
+  const calls = [...actions.filter(({ asker }) => asker === 'controller'), ...records];
+  return calls.reduce((highest, { call }) => Math.max(highest, call), 0);
 }
 
 /** Reports the orders that the executor neither runs nor has finished: it has not received them, or has restarted. */

@@ -12,7 +12,7 @@ import type { XmlElement } from '../../../xml/element.ts';
 import type { Member } from '../../contract.ts';
 import type { ControllerState, WritePurpose } from '../state.ts';
 import {
-  deleteAttributes,
+  deleteMatchingAttributes,
   epochSeconds,
   log,
   send,
@@ -99,7 +99,7 @@ export function handleShutdownRequest(turn: Turn, node: NodeName): void {
 /** Deletes the request of a `pacemakerd` or a connection that has ended. It would stop the next one, or spare the node its fencing. */
 export function deleteShutdownAttribute(turn: Turn, { id, name }: Member, purpose: WritePurpose): void {
   if (findShutdownTime(turn.state.cib, id) === undefined) return;
-  deleteAttributes(turn, name, { name: 'shutdown' });
+  deleteMatchingAttributes(turn, name, { name: 'shutdown' });
   const xpath = `${xpathOfNodeState(id)}/transient_attributes//nvpair[@name='shutdown']`;
   writeCib(turn, { operation: 'delete', xpath }, purpose);
 }

@@ -2,7 +2,7 @@
 
 import { updateState } from '../../../base/turn.ts';
 import { STORAGE_HEALTH, STORAGE_PROBLEM } from '../../../model/storage-attributes.ts';
-import { deleteAttributes, sendAlerts, type Turn, writeNodeAttribute } from '../turn.ts';
+import { deleteMatchingAttributes, sendAlerts, type Turn, writeNodeAttribute } from '../turn.ts';
 import { nodeStateOf, readTransientAttribute } from './history.ts';
 
 export function handleStorageChange(turn: Turn, problem: string | undefined): void {
@@ -26,5 +26,5 @@ function writeStorageAttributes(turn: Turn): void {
   const { name } = turn.env.node;
   writeNodeAttribute(turn, name, STORAGE_HEALTH, storageProblem === undefined ? 'green' : 'red');
   if (storageProblem !== undefined) writeNodeAttribute(turn, name, STORAGE_PROBLEM, storageProblem);
-  else deleteAttributes(turn, name, { name: STORAGE_PROBLEM });
+  else deleteMatchingAttributes(turn, name, { name: STORAGE_PROBLEM });
 }

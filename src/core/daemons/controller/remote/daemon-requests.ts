@@ -10,7 +10,7 @@ import { runLocally } from '../node/local-probes.ts';
 import { writeStartState } from '../node/start-state.ts';
 import type { Connection } from '../state.ts';
 import {
-  deleteAttributes,
+  deleteMatchingAttributes,
   epochSeconds,
   log,
   sendToExecutor,
@@ -31,7 +31,7 @@ export function applyDaemonState(turn: Turn, name: NodeName, remote: RemoteState
   const hasContinued = remote?.isExpectedUp === true;
   if (hasContinued && uptimeSeconds >= MIN_UPTIME_SECONDS) return;
   // The agents set their promotion scores again when they are probed.
-  if (hasContinued) deleteAttributes(turn, name, { pattern: '^master-' });
+  if (hasContinued) deleteMatchingAttributes(turn, name, { pattern: '^master-' });
   if (startState === 'standby' || startState === 'online')
     writeStartState(turn, { id: nodeId(name), name, type: 'remote' }, startState);
 }
