@@ -130,3 +130,18 @@ test('a monitor that is ordered again before its first result takes one slot, no
     executeOrder(turn, { ...order, operation: 'monitor', attributes: { CRM_meta_interval } });
   assert.deepEqual([...turn.state.local.running.keys()], [2, 3]);
 });
+
+test('a stop cancels a monitor that has neither a result nor a record, so that its slot becomes free', () => {
+  const turn = createDcTurn();
+  const history = new Map([['r', { agent: order.resource, records: new Map() }]]);
+  updateLocal(turn, { executor: 'ready', history });
+  for (const CRM_meta_interval of ['10000', '20000']) {
+    updateLocal(turn, { history });
+    executeOrder(turn, { ...order, operation: 'monitor', attributes: { CRM_meta_interval } });
+  }
+  executeOrder(turn, order);
+  const cancelled = turn.effects.flatMap(({ request }) =>
+    request?.kind === 'cancel' ? request.interval : [],
+  );
+  assert.deepEqual(cancelled, [20_000, 10_000], 'the recorded one and the other, each once');
+});

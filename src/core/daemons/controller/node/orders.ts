@@ -210,7 +210,12 @@ function stopParameters(turn: Turn, resource: string, orderParameters: Parameter
 
 /** Cancels the recurring operations before an operation that changes the resource; the transition schedules them again. */
 function cancelRecurringOperations(turn: Turn, resource: string): void {
-  for (const { operation = 'monitor', interval } of listRecords(turn.state, resource).filter(isRecurring))
+  const records = listRecords(turn.state, resource).filter(isRecurring);
+  // A stop would end such an operation without a result, and its call would keep its slot for ever.
+  const unrecorded = [...turn.state.local.running.values()]
+    .filter(action => action.resource === resource && isRecurring(action))
+    .filter(({ interval }) => !records.some(record => record.interval === interval));
+  for (const { operation = 'monitor', interval } of [...records, ...unrecorded])
     sendToExecutor(turn, { kind: 'cancel', resource, operation, interval: milliseconds(interval) });
   deleteRecords(turn, resource, record => isRecurring(record) && !isLastFailure(record));
 }
