@@ -27,14 +27,17 @@ export function handleResult(turn: Turn, result: ExecutorResult): void {
   sendAlerts(turn, { kind: 'resource', node: turn.env.node.name, result });
   const running = new Map(turn.state.local.running);
   if (running.delete(action.call)) updateLocal(turn, { running });
-  // The history may have been deleted, and the recurring operation with it, before this result arrived.
-  const isOutdated = action.interval > 0 && !turn.state.local.history?.has(action.resource);
-  const hasRecord = status !== EXECUTION.cancelled && action.operation !== 'notify' && !isOutdated;
-  if (hasRecord) recordResult(turn, result);
-  else acknowledgeResults(turn, [result.result]);
-  if (status === EXECUTION.cancelled) handleCancellation(turn, action);
-  // The exit status of a notification is ignored.
-  else if (action.operation === 'notify') acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
+  if (status === EXECUTION.cancelled) {
+    acknowledgeResults(turn, [result.result]);
+    handleCancellation(turn, action);
+  } else if (action.operation === 'notify') {
+    acknowledgeResults(turn, [result.result]);
+    // The exit status of a notification is ignored.
+    acknowledgeOrder(turn, action.userData ?? '', SUCCESS);
+  } else if (action.interval > 0 && !turn.state.local.history?.has(action.resource)) {
+    // The history was deleted, and the recurring operation with it, before this result arrived.
+    acknowledgeResults(turn, [result.result]);
+  } else recordResult(turn, result);
 }
 
 type Cancelled = Pick<ExecutorAction, 'resource' | 'operation' | 'interval' | 'userData'>;
