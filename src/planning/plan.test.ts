@@ -165,8 +165,8 @@ test('a remedy ends a standby and moves, and deletes a constraint only if it mus
     createPlanner(cluster)
       .remedy({ resource, node })
       .steps.map(({ verb, subject }) => `${verb} ${subject}`);
-  assert.deepEqual(listSteps('res-Apache', 'hamper'), ['online hamper', 'move grp-Www']);
-  assert.deepEqual(listSteps('res-Backup', 'punnet'), ['delete loc-Backup-tape', 'move res-Backup']);
+  assert.deepEqual(listSteps('res-Apache', 'hamper'), ['move grp-Www', 'online hamper']);
+  assert.deepEqual(listSteps('res-Backup', 'punnet'), ['move res-Backup', 'delete loc-Backup-tape']);
   assert.deepEqual(listSteps('res-Backup', 'trug'), []);
 });
 

@@ -10,6 +10,7 @@ import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
 import { type Interruption, listInterruptions } from '../core/rehearsal/interruptions.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
+import { editOnPaper } from '../core/rehearsal/paper-edit.ts';
 import { executePossible } from '../core/rehearsal/paper-transition.ts';
 import { collectEffects, settle } from '../core/rehearsal/settle.ts';
 import { injectChanges } from '../core/rehearsal/simulate.ts';
@@ -20,7 +21,7 @@ import {
   listPlannedActions,
   type PlannedAction,
 } from '../core/rehearsal/timeline.ts';
-import { applyEdit, type Edit } from '../core/scheduler/explain/edit.ts';
+import type { Edit } from '../core/scheduler/explain/edit.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
@@ -199,7 +200,7 @@ function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
         return { kind: isCleared(online) ? 'clear-history' : 'clear-failures', resource: id, node: name };
       }),
     )
-    .reduce((cib, edit) => applyEdit(cib, edit) ?? cib, input.cib);
+    .reduce(editOnPaper, input.cib);
 }
 
 function appendActions(

@@ -1,6 +1,6 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
 import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
-import { applyEdit, type Edit } from '../scheduler/explain/edit.ts';
+import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
 import {
   findResource,
@@ -14,6 +14,7 @@ import { isFencing, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
+import { editOnPaper } from './paper-edit.ts';
 import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
 import { type SettledCluster, settle } from './settle.ts';
 
@@ -75,7 +76,7 @@ export class RemedySearch {
     const key = JSON.stringify(changes);
     let settled = this.#rehearsals.get(key);
     if (settled === undefined) {
-      const cib = changes.reduce((changed, edit) => applyEdit(changed, edit) ?? changed, this.#input.cib);
+      const cib = changes.reduce(editOnPaper, this.#input.cib);
       const first = cib === this.#input.cib ? this.#present : schedule({ ...this.#input, cib });
       settled = settle(this.#input, { begun: [first] });
       this.#rehearsals.set(key, settled);
@@ -107,11 +108,14 @@ function readOutcome(settled: SettledCluster, { subject, node, decision }: Expla
   return { kind: 'action', action: subject, isPlanned };
 }
 
-/** A start that is still planned at the end of the rehearsal never begins, for example after a fencing without a device. */
+/** A start that is still planned at the end of the rehearsal never begins, for example after a fencing without a device. A failed instance stays failed. */
 const isReached = ({ resources }: Cluster, { resource, node }: Placement): boolean =>
   resources
     .flatMap(getPrimitives)
-    .some(part => getXmlId(part) === resource && part.activeOn.some(({ name }) => name === node));
+    .some(
+      part =>
+        getXmlId(part) === resource && !part.flags.failed && part.activeOn.some(({ name }) => name === node),
+    );
 
 function listFencedNodes(cluster: Cluster, id: string): readonly string[] {
   const resource = findResource(cluster, id);

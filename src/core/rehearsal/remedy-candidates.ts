@@ -18,6 +18,7 @@ const EFFORTS: Readonly<Record<Edit['kind'], number>> = {
   'clear-failures': 0,
   'correct-parameters': 0,
   'install-software': 0,
+  'start-remote': 0,
   'restore-connection': 1,
   'end-standby': 1,
   'end-maintenance': 1,
@@ -28,6 +29,7 @@ const EFFORTS: Readonly<Record<Edit['kind'], number>> = {
   'delete-constraint': 6,
   'disable-operation': 7,
   'clear-history': 8,
+  'stop-by-hand': 8,
   'reset-health': 9,
   'node-online': 10,
   'gain-quorum': 11,
@@ -54,7 +56,7 @@ export function listCandidates(
 ): readonly Candidate[] {
   const { reasons } = explanation;
   const listEdits = (selected: readonly Reason[]): Candidate =>
-    distinct(collectChanges(selected).map(edit => addRepair(cluster, edit)))
+    distinct(collectChanges(selected).flatMap(edit => addReturns(cluster, addRepair(cluster, edit))))
       .filter(edit => isAllowed(edit) && !isRemovalOfProtection(findDataRisk(cluster, edit)))
       .sort((left, right) => getEffort(left) - getEffort(right));
   const listEditsFor = (name: string): Candidate =>
@@ -62,12 +64,16 @@ export function listCandidates(
   const edits = listEdits(reasons);
   const nodes = new Set(reasons.flatMap(({ node }: CommonFields) => node ?? []));
   const combine = (isSelected: (edit: Edit) => boolean): readonly Candidate[] =>
-    [...edits.map(edit => [edit]), ...[...nodes].map(listEditsFor), edits].map(list =>
+    [...edits.map(edit => addReturns(cluster, edit)), ...[...nodes].map(listEditsFor), edits].map(list =>
       list.filter(isSelected),
     );
   const moves = listMoves(cluster, explanation).filter(isAllowed);
+  // The move comes first: after the other changes alone, the service could settle on another node.
   const addMoves = (isSelected: (edit: Edit) => boolean): readonly Candidate[] =>
-    moves.map(move => [...listEditsFor(move.node).filter(isSelected), move]);
+    moves.map(move => [
+      move,
+      ...listEditsFor(move.node).filter(edit => isSelected(edit) && !endsMove(edit, move)),
+    ]);
   return distinct([
     ...combine(keepsConstraints),
     ...moves.map(move => [move]),
@@ -82,9 +88,13 @@ const distinct = <Value>(values: readonly Value[]): Value[] => [
   ...new Map(values.map(value => [JSON.stringify(value), value])).values(),
 ];
 
-/** After these results, the next start fails in the same way: a cleanup alone is no remedy. */
+/** In these cases the next probe or start has the same result again: a cleanup alone is no remedy. */
 function addRepair({ status }: Cluster, edit: Edit): Edit {
-  if (edit.kind !== 'clear-failures') return edit;
+  if (edit.kind !== 'clear-failures' && edit.kind !== 'clear-history') return edit;
+  const { activeOn = [] } = status.resourceById.get(edit.resource) ?? {};
+  if (edit.kind === 'clear-history') return activeOn.length > 1 ? { ...edit, kind: 'stop-by-hand' } : edit;
+  const remote = status.nodeByName.get(edit.resource);
+  if (remote?.kind === 'remote' && !remote.online) return { ...edit, kind: 'start-remote' };
   const resource = stripInstanceNumber(edit.resource);
   const { operation = '', exitStatus } =
     status.failures.findLast(
@@ -98,7 +108,17 @@ function addRepair({ status }: Cluster, edit: Edit): Edit {
     : edit;
 }
 
+/** Quorum returns with nodes, and these can get the service. */
+function addReturns({ status }: Cluster, edit: Edit): Candidate {
+  if (edit.kind !== 'gain-quorum') return [edit];
+  const absent = status.nodes.filter(({ kind, online }) => kind === 'cluster' && !online);
+  return [...absent.map(({ name }): Edit => ({ kind: 'node-online', node: name })), edit];
+}
+
 type Move = Extract<Edit, { readonly kind: 'move' }>;
+
+const endsMove = (edit: Edit, { resource }: Move): boolean =>
+  edit.kind === 'delete-constraint' && edit.constraint === `cli-prefer-${resource}`;
 
 /** Of the resources that the subject must run with, and of the subject itself to the node of the question. */
 function listMoves(cluster: Cluster, { subject, node, goal, reasons }: Explanation): readonly Move[] {

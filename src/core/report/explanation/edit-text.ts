@@ -16,6 +16,10 @@ export function formatEdit(edit: Edit): string {
       return `correct the parameters of ${edit.resource}, which its agent rejects`;
     case 'install-software':
       return `install what the agent of ${edit.resource} lacks on ${edit.node}, then clear its failures there`;
+    case 'start-remote':
+      return `make sure that pacemaker-remoted runs on ${edit.resource}, then clear the failures of its connection on ${edit.node}`;
+    case 'stop-by-hand':
+      return `stop ${edit.resource} on ${edit.node} by hand (crm_resource --force-stop), then refresh it there`;
     case 'set-option':
       return `set cluster option ${edit.name}=${edit.value}`;
     case 'set-meta':

@@ -45,11 +45,15 @@ export type Edit =
     }
   /** An administrator states that a lost node is off. */
   | { readonly kind: 'confirm-fencing'; readonly node: string }
-  | { readonly kind: 'clear-failures' | 'install-software'; readonly resource: string; readonly node: string }
+  | {
+      readonly kind: 'clear-failures' | 'install-software' | 'start-remote';
+      readonly resource: string;
+      readonly node: string;
+    }
   /** The new parameters are unknown. Their change clears the failures on all nodes. */
   | { readonly kind: 'correct-parameters'; readonly resource: string }
   /** The node has no record of the resource. */
-  | { readonly kind: 'clear-history'; readonly resource: string; readonly node: string }
+  | { readonly kind: 'clear-history' | 'stop-by-hand'; readonly resource: string; readonly node: string }
   /** The agent that tests a connection of the node reports that it works. */
   | {
       readonly kind: 'restore-connection';
@@ -186,6 +190,8 @@ function editNode(
       });
     case 'clear-failures':
     case 'install-software':
+    case 'start-remote':
+    case 'stop-by-hand':
     case 'clear-history':
       return editNodeElements(cib, edit.node, {
         keepsAttribute: name => !isFailureOf(name, edit.resource),
@@ -209,7 +215,7 @@ function clearHistory(
   { kind, resource }: { readonly kind: string; readonly resource: string },
 ): XmlElement | undefined {
   if (!isHistoryOf(history, resource)) return history;
-  if (kind === 'clear-history') return undefined;
+  if (kind === 'clear-history' || kind === 'stop-by-hand') return undefined;
   return rewrite(history, operation => (hasFailed(operation) ? undefined : 'skip'));
 }
 
