@@ -35,7 +35,7 @@ export function AlertsPage(): ReactNode {
   );
   return (
     <div className="page">
-      <Title text="Alerts" hint="the cluster runs a program for each event">
+      <Title text="Alerts" hint="the cluster runs a program for each incident or event">
         <Permitted to="configure">
           <Button kind="main" onClick={() => dialogStore.set(<AlertDialog />)}>
             Add an alert…
@@ -90,6 +90,7 @@ const Recipient = ({ id, path, recipient, kinds }: AlertRecipient): ReactNode =>
 );
 
 const EVENTS = [
+  ['meta incidents=true', 'incidents: one alert with the story, and one when it is resolved'],
   ['', 'nodes, fencing and resources'],
   ['select nodes fencing', 'nodes and fencing'],
   ['select fencing', 'fencing'],

@@ -130,7 +130,9 @@ function Header({ overview }: { readonly overview: Overview }): ReactNode {
     <header className="bar">
       <h1>{name}</h1>
       <span role="status">
-        <StateSymbol name={urgent === 0 ? 'running' : 'attention'} />
+        <StateSymbol
+          name={problems[0]?.severity === 'failed' ? 'failed' : urgent === 0 ? 'running' : 'attention'}
+        />
         <strong>{urgent === 0 ? 'All is well' : `${urgent} need${urgent === 1 ? 's' : ''} attention`}</strong>
       </span>
       <span className="wide">

@@ -12,8 +12,9 @@ import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { applyStep } from './apply-step.ts';
+import { undoDifferences } from './procedures/undo.ts';
 import { hideSecrets } from './secrets.ts';
-import { compareTexts } from './statements.ts';
+import { compareTexts, type Difference } from './statements.ts';
 import { isTicketVerb, type Step } from './steps.ts';
 
 /** The parts are applied in this order. */
@@ -22,6 +23,8 @@ export interface Change {
   readonly text?: string | undefined;
   /** New and changed objects. */
   readonly update?: string | undefined;
+  /** An earlier change that is taken back. */
+  readonly undo?: readonly Difference[] | undefined;
   readonly steps?: readonly Step[] | undefined;
 }
 
@@ -52,12 +55,19 @@ const formatSection = memoize((configuration: XmlElement) =>
 
 export const formatText = (cib: XmlElement): string => formatSection(getConfiguration(cib));
 
-export function applyChange(cib: XmlElement, { text, update, steps = [] }: Change, now: Instant): ChangedCib {
+export function applyChange(
+  cib: XmlElement,
+  { text, update, undo, steps = [] }: Change,
+  now: Instant,
+): ChangedCib {
   const draft = new Draft(cib);
   const problems = [
     ...(text === undefined ? [] : replaceText(draft, text)),
     ...(update === undefined ? [] : loadText(draft, update, 'update')),
   ];
+  const undone = undo && undoDifferences(draft.cib, undo);
+  if (undone !== undefined && 'problem' in undone) problems.push({ message: undone.problem });
+  else if (undone !== undefined) draft.cib = undone.cib;
   for (const step of steps) {
     const result = applyStep(draft.cib, step, now);
     if ('problem' in result) problems.push({ object: step.subject, message: result.problem });

@@ -1,8 +1,9 @@
 /** The record of events as the entries of the API and the page. One entry has a transition with all its actions. */
 import { formatElapsed } from '../core/base/duration-text.ts';
+import { memoize } from '../core/base/memoize.ts';
 import { listAbsences, type Precision, type RecordedAbsence } from '../core/events/absences.ts';
 import { type ClusterEvent, type Decision, type EventOfKind, listSubjects } from '../core/events/event.ts';
-import { isCause } from '../core/events/incidents.ts';
+import { isCause, isScore } from '../core/events/incidents.ts';
 import {
   describeDecision,
   describeEvent,
@@ -13,6 +14,7 @@ import {
 import { isChanging, type TimedAction } from '../core/rehearsal/timeline.ts';
 import { formatOutcome } from '../core/report/status/operation-text.ts';
 import { formatNames } from './names.ts';
+import { listChanges } from './procedures/undo.ts';
 import type { Difference } from './statements.ts';
 
 export const ENTRY_KINDS = ['transition', 'failure', 'configuration', 'request', 'node', 'fencing'] as const;
@@ -26,12 +28,14 @@ export interface JournalEntry {
   readonly text: string;
   readonly details: string;
   readonly isProblem: boolean;
+  /** A promotion score, or a note of an agent or of the cluster in the configuration. */
+  readonly isBackground?: true;
   /** Resources, nodes and other objects. */
   readonly subjects: readonly string[];
   readonly differences: readonly Difference[];
   /** The finished actions of a transition. `failure` is empty after a success. */
   readonly actions: readonly (TimedAction & { readonly failure: string })[];
-  /** The decisions of a transition with their reasons, or the output of a failed agent. */
+  /** The decisions of a transition with their reasons, the phrases of a change, or the output of a failed agent. */
   readonly lines: readonly string[];
   /** The services that a transition has brought back, and how long they were away. */
   readonly absences: readonly {
@@ -102,10 +106,18 @@ export function listEntries(events: readonly ClusterEvent[]): readonly JournalEn
       ...{ details: '', isProblem: isProblem(first), subjects: [...new Set(listSubjects(first))] },
       ...{ differences: [], actions: [], absences: [] },
       lines: group.events.flatMap(event => (event.kind === 'output' ? event.lines : [])),
+      ...(isBackground(first) && { isBackground: true as const }),
       ...(group.isTransition ? describeTransition(group, absences) : describeSingle(first)),
     };
   });
 }
+
+/** The check of a change parses its statements, and the entries are listed again after each event. */
+const isBackground = memoize(
+  (event: ClusterEvent): boolean =>
+    isScore(event) ||
+    (event.kind === 'configuration' && !event.isDrop && listChanges([event])[0]?.isByAdministrator === false),
+);
 
 type Description = Pick<JournalEntry, 'kind' | 'text'> & Partial<JournalEntry>;
 
@@ -142,6 +154,7 @@ function describeSingle(event: ClusterEvent): Description {
         text: `${formatNames(subjects)} ${verb}`,
         details: `by ${user} with ${client} on ${node}`,
         differences,
+        lines: event.summaries,
       };
     }
     case 'result':

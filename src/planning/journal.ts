@@ -7,6 +7,8 @@ import { EMPTY_RECORD, mergeEvents } from '../core/events/record.ts';
 import type { Durations } from '../core/rehearsal/timeline.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { type JournalEntry, listEntries } from './history-entries.ts';
+import { type IncidentSummary, summarizeIncidents } from './incident-summaries.ts';
+import { listChanges, type RecordedChange } from './procedures/undo.ts';
 
 const MAX_ENTRIES = 2000;
 /** The CIB changes a few times while the scheduler runs. */
@@ -20,6 +22,7 @@ export class Journal {
   readonly #recentCibs = new Map<string, XmlElement>();
   #record = EMPTY_RECORD;
   #entries: readonly JournalEntry[] | undefined;
+  #incidents: readonly IncidentSummary[] | undefined;
 
   /** `saveInput` gets the CIB before a transition. `earlierEntries` are from releases without a record of events. */
   constructor(
@@ -43,6 +46,16 @@ export class Journal {
   /** The oldest first. */
   get events(): readonly ClusterEvent[] {
     return this.#record.events;
+  }
+
+  get incidents(): readonly IncidentSummary[] {
+    this.#incidents ??= summarizeIncidents(this.#record.events);
+    return this.#incidents;
+  }
+
+  /** Those of administrators. */
+  get changes(): readonly RecordedChange[] {
+    return listChanges(this.#record.events).filter(({ isByAdministrator }) => isByAdministrator);
   }
 
   /** The last duration of each successful operation. */
@@ -76,6 +89,7 @@ export class Journal {
     if (added.length === 0 && isLive) return;
     this.#record = record;
     this.#entries = undefined;
+    this.#incidents = undefined;
     this.revision += 1;
     for (const event of isLive ? added : []) {
       const cib = event.kind === 'decision' ? this.#recentCibs.get(event.cibVersion) : undefined;

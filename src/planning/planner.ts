@@ -9,7 +9,9 @@ import {
   simulateNodeLosses,
 } from '../core/rehearsal/node-loss.ts';
 import { settle } from '../core/rehearsal/settle.ts';
+import type { Durations } from '../core/rehearsal/timeline.ts';
 import { type Answer, describeAnswer } from '../core/report/explanation/answer.ts';
+import { listInvolvedIds } from '../core/report/explanation/last-events.ts';
 import { explain, type Question as Subject } from '../core/scheduler/explain/explain.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
@@ -33,6 +35,8 @@ import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
 import { describeIntents } from './intents.ts';
 import { findPlaces, type Places } from './places.ts';
 import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
+import { abandonProcedure, beginProcedure, findNextStep, planProcedure } from './procedures/procedure.ts';
+import type { Procedure, ProcedureRequest } from './procedures/stage.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
 
@@ -82,6 +86,36 @@ export class Planner {
   remedy(place: Place) {
     const explanations = listExplanations(this.#present, { about: 'resource', ...place });
     return findSteps(this.#input, this.#present, explanations);
+  }
+
+  /** The objects whose change can have stopped a service that is down. */
+  involved(resource: string): readonly string[] {
+    return [
+      ...listInvolvedIds(this.#status, listExplanations(this.#present, { about: 'resource', resource })),
+    ];
+  }
+
+  procedurePlan({
+    request,
+    durations,
+  }: {
+    readonly request: ProcedureRequest;
+    readonly durations?: Durations;
+  }) {
+    const { refusals, steps, notes, plan } = planProcedure(this.#input, request, { durations });
+    return { refusals, steps, notes, plan };
+  }
+
+  procedureBegin(request: ProcedureRequest) {
+    return beginProcedure(this.#input, request);
+  }
+
+  procedureStep(procedure: Procedure) {
+    return findNextStep(this.#input, procedure);
+  }
+
+  procedureEnd(procedure: Procedure) {
+    return abandonProcedure(this.#input, procedure);
   }
 
   operations(resource: string) {

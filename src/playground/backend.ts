@@ -1,4 +1,6 @@
 /** Answers the questions and requests of the page from a model, in place of a server. */
+
+import { ProcedureRuns } from '../client/procedure-runs.ts';
 import { instant } from '../core/base/time.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
@@ -7,11 +9,13 @@ import { formatXml } from '../core/xml/format.ts';
 import { type Backend, publish, type RequestOptions } from '../page/data/live.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { answer, Planner } from '../planning/planner.ts';
+import type { ProcedureRequest } from '../planning/procedures/stage.ts';
 import { type Model, PaperModel } from './models.ts';
 
 export class LocalBackend implements Backend {
   readonly model: Model;
   readonly #planner: Planner;
+  readonly #runs = new ProcedureRuns();
   #shownCib: XmlElement | undefined;
 
   constructor(model: Model) {
@@ -28,6 +32,12 @@ export class LocalBackend implements Backend {
 
   async request<Reply>(line: string, { query = {}, body }: RequestOptions = {}): Promise<Reply> {
     if (line === 'GET history') return this.model.journal.entries as Reply;
+    if (line === 'GET incidents') return this.model.journal.incidents as Reply;
+    const [method, section, id = '', verb] = line.split(/[ /]/);
+    if (verb === 'drain') return this.#begin({ kind: verb, node: id }, query) as Reply;
+    if (verb === 'switchover')
+      return this.#begin({ kind: verb, resource: id, node: query.node }, query) as Reply;
+    if (section === 'procedures') return this.#runs[method === 'GET' ? 'read' : 'interrupt'](id) as Reply;
     if (line === 'POST changes') return this.#commit(body as Change, query) as Reply;
     if (line.endsWith('/replay'))
       return this.#replay(Number(line.split('/')[1]), query.configuration) as Reply;
@@ -65,6 +75,23 @@ export class LocalBackend implements Backend {
     }
     this.publish();
     return { plan };
+  }
+
+  async #begin(request: ProcedureRequest, { plan: onlyPlan }: Partial<Record<string, string>>) {
+    const planned = await this.query('procedurePlan', { request, durations: this.model.journal.durations });
+    if (onlyPlan !== undefined) return planned;
+    if (this.#runs.isBusy) throw new Error('Another switchover or drain is running');
+    const run = this.#runs.start(`${Date.now()}`, request, {
+      readInput: async () => this.#input,
+      request: async body => {
+        const reply = this.model.request(body);
+        this.publish();
+        return reply;
+      },
+      sleep: milliseconds => new Promise(resolve => setTimeout(resolve, milliseconds)),
+      elapsedMs: () => this.model.now,
+    });
+    return { ...planned, run };
   }
 
   #replay(id: number, configuration: string | undefined) {

@@ -62,7 +62,8 @@ test('the list of writes covers each route and verb', async context => {
     Object.keys(methods).map(method => `${method} ${path.slice('/api/v1/'.length)}`),
   );
   const patterns = [
-    ...lines.filter(line => !/^get|plan|session|log(in|out)/.test(line)),
+    // api/procedures.test.ts has the routes that need an earlier change, or continue after their reply.
+    ...lines.filter(line => !/^get|plan|session|log(in|out)|switchover|drain|procedures|undo/.test(line)),
     ...VERBS.map(verb => `/${verb}`),
   ];
   for (const pattern of patterns)

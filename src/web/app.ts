@@ -12,6 +12,7 @@ import { FENCING_ROUTES } from './api/fencing.ts';
 import { HISTORY_ROUTES } from './api/history.ts';
 import { LOG_ROUTES } from './api/logs.ts';
 import { createDescriptionRoute } from './api/openapi.ts';
+import { createProcedureRoutes } from './api/procedures.ts';
 import { addRoutes, MAX_BODY_BYTES } from './api/route.ts';
 import { createStatusRoutes } from './api/status.ts';
 import { createUserRoutes } from './api/users.ts';
@@ -45,6 +46,7 @@ export function createApp(services: Services, monitoring: Hono, pageFolder: stri
   app.get('/', acceptKey(services));
   const routes = [
     ...createStatusRoutes(),
+    ...createProcedureRoutes(),
     ...CHANGE_ROUTES,
     ...HISTORY_ROUTES,
     ...LOG_ROUTES,

@@ -60,7 +60,8 @@ export function findLosses(incident: RecordedIncident, events: readonly ClusterE
 export function describeCause({ events }: RecordedIncident): string {
   const tests = [isFault, isCause, isScore, (event: ClusterEvent) => describeEvent(event).length > 0];
   const first = tests.map(test => events.find(test)).find(Boolean);
-  return (first && describeEvent(first)[0]) ?? '';
+  const short = first?.kind === 'request' && !first.hasFailed ? { ...first, details: '' } : first;
+  return (short && describeEvent(short)[0]) ?? '';
 }
 
 /** `web is down; db was away for 4.2 s`. Empty if no service was interrupted. */

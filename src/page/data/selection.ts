@@ -9,6 +9,7 @@ const FIELDS = [
   'filter',
   'find',
   'event',
+  'incident',
   'lost',
   'standby',
   'revoked',

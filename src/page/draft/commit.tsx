@@ -28,6 +28,7 @@ export function Footer(props: FooterProps): ReactNode {
   const [reason, setReason] = useState('');
   const [isBusy, setBusy] = useState(false);
   const obstacle = findObstacle(props);
+  const warnings = plan?.warnings.length ?? 0;
   const commit = (checked: Plan): void => {
     setBusy(true);
     showFailure(
@@ -40,10 +41,11 @@ export function Footer(props: FooterProps): ReactNode {
   return (
     <div className="commit">
       <p>
-        <StateSymbol name={obstacle === undefined ? 'running' : 'failed'} />
+        <StateSymbol name={obstacle !== undefined ? 'failed' : warnings > 0 ? 'attention' : 'running'} />
         <span>
           {obstacle ?? (
             <>
+              {warnings > 0 && <strong>{count(warnings, 'warning')}. </strong>}
               Based on version <strong>{draft.version}</strong>
             </>
           )}

@@ -182,7 +182,7 @@ export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode
       </ul>
       {hasAgents && (
         <footer>
-          Agents can check their parameters on this node, without root.
+          Agents can also check new and stopped resources, on this node and without root.
           <TrialButton key={plan?.token} run={() => validate(change)}>
             Ask the agents
           </TrialButton>

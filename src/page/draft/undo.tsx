@@ -5,7 +5,7 @@ import type { Change } from '../../planning/change.ts';
 import { isRelease, listDepartures } from '../../planning/departures.ts';
 import type { Difference } from '../../planning/statements.ts';
 import type { Step } from '../../planning/steps.ts';
-import { editDraft, proposeDifferences, reverse } from '../data/draft.ts';
+import { editDraft, propose } from '../data/draft.ts';
 import { showFailure, useLive } from '../data/live.ts';
 import { useHistory, usePlanner } from '../data/queries.ts';
 import { Button, Sheet } from '../parts/controls.tsx';
@@ -16,15 +16,15 @@ interface Differences {
 
 /** A text cannot delete a node. A remote node that has got its statement with an attribute loses only that. */
 const keepNode = (part: Difference): Difference =>
-  part.id.startsWith('node ') && part.after === ''
-    ? { ...part, after: part.before.replace(/\s*\\\n.*/s, '\n') }
+  part.id.startsWith('node ') && part.before === ''
+    ? { ...part, before: part.after.replace(/\s*\\\n.*/s, '\n') }
     : part;
 
 export function UndoButton({ differences }: Differences): ReactNode {
   const { abilities } = useLive();
   return (
     differences.every(part => abilities.includes(getDifferenceAbility(part))) && (
-      <Button onClick={() => proposeDifferences(reverse(differences).map(keepNode))}>Undo…</Button>
+      <Button onClick={() => propose({ undo: differences.map(keepNode) })}>Undo…</Button>
     )
   );
 }

@@ -132,7 +132,8 @@ export function HistoryBegin({ spanMs }: { readonly spanMs: number }): ReactNode
 const MAX_RECENT = 4;
 
 export function RecentEvents(): ReactNode {
-  const { entries, error } = useEntries(DAY_MS);
+  const { entries: all, error } = useEntries(DAY_MS);
+  const entries = all?.filter(({ isBackground }) => !isBackground);
   const countKind = (kind: JournalEntry['kind'], noun: string): string =>
     count(entries?.filter(entry => entry.kind === kind).length ?? 0, noun);
   const summary = (

@@ -2,6 +2,7 @@
 import { type ReactNode, useState } from 'react';
 import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';
+import type { IncidentSummary } from '../../planning/incident-summaries.ts';
 import type { Result } from '../../planning/planner.ts';
 import { useLive } from '../data/live.ts';
 import { useRequest } from '../data/queries.ts';
@@ -16,6 +17,7 @@ import { Effects } from '../parts/effects.tsx';
 import { count, DAY_MS, Time } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import { EventList, HistoryBegin, TimeLine, useEntries } from './events.tsx';
+import { Incidents } from './incidents.tsx';
 
 const SPAN_TITLES = { '': 'All', week: 'Week', day: 'Day', hour: 'Hour' };
 const SPANS = new Map([
@@ -26,12 +28,20 @@ const SPANS = new Map([
 const MIN_SPAN_MS = 60_000;
 const MAX_LISTED = 300;
 
+/** The events stand below the incidents, and the address can name one. */
+const reveal = (element: HTMLElement | null): void =>
+  element?.firstElementChild?.scrollIntoView({ block: 'nearest' });
+
 export function HistoryPage(): ReactNode {
-  const [{ view, filter, event }, { time }] = [useSelection(), useLive()];
+  const [{ view, filter, event }, { time, revision }] = [useSelection(), useLive()];
   const { entries: all, error } = useEntries(SPANS.get(view) ?? Number.POSITIVE_INFINITY);
-  if (all === undefined) return <Pending error={error} />;
-  const entries = all.filter(({ text, details, subjects, lines }) =>
-    `${text} ${details} ${subjects} ${lines}`.toLowerCase().includes(filter.toLowerCase()),
+  const incidents = useRequest<readonly IncidentSummary[]>('GET incidents', revision);
+  if (all === undefined || incidents.answer === undefined)
+    return <Pending error={error ?? incidents.error} />;
+  const entries = all.filter(({ text, details, subjects, lines, isBackground }) =>
+    filter === ''
+      ? !isBackground
+      : `${text} ${details} ${subjects} ${lines}`.toLowerCase().includes(filter.toLowerCase()),
   );
   const selected = all.find(({ id }) => `${id}` === event) ?? entries.at(-1);
   const ofKind = (...kinds: readonly JournalEntry['kind'][]) =>
@@ -53,6 +63,7 @@ export function HistoryPage(): ReactNode {
           onChange={({ target }) => select({ filter: target.value })}
         />
       </Title>
+      <Incidents all={incidents.answer} />
       <Sheet
         title="Time line"
         tools={<Tabs options={SPAN_TITLES} value={view} onChange={view => select({ view })} />}
@@ -75,7 +86,7 @@ export function HistoryPage(): ReactNode {
           )}
         </Sheet>
         {selected !== undefined && (
-          <div key={selected.id}>
+          <div key={selected.id} ref={event === '' ? undefined : reveal}>
             <Details {...selected} />
             <EventLog {...selected} />
             {selected.kind === 'transition' && <Replay {...selected} />}
@@ -96,7 +107,7 @@ function Details({ time, kind, text, details, lines, differences, actions }: Jou
       <p className="form">
         <strong>{text}</strong>
         <span className="hint">{details}</span>
-        {[...new Set(lines)].map(line =>
+        {[...new Set(differences.length > 0 ? [] : lines)].map(line =>
           kind === 'failure' ? <code key={line}>{line}</code> : <span key={line}>{line}</span>,
         )}
       </p>

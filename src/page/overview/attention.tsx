@@ -1,6 +1,7 @@
 import { type ReactNode, useState } from 'react';
 import type { Overview } from '../../core/health/overview.ts';
 import type { Problem } from '../../core/health/problems.ts';
+import type { AnswerReason } from '../../core/report/explanation/answer.ts';
 import { getStepAbility } from '../../planning/abilities.ts';
 import { parseStep } from '../../planning/steps.ts';
 import { propose } from '../data/draft.ts';
@@ -10,6 +11,7 @@ import { Button, Link } from '../parts/controls.tsx';
 import { PROBLEM_SYMBOLS, StateSymbol } from '../parts/symbols.tsx';
 import { Time } from '../parts/text.tsx';
 import { StepButton, selectSubject } from './actions.tsx';
+import { LastChange } from './last-change.tsx';
 
 const MAX_SHOWN = 5;
 
@@ -21,7 +23,7 @@ export function Attention({ problems }: Overview): ReactNode {
     <section className="sheet problems" aria-label="Problems">
       <ul>
         {(showsAll ? problems : problems.slice(0, MAX_SHOWN)).map(problem => (
-          <li key={`${problem.subject} ${problem.text}`}>
+          <li key={`${problem.subject} ${problem.text}`} className={problem.severity}>
             <StateSymbol name={PROBLEM_SYMBOLS[problem.severity]} />
             <p>
               {problem.subject === '' ? (
@@ -38,6 +40,7 @@ export function Attention({ problems }: Overview): ReactNode {
                   Since <Time value={problem.since} />.
                 </>
               )}
+              {problem.kind === 'not-running' && <LastChange resource={problem.subject} />}
             </p>
             <Remedy {...problem} />
           </li>
@@ -56,9 +59,13 @@ export function Attention({ problems }: Overview): ReactNode {
 
 const MAX_REASONS = 2;
 
+const isBan = ({ kind, because }: AnswerReason): boolean => kind === 'location' && because === undefined;
+
 function Cause({ resource }: { readonly resource: string }): ReactNode {
   const reasons = usePlanner('why', { subject: { about: 'resource', resource } }).answer?.[0]?.reasons ?? [];
+  // A ban is usually older than the trouble.
   const shown = reasons
+    .toSorted((left, right) => Number(isBan(left)) - Number(isBan(right)))
     .slice(0, MAX_REASONS)
     .map(({ text }) => text)
     .join('; ');

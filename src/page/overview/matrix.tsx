@@ -232,7 +232,7 @@ function RowContent({ nodes, selectedNode, places, top, onToggle, ...row }: RowP
       aria-level={depth + 1}
       aria-selected={isSelected}
       aria-expanded={hasMembers ? isOpen : undefined}
-      className="row"
+      className={state === 'failed' ? 'row down' : 'row'}
       style={{ transform: `translateY(${top}px)` }}
     >
       <div

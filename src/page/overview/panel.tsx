@@ -5,7 +5,7 @@ import type { NodeSummary } from '../../core/health/overview.ts';
 import type { ResourceRow } from '../../core/health/rows.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { formatNames } from '../../planning/names.ts';
-import type { Verb } from '../../planning/steps.ts';
+import { parseStep, type Verb } from '../../planning/steps.ts';
 import { FormButtons } from '../configuration/resource-form.tsx';
 import { usePlanner } from '../data/queries.ts';
 import { type Selection, select } from '../data/selection.ts';
@@ -14,6 +14,8 @@ import { Permitted } from '../parts/permitted.tsx';
 import { NODE_SYMBOLS, StateSymbol, type SymbolName } from '../parts/symbols.tsx';
 import { StepButton } from './actions.tsx';
 import { Explanation, Operations } from './explanation.tsx';
+import { LastChange } from './last-change.tsx';
+import { ProcedureButton } from './procedures.tsx';
 
 export function Panel({ overview, selection }: PageProps & { readonly selection: Selection }): ReactNode {
   const resource = overview.resources.find(({ id }) => id === selection.resource);
@@ -58,9 +60,11 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
   const replica = overview.nodes.find(
     other => other.isReplica && other.host === selectedNode && other.name in cells,
   );
+  const failure = overview.problems.find(other => other.kind === 'failed-operation' && other.subject === id);
   const node =
     (selectedNode in cells ? selectedNode : (replica?.name ?? selectedNode)) ||
     active[0] ||
+    parseStep(failure?.command ?? '')?.node ||
     overview.nodes[0]?.name ||
     '';
   const subtitle = [
@@ -73,6 +77,7 @@ function ResourcePanel({ overview, resource, selectedNode }: ResourcePanelProps)
       <Permitted to="operate">
         <ResourceActions {...resource} />
       </Permitted>
+      {state === 'failed' && <LastChange resource={id} />}
       <fieldset className="tabs">
         <legend className="hidden">Node</legend>
         {overview.nodes
@@ -109,9 +114,12 @@ function ResourceActions({ id, kind, state, remark, cells }: ResourceRow): React
     remark === 'unmanaged' ? 'manage' : 'unmanage',
     'delete',
   ];
+  const { length } = Object.keys(cells);
+  const maySwitch = Object.values(cells).includes('promoted') || (length === 1 && kind !== 'clone');
   const toButton = (verb: Verb) => <StepButton key={verb} verb={verb} subject={id} />;
   return (
     <div className="actions">
+      {maySwitch && <ProcedureButton kind="switchover" resource={stripInstanceNumber(id)} />}
       {usual.map(toButton)}
       <Permitted to="configure">
         <Link className="button" to={{ page: 'draft', view: 'form', resource: id }}>
@@ -142,6 +150,7 @@ function NodePanel({ overview, node }: PageProps & { readonly node: NodeSummary 
     <Frame title={name} subtitle={`${place}${text}`} symbol={NODE_SYMBOLS[state]}>
       {!node.isReplica && (
         <div className="actions">
+          {state === 'online' && <ProcedureButton kind="drain" node={name} />}
           <StepButton verb={text.includes('standby') ? 'online' : 'standby'} subject={name} />
           <StepButton verb={state === 'maintenance' ? 'ready' : 'maintenance'} subject={name} />
           {kind !== 'guest' && <StepButton verb="fence" subject={name} />}

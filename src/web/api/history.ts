@@ -5,12 +5,22 @@ import { readXml } from '../../planning/planner.ts';
 import { type Caller, hideFrom, mayUseSecrets, readPlanningCib, readWholeState } from '../access.ts';
 import { reportMissing } from '../errors.ts';
 import { defineRoute } from './route.ts';
-import { ENTRY, NAME, OVERVIEW, PLAN } from './schemas.ts';
+import { ENTRY, INCIDENT, NAME, OVERVIEW, PLAN } from './schemas.ts';
 
 const TIME = z.iso.datetime({ offset: true }).optional();
 const ID = z.strictObject({ id: z.coerce.number().int().min(1) });
 
 export const HISTORY_ROUTES = [
+  defineRoute({
+    method: 'get',
+    path: '/incidents',
+    summary: 'The last 200 incidents with their stories, the oldest first',
+    reply: z.array(INCIDENT),
+    handle: caller => {
+      readWholeState(caller);
+      return caller.history.journal.incidents;
+    },
+  }),
   defineRoute({
     method: 'get',
     path: '/history',

@@ -122,5 +122,7 @@ test('each reply to a random request has a described status, type and schema', a
     if (status === 200) succeeded.add(template);
   }
   context.diagnostic(`${succeeded.size} of ${operations.length} operations succeeded at least once`);
-  assert.ok(succeeded.size > 0.75 * operations.length);
+  // No drawn id is that of a procedure or of a change.
+  const reachable = operations.filter(([template]) => !/ (?:procedures|changes)\//.test(template));
+  assert.ok(succeeded.size > 0.75 * reachable.length);
 });

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';
+import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
 import { VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
@@ -90,7 +91,7 @@ export const CHANGE = z.strictObject({
   steps: z.array(STEP).max(100).optional(),
 });
 
-const DIFFERENCES = z.array(z.strictObject({ id: z.string(), before: z.string(), after: z.string() }));
+export const DIFFERENCES = z.array(z.strictObject({ id: z.string(), before: z.string(), after: z.string() }));
 
 const ACTION = z.strictObject({
   key: z.string(),
@@ -144,6 +145,24 @@ export const COMMIT = z.strictObject({
     .describe('A warning: the change is applied, but other nodes can drop it'),
 });
 
+const PRECISION = z.enum(['exact', 'upper-limit', 'estimate']);
+
+export const INCIDENT = z.strictObject({
+  id: z.string(),
+  time: z.string(),
+  state: z
+    .enum(INCIDENT_STATES)
+    .describe('routine: nothing has failed. open: a service or node has not returned'),
+  title: z.string(),
+  cost: z.string().describe('The services that were or are away, in words'),
+  causes: NAMES,
+  decisions: NAMES,
+  actions: z.array(z.strictObject({ time: z.string(), text: z.string(), hasFailed: z.boolean() })),
+  absences: z.array(
+    z.strictObject({ resource: z.string(), durationMs: z.number().nullable(), precision: PRECISION }),
+  ),
+});
+
 export const ENTRY = z.strictObject({
   id: z.int(),
   time: z.string(),
@@ -151,18 +170,24 @@ export const ENTRY = z.strictObject({
   text: z.string(),
   details: z.string(),
   isProblem: z.boolean(),
+  isBackground: z
+    .literal(true)
+    .optional()
+    .describe('A promotion score, or a note of an agent or of the cluster'),
   subjects: NAMES,
   differences: DIFFERENCES,
   actions: z.array(ACTION.extend({ failure: z.string().describe('Empty after a success') })),
   lines: z
     .array(z.string())
-    .describe('The decisions of a transition with their reasons, or the output of a failed agent'),
+    .describe(
+      'The decisions of a transition with their reasons, the phrases of a change, or the output of a failed agent',
+    ),
   absences: z
     .array(
       z.strictObject({
         resource: z.string(),
         durationMs: z.number(),
-        precision: z.enum(['exact', 'upper-limit', 'estimate']),
+        precision: PRECISION,
       }),
     )
     .describe('The services that a transition has brought back'),

@@ -1,0 +1,20 @@
+/** A switchover or drain that a server carries out, as the API and the page show it. */
+import type { ProcedureRequest } from './procedures/stage.ts';
+
+export const RUN_STATES = ['running', 'done', 'refused', 'failed', 'interrupted'] as const;
+
+export interface ProcedureRun {
+  readonly id: string;
+  readonly state: (typeof RUN_STATES)[number];
+  /** The steps and waits so far. */
+  readonly progress: readonly string[];
+  /** The result, or the reasons of a refusal or failure. */
+  readonly lines: readonly string[];
+  readonly downtimes: readonly { readonly resource: string; readonly durationMs: number }[];
+}
+
+/** The command of the shell with the same effect. */
+export const formatProcedure = (request: ProcedureRequest): string =>
+  request.kind === 'drain'
+    ? `crm node drain ${request.node}`
+    : `crm resource switchover ${request.resource} ${request.node ?? ''}`.trim();

@@ -1,0 +1,171 @@
+/** Switchover, drain and undo. */
+import { randomUUID } from 'node:crypto';
+import { setTimeout as wait } from 'node:timers/promises';
+import { z } from 'zod';
+import { ProcedureRuns } from '../../client/procedure-runs.ts';
+import { formatProcedure, RUN_STATES } from '../../planning/procedure-run.ts';
+import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
+import {
+  type Caller,
+  findClientAddress,
+  readPlanningCib,
+  readWholeState,
+  requireAnyWriteAccess,
+} from '../access.ts';
+import { commitChange } from '../commit.ts';
+import { ApiError, reportMissing } from '../errors.ts';
+import { defineRoute, type Route } from './route.ts';
+import { COMMIT, COMMIT_OPTIONS, DIFFERENCES, NAME, NAMES, PLAN } from './schemas.ts';
+
+const RUN = z.strictObject({
+  id: z.string(),
+  state: z.enum(RUN_STATES),
+  progress: NAMES.describe('The steps and waits so far'),
+  lines: NAMES.describe('The result, or the reasons of a refusal or failure'),
+  downtimes: z.array(z.strictObject({ resource: z.string(), durationMs: z.number() })),
+});
+
+const PROCEDURE = z.strictObject({
+  refusals: NAMES.describe('With any of them, the procedure does not begin'),
+  steps: NAMES,
+  notes: NAMES.describe('The expected result'),
+  plan: PLAN,
+  run: RUN.optional().describe('Absent with ?plan'),
+});
+
+const OPTIONS = COMMIT_OPTIONS.omit({ token: true });
+const ID = z.strictObject({ id: NAME });
+
+/** They stand before the routes of the verbs, which have the same paths. */
+export function createProcedureRoutes(): readonly Route[] {
+  const runs = new ProcedureRuns();
+  return [
+    defineRoute({
+      method: 'post',
+      path: '/resources/:id/switchover',
+      summary: 'Begin to move a service or a primary, without a lasting constraint',
+      parameters: OPTIONS.extend({
+        id: NAME,
+        node: NAME.optional().describe('Default: the choice of the cluster'),
+      }),
+      reply: PROCEDURE,
+      handle: (caller, { id, node, ...options }) =>
+        begin(caller, runs, { kind: 'switchover', resource: id, node }, options),
+    }),
+    defineRoute({
+      method: 'post',
+      path: '/nodes/:name/drain',
+      summary: 'Begin to move the primaries off a node, and then put it in standby',
+      parameters: OPTIONS.extend({
+        name: NAME,
+        mayStop: z
+          .string()
+          .max(10_000)
+          .optional()
+          .describe('Resources that may lose their last copy, with commas'),
+      }),
+      reply: PROCEDURE,
+      handle: (caller, { name, mayStop, ...options }) =>
+        begin(caller, runs, { kind: 'drain', node: name, mayStop: mayStop?.split(',') }, options),
+    }),
+    defineRoute({
+      method: 'get',
+      path: '/procedures/:id',
+      summary: 'The progress of a switchover or drain. Only the server that has begun it has it',
+      parameters: ID,
+      reply: RUN,
+      handle: (_, { id }) => runs.read(id) ?? reportMissing(`procedure ${id} on this server`),
+    }),
+    defineRoute({
+      method: 'delete',
+      path: '/procedures/:id',
+      summary: 'Interrupt a switchover or drain. It deletes its constraints; a standby stays',
+      parameters: ID,
+      reply: RUN,
+      handle: (caller, { id }) => {
+        requireAnyWriteAccess(caller);
+        return runs.interrupt(id) ?? reportMissing(`procedure ${id} on this server`);
+      },
+    }),
+    ...UNDO_ROUTES,
+  ];
+}
+
+async function begin(
+  caller: Caller,
+  runs: ProcedureRuns,
+  request: ProcedureRequest,
+  { plan: isOnlyPlan, reason }: z.infer<typeof OPTIONS>,
+) {
+  requireAnyWriteAccess(caller);
+  const { cluster, history, user, queryPlanner } = caller;
+  const { durations } = history.journal;
+  const planned = await queryPlanner(readPlanningCib(caller), 'procedurePlan', { request, durations });
+  if (isOnlyPlan !== undefined) return planned;
+  const problems = planned.refusals.map(message => ({ message }));
+  if (problems.length > 0)
+    throw new ApiError(409, 'refused', `The ${request.kind} is not possible`, problems);
+  await history.addRequest(user, {
+    text: formatProcedure(request),
+    details: `${reason ? `“${reason}”, ` : ''}from ${findClientAddress(caller.context)}`,
+    subjects: [request.kind === 'drain' ? request.node : request.resource],
+  });
+  if (runs.isBusy) throw new ApiError(409, 'busy', 'Another switchover or drain is running');
+  const run = runs.start(randomUUID(), request, {
+    readInput: async () => {
+      // The notification of a write arrives before the reply to this request.
+      await cluster.readLocalNode();
+      return { cib: readPlanningCib(caller), ...cluster.clock() };
+    },
+    request: body => cluster.request(body, user),
+    sleep: milliseconds => wait(milliseconds, undefined, { ref: false }),
+    elapsedMs: () => performance.now(),
+    decider: {
+      beginProcedure: ({ cib }, argument) => queryPlanner(cib, 'procedureBegin', argument),
+      findNextStep: ({ cib }, procedure) => queryPlanner(cib, 'procedureStep', procedure),
+      abandonProcedure: ({ cib }, procedure) => queryPlanner(cib, 'procedureEnd', procedure),
+    },
+  });
+  return { ...planned, run };
+}
+
+const CHANGE_RECORD = z.strictObject({
+  id: z.string(),
+  time: z.string(),
+  user: z.string(),
+  client: z.string(),
+  node: z.string(),
+  summaries: NAMES,
+  differences: DIFFERENCES.describe('Empty if the change was too large for the record'),
+});
+
+function listChanges(caller: Caller) {
+  readWholeState(caller);
+  return caller.history.journal.changes;
+}
+
+const UNDO_ROUTES = [
+  defineRoute({
+    method: 'get',
+    path: '/changes',
+    summary: 'The changes of the configuration by administrators, the oldest first',
+    reply: z.array(CHANGE_RECORD),
+    handle: caller =>
+      listChanges(caller).map(({ id, time, user, client, node, summaries, differences }) => ({
+        ...{ id, time: new Date(time).toISOString(), user, client, node },
+        ...{ summaries, differences },
+      })),
+  }),
+  defineRoute({
+    method: 'post',
+    path: '/changes/:id/undo',
+    summary: 'Take a change back. Later changes and the notes of agents stay',
+    parameters: COMMIT_OPTIONS.extend({ id: NAME }),
+    reply: COMMIT,
+    handle: (caller, { id, ...options }) => {
+      const { differences } =
+        listChanges(caller).findLast(other => other.id === id) ?? reportMissing(`change ${id}`);
+      return commitChange(caller, { undo: differences }, options);
+    },
+  }),
+];
