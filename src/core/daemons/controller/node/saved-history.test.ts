@@ -31,5 +31,5 @@ test('a new pacemakerd takes the later history of each resource in the CIB, or t
     'b stop',
     'c start',
   ]);
-  assert.equal(restoreHistory(undefined, saved), saved);
+  assert.deepEqual(restoreHistory(undefined, saved), saved);
 });
