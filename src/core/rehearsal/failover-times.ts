@@ -27,7 +27,10 @@ export interface FailoverTime {
   };
 }
 
-export function predictFailovers(status: ClusterStatus, times: HostTimes): readonly FailoverTime[] {
+/** `durations`: from the record of events. A cleanup deletes those in the CIB. */
+export type FailoverInput = HostTimes & { readonly durations?: Durations };
+
+export function predictFailovers(status: ClusterStatus, times: FailoverInput): readonly FailoverTime[] {
   const unfenceable = listUnfenceableNodes(status).map(({ node }) => node);
   return status.nodes
     .filter(
@@ -50,7 +53,7 @@ const isService = (resource: ResourceStatus): boolean =>
 function predictForNode(
   status: ClusterStatus,
   { name: node, activeResources }: NodeStatus,
-  times: HostTimes,
+  times: FailoverInput,
 ): readonly FailoverTime[] {
   const { now, timeZone } = status;
   const recovery = schedule({ cib: applyAssumptions(status, { lostNodes: [node] }), now, timeZone });
@@ -63,7 +66,10 @@ function predictForNode(
     batch: Number(readOption('batch-limit')),
   };
   // The loss can delete the node's history, which has the durations.
-  const expected = listPlannedActions({ graph: recovery.graph, status }, { ' stonith': 0 });
+  const expected = listPlannedActions(
+    { graph: recovery.graph, status },
+    { ...times.durations, ' stonith': 0 },
+  );
   const slowest = listPlannedActions(recovery, {
     ...listTimeouts(recovery),
     ' stonith': getFencingLimit(status, node, times),

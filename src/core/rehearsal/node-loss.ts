@@ -21,7 +21,7 @@ export interface Assumptions {
   readonly lostNodes: readonly string[];
   readonly standbyNodes: readonly string[];
   readonly revokedTickets: readonly string[];
-  /** These primitives fail on each node where they are active. */
+  /** These primitives fail on each node where they are active; `db@node1` only on that one. */
   readonly failedResources: readonly string[];
 }
 
@@ -100,8 +100,9 @@ export function checkAssumptions(
 }
 
 /** The configured monitor fails, so that its `on-fail` applies. */
-function listFailedMonitors(status: ClusterStatus, id: string): readonly string[] {
-  const nodes = Object.keys(listRows(status).find(row => row.id === id)?.cells ?? {});
+function listFailedMonitors(status: ClusterStatus, failure: string): readonly string[] {
+  const [id = '', onlyNode] = failure.split('@');
+  const nodes = onlyNode ? [onlyNode] : Object.keys(listRows(status).find(row => row.id === id)?.cells ?? {});
   return nodes.map(node => formatFailedMonitor(status, id, node));
 }
 

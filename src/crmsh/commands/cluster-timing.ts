@@ -11,7 +11,8 @@ import { type Pause, recommendTimeouts, recommendToken } from '../../core/health
 import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { isAnyOptionOn, readExecutorOptions } from '../../core/model/executor-options.ts';
-import { predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
+import { type FailoverInput, predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
+import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { formatLocalTime } from '../history/local-time.ts';
@@ -36,8 +37,9 @@ export async function reportTiming(
     ...recommendTimeouts(status, events),
     ...(times.corosync === undefined ? [] : recommendToken(times.corosync, pauses)),
   ]);
-  reportFailovers(session, status, times);
-  printSection(session, 'Restart after a failure of the service', describeRestarts(status, events));
+  const durations = listDurations(events);
+  reportFailovers(session, status, { ...times, durations });
+  printSection(session, 'Restart after a failure of the service', describeRestarts(status, durations));
   if (reply.ok) printSection(session, 'Last proven by "crm cluster drill"', describeDrills(events));
 }
 
@@ -48,12 +50,11 @@ function printSection(session: Session, title: string, lines: readonly string[])
 const describeDrills = (events: readonly ClusterEvent[]): readonly string[] =>
   DRILL_KINDS.map(kind => {
     const drill = findPassedDrill(events, kind);
-    return `${kind}: ${drill === undefined ? 'not in the history' : `${formatLocalTime(drill.time).slice(0, 19)} (${drill.operands})`}`;
+    return `${kind}: ${drill === undefined ? 'not in the history' : `${formatLocalTime(drill.time)} (${drill.operands})`}`;
   });
 
 /** Only for the services with an option that changes these times. */
-function describeRestarts(status: ClusterStatus, events: readonly ClusterEvent[]): readonly string[] {
-  const durations = listDurations(events);
+function describeRestarts(status: ClusterStatus, durations: Durations): readonly string[] {
   return status.nodes.flatMap(({ name, activeResources }) =>
     activeResources.flatMap(resource => {
       const hasOption =
@@ -69,7 +70,7 @@ function describeRestarts(status: ClusterStatus, events: readonly ClusterEvent[]
   );
 }
 
-function reportFailovers(session: Session, status: ClusterStatus, times: HostTimes): void {
+function reportFailovers(session: Session, status: ClusterStatus, times: FailoverInput): void {
   const failovers = status.quorate && status.nodes.length > 1 ? predictFailovers(status, times) : [];
   if (failovers.length === 0) return;
   session.writeLine(

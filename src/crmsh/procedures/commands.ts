@@ -1,4 +1,5 @@
 /** The procedures, for the levels that have them. Each loads its code when it runs. */
+import { DRILL_KINDS } from '../../core/events/drills.ts';
 import { listNodes, listResources } from '../commands/list-ids.ts';
 import type { Command, Level } from '../shell/command.ts';
 
@@ -99,10 +100,48 @@ ${STATUS_HELP}`,
   run: async (session, { words }) => (await import('./restore.ts')).restoreBackup(session, words.slice(1)),
 };
 
+const DRILL_OPTIONS_HELP = `-y, --yes        begin without a confirmation
+--stay           leave the services where the drill has moved them
+--may-stop RSC   accept that this service stops while the node is away; can be repeated
+${TIMEOUT_HELP}
+
+Exit status: 0 passed and restored; 1 refused, and nothing was changed; 2 failed, or not restored; 130 interrupted.`;
+
+const DRILL: Command = {
+  ...PROCEDURE,
+  usage: 'service RSC [NODE] | cut NODE | fence NODE | daemon NAME [NODE] [-y] [--stay] [--plan]',
+  summary:
+    'prove that a failover works: cause a fault, print the times of the recovery, and restore the cluster',
+  help: `The fault is real, and interrupts services. The command shows its plan and asks. Run it on a node that it does not hit.
+
+service  kill the processes of a primitive; one without processes is stopped behind the back of the cluster
+cut      drop the packets of Corosync on the node
+fence    have the node fenced
+daemon   kill pacemakerd, corosync or sbd (default: on this node)
+
+${DRILL_OPTIONS_HELP}`,
+  run: async (session, { words }) => (await import('./drill.ts')).runDrill(session, words.slice(1)),
+  complete: (session, words) => {
+    if (words.length < 2) return [...DRILL_KINDS];
+    return words.length === 2 && words[1] === 'service' ? listResources(session) : listNodes(session);
+  },
+};
+
+const CRASH_TEST: Command = {
+  ...PROCEDURE,
+  usage:
+    '--kill-sbd | --kill-corosync | --kill-pacemakerd | --fence-node NODE | --split-brain-iptables [-l] [-f]',
+  summary: 'a drill with the options of crmsh; all faults but the fencing hit this node',
+  help: `-l, --kill-loop  kill the daemon each second for two minutes
+-f, --force      the same as --yes
+${DRILL_OPTIONS_HELP}`,
+  run: async (session, { words }) => (await import('./drill.ts')).runCrashTest(session, words.slice(1)),
+};
+
 /** By the name of their level. */
 export const PROCEDURES: Readonly<Record<string, Level['commands']>> = {
   configure: { changes: CHANGES, undo: UNDO },
   resource: { switchover: SWITCHOVER },
   node: { drain: DRAIN },
-  cluster: { roll: ROLL, backup: BACKUP, restore: RESTORE },
+  cluster: { roll: ROLL, backup: BACKUP, restore: RESTORE, drill: DRILL, crash_test: CRASH_TEST },
 };

@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
+
+/** The shell runs on a. The script that kills a service ends it in the simulated world. */
+function setUp(context, statements = SERVICES) {
+  const scripts = [];
+  const bench = createProcedureBench(context, statements, {
+    runCommand: async ({ script }) => {
+      const [, service] = /--force-kill --resource '(\w+)'/.exec(script) ?? [];
+      if (service === undefined) return { status: 127, output: '', errors: '' };
+      scripts.push(script);
+      const node = bench.cluster.node('a');
+      bench.cluster.world.truth.set(service, node.member.name, undefined);
+      node.executor.watches.handleEnd(service);
+      return { status: 0, output: `${Math.floor(node.clock())}\n`, errors: '' };
+    },
+  });
+  return Object.assign(bench, { scripts });
+}
+
+test('a drill kills a service, prints the times beside the prediction, and leaves no trace but in the history', async context => {
+  const { crm, cluster, readConfiguration } = setUp(context, `${SERVICES}; rsc_defaults early-monitor=true`);
+  const before = readConfiguration();
+  const { status, output, errors } = await crm('cluster drill service web -y');
+  assert.equal(status, 0, errors);
+  assert.match(
+    output,
+    /1\. kill web on a\n.*has passed\.\n +measured +predicted\nnoticing +(\d+ ms|0\.\d s) +0 ms\nstarting .*restored/s,
+  );
+  assert.deepEqual(cluster.listRuns('web'), ['stop a', 'start a']);
+  assert.equal(readConfiguration(), before);
+  // A failure that was left would be a reason to refuse.
+  assert.equal((await crm('cluster drill service web --plan')).status, 0);
+  assert.match(
+    (await crm('cluster health')).output,
+    /service: .* \d{4} \(web a\)\n {2}cut: not in the history/,
+  );
+});
+
+test('crash_test has a node fenced, waits for its return, and moves its services back', async context => {
+  const bench = setUp(context, `${SERVICES}; rsc_defaults resource-stickiness=1000`);
+  bench.node = 'c';
+  const { status, output, errors } = await bench.crm('cluster crash_test --fence-node a -f');
+  assert.equal(status, 0, errors);
+  assert.match(output, /\nfencing .*\nstarting .*restored/s);
+  assert.equal(bench.cluster.listRuns('web').at(-1), 'start a');
+  assert.equal(bench.findPrimary(), 'a');
+});
+
+test('a drill fails if the service does not return', async context => {
+  const { crm, cluster } = setUp(context);
+  const behave = cluster.world.agentBehaviour.bind(cluster.world);
+  cluster.world.agentBehaviour = run => ({ ...behave(run), startFailureShare: 1 });
+  const { status, errors } = await crm('cluster drill service web -y');
+  assert.equal(status, 2);
+  assert.match(errors, /web does not run/);
+  assert.match((await crm('cluster health')).output, /service: not in the history/);
+});
+
+test('a drill that is unsafe, unclear or not confirmed causes no fault', async context => {
+  const { crm, cluster, scripts } = setUp(
+    context,
+    `${SERVICES}; primitive blind ocf:pacemaker:Dummy; primitive local ocf:pacemaker:Dummy op monitor interval=10s
+    location only-b local rule -inf: #uname ne b`,
+  );
+  const refusals = {
+    'drill service web': /not confirmed/,
+    'drill service blind -y': /has no monitor/,
+    'drill service db -y': /name a primitive/,
+    'drill service web c -y': /does not run on c/,
+    'drill fence b -y': /local does not run afterwards; --may-stop/,
+    'drill fence z -y': /no node z/,
+    'drill cut c -y': /needs a cluster with Corosync/,
+    'drill daemon sshd -y': /usage/,
+    'crash_test --kill-sbd --kill-corosync -f': /needs one of/,
+  };
+  for (const [line, reason] of Object.entries(refusals)) {
+    const { status, errors } = await crm(`cluster ${line}`);
+    assert.equal(status, 1, line);
+    assert.match(errors, reason);
+  }
+  assert.deepEqual([scripts, cluster.listRuns('local')], [[], []]);
+});

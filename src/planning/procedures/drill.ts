@@ -1,0 +1,233 @@
+/** The decisions of a drill: whether its fault is safe, what the cluster will do, and when it has passed. */
+import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
+import type { DrillKind } from '../../core/events/drills.ts';
+import type { ClusterEvent } from '../../core/events/event.ts';
+import { findMonitorInterval } from '../../core/health/recommendations.ts';
+import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
+import { readExecutorOptions } from '../../core/model/executor-options.ts';
+import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
+import { type Durations, getEnd, isChanging } from '../../core/rehearsal/timeline.ts';
+import { getDisplayId } from '../../core/report/status/resource-properties.ts';
+import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import { createPlan, type Plan } from '../plan.ts';
+import { findService, listLosses, listServices, type Service } from './copies.ts';
+import { describeActivity, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+
+export const DAEMONS = ['pacemakerd', 'corosync', 'sbd'] as const;
+
+export interface DrillRequest {
+  readonly kind: DrillKind;
+  /** For `service` the resource, for `daemon` one of `DAEMONS`. */
+  readonly subject?: string | undefined;
+  /** For `service`, the default is the node of the resource, or of its primary. */
+  readonly node?: string | undefined;
+  /** The daemon is killed again and again. */
+  readonly repeats?: boolean | undefined;
+  readonly mayStop: readonly string[];
+}
+
+export interface DrillContext {
+  readonly durations: Durations;
+  /** The time that Corosync needs to notice the loss of a node. */
+  readonly detectionMs: number | undefined;
+  readonly keepsQuorum: (node: string) => boolean | undefined;
+}
+
+/** Milliseconds. A phase is absent if the drill has none, or no figure for it. */
+export type Phases = Readonly<Partial<Record<'noticing' | 'fencing' | 'starting', number | undefined>>>;
+
+export interface Drill extends DrillRequest {
+  readonly node: string;
+  readonly plan: Plan;
+  readonly prediction: Phases;
+  readonly services: readonly Service[];
+  readonly hasOnePeer: boolean;
+}
+
+type Refusal = { readonly refusals: readonly string[] };
+
+export function planDrill(
+  input: ScheduleInput,
+  request: DrillRequest,
+  context: DrillContext,
+): Drill | Refusal {
+  const present = schedule(input);
+  const { status } = present;
+  const activity = describeActivity(present);
+  const trouble =
+    findTrouble(status, listFailureKeys(status)) ?? (activity && `the cluster is busy: ${activity}`);
+  if (trouble) return { refusals: [trouble] };
+  if (status.options.maintenanceMode)
+    return { refusals: ['the cluster is in maintenance, so nothing would recover'] };
+  const unknown = request.mayStop.filter(id => findService(status, id) === undefined);
+  if (unknown.length > 0) return { refusals: unknown.map(id => `there is no service ${id}`) };
+  const fault =
+    request.kind === 'service'
+      ? assumeServiceEnd(status, request)
+      : assumeNodeFault(status, request, context);
+  if (typeof fault === 'string') return { refusals: [fault] };
+  const { cib, noticing, ...place } = fault;
+  const services = listServices(status);
+  const losses = describeLosses(
+    status,
+    { services, mayStop: request.mayStop },
+    lookAhead(input, cib).services,
+  );
+  if (losses.length > 0)
+    return { refusals: losses.map(loss => `${loss} afterwards; --may-stop accepts that`) };
+  const plan = createPlan(input, cib, { durations: { ...context.durations, ' stonith': 0 } });
+  const starting = Math.max(0, ...plan.actions.filter(isChanging).map(getEnd));
+  const hasOnePeer = status.nodes.filter(({ kind, online }) => kind === 'cluster' && online).length === 2;
+  return { ...request, ...place, services, hasOnePeer, plan, prediction: { noticing, starting } };
+}
+
+/** The CIB after the fault, or why the drill is refused. */
+type Fault =
+  | {
+      readonly node: string;
+      readonly subject?: string;
+      readonly cib: XmlElement;
+      readonly noticing: number | undefined;
+    }
+  | string;
+
+function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRequest): Fault {
+  const named = [...status.resourceById.values()].filter(
+    part => part.id === subject || getDisplayId(part) === subject,
+  );
+  if (named.length === 0) return `there is no resource ${subject}`;
+  if (named.some(({ kind, flags }) => kind !== 'primitive' || flags.fenceDevice || flags.remoteConnection))
+    return `${subject} is no service of an agent: name a primitive, such as a member of a group`;
+  const active = named.filter(
+    ({ activeOn: [host] }) => host !== undefined && (node ?? host.name) === host.name,
+  );
+  const resource = active.find(({ role }) => role === 'Promoted') ?? active[0];
+  const host = resource?.activeOn[0];
+  if (resource === undefined || host === undefined)
+    return `${subject} does not run${node ? ` on ${node}` : ''}`;
+  const problem = findServiceProblem(status, resource);
+  if (problem !== undefined) return `${subject} ${problem}`;
+  const [id, interval = 0] = [getDisplayId(resource), findMonitorInterval(resource)];
+  const cib = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
+  const noticing = readExecutorOptions(resource.meta).monitorsEarly ? 0 : interval;
+  return { node: host.name, subject: id, cib, noticing };
+}
+
+function findServiceProblem({ failures }: ClusterStatus, resource: ResourceStatus): string | undefined {
+  if (!resource.flags.managed) return 'is not managed, so it would not be recovered';
+  if (findMonitorInterval(resource) === undefined) return 'has no monitor, so its end would not be noticed';
+  return failures.some(failure => [resource.id, getDisplayId(resource)].includes(failure.resource))
+    ? 'has a failure, which the cleanup after the drill would delete: clean it up first'
+    : undefined;
+}
+
+function assumeNodeFault(status: ClusterStatus, request: DrillRequest, context: DrillContext): Fault {
+  const { kind, subject, repeats } = request;
+  const node = status.nodeByName.get(request.node ?? '');
+  if (node === undefined) return `there is no node ${request.node}`;
+  const { name } = node;
+  if (!node.online || node.maintenance) return `${name} is ${node.online ? 'in maintenance' : 'offline'}`;
+  if (node.kind !== 'cluster' && kind !== 'fence')
+    return `${name} is a remote node, which has only the drill "fence"`;
+  // Its successor joins again before the others react.
+  if (subject === 'pacemakerd' && !repeats) return { node: name, cib: status.cib, noticing: undefined };
+  if (!status.options.fencingEnabled) return 'fencing is disabled, so a service could run on two nodes';
+  const obstacle = listUnfenceableNodes(status).find(entry => entry.node === name);
+  if (obstacle !== undefined) return `nothing can fence ${name}. ${obstacle.reason}`;
+  const cib = applyAssumptions(status, { lostNodes: [name] });
+  if (context.keepsQuorum(name) === false) return `without ${name}, the other nodes would have no quorum`;
+  return { node: name, cib, noticing: kind === 'cut' ? context.detectionMs : undefined };
+}
+
+function describeLosses(
+  status: ClusterStatus,
+  { services, mayStop }: Pick<Drill, 'services' | 'mayStop'>,
+  after: readonly Service[],
+): readonly string[] {
+  const accepted = mayStop.map(id => findService(status, id)?.id);
+  return listLosses(services, after)
+    .filter(({ service }) => !accepted.includes(service))
+    .map(({ resource, isPrimary }) => `${resource} ${isPrimary ? 'has no primary' : 'does not run'}`);
+}
+
+export type Progress =
+  | { readonly kind: 'wait'; readonly activity: string }
+  | { readonly kind: 'failed'; readonly lines: readonly string[] }
+  | { readonly kind: 'recovered' };
+
+/** `events`: those since the fault. */
+export function judgeDrill(input: ScheduleInput, drill: Drill, events: readonly ClusterEvent[]): Progress {
+  const { node, kind, subject } = drill;
+  const present = schedule(input);
+  const { status } = present;
+  const ofNode = events.filter(event => 'node' in event && event.node === node);
+  const fencing = ofNode.filter(event => event.kind === 'fencing').at(-1);
+  if (fencing?.failure !== undefined)
+    return { kind: 'failed', lines: [`the fencing of ${node} has failed: ${fencing.failure}`] };
+  if (kind === 'service' && findNotice(drill, events) === undefined)
+    return { kind: 'wait', activity: `the monitor of ${subject}` };
+  const hasJoined = ofNode.some(event => event.kind === 'joined');
+  const isGone = fencing !== undefined && status.nodeByName.get(node)?.online !== true;
+  if (kind !== 'service' && !isGone && !hasJoined)
+    return {
+      kind: 'wait',
+      activity: kind === 'daemon' ? `the return or the fencing of ${node}` : `the fencing of ${node}`,
+    };
+  const activity = describeActivity(present);
+  if (activity !== undefined) return { kind: 'wait', activity };
+  const lines = describeLosses(status, drill, listServices(status));
+  return lines.length > 0 ? { kind: 'failed', lines } : { kind: 'recovered' };
+}
+
+const findNotice = (
+  { kind, node, subject }: Drill,
+  events: readonly ClusterEvent[],
+): ClusterEvent | undefined =>
+  events.find(event =>
+    kind === 'service'
+      ? event.kind === 'result' &&
+        event.outcome === 'failed' &&
+        event.resource === subject &&
+        event.node === node
+      : event.kind === 'lost' && event.node === node && !event.isBeingFenced,
+  );
+
+/** Each phase begins at the end of the one before it. `faultAt` is in milliseconds since 1970. */
+export function measurePhases(drill: Drill, events: readonly ClusterEvent[], faultAt: number): Phases {
+  const noticedAt = findNotice(drill, events)?.time;
+  const fencedAt = events.find(
+    event => event.kind === 'fencing' && event.node === drill.node && !event.failure,
+  )?.time;
+  const returns = events.filter(
+    event => event.kind === 'result' && event.outcome === 'ok' && event.isAvailable,
+  );
+  // The instances of clones that start on the returning node are no part of the failover.
+  const startedAt = returns.findLast(
+    event => drill.kind === 'service' || ('node' in event && event.node !== drill.node),
+  )?.time;
+  const measure = (begin: number, end: number | undefined) => end && Math.max(0, end - begin);
+  return {
+    noticing: measure(faultAt, noticedAt),
+    fencing: measure(noticedAt ?? faultAt, fencedAt),
+    starting: measure(fencedAt ?? noticedAt ?? faultAt, startedAt),
+  };
+}
+
+/** A table of the phases that have occurred. */
+export function formatPhases(measured: Phases, predicted: Phases): readonly string[] {
+  const rows = (['noticing', 'fencing', 'starting'] as const).flatMap(phase => {
+    const [time, prediction] = [measured[phase], predicted[phase]];
+    return time === undefined
+      ? []
+      : [[phase, formatElapsed(time), prediction === undefined ? '-' : formatSpan(prediction)]];
+  });
+  if (rows.length === 0) return [];
+  return [['', 'measured', 'predicted'], ...rows].map(cells =>
+    cells
+      .map(cell => cell.padEnd(12))
+      .join('')
+      .trimEnd(),
+  );
+}
