@@ -138,7 +138,7 @@ export class PacemakerExecd {
   #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
     if (effect.startsService)
       this.#services.startService(effect.effect, effect, () => this.#agents.spawn(effect));
-    else this.#agents.spawn(effect);
+    else this.#agents.spawn({ ...effect, awaitsRestart: this.#services.awaitsRestart(effect.resource) });
   }
 
   /**

@@ -26,7 +26,10 @@ import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
 import { toUnitName } from './systemd-unit.ts';
 
-type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
+type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }> & {
+  /** For the monitor of a systemd unit: see `systemd-restart.ts`. */
+  readonly awaitsRestart?: boolean;
+};
 export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
 type Call = Spawn & RecordedAction;
 
@@ -241,7 +244,7 @@ export class AgentRunner {
 
   /** The end of the action does not end the unit's processes, so only its result waits for the record. */
   #startUnitAction(call: Call, unit: string): void {
-    const { effect, action } = call;
+    const { effect, action, awaitsRestart = false } = call;
     const end = new AbortController();
     let recording: Promise<void> | undefined;
     const killAfterRecord = () => {
@@ -249,7 +252,7 @@ export class AgentRunner {
       end.abort();
     };
     this.#running.set(effect, { kill: () => end.abort(), killAfterRecord });
-    void this.#systemd.run({ agent: unit, action }, end.signal).then(async result => {
+    void this.#systemd.run({ agent: unit, action, awaitsRestart }, end.signal).then(async result => {
       this.#running.delete(effect);
       if (!end.signal.aborted) this.#recorder.recordEnd(call);
       await recording;

@@ -20,6 +20,18 @@ export interface UnitState {
   readonly job: string | undefined;
 }
 
+const RUNNING_STATES = ['active', 'reloading', 'refreshing'];
+/** All other states, also those of later versions of systemd, are changes whose end is awaited. */
+const STOPPED_STATES = ['inactive', 'failed', 'maintenance'];
+
+export function isRunning({ activeState }: UnitState): boolean {
+  return RUNNING_STATES.includes(activeState);
+}
+
+export function isSettled(state: UnitState): boolean {
+  return state.job === undefined && (isRunning(state) || STOPPED_STATES.includes(state.activeState));
+}
+
 /** Name, description, load state, active state, sub-state, followed unit, path, and number, type and path of the job. */
 type UnitRow = readonly [string, string, string, string, string, string, string, number, string, string];
 

@@ -58,7 +58,7 @@ async function startFake(context, intercept = (_message, _bus) => false) {
   const systemd = new Systemd({ address, overrideFolder: folder });
   const run = (action, signal = AbortSignal.timeout(30_000)) => systemd.run({ agent: 'web', action }, signal);
   const status = async action => (await run(action)).status;
-  return { unit, changes, override, run, status, startBus, stopBus };
+  return { systemd, unit, changes, override, run, status, startBus, stopBus };
 }
 
 const isPending = (promise): Promise<boolean> => Promise.race([promise.then(() => false), wait(400, true)]);
@@ -155,6 +155,32 @@ test('the override is readable for all, and a stop unloads it even if its file h
   assert.equal(unit.hasOverride, false);
 });
 
+test('with early-monitor, a monitor waits for the start that follows a stop, but not after a crash', {
+  skip,
+}, async context => {
+  const { systemd, unit } = await startFake(context);
+  const monitor = () =>
+    systemd.run({ agent: 'web', action: 'status', awaitsRestart: true }, AbortSignal.timeout(30_000));
+  const setTimes = (processEnd, unitEnd) => {
+    unit.properties = {
+      ExecMainExitTimestampMonotonic: new Variant('u', processEnd),
+      ActiveExitTimestampMonotonic: new Variant('u', unitEnd),
+      RemainAfterExit: new Variant('b', false),
+    };
+  };
+  setTimes(20, 10);
+  const result = monitor();
+  assert.ok(await isPending(result));
+  unit.state = 'active';
+  assert.equal((await result).status, 0);
+  unit.state = 'inactive';
+  setTimes(10, 20);
+  // It would succeed if it were still waiting then.
+  const restart = setTimeout(() => Object.assign(unit, { state: 'active' }), 2500);
+  assert.equal((await monitor()).status, 3);
+  clearTimeout(restart);
+});
+
 test('the recovery of an ended unit needs no reload, unless its files have changed', {
   skip,
 }, async context => {
@@ -179,7 +205,7 @@ test('an ended unit that does not start again loses its override a moment after 
   await status('start');
   unit.state = 'inactive';
   await status('stop');
-  while (unit.hasOverride) await wait(50);
+  for (let round = 0; unit.hasOverride && round < 600; round += 1) await wait(50);
   assert.deepEqual(changes.slice(2), ['StopUnit', 'Reload']);
 });
 

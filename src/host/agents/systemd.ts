@@ -14,8 +14,11 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { formatServiceMetadata } from './lsb-metadata.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from './systemd-connection.ts';
 import { readJournal } from './systemd-journal.ts';
+import { waitForRestart } from './systemd-restart.ts';
 import {
   hasOverride,
+  isRunning,
+  isSettled,
   removeOverride,
   toUnitName,
   Unit,
@@ -36,14 +39,6 @@ const POLL_MS = 250;
 const LATE_RELOAD_MS = 1000;
 const LATE_RELOAD_TIMEOUT_MS = 30_000;
 const DESCRIPTION_TIMEOUT_MS = 2000;
-
-const RUNNING_STATES = ['active', 'reloading', 'refreshing'];
-/** All other states, also those of later versions of systemd, are changes whose end is awaited. */
-const STOPPED_STATES = ['inactive', 'failed', 'maintenance'];
-
-export const isRunning = ({ activeState }: UnitState): boolean => RUNNING_STATES.includes(activeState);
-export const isSettled = (state: UnitState): boolean =>
-  state.job === undefined && (isRunning(state) || STOPPED_STATES.includes(state.activeState));
 
 const toResult = (status: number, reason?: string): SystemdResult => ({
   status,
@@ -76,7 +71,11 @@ export class Systemd {
 
   /** Never rejects. Resolves at once when `signal` aborts; systemd then continues a job that it has begun. */
   async run(
-    { agent, action }: { readonly agent: string; readonly action: string },
+    {
+      agent,
+      action,
+      awaitsRestart = false,
+    }: { readonly agent: string; readonly action: string; readonly awaitsRestart?: boolean },
     signal: AbortSignal,
   ): Promise<SystemdResult> {
     if (action === 'meta-data') return this.#readMetadata(agent);
@@ -85,6 +84,7 @@ export class Systemd {
     const run = new UnitAction(connection, {
       name: toUnitName(agent),
       overrideFolder: this.#overrideFolder,
+      awaitsRestart,
       signal,
     });
     try {
@@ -128,6 +128,8 @@ function reportImpossibleUnit(action: string, reason: string): SystemdResult {
 interface UnitActionOptions {
   readonly name: string;
   readonly overrideFolder: string;
+  /** For a monitor: see `systemd-restart.ts`. */
+  readonly awaitsRestart: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -170,7 +172,11 @@ class UnitAction {
   }
 
   async #monitor(first: UnitState): Promise<SystemdResult> {
-    const state = await this.#waitUntil(first, current => isRunning(current) || isSettled(current));
+    let state = await this.#waitUntil(first, current => isRunning(current) || isSettled(current));
+    if (this.#options.awaitsRestart && !isRunning(state)) {
+      this.#delay = `${this.#unit.name} was stopped, and has not started again`;
+      state = (await waitForRestart(this.#unit)) ?? state;
+    }
     if (isRunning(state)) return toResult(STATUS.running);
     if (await this.#unit.hasSurvivingProcesses(state))
       return toResult(STATUS.unknown, this.#describeSurvivors());

@@ -4,21 +4,15 @@
  */
 import { type FSWatcher, watch } from 'node:fs';
 import { constants } from 'node:os';
-import { setTimeout as wait } from 'node:timers/promises';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { listProcesses, readProcess } from '../../system/process-table.ts';
-import { isRunning, isSettled, rejectOnAbort } from '../agents/systemd.ts';
+import { readProcess } from '../../system/process-table.ts';
+import { rejectOnAbort } from '../agents/systemd.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
-import { Unit, type UnitState } from '../agents/systemd-unit.ts';
+import { waitForRestart } from '../agents/systemd-restart.ts';
+import { isRunning, Unit } from '../agents/systemd-unit.ts';
 import { describeProcess } from './service-processes.ts';
 
 const UNIT_FOLDER = '/run/systemd/units';
-/** Only while a unit changes its state. */
-const POLL_MS = 250;
-/** A script that stops a unit usually starts it again within this time. */
-const RESTART_MS = 3000;
-/** These stop a unit before they unpack its package, and start it much later. */
-const PACKAGE_MANAGERS: ReadonlySet<string> = new Set(['dpkg', 'rpm', 'dnf', 'dnf5', 'yum', 'zypper']);
 
 export class ServiceUnits {
   readonly #connection: SystemdConnection | undefined;
@@ -80,29 +74,9 @@ export class ServiceUnits {
   }
 }
 
-/** Waits until the unit runs, or has ended for good. */
 async function findEnd(unit: Unit): Promise<string | undefined> {
-  for (let graceEnd: number | undefined; ; await wait(POLL_MS, undefined, { ref: false })) {
-    const state = await unit.readState();
-    if (state === undefined || isRunning(state)) return undefined;
-    if (!isSettled(state)) continue;
-    graceEnd ??= performance.now() + ((await hasEndedByItself(unit, state)) ? 0 : RESTART_MS);
-    if (performance.now() < graceEnd) continue;
-    const isUpgrade =
-      state.activeState !== 'failed' && listProcesses().some(({ name }) => PACKAGE_MANAGERS.has(name));
-    if (!isUpgrade) return `${unit.name} is ${state.activeState}`;
-    graceEnd = performance.now() + RESTART_MS;
-  }
-}
-
-/** At a stop, the unit leaves the state `active` before its main process ends. */
-async function hasEndedByItself(unit: Unit, state: UnitState): Promise<boolean> {
-  if (!unit.name.endsWith('.service')) return state.activeState === 'failed';
-  const processEnd = Number(await unit.readProperty(state, 'Service.ExecMainExitTimestampMonotonic'));
-  const unitEnd = Number(await unit.readProperty(state, 'Unit.ActiveExitTimestampMonotonic'));
-  if (processEnd === 0) return state.activeState === 'failed';
-  // With `RemainAfterExit=yes`, the process has ended long before.
-  return processEnd <= unitEnd && (await unit.readProperty(state, 'Service.RemainAfterExit')) !== true;
+  const state = await waitForRestart(unit);
+  return state === undefined || isRunning(state) ? undefined : `${unit.name} is ${state.activeState}`;
 }
 
 /** With `KillMode=process`, the other processes of a unit are meant to stay: they can be containers of other resources. */

@@ -35,6 +35,8 @@ interface Watch {
   readonly names: ReadonlySet<string>;
   readonly end: AbortController;
   readonly isUnit: boolean;
+  /** Since the last monitor that has found the service active. */
+  hasHint: boolean;
   searchesLeft: number;
   /** Each ends the watch of one process. */
   processWatches: readonly (() => void)[];
@@ -74,10 +76,16 @@ export class ServiceWatch {
 
   watch(service: Service): void {
     const watch = this.#watches.get(service.resource) ?? this.#add(service);
+    watch.hasHint = false;
     if (watch.isUnit || watch.searchesLeft === 0) return;
     watch.searchesLeft -= 1;
     this.#awaitingSearch.add(watch);
     if (!this.#isSearching) void this.#searchAll();
+  }
+
+  /** Whether a monitor should wait for the restart of a stopped unit. A hint has waited for it already. */
+  awaitsRestart(resource: string): boolean {
+    return this.#watches.get(resource)?.hasHint === false;
   }
 
   unwatch(resource: string): void {
@@ -109,6 +117,7 @@ export class ServiceWatch {
       names: listNamedThings(service.parameters),
       end: new AbortController(),
       isUnit: unit !== undefined,
+      hasHint: false,
       searchesLeft: SEARCHES,
       processWatches: [],
     };
@@ -165,8 +174,9 @@ export class ServiceWatch {
     }
   }
 
-  #hint({ service }: Watch, reason: string): void {
-    this.#options.hint({ kind: 'hint', resource: service.resource, reason });
+  #hint(watch: Watch, reason: string): void {
+    watch.hasHint = true;
+    this.#options.hint({ kind: 'hint', resource: watch.service.resource, reason });
   }
 
   #warn(subject: string, error: unknown): void {
