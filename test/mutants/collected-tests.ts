@@ -2,7 +2,6 @@
 
 export const collected: { readonly title: string; readonly body: () => unknown }[] = [];
 
-/** @public */
 export function test(title: string, body: () => unknown): void {
   collected.push({ title, body });
 }

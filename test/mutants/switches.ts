@@ -10,7 +10,6 @@ export const switches = {
   maxPassed: Infinity,
 };
 
-/** @public */
 export function isOn(number: number): boolean {
   switches.passed += 1;
   if (switches.passed > switches.maxPassed) throw new Error('the test does not end');
@@ -18,5 +17,4 @@ export function isOn(number: number): boolean {
   return number === switches.active;
 }
 
-/** @public */
 export const negateIf = (isNegated: boolean, value: unknown): unknown => (isNegated ? !value : value);
