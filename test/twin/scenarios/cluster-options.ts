@@ -284,6 +284,12 @@ export const scenarios: readonly Scenario[] = [
 
 export const accepted: readonly AcceptedDifference[] = [
   {
+    row: '`cibadmin`: a refused change of a running cluster',
+    step: /^option-enable-acl\/2$/,
+    fact: /^command 1 errors$/,
+    ours: /^Call failed: Permission denied\n$/,
+  },
+  {
     row: '`in_ccm` and `crmd` of a `node_state`',
     step: /^option-node-pending-timeout\/2$/,
     fact: /\[node3\] in_ccm$/,
