@@ -7,35 +7,38 @@ import type { Endpoint } from './layout.ts';
 export const formatConfiguration = ({
   endpoint,
   nodes,
+  agentSeconds = 20,
 }: {
   readonly endpoint: Endpoint;
   readonly nodes: number;
+  /** The timeout of the agents; `ping` gets three times as much. */
+  readonly agentSeconds?: number;
 }): string => `
 primitive res-Web-IP ocf:demo:Address \\
   params ip=${endpoint.address} \\
-  op start timeout=20s interval=0 op stop timeout=20s interval=0 op monitor interval=1s timeout=20s
+  op start timeout=${agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 op monitor interval=1s timeout=${agentSeconds}s
 primitive res-Web-Fs ocf:demo:Filesystem \\
   params device=shared/web directory=run/www \\
-  op start timeout=20s interval=0 op stop timeout=20s interval=0 op monitor interval=5s timeout=20s
+  op start timeout=${agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 op monitor interval=5s timeout=${agentSeconds}s
 primitive res-Web ocf:demo:Web \\
   params root=run/www ip=${endpoint.address} port=${endpoint.port} \\
-  op start timeout=20s interval=0 op stop timeout=20s interval=0 op monitor interval=1s timeout=20s
+  op start timeout=${agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 op monitor interval=1s timeout=${agentSeconds}s
 primitive res-Data-R0 ocf:pacemaker:Stateful \\
-  op start timeout=20s interval=0 op stop timeout=20s interval=0 \\
-  op promote timeout=20s interval=0 op demote timeout=20s interval=0 \\
-  op monitor interval=5s role=Promoted timeout=20s op monitor interval=6s role=Unpromoted timeout=20s
+  op start timeout=${agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 \\
+  op promote timeout=${agentSeconds}s interval=0 op demote timeout=${agentSeconds}s interval=0 \\
+  op monitor interval=5s role=Promoted timeout=${agentSeconds}s op monitor interval=6s role=Unpromoted timeout=${agentSeconds}s
 primitive res-Ping ocf:pacemaker:ping \\
   params host_list=127.0.0.1 name=pingd dampen=1s \\
-  op start timeout=60s interval=0 op stop timeout=20s interval=0 op monitor interval=10s timeout=60s
+  op start timeout=${3 * agentSeconds}s interval=0 op stop timeout=${agentSeconds}s interval=0 op monitor interval=10s timeout=${3 * agentSeconds}s
 primitive fence-bus stonith:fence_bus \\
-  op start timeout=20s interval=0 op monitor interval=60s timeout=20s
+  op start timeout=${agentSeconds}s interval=0 op monitor interval=60s timeout=${agentSeconds}s
 group grp-Ip-Fs-Web res-Web-IP res-Web-Fs res-Web
 ms ms-Data-R0 res-Data-R0 \\
   meta clone-max=${Math.min(nodes, 2)} promoted-max=1 notify=true
 clone clo-Ping res-Ping
 colocation col-Web-with-Data inf: grp-Ip-Fs-Web ms-Data-R0:Promoted
 order ord-Data-before-Web Mandatory: ms-Data-R0:promote grp-Ip-Fs-Web:start
-property cib-bootstrap-options: stonith-enabled=true stonith-timeout=20s cluster-name=demo
+property cib-bootstrap-options: stonith-enabled=true stonith-timeout=${agentSeconds}s cluster-name=demo
 rsc_defaults rsc-options: resource-stickiness=100 migration-threshold=5 failure-timeout=60s early-monitor=true
 `;
 

@@ -52,7 +52,8 @@ Options:
       --nodes N       number of nodes, 1 to ${MAX_NODES} (default: 3)
       --port PORT     port of the web server (default: 8088, or the next free port)
       --check         exit when all resources run: status 0 if the start was successful
-      --timeout N     maximum time until all resources run, in seconds (default: 60)
+      --timeout N     maximum time until all resources run, in seconds (default: 60);
+                      above 60, the timeouts of the agents grow with it
       --no-page       do not start pacemaker-web on the nodes
   -h, --help          show this help
 
@@ -195,7 +196,7 @@ async function startCluster(cluster: DemoCluster, { layout, endpoint, timeoutMs 
   process.stdout.write(
     `All nodes are online after ${seconds()} s, the DC is ${dc}. Loading the configuration …\n`,
   );
-  await configure(layout, endpoint);
+  await configure(layout, endpoint, timeoutMs);
   let pendingConditions: readonly string[] = [];
   do {
     if (elapsed() > timeoutMs)
@@ -207,9 +208,10 @@ async function startCluster(cluster: DemoCluster, { layout, endpoint, timeoutMs 
   return 'up';
 }
 
-async function configure(layout: Layout, endpoint: Endpoint): Promise<void> {
+async function configure(layout: Layout, endpoint: Endpoint, timeoutMs: number): Promise<void> {
+  const agentSeconds = Math.max(20, Math.round(timeoutMs / 3000));
   const file = join(layout.folder, 'cluster.crm');
-  writeFileSync(file, formatConfiguration({ endpoint, nodes: layout.nodes.length }));
+  writeFileSync(file, formatConfiguration({ endpoint, nodes: layout.nodes.length, agentSeconds }));
   await runCrm(layout, ['configure', 'load', 'update', file]);
 }
 

@@ -64,4 +64,13 @@ describe('arm64', { skip: findObstacle() ?? false }, () => {
     assert.match(output, /^arm64$/m);
     assert.match(output, /Start +mail +\( *node1 *\)/);
   });
+
+  // One node, because each call of a tool by an agent takes seconds under the emulator.
+  test('the demo starts all its resources', () => {
+    const output = emulate(
+      'bin/pacemaker-demo --check --nodes 1 --timeout 900 || { tail -n 40 .demo/*/log/*.log >&2; exit 1; }',
+    );
+    assert.match(output, /All resources are running/);
+    assert.match(output, /res-Web\s.*Started/);
+  });
 });
