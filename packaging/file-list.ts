@@ -221,9 +221,10 @@ function listCommonFiles({ settingsFile }: HostFolders): readonly PackageFile[] 
   return [
     { target: settingsFile, content: formatSettingsFile() },
     { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
-    ...readdirSync(join(ROOT, 'packaging/alerts')).map(name =>
-      copyFile(`packaging/alerts/${name}`, `/usr/share/pacemaker/alerts/${name}`),
-    ),
+    ...readdirSync(join(ROOT, 'packaging/alerts')).map(name => ({
+      ...copyFile(`packaging/alerts/${name}`, `/usr/share/pacemaker/alerts/${name}`),
+      mode: 0o755,
+    })),
     // crmsh and ocf-tester run agents by these paths. No links: our agents find their library by their own path.
     ...readdirSync(join(ROOT, 'agents/ocf/pacemaker')).map(name => ({
       target: `/usr/lib/ocf/resource.d/pacemaker/${name}`,
