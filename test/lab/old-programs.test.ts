@@ -69,7 +69,7 @@ for (const [
   'the executor and the bus of 0.1.0': { executor: PREVIOUS, bus: PREVIOUS },
   'pacemakerd of 0.1.0': { daemon: PREVIOUS },
   'the tools of 0.1.0': { tools: PREVIOUS },
-  'the tools and the executor of the first release': { tools: FIRST, executor: FIRST },
+  'the tools of the first release': { tools: FIRST },
 })) {
   test(`the present programs work with ${title}`, async context => {
     const node = createNode(context);
@@ -80,6 +80,18 @@ for (const [
     assert.equal(executorProcess.signalCode, null, 'an executor of another installation is not replaced');
   });
 }
+
+test('the executor of the first release ends at the first ping, and the installed one continues', async context => {
+  const node = createNode(context);
+  node.start(PRESENT, 'pacemaker-bus', node.root);
+  const executor = node.start(FIRST, 'pacemaker-execd');
+  node.start(PRESENT, 'pacemakerd');
+  await once(executor, 'exit');
+  assert.match(node.read('log/pacemaker-execd.log'), /unreachable: \{"kind":"ping"\}/);
+  // As its supervisor does.
+  node.start(PRESENT, 'pacemaker-execd');
+  await node.exercise(PRESENT);
+});
 
 test('pacemaker-web of 0.1.0 shows the cluster and records its changes', async context => {
   const node = createNode(context);
