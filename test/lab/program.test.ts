@@ -109,7 +109,8 @@ describe('lab hosts', { skip, timeout: 600_000 }, () => {
   });
 
   test('a host that reboots itself returns, and one that powers itself off does not', async () => {
-    await expectReboot('node2', () => hosts.succeeds('node2', 'systemctl reboot'));
+    // The command is still running when the shutdown stops and ends all processes.
+    await expectReboot('node2', () => hosts.succeeds('node2', 'systemctl reboot; exec sleep 300'));
     await expectReboot('node2', () => hosts.succeeds('node2', 'systemctl reboot --force --force'));
     await hosts.succeeds('node2', 'systemctl poweroff');
     await waitUntil('node2 is off', async () => (await fence('node1', 'status', 'node2')) === '2\n');
