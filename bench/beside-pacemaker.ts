@@ -36,6 +36,7 @@ const obstacle = findObstacle();
 if (obstacle !== undefined) throw new Error(obstacle);
 
 async function measure(manager: string): Promise<Figures> {
+  console.error(`measuring ${manager}, which takes some minutes`);
   const hosts = await Hosts.start(hostCount);
   try {
     if (manager === 'pacemaker-ts') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
