@@ -7,6 +7,7 @@ const COROSYNC = `nodelist {\n${[...'abc'].map((name, i) => `node {\nname: ${nam
 /** The hosts answer the scripts of the roll, and reboot in the simulator. */
 function createHosts(context: TestContext, statements = SERVICES) {
   const hosts = { log: [] as string[], failing: '', process: 1 };
+  const rebootRequests = new Set();
   const runCommand = async ({ host = bench.node, script }) => {
     const answer = (output = '', status = 0) => ({ status, output, errors: '' });
     const node = bench.cluster.node(host);
@@ -22,6 +23,9 @@ function createHosts(context: TestContext, statements = SERVICES) {
     }
     if (script.includes('systemd-run')) return answer('', 1);
     if (script.endsWith('reboot')) {
+      // systemd refuses a second request during the shutdown.
+      if (rebootRequests.has(`${host} ${node.boots}`)) return answer('', 1);
+      rebootRequests.add(`${host} ${node.boots}`);
       hosts.log.push(`reboot ${host}`);
       node.supervisor?.handle({ kind: 'shut-down' });
       node.schedule(3000, () => node.reset(10_000));

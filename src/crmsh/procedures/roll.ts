@@ -1,6 +1,7 @@
 /** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
 
 import { INTERRUPTED, queryEvents, writeWithRetries } from '../../client/procedure.ts';
+import { expectDefined } from '../../core/base/assert.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { isChanging } from '../../core/rehearsal/timeline.ts';
@@ -191,14 +192,21 @@ function printRollPlan({ session, options }: RollContext, { turns, returns, plan
       ...(options.reboots ? [`reboot ${node}`] : []),
       `wait until ${node} has joined, and all services are as healthy as before`,
     ]);
-  if (returns.length > 0) print('At the end, because of the preferences in the configuration', returns);
-  const interruptions = plans.flatMap(({ actions, interruptions }) => {
-    const estimate = actions.filter(isChanging).every(({ isMeasured }) => isMeasured) ? 'about' : 'at most';
-    return interruptions.map(({ resource, durationMs }) => ({
-      resource,
-      text: durationMs === null ? 'until its node returns' : `${estimate} ${formatSpan(durationMs)}`,
-    }));
-  });
+  if (returns.length > 0) print('At the end, by the preferences and the present promotion scores', returns);
+  const interruptions = plans.flatMap(({ actions, interruptions }) =>
+    interruptions.map(({ resource, startMs, durationMs }) => {
+      if (durationMs === null) return { resource, text: 'until its node returns' };
+      // The loop also visits the actions that it adds.
+      const chain = new Set(actions.filter(action => action.resource === resource));
+      for (const { after } of chain) for (const i of after) chain.add(expectDefined(actions[i], 'an action'));
+      const isMeasured = [...chain]
+        .filter(
+          action => isChanging(action) && action.startMs >= startMs && action.startMs < startMs + durationMs,
+        )
+        .every(action => action.isMeasured);
+      return { resource, text: `${isMeasured ? 'about' : 'at most'} ${formatSpan(durationMs)}` };
+    }),
+  );
   const lines = [...Map.groupBy(interruptions, ({ resource }) => resource)].map(
     ([resource, parts]) => `${resource}: ${parts.map(({ text }) => text).join(', and ')}`,
   );

@@ -43,9 +43,11 @@ export function describeActivity(present: Schedule): string | undefined {
   const planned = listPlannedActions(present).toSorted((left, right) => left.startMs - right.startMs);
   const actions = [...running, ...planned];
   if (actions.length === 0) return undefined;
-  const changes = (running.some(isChanging) ? running : planned)
-    .filter(isChanging)
-    .map(({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`);
+  const future = planned.filter(isChanging);
+  const next = future.filter(({ startMs }) => startMs === future[0]?.startMs);
+  const changes = (running.some(isChanging) ? running.filter(isChanging) : next).map(
+    ({ operation, resource, node }) => `${`${operation} ${resource}`.trim()} on ${node}`,
+  );
   return changes.length === 0 ? 'the monitors' : formatNames([...new Set(changes)]);
 }
 

@@ -149,13 +149,16 @@ export function planProcedure(
     current = { ...current, cib: lookAhead(current, changed).status.cib };
     return plan;
   });
-  const { cib, lines } = endProcedure(current, schedule(current).status, procedure);
+  const { cib, lines, dependsOnScores } = endProcedure(current, schedule(current).status, procedure);
   const plan = {
     ...plans.reduce(appendPlan, createFailedPlan(input.cib, [])),
     differences: createPlan(start, cib, { isQuick: true }).differences,
   };
+  const notes = dependsOnScores
+    ? [...lines, 'if the agents then change their scores in favour of the new primary, no constraint stays']
+    : lines;
   const steps = procedure.stages.map(({ text }) => text);
-  return { refusals: [], steps, notes: lines, plan, result: { ...current, cib } };
+  return { refusals: [], steps, notes, plan, result: { ...current, cib } };
 }
 
 function appendPlan(first: Plan, second: Plan): Plan {
