@@ -14,6 +14,8 @@ export const FORMAT_VERSIONS = {
   'ended sessions': 1,
   'node configuration': 1,
   'bus configuration': 1,
+  backup: 1,
+  'roll progress': 1,
   'executor socket': 1,
   'client socket': 1,
   'command socket': 1,

@@ -2,11 +2,12 @@
 import { createHash } from 'node:crypto';
 import { expectDefined } from '../../core/base/assert.ts';
 import { BOOLEAN, COUNT, list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
+import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { CENSUS } from '../../planning/procedures/census.ts';
 
 const TITLE = 'pacemaker-ts backup';
-const FORMAT = 1;
+const FORMAT = FORMAT_VERSIONS.backup;
 
 /** A later release may add fields within this format. */
 const OPEN = { isOpen: true };
@@ -42,7 +43,10 @@ export function formatBackup(backup: Backup): string {
 
 /** A transfer as text may change the ends of the lines, which JSON does not depend on. */
 export function parseBackup(given: string): Backup | { readonly problem: string } {
-  const text = given.replaceAll('\r\n', '\n');
+  const text = given
+    .split(/\r\n?|\n/)
+    .map(line => line.trimEnd())
+    .join('\n');
   const [header = '', format, digest] =
     new RegExp(`^${TITLE} (\\d+)(?: sha256:(\\w+))?.*\n?`).exec(text) ?? [];
   if (format === undefined) return { problem: 'it is not a backup of "crm cluster backup"' };

@@ -32,7 +32,7 @@ import type { Session } from '../shell/session.ts';
 import { ROLL_UNIT, type RollHosts } from './roll-hosts.ts';
 import { queryVotes } from './votes.ts';
 
-export interface RollOptions {
+interface RollOptions {
   readonly command: string | undefined;
   readonly reboots: boolean;
   readonly mayStop: readonly string[];
@@ -132,11 +132,10 @@ export class Roll {
     const { client, hosts, options } = this.#context;
     const { position, nodes, boot, standbyNodes } = this.#progress;
     client.report(`${node} (${position + 1} of ${nodes.length})`);
-    // An administrator may have ended the standby since the roll stopped.
-    const isRebooting =
-      boot !== undefined &&
-      ((await hosts.readBoot(node)) !== boot ||
-        readClusterStatus(await client.readInput()).nodeByName.get(node)?.standby);
+    // Since the roll stopped, an administrator may have ended the standby, and a replica may have failed.
+    const isInStandby = readClusterStatus(await client.readInput()).nodeByName.get(node)?.standby;
+    const isRebooting = boot !== undefined && (isInStandby || (await hosts.readBoot(node)) !== boot);
+    if (this.#progress.step === 'drain' && !isInStandby) await this.#waitForHealth();
     if (this.#progress.step !== 'join' && !isRebooting) await this.#drain(node);
     if (this.#progress.step === 'drain') await this.#save({ step: 'command' });
     if (this.#progress.step === 'command') {

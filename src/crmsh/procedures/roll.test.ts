@@ -138,3 +138,13 @@ test('a roll does not begin if a later node has the last copy of a service, and 
   for (const words of ['', 'apt upgrade', 'patch -N z', '--wait patch'])
     assert.equal((await crm(`cluster roll ${words}`)).status, 1, words);
 });
+
+test('a continued roll drains no further node while a replica is not ready', async context => {
+  const bench = createHosts(context);
+  bench.onLine = interruptAt(/^c \(2 of 3\)/);
+  assert.equal((await bench.crm('cluster roll patch')).status, 130);
+  bench.onLine = () => undefined;
+  bench.cluster.configure('node 2: b attributes master-store=-1');
+  assert.match((await bench.crm('cluster roll patch --timeout 5s')).errors, /wait for db \(2 of 3/);
+  assert.deepEqual(bench.hosts.log, ['command b']);
+});

@@ -4,6 +4,7 @@ import { INTERRUPTED, queryEvents, writeWithRetries } from '../../client/procedu
 import { expectDefined } from '../../core/base/assert.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { isChanging } from '../../core/rehearsal/timeline.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -153,7 +154,7 @@ async function createProgress(
   for (const problem of problems) session.error(problem);
   if (problems.length > 0) return undefined;
   return {
-    format: 1,
+    format: FORMAT_VERSIONS['roll progress'],
     nodes: orderNodes(status, nodes, hosts.localNode),
     standbyNodes: nodes.filter(name => status.nodeByName.get(name)?.standby),
     census: takeCensus(status),

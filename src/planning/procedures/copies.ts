@@ -5,7 +5,7 @@ import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 
 /** A primitive on a node. */
-export interface Copy {
+interface Copy {
   readonly resource: string;
   /** For a replica of a bundle, the host of its container. */
   readonly node: string;

@@ -4,13 +4,14 @@
  */
 import { COUNT, list, oneOf, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import { listEntries, replaceEntries, splitIntoObjects } from '../../core/crm-language/objects.ts';
+import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import { CENSUS } from './census.ts';
 import { ROLL_SET } from './holds.ts';
 
 const PROGRESS = record(
   {
-    format: oneOf(1),
+    format: oneOf(FORMAT_VERSIONS['roll progress']),
     nodes: list(TEXT),
     /** They were in standby before, and stay there. */
     standbyNodes: list(TEXT),

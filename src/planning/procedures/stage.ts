@@ -25,7 +25,7 @@ export interface DrainRequest {
 
 export type ProcedureRequest = SwitchoverRequest | DrainRequest;
 
-export interface Arrival extends Pick<Service, 'id' | 'kind'> {
+interface Arrival extends Pick<Service, 'id' | 'kind'> {
   readonly node: string;
 }
 
