@@ -10,7 +10,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { findObstacle, Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage } from './lab-test.ts';
-import { readCommands } from './manual.ts';
+import { readParts } from './manual.ts';
 
 const NODES = ['node1', 'node2', 'node3'];
 const CLIENT = 'node4';
@@ -35,24 +35,13 @@ const CREATE_RUN_FOLDER = 'systemctl show -P Version && systemd-tmpfiles --creat
 const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
   kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
 
-/** The commands of the page, in the parts that begin with a comment such as `# on node1`. */
-function readParts(): readonly { hosts: readonly string[]; commands: string[] }[] {
-  const parts = [];
-  for (const line of readCommands('operating/replicated-database.md')) {
-    if (line.startsWith('# on ')) parts.push({ hosts: line.match(/node\d/g) ?? NODES, commands: [] });
-    // The hosts have no package archive.
-    else if (!line.startsWith('apt-get')) parts.at(-1).commands.push(line);
-  }
-  return parts;
-}
-
 const hasAgent = existsSync('/usr/lib/ocf/resource.d/heartbeat/pgsqlms') && existsSync(DATA);
 const skip = findObstacle() ?? (hasAgent ? false : 'PostgreSQL 15 or resource-agents-paf is not installed');
 
 test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const hosts = await Hosts.start(4);
   const cluster = new Cluster(hosts, 3);
-  const parts = readParts();
+  const parts = readParts('operating/replicated-database.md', NODES);
   const findPart = (pattern: RegExp) =>
     parts.find(({ commands }) => commands.some(line => pattern.test(line)));
   const runPart = async (part, names = part.hosts) => {

@@ -6,3 +6,13 @@ export function readCommands(page: string): readonly string[] {
   const text = readFileSync(join(import.meta.dirname, '..', '..', 'docs', page), 'utf8');
   return [...text.matchAll(/^```sh\n(.*?)^```/gms)].flatMap(([, block = '']) => block.trim().split('\n'));
 }
+
+/** The same, in the parts that begin with a comment such as `# on node1`. The hosts have no package archive. */
+export function readParts(page: string, nodes: readonly string[]) {
+  const parts: { hosts: readonly string[]; commands: string[] }[] = [];
+  for (const line of readCommands(page)) {
+    if (line.startsWith('# on ')) parts.push({ hosts: line.match(/node\d/g) ?? nodes, commands: [] });
+    else if (!line.startsWith('apt-get')) parts.at(-1)?.commands.push(line);
+  }
+  return parts;
+}
