@@ -79,3 +79,6 @@ test('of two CIBs that rank alike, every node selects the one with more updates,
   assert.equal(selectOf({}, {}), 'a');
   assert.equal(selectOf({ fingerprint: '0' }, {}), 'b');
 });
+
+test('peers with the same CIB are ranked by name, in any order of their positions', () =>
+  assert.deepEqual(rankPeers(new Map([...'bca'].map(name => [nodeName(name), position('ff')]))), [...'abc']));

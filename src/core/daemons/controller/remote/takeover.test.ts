@@ -169,3 +169,8 @@ test('a connection that moves keeps the records of the migrations on its node', 
 
 test('the stop of another resource does not end the connection', () =>
   assert.equal(connect(startMember()).order('stop r').readFields('far', 'holder'), 'a'));
+
+test('a monitor on a remote node does not replace the parameters of the start', () => {
+  const node = connect(startMember()).run('start r far +ip=1').run('monitor r far interval=5 +ip=2');
+  assert.equal(node.order('stop r far +ip=3').findExecuted('stop r far').parameters.ip, '1');
+});
