@@ -26,7 +26,7 @@ test('a drill kills a service, prints the times beside the prediction, and leave
   assert.equal(status, 0, errors);
   assert.match(
     output,
-    /1\. kill web on a\n.*has passed\.\n +measured +predicted\nnoticing +(\d+ ms|0\.\d s) +0 ms\nstarting .*restored/s,
+    /1\. kill web on a\n.*has passed\.\n +measured +predicted\nnoticing +(\d+ ms|0\.\d s) +at once with a hint, else up to 10 s\nstarting .*restored/s,
   );
   assert.deepEqual(cluster.listRuns('web'), ['stop a', 'start a']);
   assert.equal(readConfiguration(), before);

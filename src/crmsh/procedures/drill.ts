@@ -255,7 +255,7 @@ async function prove(run: Run): Promise<ProcedureResult> {
     if (end !== undefined) return end;
   }
   const downtimes = await queryDowntimes(client, lastOrder);
-  const table = formatPhases(measurePhases(drill, await readEvents(), faultAt), drill.prediction);
+  const table = formatPhases(measurePhases(drill, await readEvents(), faultAt), drill);
   const subjects = [drill.subject ?? [], drill.node].flat();
   const text = formatPassedDrill([drill.kind, ...subjects]);
   await client.request({ kind: 'events', operation: 'add-request', text, details: '', subjects });
@@ -318,7 +318,7 @@ async function waitForNode({
     if (end !== undefined) return end;
     const present = schedule(await client.readInput());
     const node = present.status.nodeByName.get(drill.node);
-    if (node?.online) {
+    if (node?.online && !node.pending) {
       activity = describeActivity(present);
       continue;
     }

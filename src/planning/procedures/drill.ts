@@ -44,6 +44,8 @@ export interface Drill extends DrillRequest {
   readonly prediction: Phases;
   readonly services: readonly Service[];
   readonly hasOnePeer: boolean;
+  /** With `early-monitor`, the predicted time for noticing holds only if there is no hint. */
+  readonly mayHaveHint?: boolean;
 }
 
 type Refusal = { readonly refusals: readonly string[] };
@@ -90,6 +92,7 @@ type Fault =
       readonly subject?: string;
       readonly cib: XmlElement;
       readonly noticing: number | undefined;
+      readonly mayHaveHint?: boolean;
     }
   | string;
 
@@ -111,8 +114,8 @@ function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRe
   if (problem !== undefined) return `${subject} ${problem}`;
   const [id, interval = 0] = [getDisplayId(resource), findMonitorInterval(resource)];
   const cib = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
-  const noticing = readExecutorOptions(resource.meta).monitorsEarly ? 0 : interval;
-  return { node: host.name, subject: id, cib, noticing };
+  const mayHaveHint = readExecutorOptions(resource.meta).monitorsEarly === true;
+  return { node: host.name, subject: id, cib, noticing: interval, mayHaveHint };
 }
 
 function findServiceProblem({ failures }: ClusterStatus, resource: ResourceStatus): string | undefined {
@@ -216,12 +219,13 @@ export function measurePhases(drill: Drill, events: readonly ClusterEvent[], fau
 }
 
 /** A table of the phases that have occurred. */
-export function formatPhases(measured: Phases, predicted: Phases): readonly string[] {
+export function formatPhases(measured: Phases, { kind, prediction, mayHaveHint }: Drill): readonly string[] {
   const rows = (['noticing', 'fencing', 'starting'] as const).flatMap(phase => {
-    const [time, prediction] = [measured[phase], predicted[phase]];
-    return time === undefined
-      ? []
-      : [[phase, formatElapsed(time), prediction === undefined ? '-' : formatSpan(prediction)]];
+    const [time, predicted] = [measured[phase], prediction[phase]];
+    const monitorWait = `${mayHaveHint ? 'at once with a hint, else ' : ''}up to `;
+    const prefix = phase === 'noticing' && kind === 'service' ? monitorWait : '';
+    const text = predicted === undefined ? '-' : `${prefix}${formatSpan(predicted)}`;
+    return time === undefined ? [] : [[phase, formatElapsed(time), text]];
   });
   if (rows.length === 0) return [];
   return [['', 'measured', 'predicted'], ...rows].map(cells =>
