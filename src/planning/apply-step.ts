@@ -20,7 +20,7 @@ import {
 import { isTrue } from '../core/model/boolean.ts';
 import { formatDate } from '../core/model/iso8601.ts';
 import { findTickets } from '../core/status/tickets.ts';
-import { attribute, type XmlElement } from '../core/xml/element.ts';
+import { attribute, walk, type XmlElement } from '../core/xml/element.ts';
 import { DEFAULT_LIFETIME_MS, isNodeVerb, isTicketVerb, type Step, type Verb } from './steps.ts';
 
 type Pair = readonly [name: string, value: string];
@@ -56,6 +56,9 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
   const withNodes = addNodeEntries(cib, [...(isNodeVerb(verb) ? [subject] : []), ...(node ? [node] : [])]);
   const objects = listObjects(withNodes);
   const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
+  // A deleted resource whose stop has failed is only in the history.
+  if (object === undefined && (verb === 'cleanup' || verb === 'refresh') && hasHistory(cib, subject))
+    return { cib };
   if (object === undefined)
     return { problem: `there is no ${isNodeVerb(verb) ? 'node' : 'resource'} ${subject}` };
   if (node !== undefined && !objects.some(({ kind, id }) => kind === 'node' && id === node))
@@ -74,6 +77,9 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
     };
   return verb === 'move' || verb === 'ban' ? addMove(cib, object, step, now) : { cib };
 }
+
+const hasHistory = (cib: XmlElement, id: string): boolean =>
+  [...walk(cib)].some(part => part.name === 'lrm_resource' && attribute(part, 'id') === id);
 
 const acceptsVerb = ({ kind }: CrmObject, verb: Verb): boolean =>
   isNodeVerb(verb) ? kind === 'node' : verb === 'delete' ? kind !== 'node' : isResource(kind);

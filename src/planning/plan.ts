@@ -188,15 +188,14 @@ function assumeRequest(input: ScheduleInput, step: Step): XmlElement {
   }
   if (verb === 'restart') return assumeRestart(input.cib, { resource: subject, node });
   const objects = listObjects(input.cib);
-  const resources = objects
-    .filter(({ id }) => id === subject)
-    .flatMap(object => [object, ...listMembers(objects, object)]);
+  const members = objects.flatMap(object => (object.id === subject ? listMembers(objects, object) : []));
+  const resources = [subject, ...members.map(({ id }) => id)];
   const nodes = readClusterStatus(input).nodes.filter(({ name }) => name === (node ?? name));
   // Nothing probes an offline node. Its history can hold a shutdown lock.
   const isCleared = (isOnline: boolean): boolean => verb === 'refresh' && node !== undefined && !isOnline;
   return nodes
     .flatMap(({ name, online }) =>
-      resources.map(({ id }): Edit => {
+      resources.map((id): Edit => {
         return { kind: isCleared(online) ? 'clear-history' : 'clear-failures', resource: id, node: name };
       }),
     )

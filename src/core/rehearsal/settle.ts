@@ -51,8 +51,8 @@ export function settle(
     if (status !== undefined && isSufficient?.(status)) return finish(status, () => schedule(input));
     const next = schedule(input);
     const work = listWork(next);
-    if (transitions.length === MAX_TRANSITIONS || work.every(text => knownWork.has(text)))
-      return finish(next.status, () => next);
+    const isLast = last.graph.isFinal === true || transitions.length === MAX_TRANSITIONS;
+    if (isLast || work.every(text => knownWork.has(text))) return finish(next.status, () => next);
     for (const text of work) knownWork.add(text);
     transitions.push(next);
   }
