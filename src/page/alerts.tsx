@@ -90,7 +90,7 @@ const Recipient = ({ id, path, recipient, kinds }: AlertRecipient): ReactNode =>
 );
 
 const EVENTS = [
-  ['meta incidents=true', 'incidents: one alert with the story, and one when it is resolved'],
+  ['meta incidents=true', 'incidents'],
   ['', 'nodes, fencing and resources'],
   ['select nodes fencing', 'nodes and fencing'],
   ['select fencing', 'fencing'],
