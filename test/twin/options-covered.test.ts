@@ -14,6 +14,9 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
     "It limits the queues of Pacemaker's CIB manager. pacemaker-ts accepts it without an effect.",
   'fencing-watchdog-timeout': 'Lab hosts have no watchdog. test/guests runs it on emulated computers.',
   'fence-remote-without-quorum': "It is new in Pacemaker 3.0.1, which is later than Debian's releases.",
+  'early-monitor': 'Pacemaker has no such option. test/lab/executor-options.test.ts runs it.',
+  'monitor-retries': 'Like early-monitor.',
+  'stop-escalation': 'Like early-monitor.',
   name: 'It is the first word of each operation.',
 };
 

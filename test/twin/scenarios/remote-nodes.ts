@@ -159,7 +159,7 @@ export const accepted: readonly AcceptedDifference[] = [
   },
   {
     row: '`node_state` of a remote node',
-    fact: /node_state\[node3\] (?:holder|expected_up)$/,
+    fact: /node_state\[node3\] (?:holder|expected_up|supports_options)$/,
     pacemaker: ABSENT,
   },
   { row: '`node_state` of a remote node', fact: /node_state\[node3\] crm-debug-origin$/, ours: ABSENT },
