@@ -64,6 +64,8 @@ export async function listFiles(role: Role, folders: HostFolders): Promise<reado
     })),
     ...copyFolder('schema'),
     ...(role === 'cluster' ? listClusterConfiguration(folders) : listRemoteFiles()),
+    // On Debian, the usual folder has Pacemaker's samples, which lack incidents and the webhook.
+    ...listAlertSamples(`${PROGRAM_FOLDER}/alerts`),
     ...listCommonFiles(folders),
     ...listDocuments(role),
   ];
@@ -215,16 +217,19 @@ const listRemoteFiles = (): readonly PackageFile[] => [
   },
 ];
 
+const listAlertSamples = (folder: string): readonly PackageFile[] =>
+  readdirSync(join(ROOT, 'packaging/alerts')).map(name => ({
+    ...copyFile(`packaging/alerts/${name}`, `${folder}/${name}`),
+    mode: 0o755,
+  }));
+
 /** On Debian, these files are in packages that stay installed. Elsewhere they go with the packages that ours replaces. */
 function listCommonFiles({ settingsFile }: HostFolders): readonly PackageFile[] {
   if (settingsFile === undefined) return [];
   return [
     { target: settingsFile, content: formatSettingsFile() },
     { target: '/etc/logrotate.d/pacemaker', content: LOG_ROTATION },
-    ...readdirSync(join(ROOT, 'packaging/alerts')).map(name => ({
-      ...copyFile(`packaging/alerts/${name}`, `/usr/share/pacemaker/alerts/${name}`),
-      mode: 0o755,
-    })),
+    ...listAlertSamples('/usr/share/pacemaker/alerts'),
     // crmsh and ocf-tester run agents by these paths. No links: our agents find their library by their own path.
     ...readdirSync(join(ROOT, 'agents/ocf/pacemaker')).map(name => ({
       target: `/usr/lib/ocf/resource.d/pacemaker/${name}`,

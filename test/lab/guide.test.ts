@@ -1,9 +1,10 @@
 /** Runs the commands of `docs/start/three-servers.md`, and then those of `docs/operating/nodes.md`. */
 import assert from 'node:assert/strict';
+import { readFile } from '../manual/pages.ts';
 import { Cluster } from './cluster.ts';
 import { waitUntil } from './hosts.ts';
 import { buildPresentPackage, testOnHosts } from './lab-test.ts';
-import { readCommands } from './manual.ts';
+import { readParts } from './manual.ts';
 
 const NODES = ['node1', 'node2', 'node3'];
 
@@ -38,10 +39,8 @@ testOnHosts(
     }
 
     async function runPage(page: string): Promise<void> {
-      let names = NODES;
-      for (const line of readCommands(page)) {
-        if (line.startsWith('# on ')) names = line.match(/node\d/g) ?? NODES;
-        else if (!line.startsWith('apt-get')) await Promise.all(names.map(host => run(host, line)));
+      for (const part of readParts(page, NODES)) {
+        for (const command of part.commands) await Promise.all(part.hosts.map(host => run(host, command)));
       }
       await cluster.waitUntilOnline();
     }
@@ -49,6 +48,13 @@ testOnHosts(
     await hosts.allowSsh();
     await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     await hosts.execute('node4', 'systemctl disable --now nginx');
+
+    // Debian's own samples lack the incidents that this page configures.
+    const samples = readFile('docs/operating/alerts.md').match(/\/usr\/\S+\.sample/g);
+    await hosts.execute(
+      'node1',
+      `dpkg --search ${samples.join(' ')} | { ! grep -v ^pacemaker-ts:; } && ls ${samples.join(' ')}`,
+    );
 
     await runPage('start/three-servers.md');
     assert.match(findOutputs('crm_mon')[0], /Online: \[ node1 node2 node3 \]/);
