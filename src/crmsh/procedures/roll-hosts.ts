@@ -65,7 +65,7 @@ start=$(sed 's/.*) //' /proc/${pid}/stat 2>/dev/null | cut -d ' ' -f 20)
     return this.run(
       node,
       `crm help cluster roll >/dev/null &&
-systemd-run --quiet --collect --unit ${ROLL_UNIT} --description 'crm cluster roll' --setenv HOME="$HOME" -p KillMode=mixed "$(command -v crm)" cluster roll ${args}`,
+systemd-run --quiet --collect --unit ${ROLL_UNIT} --description 'crm cluster roll' --setenv HOME="$HOME" -p KillMode=mixed -p SuccessExitStatus=3 "$(command -v crm)" cluster roll ${args}`,
     );
   }
 }

@@ -1,0 +1,101 @@
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { createConfiguration } from '../../core/corosync/configuration.ts';
+import { formatDocument } from '../../core/corosync/document.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
+import { describeInstallation, installHosts, prepareHosts } from './restore-hosts.ts';
+
+const NAMES = ['a', 'b'];
+const corosync = createConfiguration({
+  name: 'shop',
+  nodes: NAMES.map((name, i) => ({ id: i + 1, name, addresses: new Map([[0, `192.0.2.${i + 1}`]]) })),
+});
+const SBD = {
+  path: '/etc/default/sbd',
+  mode: '644',
+  user: 'root',
+  group: 'root',
+  content: btoa('SBD_DEVICE=/dev/shared\n'),
+};
+const backup = {
+  hosts: NAMES.map(name => ({ name, usesSbd: true, files: [SBD] })),
+  sbdDisks: [{ path: '/dev/shared', watchdog: 15, allocate: 2, loop: 1, msgwait: 30 }],
+};
+const STATUS = `<r><current_dc present="true" with_quorum="true"/><nodes>${NAMES.map(name => `<node name="${name}" online="true"/>`).join('')}</nodes></r>`;
+
+/** New hosts in another network, with an empty disk for sbd. */
+function createHosts(context: TestContext) {
+  const hosts = {
+    log: [] as string[],
+    configurations: new Map<string, string>(),
+    state: '',
+    name: 'b',
+    hasHeader: false,
+  };
+  const runCommand = async ({ host = 'a', script, input = '' }) => {
+    const answer = (output = '', status = 0) => ({ status, output, errors: '' });
+    const configuration = hosts.configurations.get(host) ?? '';
+    if (script.startsWith('uname')) return answer('a\na\nb');
+    if (script.includes('echo "name ')) {
+      const programs = ['systemctl', 'corosync', 'pacemakerd'].map(name => `program ${name}\n`).join('');
+      const units = configuration && 'active corosync\nactive pacemaker\n';
+      return answer(
+        `name ${host === 'a' ? host : hosts.name}\naddress eth0 198.51.100.${NAMES.indexOf(host) + 1}/24\n${programs}${units}configuration\n${configuration}`,
+      );
+    }
+    if (script.startsWith('# inspect the cluster')) return answer(host === 'b' ? hosts.state : '');
+    if (script.startsWith('crm_mon')) return answer(STATUS);
+    if (script.endsWith(' dump')) return answer('UUID : 1', Number(!hosts.hasHeader));
+    hosts.hasHeader ||= script.endsWith(' create');
+    if (script.endsWith(' create')) hosts.log.push(script);
+    if (script.endsWith('enable sbd')) hosts.log.push(`enable sbd on ${host}`);
+    if (script.startsWith('read -r configuration')) {
+      hosts.log.push(`start ${host}`);
+      hosts.configurations.set(host, atob(input.split('\n')[0]));
+    }
+    return answer();
+  };
+  const { createShell, takeErrors } = createBench(context, { runCommand });
+  const { session } = createShell();
+  return {
+    hosts,
+    session,
+    takeErrors,
+    prepare: () => prepareHosts(session, { backup, corosync, isPlan: false }),
+  };
+}
+
+test('new hosts get their own addresses and a disk for sbd, and a repetition starts only the missing host', async context => {
+  const { hosts, session, takeErrors, prepare } = createHosts(context);
+  const installation = await prepare();
+  assert.match(
+    describeInstallation(installation).join('\n'),
+    /192.0.2.2 becomes 198.51.100.2\n.*\ninitialize \/dev\/shared/,
+  );
+  assert.equal(await installHosts(session, installation, () => true), false);
+  assert.deepEqual(hosts.log, []);
+  assert.ok(await installHosts(session, installation, () => false), takeErrors());
+  const enable = ['enable sbd on a', 'enable sbd on b'];
+  assert.deepEqual(hosts.log.splice(0), [
+    "sbd -d '/dev/shared' -1 15 -2 2 -3 1 -4 30 create",
+    ...enable,
+    'start a',
+    'start b',
+  ]);
+  assert.equal(hosts.configurations.get('b'), formatDocument(corosync).replaceAll('192.0.2.', '198.51.100.'));
+  hosts.configurations.delete('b');
+  assert.ok(await installHosts(session, await prepare(), () => false), takeErrors());
+  assert.deepEqual(hosts.log, [...enable, 'start b']);
+});
+
+test('a host with another name, or with a running cluster, is refused', async context => {
+  const { hosts, takeErrors, prepare } = createHosts(context);
+  hosts.name = 'other';
+  assert.equal(await prepare(), undefined);
+  assert.match(takeErrors(), /b has the name other, and needs the name b/);
+  Object.assign(hosts, { name: 'b', state: 'used\nactive\n' });
+  hosts.configurations.set('b', formatDocument(corosync));
+  assert.equal(await prepare(), undefined);
+  assert.match(takeErrors(), /b runs the cluster shop with resources.*crm cluster join -c b/);
+  assert.deepEqual(hosts.log, []);
+});
