@@ -102,6 +102,8 @@ export type WritePurpose =
       readonly isDeletion?: true;
       /** Transition key of the order that waits for this write. */
       readonly order?: string;
+      /** Transition keys of results that this write deletes before a CIB has shown them. */
+      readonly erasedOrders?: readonly string[];
     }
   /** The node joins the cluster after this write. */
   | { readonly kind: 'start-state' }

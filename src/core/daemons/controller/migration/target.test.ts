@@ -213,3 +213,17 @@ test('only a successful start of an instance deletes the record of migrate_to', 
   ])
     assert.ok(isKept(...result), result.join());
 });
+
+test('the DC gets an answer if a result is deleted before the CIB has it', () => {
+  const node = deleteSource(startMigration().order('stop r')).clear();
+  node.holds = /^write/;
+  node.finish('stop r');
+  assert.deepEqual(node.list(/lrm_ack/), []);
+  assert.equal(node.release().list(/lrm_ack.*lost/).length, 1);
+  assert.deepEqual(node.readHistory(), []);
+});
+
+test('the deletion of written results sends no answer', () => {
+  const node = startMember().run('start r').clear().receive('b', { kind: 'lrm_delete', resource: 'r' });
+  assert.deepEqual(node.list(/lrm_ack/), []);
+});

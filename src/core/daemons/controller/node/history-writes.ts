@@ -9,18 +9,31 @@ import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import { isEqualTree } from '../../../xml/edit.ts';
 import { child, childrenNamed, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History, WritePurpose } from '../state.ts';
-import { isJoinAccepted, isWriting, log, sendToExecutor, type Turn, updateLocal, writeCib } from '../turn.ts';
+import {
+  isJoinAccepted,
+  isWriting,
+  log,
+  send,
+  sendToExecutor,
+  type Turn,
+  updateLocal,
+  writeCib,
+} from '../turn.ts';
 import { formatHistory, formatResource, nodeStateOf, xpathOfLrm, xpathOfResource } from './history.ts';
 
 type HistoryWrite = Extract<WritePurpose, { readonly kind: 'history' }>;
 
 const RETRY_DELAY = seconds(1);
 
+export const HISTORY_DELETED = { kind: 'lost', reason: 'the history of the resource was deleted' } as const;
+
 interface WriteOptions {
   /** Until then the write may wait for others. */
   readonly sendBy?: Instant | undefined;
   /** Transition key of the order that waits for the write. */
   readonly order?: string;
+  /** See `WritePurpose`. */
+  readonly erasedOrders?: readonly string[];
 }
 
 /** Writes the history of one resource. The given results are acknowledged to the executor when the write is durable. */
@@ -28,11 +41,11 @@ export function writeResourceHistory(
   turn: Turn,
   resource: string,
   results: readonly number[],
-  { sendBy, order }: WriteOptions = {},
+  { sendBy, ...orders }: WriteOptions = {},
 ): void {
   const { id } = turn.env.node;
   const history = turn.state.local.history?.get(resource);
-  const purpose = { kind: 'history', resource, results, ...(order === undefined ? {} : { order }) } as const;
+  const purpose = { kind: 'history', resource, results, ...orders } as const;
   const xpath = xpathOfResource(id, resource);
   if (history === undefined) {
     writeCib(turn, { operation: 'delete', xpath }, { ...purpose, isDeletion: true });
@@ -69,7 +82,10 @@ function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: I
 }
 
 export function handleHistoryWrite(turn: Turn, write: HistoryWrite, outcome: ClientReply): void {
-  const { resource = 'all resources', results } = write;
+  const { resource = 'all resources', results, erasedOrders = [] } = write;
+  const { dc } = turn.state;
+  for (const transitionKey of erasedOrders)
+    if (dc !== undefined) send(turn, dc, { kind: 'lrm_ack', transitionKey, outcome: HISTORY_DELETED });
   if (outcome.ok) {
     acknowledgeResults(turn, results);
     return;

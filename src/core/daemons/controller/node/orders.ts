@@ -22,7 +22,7 @@ import type { LocalState, ResourceHistory } from '../state.ts';
 import { executingNode, send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { addRecords, deleteRecords, listRecords, setResourceHistory } from './history.ts';
-import { writeResourceHistory } from './history-writes.ts';
+import { HISTORY_DELETED, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf, requestMetadata } from './metadata.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
@@ -79,14 +79,20 @@ export function deleteResourceHistory(turn: Turn, resource: string, remainder?: 
   // A stop that the DC has already planned needs the parameters of the active service.
   if (!mayBeActive(listRecords(turn.state, resource)))
     updateLocal(turn, { runningParameters: withoutEntry(runningParameters, resource) });
+  const erasedOrders = listUnwrittenOrders(turn, resource);
   setResourceHistory(turn, resource, remainder ?? selectPendingMigration(history?.get(resource)));
-  writeResourceHistory(turn, resource, []);
+  writeResourceHistory(turn, resource, [], { erasedOrders });
   // With the history, the executor drops recurring operations without a result. The DC may still wait for the first one.
-  const reason = 'the history of the resource was deleted';
-  dropOperations(turn, action => action.resource === resource && action.interval > 0, {
-    kind: 'lost',
-    reason,
-  });
+  dropOperations(turn, action => action.resource === resource && action.interval > 0, HISTORY_DELETED);
+}
+
+/** A result can share a message with the deletion of its record. Then no CIB ever shows it, and the DC would wait for its timeout. */
+function listUnwrittenOrders({ state }: Turn, resource: string): readonly string[] {
+  const isUnwritten = [...state.pendingWrites.values()].some(
+    write => write.kind === 'history' && write.resource === resource && write.results.length > 0,
+  );
+  const records = isUnwritten || state.local.unsavedResults.length > 0 ? listRecords(state, resource) : [];
+  return [...new Set(records.flatMap(record => (isPending(record) ? [] : record.transitionKey)))];
 }
 
 function selectPendingMigration(history: ResourceHistory | undefined): ResourceHistory | undefined {
