@@ -4,7 +4,7 @@ import { expectDefined } from '../../base/assert.ts';
 import type { Instant } from '../../base/time.ts';
 import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { CibRequest } from '../../messages/client.ts';
-import type { ControllerMessage } from '../../messages/controller.ts';
+import type { ControllerMessage, OrderOutcome } from '../../messages/controller.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
 import type { NodeName } from '../../model/names.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
@@ -129,3 +129,9 @@ export const writeClusterState = (turn: Turn, body: Write): void =>
 
 export const deleteClusterState = (turn: Turn, xpath: string): void =>
   writeClusterState(turn, { operation: 'delete', xpath });
+
+/** Reports to the DC the outcome of an order that leaves no record in the history. */
+export function acknowledgeOrder(turn: Turn, transitionKey: string, outcome: OrderOutcome): void {
+  const { dc } = turn.state;
+  if (dc !== undefined) send(turn, dc, { kind: 'lrm_ack', transitionKey, outcome });
+}

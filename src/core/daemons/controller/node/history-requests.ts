@@ -15,10 +15,10 @@ import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../../../operati
 import { hostNow } from '../../host-clock.ts';
 import { findGuestRemainder } from '../remote/running-history.ts';
 import type { HistoryRequest } from '../state.ts';
-import { executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
+import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { addRecords, deleteRecords, listRecords } from './history.ts';
 import { writeResourceHistory } from './history-writes.ts';
-import { acknowledgeOrder, deleteResourceHistory, SUCCESS } from './orders.ts';
+import { deleteResourceHistory, SUCCESS } from './orders.ts';
 
 export function addHistoryRequest(turn: Turn, request: HistoryRequest): void {
   updateLocal(turn, { historyRequests: [...turn.state.local.historyRequests, request] });

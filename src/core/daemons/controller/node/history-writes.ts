@@ -10,10 +10,10 @@ import { isEqualTree } from '../../../xml/edit.ts';
 import { child, childrenNamed, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import type { ControllerState, History, WritePurpose } from '../state.ts';
 import {
+  acknowledgeOrder,
   isJoinAccepted,
   isWriting,
   log,
-  send,
   sendToExecutor,
   type Turn,
   updateLocal,
@@ -83,9 +83,7 @@ function addToCib(turn: Turn, lrm: XmlElement, purpose: HistoryWrite, sendBy?: I
 
 export function handleHistoryWrite(turn: Turn, write: HistoryWrite, outcome: ClientReply): void {
   const { resource = 'all resources', results, erasedOrders = [] } = write;
-  const { dc } = turn.state;
-  for (const transitionKey of erasedOrders)
-    if (dc !== undefined) send(turn, dc, { kind: 'lrm_ack', transitionKey, outcome: HISTORY_DELETED });
+  for (const key of erasedOrders) acknowledgeOrder(turn, key, HISTORY_DELETED);
   if (outcome.ok) {
     acknowledgeResults(turn, results);
     return;

@@ -19,19 +19,13 @@ import {
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';
-import { executingNode, send, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
+import { acknowledgeOrder, executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
 import { addRecords, deleteRecords, listRecords, setResourceHistory } from './history.ts';
 import { HISTORY_DELETED, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf, requestMetadata } from './metadata.ts';
 
 export const SUCCESS: OrderOutcome = { kind: 'ended', status: EXECUTION.done, exitStatus: OCF.ok };
-
-/** Reports to the DC the outcome of an order that leaves no record in the history. */
-export function acknowledgeOrder(turn: Turn, transitionKey: string, outcome: OrderOutcome): void {
-  const { dc } = turn.state;
-  if (dc !== undefined) send(turn, dc, { kind: 'lrm_ack', transitionKey, outcome });
-}
 
 /** Gives up running operations that will have no result. */
 export function dropOperations(

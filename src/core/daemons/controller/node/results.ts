@@ -13,13 +13,13 @@ import {
 } from '../../../operation-history/format-record.ts';
 import { isFailure, isProbe } from '../../../operation-history/operation-record.ts';
 import { changeTimeAfterPeers } from '../migration/protocol.ts';
-import { executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
+import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
 import { addRecords, deleteRecords, listRecords } from './history.ts';
 import { acknowledgeResults, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
 import { expireOrderQueue } from './order-queue.ts';
-import { acknowledgeOrder, agentOf, SUCCESS } from './orders.ts';
+import { agentOf, SUCCESS } from './orders.ts';
 import { findShutdownTime } from './shutdown.ts';
 
 export function handleResult(turn: Turn, result: ExecutorResult): void {

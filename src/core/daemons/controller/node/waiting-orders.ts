@@ -14,11 +14,11 @@ import { NO_DC } from '../../../operation-history/transition-key.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
 import { findServingPeer, isConnectionBusy } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
-import { type Turn, updateLocal } from '../turn.ts';
+import { acknowledgeOrder, type Turn, updateLocal } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
 import { countFreeSlots } from './load.ts';
 import { isMetadataPending, isReloadImpossible, reloadRulesOf, requestMetadata } from './metadata.ts';
-import { acknowledgeOrder, createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
+import { createExecutorAction, executeOrder, isWrittenAhead, timeoutOf } from './orders.ts';
 import { hasRecord, recordOrder, repeatRecord, settleRecord, withdrawRecord } from './write-ahead.ts';
 
 /** An order waits for as long as its own timeout, and this much longer. */

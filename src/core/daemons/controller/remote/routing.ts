@@ -2,10 +2,9 @@
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { addHistoryRequest } from '../node/history-requests.ts';
-import { acknowledgeOrder } from '../node/orders.ts';
 import { acceptOrder } from '../node/waiting-orders.ts';
 import type { HistoryRequest } from '../state.ts';
-import { send, type Turn } from '../turn.ts';
+import { acknowledgeOrder, send, type Turn } from '../turn.ts';
 import { findServingPeer } from './conditions.ts';
 import { onServedNode } from './served-node.ts';
 
