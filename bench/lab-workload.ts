@@ -1,5 +1,5 @@
 /**
- * The work of a cluster on lab hosts, for whichever cluster manager they have. Each figure is taken from outside: from the
+ * The work of a cluster on lab hosts, with either cluster manager. Each figure is taken from outside: from the
  * files of an agent that does nothing else, from the standard tools, and from the kernel.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -170,7 +170,7 @@ export class Planner {
     return this.prepare(change).plan;
   }
 
-  /** The plan, the request that commits its change of the configuration, and what the agents must check. */
+  /** The plan, the request that commits its change of the configuration, and the checks for the agents. */
   prepare(change: Change & PlanOptions) {
     const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
     const plan = problems.length > 0 ? createFailedPlan(cib, problems) : createPlan(this.#input, cib, change);

@@ -45,7 +45,7 @@ export function findLosses(incident: RecordedIncident, events: readonly ClusterE
   const hasReturned = (node: string, since: ClusterEvent): boolean =>
     events.some(event => event.kind === 'joined' && event.node === node && event.order > since.order);
   const nodes = incident.events.flatMap(event => {
-    // Nodes without quorum may be the ones that are cut off.
+    // A partition without quorum may itself be the isolated side.
     const isLoss =
       event.kind === 'lost' ? event.hasQuorum : event.kind === 'fencing' && event.action !== 'on';
     return isLoss && 'node' in event && !hasReturned(event.node, event) ? event.node : [];

@@ -85,7 +85,7 @@ function checkWithFencing(draft: Draft, state: XmlElement, node: NodeDraft): boo
   }
   const join = attribute(state, 'join');
   if (join === 'banned') {
-    // The DC has refused its join, so no action can stop what it runs.
+    // The DC has refused its join, so no action can stop its services.
     fenceNode(draft, node, 'peer failed Pacemaker membership criteria');
   } else if (isFencingRequested(node)) {
     // The request has been carried out, or the node is off already.

@@ -1,4 +1,4 @@
-/** What the holder does for the daemon of a remote node, apart from resources: start state, watchdog, certificate, shutdown. */
+/** The holder's tasks for the daemon of a remote node, apart from resources: start state, watchdog, certificate, shutdown. */
 
 import type { RemoteState } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
