@@ -73,12 +73,13 @@ test('the saved history of a guest counts after its connection has stopped for a
   );
 });
 
-test('a clone restarts with the group before it, if that restarts with the machine of its guest', () => {
+// The result of Pacemaker 2.1.5 and 3.0.0 for this input.
+test('a clone continues while the group before it restarts with the machine of its guest', () => {
   const actions = listActions({
     connection: 'start',
     guestState: `expected_up="true" in_ccm="true" holder="a">${ON_GUEST}`,
     constraints: `<rsc_location id="k" rsc="site" node="guest" score="INFINITY"/>
       <rsc_location id="n" rsc="machine" node="b" score="INFINITY"/><rsc_order id="o" first="site" then="dbs"/>`,
   });
-  assert.ok(actions.includes('web_stop_0') && actions.includes('db_stop_0'), actions.join());
+  assert.ok(actions.includes('web_stop_0') && !actions.includes('db_stop_0'), actions.join());
 });

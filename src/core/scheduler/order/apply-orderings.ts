@@ -1,11 +1,10 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
 import { ensureTask } from '../actions/resource-actions.ts';
 import type { Action } from '../model/action.ts';
 import { findActions } from '../model/action-index.ts';
 import { blockAction, is } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
-import { isGuestNode, type Node } from '../model/node.ts';
+import type { Node } from '../model/node.ts';
 import type { Ordering } from '../model/ordering.ts';
 import type { OrderOrigin } from '../model/origins.ts';
 import { type Relation, relate } from '../model/relation.ts';
@@ -26,9 +25,6 @@ export function applyOrderings(cluster: Cluster): void {
   for (const action of listNewestFirst(cluster)) updateBlockedDependents(action);
   orderProbes(cluster);
   for (const action of listNewestFirst(cluster)) updateActionForOrderings(action);
-  // A group becomes required when its flags are next read. If a guest restarts its members, that can be too late for the first pass.
-  if (cluster.nodes.some(node => isGuestNode(node) && hasOwnStatus(node.status)))
-    for (const action of listNewestFirst(cluster)) updateActionForOrderings(action);
   disableInvalidInputs(cluster);
   if (cluster.status.options.placementStrategy !== 'default') disableLoopsOfStarts(cluster);
 }
