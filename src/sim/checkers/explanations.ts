@@ -143,9 +143,12 @@ export class ExplanationChecker extends Checker {
     });
   }
 
-  /** The peers of the DC, and the remote nodes that they can use. */
-  #listServedNodes({ membership }: ComputedPlan): readonly NodeName[] {
-    return [...membership.peers, ...this.#world.remoteHosts.map(({ name }) => name)];
+  /** The peers of the DC, and the remote nodes to which one of them is connected. */
+  #listServedNodes({ membership: { peers } }: ComputedPlan): readonly NodeName[] {
+    const remotes = this.#world.remoteHosts.filter(({ daemon }) =>
+      peers.some(peer => peer === daemon?.newestClient?.name),
+    );
+    return [...peers, ...remotes.map(({ name }) => name)];
   }
 
   /** The peers of the DC work, and no fault that the DC has not noticed yet separates them from it. */

@@ -287,3 +287,19 @@ for (const [name, config, obstacle] of OBSTACLES) {
     assert.deepEqual(found, obstacle === undefined ? [] : [obstacle]);
   });
 }
+
+test('a service on a guest that is fenced gets no stop, so the guest counts as unclean', () => {
+  const { explanation } = explainFirst(
+    {
+      options: { 'stonith-enabled': 'true' },
+      resources: `${web({ 'target-role': 'Stopped' })}${web({ 'remote-node': 'guest' }, 'machine')}
+        <primitive id="fence" class="stonith" type="fence_dummy"/>`,
+      status: `<node_state id="guest" uname="guest" remote_node="true"><lrm id="guest"><lrm_resources>
+        <lrm_resource id="web" class="ocf" provider="heartbeat" type="Dummy"><lrm_rsc_op id="web_last_0" operation="start"
+          interval="0" call-id="1" rc-code="0" op-status="0" transition-key="1:1:0:u" transition-magic="0:0;1:1:0:u"/>
+        </lrm_resource></lrm_resources></lrm></node_state>`,
+    },
+    { about: 'resource', resource: 'web' },
+  );
+  assert.equal(explanation.decision.uncleanNode, 'guest');
+});

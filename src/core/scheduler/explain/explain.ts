@@ -22,7 +22,7 @@ import {
   type Reason,
 } from './reason.ts';
 import { getScoreTable, type NodeScore } from './score-reasons.ts';
-import { isStalled } from './waits.ts';
+import { isFencedGuest, isStalled } from './waits.ts';
 
 /** A question about a plan. */
 export type Question =
@@ -145,8 +145,11 @@ function explainOnNode(cluster: Cluster, resource: Resource, node: Node): Explan
 /** `addReasons` puts the reasons of the present state before those of the placement. */
 function describeResource(resource: Resource) {
   const { id, activeOn } = resource;
-  const uncleanNode = activeOn.find(node => node.unclean);
   const plannedNode = getPlannedNode(resource);
+  // No agent stops a service on a guest that is fenced: it ends with the machine.
+  const uncleanNode = activeOn.find(
+    node => node.unclean || (plannedNode === undefined && isFencedGuest(node)),
+  );
   // An unmanaged resource stays where it is, but nothing runs on an unclean node for certain.
   const planned = plannedNode === uncleanNode ? undefined : plannedNode;
   const progress = getProgress(resource);

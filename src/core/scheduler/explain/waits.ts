@@ -5,6 +5,7 @@ import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION } from '../model/flags.ts';
+import type { Node } from '../model/node.ts';
 import type { Relation } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 
@@ -15,6 +16,12 @@ const isUnfencing = ({ task, meta }: Action): boolean =>
 
 export const isFencing = (action: Action): boolean =>
   action.task === 'stonith' && !is(action, ACTION.pseudo) && !isUnfencing(action);
+
+/** The fencing of a guest is a pseudo-action that follows the stop of its machine. */
+export const isFencedGuest = (node: Node): boolean =>
+  node.cluster.actions.some(
+    action => action.task === 'stonith' && action.node === node && is(action, ACTION.pseudo),
+  );
 
 /**
  * The inputs that the controller waits for. It breaks loops through an unfencing, and only an activating action waits
