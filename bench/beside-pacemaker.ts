@@ -3,26 +3,28 @@
  * the load of the machine changes. Prints the median of each figure.
  *
  *   npm run compare -- [--hosts 3] [--resources 100] [--rounds 1] [--only pacemaker|pacemaker-ts]
+ *   npm run compare -- --outages [--rounds 9] [--only pacemaker|pacemaker-ts|early-monitor]
  */
+import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findObstacle, Hosts } from '../test/lab/hosts.ts';
 import { buildPresentPackage } from '../test/lab/lab-test.ts';
 import { type Figures, LabWorkload } from './lab-workload.ts';
 import { median } from './median.ts';
-
-const MANAGERS = ['pacemaker', 'pacemaker-ts'];
+import { OutageWorkload } from './outage-workload.ts';
 
 const { values } = parseArgs({
   options: {
+    outages: { type: 'boolean', default: false },
     hosts: { type: 'string', default: '3' },
     resources: { type: 'string', default: '100' },
-    rounds: { type: 'string', default: '1' },
+    rounds: { type: 'string' },
     only: { type: 'string' },
   },
 });
 
 function readCount(name: 'hosts' | 'resources' | 'rounds', minimum: number): number {
-  const count = Number(values[name]);
+  const count = Number(values[name] ?? (values.outages ? 9 : 1));
   if (!Number.isInteger(count) || count < minimum) throw new Error(`--${name} must be at least ${minimum}`);
   return count;
 }
@@ -30,36 +32,49 @@ function readCount(name: 'hosts' | 'resources' | 'rounds', minimum: number): num
 const hostCount = readCount('hosts', 3);
 const resourceCount = readCount('resources', hostCount);
 const rounds = readCount('rounds', 1);
-const managers = MANAGERS.filter(name => name === (values.only ?? name));
-if (managers.length === 0) throw new Error(`--only must be ${MANAGERS.join(' or ')}`);
+/** `early-monitor` is this project with that option. */
+const allManagers = ['pacemaker', 'pacemaker-ts', ...(values.outages ? ['early-monitor'] : [])];
+const managers = allManagers.filter(name => name === (values.only ?? name));
+if (managers.length === 0) throw new Error(`--only must be ${allManagers.join(' or ')}`);
 const obstacle = findObstacle();
 if (obstacle !== undefined) throw new Error(obstacle);
+if (values.outages && !existsSync('/usr/sbin/nginx')) throw new Error('nginx is not installed');
 
 async function measure(manager: string): Promise<Figures> {
   console.error(`measuring ${manager}, which takes some minutes`);
   const hosts = await Hosts.start(hostCount);
   try {
-    if (manager === 'pacemaker-ts') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
+    if (manager !== 'pacemaker') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
     else if (!(await hosts.succeeds('node1', 'test -x /usr/lib/pacemaker/pacemaker-controld')))
       throw new Error("Debian's package pacemaker is not installed: add --only pacemaker-ts");
-    return await new LabWorkload(hosts, resourceCount).run();
+    const workload = values.outages
+      ? new OutageWorkload(hosts, { rounds, hasEarlyMonitor: manager === 'early-monitor' })
+      : new LabWorkload(hosts, resourceCount);
+    return await workload.run();
+  } catch (error) {
+    console.error(hosts.saveLogs());
+    throw error;
   } finally {
     await hosts.stop();
   }
 }
 
 const results = new Map(managers.map((name): [string, Figures[]] => [name, []]));
-for (let round = 0; round < rounds; round += 1) {
+// The rounds of an outage share one cluster.
+for (let run = 0; run < (values.outages ? 1 : rounds); run += 1) {
   for (const [manager, figures] of results) figures.push(await measure(manager));
 }
 
 const printRow = (title: string, cells: readonly string[]): void =>
   console.log(`${title.padEnd(72)}${cells.map(cell => cell.padStart(14)).join('')}`);
-printRow(`${hostCount} hosts, ${resourceCount} resources`, managers);
+printRow(
+  values.outages ? `median gap of ${rounds} rounds` : `${hostCount} hosts, ${resourceCount} resources`,
+  managers,
+);
 for (const title of [...results.values()][0]?.[0]?.keys() ?? []) {
   const medians = [...results.values()].map(runs => median(runs.map(run => run.get(title) ?? Number.NaN)));
   printRow(
     title,
-    medians.map(value => value.toFixed(1)),
+    medians.map(value => value.toFixed(values.outages ? 2 : 1)),
   );
 }

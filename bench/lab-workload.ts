@@ -102,11 +102,8 @@ export class LabWorkload {
     const hosts = this.#hosts;
     mkdirSync(this.#activeFolder);
     await hosts.writeFile(AGENT, formatAgent(hosts.sharedFolder));
-    await hosts.writeFile('/etc/corosync/corosync.conf', formatCrowdedConfiguration(hosts.names));
-    await hosts.executeOnAll(
-      `chmod +x ${AGENT} && systemctl enable corosync pacemaker && systemctl restart corosync pacemaker`,
-    );
-    await this.#cluster.waitUntilOnline();
+    await hosts.executeOnAll(`chmod +x ${AGENT}`);
+    await this.#cluster.start(undefined, { configuration: formatCrowdedConfiguration(hosts.names) });
     await this.#cluster.enableFencing();
     // All hosts have the load of the machine, by which both managers would throttle themselves.
     await this.#execute(`crm_attribute -n load-threshold -v 10000% && crm_attribute -n cluster-ipc-limit -v 100000 &&

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
-import { Cluster } from './cluster.ts';
+import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
 import { buildPackage, findObstacle, Hosts } from './hosts.ts';
 import { createWebService, startWebClient } from './web-service.ts';
@@ -37,7 +37,9 @@ test('Pacemaker is replaced while a web server is in use, and comes back', {
     await hosts.allowSsh();
     await hosts.writeFile('/etc/default/sbd', SBD_SETTINGS);
     await hosts.executeOnAll(`systemctl enable sbd && touch ${MARKER}`);
-    await cluster.start(undefined, { hasNames: false });
+    await cluster.start(undefined, {
+      configuration: formatCorosyncConfiguration(hosts.names).replace(/^ +name: .*\n/gm, ''),
+    });
     await hosts.execute('node1', 'crm_ticket --ticket site --grant --force');
     await cluster.enableFencing();
     await createWebService(cluster);

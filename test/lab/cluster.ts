@@ -16,14 +16,13 @@ export class Cluster {
    * Installs a package on all hosts, or uses what is installed, and starts Corosync and Pacemaker. Resolves when all nodes
    * are online.
    */
-  async start(packageFile?: string, { hasNames = true } = {}): Promise<void> {
+  async start(
+    packageFile?: string,
+    { configuration = formatCorosyncConfiguration(this.hosts.names) } = {},
+  ): Promise<void> {
     const { hosts } = this;
     if (packageFile !== undefined) await hosts.executeOnAll(`dpkg -i ${packageFile}`);
-    const configuration = formatCorosyncConfiguration(hosts.names);
-    await hosts.writeFile(
-      '/etc/corosync/corosync.conf',
-      hasNames ? configuration : configuration.replace(/^ +name: .*\n/gm, ''),
-    );
+    await hosts.writeFile('/etc/corosync/corosync.conf', configuration);
     await hosts.executeOnAll('systemctl enable corosync pacemaker && systemctl restart corosync pacemaker');
     await this.waitUntilOnline();
   }
