@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Message, sessionBus, Variant } from '@jellybrick/dbus-next';
 import { Systemd } from './systemd.ts';
-import { toUnitName } from './systemd-unit.ts';
+import { toUnitName, writeOverride } from './systemd-unit.ts';
 
 const skip = spawnSync('dbus-daemon', ['--version']).status === 0 ? false : 'dbus-daemon is not installed';
 
@@ -61,6 +61,10 @@ async function startFake(context, intercept = (_message, _bus) => false) {
   return { systemd, unit, changes, override, run, status, startBus, stopBus };
 }
 
+async function waitForReload(unit) {
+  for (let round = 0; unit.hasOverride && round < 600; round += 1) await wait(50);
+}
+
 const isPending = (promise): Promise<boolean> => Promise.race([promise.then(() => false), wait(400, true)]);
 
 test('names of agents become names of units as in Pacemaker', () => {
@@ -90,7 +94,7 @@ test('without signals and without a unit file, the state decides each result', {
   const statuses = [];
   for (const action of ['status', 'start', 'status', 'stop', 'status']) statuses.push(await status(action));
   assert.deepEqual(statuses, [3, 0, 0, 0, 3]);
-  assert.deepEqual(changes, ['Reload', 'StartUnit', 'Reload', 'StopUnit']);
+  assert.deepEqual(changes, ['Reload', 'StartUnit', 'StopUnit']);
 });
 
 test('a monitor waits for changing and unknown states, and for the job of an inactive unit', {
@@ -152,7 +156,22 @@ test('the override is readable for all, and a stop unloads it even if its file h
   );
   rmSync(override);
   await status('stop');
+  await waitForReload(unit);
   assert.equal(unit.hasOverride, false);
+});
+
+test('a stop whose job waits because of the override reloads systemd', { skip }, async context => {
+  const { unit, status, changes, override } = await startFake(context, ({ member }) => {
+    if (member === 'StopUnit' || member === 'Reload') unit.job = Number(member === 'StopUnit');
+    return false;
+  });
+  await status('start');
+  const stop = status('stop');
+  while (changes.length < 3) await wait(5);
+  // With this file, the reload that follows every stop is left out.
+  writeOverride(join(override, '../..'), 'web.service');
+  assert.equal(await stop, 0);
+  assert.deepEqual(changes.slice(2), ['StopUnit', 'Reload']);
 });
 
 test('with early-monitor, a monitor waits for the start that follows a stop, but not after a crash', {
@@ -198,14 +217,13 @@ test('the recovery of an ended unit needs no reload, unless its files have chang
   }
 });
 
-test('an ended unit that does not start again loses its override a moment after its stop', {
+test('a unit that does not start again loses its override a moment after its stop', {
   skip,
 }, async context => {
   const { unit, status, changes } = await startFake(context);
   await status('start');
-  unit.state = 'inactive';
   await status('stop');
-  for (let round = 0; unit.hasOverride && round < 600; round += 1) await wait(50);
+  await waitForReload(unit);
   assert.deepEqual(changes.slice(2), ['StopUnit', 'Reload']);
 });
 

@@ -234,9 +234,9 @@ class UnitAction {
     const needsReload = await this.#unit.usesOverride(before);
     signal.throwIfAborted();
     removeOverride(overrideFolder, name);
-    // With the override, the unit's stop would wait for that of pacemaker.service, which waits for this action.
-    if (needsReload && isSettled(before) && !isRunning(before)) this.#putOffReload();
-    else if (needsReload) await this.#reload();
+    // At a shutdown, the override makes the unit's stop wait for that of pacemaker.service, which waits for this action.
+    // So the reload is due as soon as the job does not end.
+    if (needsReload) this.#putOffReload();
     const { state, refusal, result = 'unknown' } = await this.#runJob('StopUnit');
     if (!isSettled(state) || isRunning(state)) {
       const reason = `${name} is ${state.activeState} after its stop job, which has the result '${result}'`;
@@ -249,7 +249,7 @@ class UnitAction {
     return toResult(EXIT.ok);
   }
 
-  /** The unit has ended by itself, and will probably start here again: then neither action needs a reload. */
+  /** A reload takes longer than most stops. If the unit starts here again at once, neither action needs one. */
   #putOffReload(): void {
     const { name, overrideFolder } = this.#options;
     const systemd = this.#systemd;
@@ -294,8 +294,8 @@ class UnitAction {
     while (!isFinal(state)) {
       this.#delay = `${this.#unit.name} is ${state.activeState}${state.job === undefined ? '' : ' and has a job'}`;
       await (state.job === undefined ? wait(POLL_MS) : this.#systemd.waitForJob(state.job, POLL_MS));
-      if (this.#isReloadDue) await this.#reload();
       state = await this.#readState();
+      if (this.#isReloadDue && !isFinal(state)) await this.#reload();
     }
     return state;
   }
