@@ -109,13 +109,21 @@ export class UnjustifiedStopChecker extends Checker {
     });
   }
 
-  /** Whether the transition of the stop takes a service of the family from a cluster node. */
-  #leavesClusterNode(run: AgentRun): boolean {
+  /** Whether the transition of the stop takes a service of the family from one node, and starts it on another. */
+  #leavesNode(run: AgentRun): boolean {
     const family = this.#families.of(run.service);
-    return (this.#plans.findFor(run)?.actions ?? []).some(
-      ({ operation, resource, routerNode }) =>
-        operation === 'stop' && routerNode === undefined && this.#families.of(resource?.id ?? '') === family,
-    );
+    const actions = this.#plans.findFor(run)?.actions ?? [];
+    return actions.some(({ operation, resource, node }) => {
+      if (operation !== 'stop' || resource === undefined || this.#families.of(resource.id) !== family)
+        return false;
+      const arrivals = actions.filter(
+        other =>
+          other.resource?.id === resource.id &&
+          ['start', 'migrate_from'].includes(other.operation) &&
+          other.node !== undefined,
+      );
+      return arrivals.length > 0 && arrivals.every(arrival => arrival.node?.name !== node?.name);
+    });
   }
 
   #isRebalancing(run: AgentRun): boolean {
@@ -123,8 +131,9 @@ export class UnjustifiedStopChecker extends Checker {
     const host = this.#world.findRemoteHost(node);
     const isAtHome = service === residentOf(node);
     if (host?.launcher === undefined && (this.#families.of(service).isPinned || isAtHome)) return false;
-    if (this.#connectionMoveEnd >= this.#idleTime && (host === undefined || this.#leavesClusterNode(run)))
-      return true;
+    // The move of a connection must not restart the services of its node in place.
+    const isMove = host === undefined || this.#leavesNode(run);
+    if (this.#connectionMoveEnd >= this.#idleTime && isMove) return true;
     return [...this.#causes.values()].some(causes => [...causes.values()].some(end => end >= this.#idleTime));
   }
 
