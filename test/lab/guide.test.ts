@@ -35,7 +35,9 @@ testOnHosts(
       const output = await hosts.execute(host, `${adapt(command)} 2>&1`);
       context.diagnostic(`${host}: ${command}\n${output}`);
       outputs.push({ command, output });
-      if (command.startsWith('crm cluster join')) await new Cluster(hosts).waitUntilOnline();
+      if (!command.startsWith('crm cluster join')) return;
+      assert.match(output, /Online: node1, node2, node3, node4\n/);
+      await new Cluster(hosts).waitUntilOnline();
     }
 
     async function runPage(page: string): Promise<void> {

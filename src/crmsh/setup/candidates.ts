@@ -7,7 +7,7 @@ import { describeFailure } from '../../system/ssh/host-command.ts';
 import { type ClockOffset, findClockDifference, runWithClock } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { waitForNodes } from './cluster-state.ts';
+import { readClusterState, waitForNodes } from './cluster-state.ts';
 import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
 
 /** A host that may become a node. */
@@ -88,7 +88,9 @@ export async function waitForCluster(session: Session, hosts: readonly ClusterHo
   const names = hosts.map(({ name }) => name);
   const missing = await waitForNodes(session.io.runCommand, names, { timeoutSeconds: START_TIMEOUT_SECONDS });
   if (missing.length === 0) {
-    session.writeLine(`The cluster runs. Online: ${names.join(', ')}`);
+    // A join waits only for two of the nodes.
+    const online = (await readClusterState(session.io.runCommand))?.onlineNodes ?? names;
+    session.writeLine(`The cluster runs. Online: ${online.join(', ')}`);
     return true;
   }
   return session.error(

@@ -15,9 +15,9 @@ interface ClusterState {
 const isTrueAttribute = (element: XmlElement, name: string): boolean => attribute(element, name) === 'true';
 
 /** Returns nothing if the host has no connection to a cluster. */
-async function readClusterState(
+export async function readClusterState(
   runCommand: CommandRunner,
-  host: string | undefined,
+  host?: string,
 ): Promise<ClusterState | undefined> {
   const result = await runCommand({
     script: 'crm_mon -1 --output-as=xml',
