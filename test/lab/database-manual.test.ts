@@ -122,7 +122,7 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     // The load average is that of all hosts together.
     await hosts.execute('node1', 'crm_attribute -n load-threshold -v 1000%');
     await hosts.executeOnAll('systemctl disable --now ssh');
-    const switchover = findPart(/resource move/);
+    const switchover = findPart(/resource switchover/);
     for (const part of parts.slice(0, parts.indexOf(switchover))) await runPart(part);
     const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id uuid)'`);
     await waitUntil(
@@ -138,13 +138,10 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     );
     await settle('node1', 2);
 
-    const [clear] = switchover.commands.splice(-1);
     await observe('a switchover', {
       cause: () => runPart(switchover),
       describe: () => [/"causes":\["root \(crm\w* on node1\)[^"]*database/, /promoted on node2/],
     });
-    await hosts.execute('node1', clear);
-    await settle('node1', 2);
     await observe('a killed primary', {
       cause: primary => hosts.execute(primary, `kill -KILL ${POSTMASTER} $(pgrep -P ${POSTMASTER}) || true`),
       describe: primary => [new RegExp(`"causes":\\["monitor of postgres on ${primary} failed`)],
