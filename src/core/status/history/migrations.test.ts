@@ -61,3 +61,29 @@ test('an instance that has arrived stays, and only its source is stopped', () =>
   const arrived = record('migrate_from', 'migrate_from', 21, 0);
   assert.deepEqual(listActionsAfterMigration(arrived), ['start c', 'stop b']);
 });
+
+const VM = '<primitive id="vm" class="ocf" provider="test" type="Vm"/>';
+const CLONED_VM = `<clone id="vms"><meta_attributes id="m"><nvpair id="x" name="clone-max" value="1"/></meta_attributes>${VM}</clone>`;
+
+for (const [kind, resource] of [
+  ['a primitive', VM],
+  ['an instance', CLONED_VM],
+]) {
+  test(`${kind} does not restart for an interrupted migration whose source a probe has found empty`, () => {
+    const left = record('migrate_to', 'migrate_to', 20, 0, 'migrate_source="b" migrate_target="a"');
+    const probe = record('last', 'monitor', 21, 7).replaceAll('1:1:0:run', '1:1:7:run');
+    const member = 'in_ccm="true" crmd="online" join="member" expected="member" incarnation="0/1"';
+    const { root } = parseXml(`<cib have-quorum="1" dc-uuid="1"><configuration><crm_config/>
+      <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes>
+      <resources>${resource}<primitive id="power" class="stonith" type="fence_test"/></resources><constraints/>
+      </configuration><status>
+      <node_state id="2" uname="b" ${member}>${history(left + probe)}</node_state>
+      <node_state id="1" uname="a" ${member}>${history(record('last', 'start', 30, 0))}</node_state>
+      </status></cib>`);
+    const actions = schedule({ cib: root, now: 100_000 }).graph.synapses.flatMap(synapse => synapse.actions);
+    assert.deepEqual(
+      actions.filter(({ resource }) => resource?.type === 'Vm').map(({ operation }) => operation),
+      [],
+    );
+  });
+}

@@ -214,7 +214,15 @@ function isLoneFailure(result: EvaluatedResult): boolean {
   );
 }
 
-function requireRestart({ resource }: EvaluatedResult): void {
+/**
+ * The stop on the source ends the effect of its `migrate_to`. A source that a probe has found empty since gets no stop,
+ * so the resource would restart for ever.
+ */
+function requireRestart({ draft, resource, node, record }: EvaluatedResult): void {
+  const isEmpty = recordsOn(draft, resource.historyId ?? resource.id, node.name).some(
+    later => isProbe(later) && hasResult(later, OCF.notRunning) && compareCalls(later, record) > 0,
+  );
+  if (isEmpty && hasOwnStatus(node)) return;
   markFailed(resource);
   resource.flags.migratable = false;
 }
