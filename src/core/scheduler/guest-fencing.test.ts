@@ -36,7 +36,7 @@ test('for a status that Pacemaker has written, the fencing of that guest does no
 
 const record = (id, operation, exitStatus = 0) => {
   const key = `1:1:${operation === 'monitor' ? 7 : 0}:u`;
-  return `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="${id === 'guest' ? 'remote' : 'Dummy'}">
+  return `<lrm_resource id="${id}" class="ocf" provider="pacemaker" type="${['guest', 'r'].includes(id) ? 'remote' : 'Dummy'}">
     <lrm_rsc_op id="${id}_last_0" operation="${operation}" operation_key="${id}_${operation}_0" interval="0" call-id="1" op-status="0"
       op-digest="f2317cad3d54cec5d7d7aa7d0bf35cf8" rc-code="${exitStatus}" transition-key="${key}" transition-magic="0:${exitStatus};${key}"/>
     </lrm_resource>`;
@@ -82,4 +82,42 @@ test('a clone continues while the group before it restarts with the machine of i
       <rsc_location id="n" rsc="machine" node="b" score="INFINITY"/><rsc_order id="o" first="site" then="dbs"/>`,
   });
   assert.ok(actions.includes('web_stop_0') && !actions.includes('db_stop_0'), actions.join());
+});
+
+/** a holds the connection of r, which runs `web`. b has Corosync, but has not joined. */
+function listActionsBesideJoiningNode({ onA, onB, remoteState, guest = '' }) {
+  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
+    <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
+    <primitive id="fence" class="stonith" type="fence_dummy"/>
+    <primitive id="r" class="ocf" provider="pacemaker" type="remote"/><primitive id="web" ${DUMMY}/>
+    ${guest && `<primitive id="db" ${DUMMY}/><primitive id="machine" ${DUMMY}><meta_attributes id="m"><nvpair id="g" name="remote-node" value="guest"/></meta_attributes></primitive>`}
+    </resources><constraints><rsc_location id="l" rsc="web" node="r" score="INFINITY"/></constraints></configuration><status>
+    <node_state id="a" uname="a" incarnation="0/1" in_ccm="true" crmd="online" join="member" expected="member">${history(onA)}</node_state>
+    <node_state id="b" uname="b" in_ccm="true" crmd="offline" join="down" expected="down">${history(onB)}</node_state>
+    <node_state id="r" uname="r" remote_node="true" expected_up="true" ${remoteState}>${history([record('web', 'start')])}</node_state>
+    ${guest}</status></cib>`);
+  const { graph } = schedule({ cib: root, now: instant(1_700_000_000_000) });
+  return graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
+}
+
+test('the fencing of a guest that waits for a joining node stops no connection and no service of a remote node', () => {
+  const actions = listActionsBesideJoiningNode({
+    onA: [record('r', 'start'), ...absent(['web', 'db', 'machine', 'guest'])],
+    onB: [],
+    remoteState: 'in_ccm="true" holder="a"',
+    guest: `<node_state id="guest" uname="guest" remote_node="true" expected_up="true">${history([record('db', 'start')])}</node_state>`,
+  });
+  assert.deepEqual(
+    actions.filter(key => key.endsWith('_stop_0')),
+    ['db_stop_0'],
+  );
+});
+
+test('a lost connection starts although a node that has probed it is joining', () => {
+  const actions = listActionsBesideJoiningNode({
+    onA: absent(['r', 'web']),
+    onB: absent(['r', 'web']),
+    remoteState: 'in_ccm="false" holder=""',
+  });
+  assert.ok(actions.includes('r_start_0'), actions.join());
 });

@@ -44,11 +44,22 @@ function orderStarts(resource: Resource, fencing: Action): void {
     if (action.requires === 'fencing') {
       relate(fencing, action, ORDER.ordered, 'fencing-first');
     } else if (action.requires === 'quorum' && action.task === 'start') {
-      if (resource.allowedNodes.has(target) && !isProbedOn(resource, target)) {
-        relate(fencing, action, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'fencing-first');
-      }
+      if (!resource.allowedNodes.has(target) || isProbedOn(resource, target)) continue;
+      const blocking = continuesBesideGuest(resource, action, target)
+        ? ORDER.none
+        : ORDER.unrunnableFirstBlocks;
+      relate(fencing, action, ORDER.ordered | blocking, 'fencing-first');
     }
   }
+}
+
+/**
+ * The fencing of a guest cannot run while its machine has to be probed on a node that is joining. A blocked start would then
+ * stop a running resource, and a connection with all services of its node. Neither a connection nor a fence device runs on a guest.
+ */
+function continuesBesideGuest({ flags, cluster }: Resource, start: Action, target: Node): boolean {
+  const isHarmless = is(start, ACTION.optional) || flags.remoteConnection || flags.fenceDevice;
+  return isHarmless && isGuestNode(target) && cluster.status.nodes.some(hasOwnStatus);
 }
 
 function orderStops(resource: Resource, fencing: Action): void {

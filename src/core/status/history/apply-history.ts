@@ -5,7 +5,12 @@ import { stripInstanceNumber } from '../../model/names.ts';
 import { compareRoles } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import type { NodeHistory, ResourceHistory } from '../../operation-history/node-history.ts';
-import { isPending, isRecurring, type OperationRecord } from '../../operation-history/operation-record.ts';
+import {
+  isPending,
+  isRecurring,
+  mayBeActive,
+  type OperationRecord,
+} from '../../operation-history/operation-record.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import { addNodeScore } from '../configuration/allowed-nodes.ts';
 import { createRemovedResource } from '../configuration/resources.ts';
@@ -61,7 +66,7 @@ function applyResourceHistory(
 ): ResourceDraft | undefined {
   const { id, xml, records } = history;
   if (records.length === 0 && !draft.options.shutdownLock) return undefined;
-  if (node.pending && isFormerConnection(draft, node, id)) return undefined;
+  if (node.pending && mayBeActive(records) && isFormerConnection(draft, node, id)) return undefined;
   let resource = resourceOfHistory(draft, node, id);
   if (resource === undefined) {
     if (records.length === 0) return undefined;
@@ -93,7 +98,8 @@ function applyResourceHistory(
 
 /**
  * The history of a node that is joining is from before its absence. A connection in it would count as a second one, and
- * both would be stopped with all services of the remote node. Only the holder gives orders.
+ * both would be stopped with all services of the remote node. Only the holder gives orders. The record of a stopped
+ * connection counts: without it, each start would wait for a probe on that node.
  */
 function isFormerConnection({ cib, nodeByName }: Draft, node: NodeDraft, id: string): boolean {
   const remote = nodeByName.get(id)?.kind === 'remote' ? readRemoteStates(cib).get(id) : undefined;
