@@ -87,3 +87,23 @@ for (const [kind, resource] of [
     );
   });
 }
+
+test('a connection whose move was interrupted has not failed while its source is the holder', () => {
+  const left = record('migrate_to', 'migrate_to', 20, 0, 'migrate_source="b" migrate_target="a"');
+  const probe = record('last', 'monitor', 21, 7).replaceAll('1:1:0:run', '1:1:7:run');
+  const member = 'in_ccm="true" crmd="online" join="member" expected="member" incarnation="0/1"';
+  const hasFailed = holder => {
+    const text = `<cib have-quorum="1" dc-uuid="1"><configuration><crm_config/>
+      <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>${VM}</resources><constraints/>
+      </configuration><status>
+      <node_state id="1" uname="a" ${member}>${history(probe)}</node_state>
+      <node_state id="2" uname="b" ${member}>${history(record('last', 'start', 10, 0) + left)}</node_state>
+      <node_state id="vm" uname="vm" remote_node="true" expected_up="true" in_ccm="true" holder="${holder}"/>
+      </status></cib>`;
+    const { root } = parseXml(
+      text.replaceAll('provider="test" type="Vm"', 'provider="pacemaker" type="remote"'),
+    );
+    return schedule({ cib: root, now: 100_000 }).status.resourceById.get('vm').flags.failed;
+  };
+  assert.deepEqual(['b', ''].map(hasFailed), [false, true]);
+});

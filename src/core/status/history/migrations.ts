@@ -1,4 +1,5 @@
 import { equalsIgnoringCase } from '../../base/text.ts';
+import { readRemoteStates } from '../../cib/remote-states.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { compareCalls } from '../../operation-history/call-order.ts';
@@ -148,10 +149,14 @@ function resourceMigratedAway(result: EvaluatedResult, migration: Migration): vo
     const source = draft.nodeByName.get(migration.source);
     addActiveNode(draft, resource, target, { failed: false });
     if (source?.online === true) resource.partialMigration = { source, target };
-  } else if (!hasSourceChanged) {
+  } else if (!hasSourceChanged && !isStillConnected(result)) {
     requireRestart(result);
   }
 }
+
+/** The `migrate_to` of a connection ends only its monitor. As a failure, it would have the remote node fenced. */
+const isStillConnected = ({ draft, resource, node }: EvaluatedResult): boolean =>
+  resource.flags.remoteConnection && readRemoteStates(draft.cib).get(resource.id)?.holder === node.name;
 
 /**
  * An anonymous clone has another instance for the history of the target, so the migration cannot continue. The source
