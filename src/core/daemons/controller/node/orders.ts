@@ -107,7 +107,7 @@ function startOperation(turn: Turn, order: ResourceOrder): void {
   const { local } = turn.state;
   if (intervalOf(order) > 0 && (isStopping(turn, order.resource.id) || needsProbeFirst(turn, order))) {
     // The monitor would fail although nothing is wrong. The next transition orders it again if it is still needed.
-    if (order.attributes.CRM_meta_clone !== undefined) deleteMigratedInstance(turn, order);
+    deleteInterruptedMigration(turn, order);
     acknowledgeOrder(turn, order.transitionKey, SUCCESS);
     return;
   }
@@ -150,12 +150,15 @@ function needsProbeFirst(turn: Turn, { resource, attributes }: ResourceOrder): b
 }
 
 /**
- * After an interrupted migration, the scheduler counts the instance of a clone as active on the source for ever. Without
- * its history, the instance is probed.
+ * After an interrupted migration, the scheduler counts a connection, or the instance of a clone, as active on the source for
+ * ever. Without its history, it is probed.
  */
-function deleteMigratedInstance(turn: Turn, order: ResourceOrder): void {
-  const { id } = order.resource;
-  if (turn.state.local.history?.has(id) && needsProbeFirst(turn, order)) deleteResourceHistory(turn, id);
+function deleteInterruptedMigration(turn: Turn, order: ResourceOrder): void {
+  const { id, class: standard, ...agent } = order.resource;
+  const staysActive =
+    order.attributes.CRM_meta_clone !== undefined || isConnectionAgent({ standard, ...agent });
+  if (staysActive && turn.state.local.history?.has(id) && needsProbeFirst(turn, order))
+    deleteResourceHistory(turn, id);
 }
 
 export function createExecutorAction(turn: Turn, order: ResourceOrder): ExecutorAction {
