@@ -23,6 +23,7 @@ location file-home file 100: node2`);
     ['drill service web -y', /\nnoticing .*\nstarting /, []],
     ['drill service file -y', /\nnoticing .*\nstarting /, []],
     ['crash_test --kill-pacemakerd -f', /No service was interrupted/, []],
+    ['drill daemon corosync node2 -y', /\nnoticing .*\nfencing .*\nstarting /, ['node2']],
     ['drill cut node2 -y', /\nnoticing .*\nfencing .*\nstarting /, ['node2']],
     ['crash_test --fence-node node2 -f', /\nfencing .*\nstarting /, ['node2']],
   ];
@@ -53,7 +54,7 @@ location file-home file 100: node2`);
     context.diagnostic(output);
     assert.match(
       output,
-      /service: .*\(file node2\)\n {2}cut: .*\(node2\)\n {2}fence: .*\(node2\)\n {2}daemon: .*\(pacemakerd node1\)/,
+      /service: .*\(file node2\)\n {2}cut: .*\(node2\)\n {2}fence: .*\(node2\)\n {2}daemon: .*\(corosync node2\)/,
     );
     assert.match(output, /totem.token \d+ .*Corosync on node3 has paused/);
   });

@@ -207,8 +207,12 @@ export function measurePhases(drill: Drill, events: readonly ClusterEvent[], fau
     event => event.kind === 'result' && event.outcome === 'ok' && event.isAvailable,
   );
   // The instances of clones that start on the returning node are no part of the failover.
-  const startedAt = returns.findLast(
+  const elsewhere = returns.findLast(
     event => drill.kind === 'service' || ('node' in event && event.node !== drill.node),
+  );
+  // But a host can boot so quickly that its own services start there again.
+  const startedAt = (
+    elsewhere ?? (drill.services.some(({ node }) => node === drill.node) ? returns.at(-1) : undefined)
   )?.time;
   const measure = (begin: number, end: number | undefined) => end && Math.max(0, end - begin);
   return {
