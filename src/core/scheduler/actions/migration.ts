@@ -1,3 +1,4 @@
+import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { setFlag } from '../model/action-state.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
@@ -9,7 +10,16 @@ import { ensureStart, ensureStop, ensureTask } from './resource-actions.ts';
 export function canMigrate(resource: Resource, current: Node | undefined): boolean {
   const { flags, assignedNode } = resource;
   if (!flags.migratable || !flags.managed || flags.failed || flags.startPending) return false;
-  return current !== undefined && !current.unclean && assignedNode !== undefined && !assignedNode.unclean;
+  if (current === undefined || current.unclean || assignedNode === undefined) return false;
+  return !assignedNode.unclean && !isEndingGuest(assignedNode);
+}
+
+/** `migrate_from` precedes the stop of the guest's machine, which would end the service that has just arrived. */
+function isEndingGuest(node: Node): boolean {
+  const machine = node.connection?.launcher;
+  if (machine === undefined || machine.activeOn.length === 0 || !hasOwnStatus(node.status)) return false;
+  const stays = machine.flags.migratable || machine.activeOn.some(host => host === machine.assignedNode);
+  return !stays || machine.flags.failed || node.remoteReset;
 }
 
 /**

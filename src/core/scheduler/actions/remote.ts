@@ -51,6 +51,7 @@ export function orderRemoteActions(cluster: Cluster): void {
     if (node === undefined || node.status.kind === 'cluster' || connection === undefined) continue;
     if (is(action, ACTION.pseudo)) continue;
     if (action.task === 'start') orderStopsAfterConnection(resource, node, connection);
+    if (action.task === 'migrate_from') orderMigrationAfterConnection(resource, connection);
     if (connection.launcher !== undefined)
       orderOnGuest(action, node, { connection, launcher: connection.launcher });
     else orderOnRemote(action, node, connection);
@@ -65,6 +66,14 @@ function orderStopsAfterConnection(resource: Resource, node: Node, connection: R
     const first = { resource: connection, task: 'start' };
     addOrdering(resource.cluster, first, stop, ORDER.ordered, 'connection-first');
   }
+}
+
+/** The source refuses a migration to a node without a holder. That would abort each transition before the connection starts. */
+function orderMigrationAfterConnection(resource: Resource, connection: Resource): void {
+  if (connection.activeOn.some(host => host.online) || !resource.cluster.status.nodes.some(hasOwnStatus))
+    return;
+  const first = { resource: connection, task: 'start' };
+  addOrdering(resource.cluster, first, { resource, task: 'migrate_to' }, ORDER.ordered, 'connection-first');
 }
 
 function orderAfterStart(first: Resource, action: Action, flags: number): void {

@@ -1,10 +1,17 @@
 import { lookUp } from '../../base/table.ts';
 import { equalsIgnoringCase } from '../../base/text.ts';
+import { readRemoteStates } from '../../cib/remote-states.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { compareRoles, type Role } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import { reportsInterruption } from '../../operation-history/interruption.ts';
-import { isLastFailure, isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
+import { findResourceHistory } from '../../operation-history/node-history.ts';
+import {
+  isLastFailure,
+  isProbe,
+  mayBeActive,
+  type OperationRecord,
+} from '../../operation-history/operation-record.ts';
 import { addNodeScore, banAllNodes } from '../configuration/allowed-nodes.ts';
 import { readParameters } from '../configuration/attribute-sets.ts';
 import {
@@ -272,7 +279,7 @@ function isOlderThanLastFailure({ failures: { lastFailure }, record }: Evaluated
  * cleared, because the last failure has expired or the resource has other parameters now.
  */
 function hasExpired(result: EvaluatedResult): boolean {
-  if (result.executionStatus === EXECUTION.notInstalled) return false;
+  if (result.executionStatus === EXECUTION.notInstalled || isUnrecoveredConnection(result)) return false;
   const { draft, resource, node, record } = result;
   const expiry = checkExpiry(result);
   const { expired } = expiry;
@@ -352,6 +359,14 @@ function needsFencingFirst({ draft, resource, record }: EvaluatedResult): boolea
   if (record.interval === 0 || record.operation !== 'monitor') return false;
   const remote = draft.nodeByName.get(resource.id);
   return remote !== undefined && !remote.remoteFenced;
+}
+
+/** Without its failure, a lost connection that was not stopped yet would count as working. */
+function isUnrecoveredConnection({ draft, resource, node }: EvaluatedResult): boolean {
+  const remote = resource.flags.remoteConnection ? readRemoteStates(draft.cib).get(resource.id) : undefined;
+  if (remote?.isExpectedUp !== true || remote.holder !== undefined) return false;
+  const records = findResourceHistory(draft.nodeHistories.get(node.name), resource.id)?.records ?? [];
+  return mayBeActive(records.filter(record => !isLastFailure(record)));
 }
 
 /** Whether the failed operation would run with other parameters now. */

@@ -1,0 +1,96 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { instant } from '../base/time.ts';
+import { parseXml } from '../xml/parse.ts';
+import { schedule } from './schedule.ts';
+
+const DUMMY = 'class="ocf" provider="pacemaker" type="Dummy"';
+const REMOTE = 'class="ocf" provider="pacemaker" type="remote"';
+/** Of no parameters, and of only the default timeout. */
+const DIGEST = 'f2317cad3d54cec5d7d7aa7d0bf35cf8';
+const MONITOR_DIGEST = '4811cef7f7f94e3a35a70be7916cb2fd';
+
+const record = (id, operation, { exitStatus = 0, call = 1, interval = 0, key = `${id}_last_0` } = {}) => {
+  const transition = `1:1:${operation === 'monitor' && interval === 0 ? 7 : 0}:u`;
+  return `<lrm_rsc_op id="${key}" operation="${operation}" operation_key="${id}_${operation}_${interval}" interval="${interval}"
+    call-id="${call}" op-status="0" last-rc-change="1000" op-digest="${interval === 0 ? DIGEST : MONITOR_DIGEST}" rc-code="${exitStatus}"
+    transition-key="${transition}" transition-magic="0:${exitStatus};${transition}"/>`;
+};
+const history = records =>
+  `<lrm id="h"><lrm_resources>${Object.entries(records)
+    .map(([id, text]) => `<lrm_resource id="${id}" ${id === 'r' ? REMOTE : DUMMY}>${text}</lrm_resource>`)
+    .join('')}</lrm_resources></lrm>`;
+const absent = (...ids) => Object.fromEntries(ids.map(id => [id, record(id, 'monitor', { exitStatus: 7 })]));
+const meta = (id, name, value) =>
+  `<meta_attributes id="${id}"><nvpair id="${id}-1" name="${name}" value="${value}"/></meta_attributes>`;
+
+const REMOTE_NODE = `<primitive id="r" ${REMOTE}/>`;
+const GUEST = `<primitive id="machine" ${DUMMY}>${meta('g', 'remote-node', 'r')}</primitive>`;
+
+/** `vm` runs on a, can migrate, and prefers the remote or guest node r. */
+function plan({
+  resource,
+  onA,
+  remoteState = 'in_ccm="true" holder="a"',
+  constraints = '',
+  attributes = '',
+}) {
+  const member = name =>
+    `id="${name}" uname="${name}" incarnation="0/1" in_ccm="true" crmd="online" join="member" expected="member"`;
+  const others = resource === GUEST ? ['r', 'machine'] : ['r'];
+  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
+    <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
+    <primitive id="vm" ${DUMMY}>${meta('m', 'allow-migrate', true)}</primitive>
+    <primitive id="fence" class="stonith" type="fence_dummy"/>${resource}</resources>
+    <constraints><rsc_location id="l" rsc="vm" node="r" score="INFINITY"/>${constraints}</constraints>
+    <rsc_defaults>${meta('s', 'resource-stickiness', 1)}${meta('t', 'failure-timeout', 20)}</rsc_defaults></configuration><status>
+    <node_state ${member('a')}>${history({ vm: record('vm', 'start'), ...onA })}${attributes}</node_state>
+    <node_state ${member('b')}>${history(absent('vm', ...others))}</node_state>
+    <node_state id="r" uname="r" remote_node="true" incarnation="1" expected_up="true" ${remoteState}>${history(absent('vm'))}</node_state>
+    </status></cib>`);
+  const { graph, drawing } = schedule({ cib: root, now: instant(1_700_000_000_000) });
+  const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
+  return { keys, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
+}
+
+const RUNNING_GUEST = { machine: record('machine', 'start'), r: record('r', 'start') };
+
+test('a service migrates into a guest, unless the machine of the guest is stopped in the same transition', () => {
+  const migrates = constraints =>
+    plan({ resource: GUEST, onA: RUNNING_GUEST, constraints }).keys.includes('vm_migrate_to_0');
+  assert.equal(migrates(''), true);
+  assert.equal(migrates('<rsc_location id="n" rsc="machine" node="b" score="INFINITY"/>'), false);
+});
+
+test('a migration to a remote node waits for the start of its connection', () => {
+  const { edges } = plan({
+    resource: REMOTE_NODE,
+    onA: absent('r'),
+    remoteState: 'in_ccm="false" holder=""',
+  });
+  assert.ok(
+    edges.some(edge => /^r_start_0 \w > vm_migrate_to_0 a$/.test(edge)),
+    edges.join('\n'),
+  );
+});
+
+test('the failure of a lost connection expires only after its recovery', () => {
+  const failure = record('r', 'monitor', {
+    exitStatus: 1,
+    call: 2,
+    interval: 30_000,
+    key: 'r_last_failure_0',
+  });
+  const attributes = `<transient_attributes id="a"><instance_attributes id="i">
+    <nvpair id="c" name="fail-count-r#monitor_30000" value="1"/><nvpair id="f" name="last-failure-r#monitor_30000" value="1000"/>
+    </instance_attributes></transient_attributes>`;
+  const isCleared = last =>
+    plan({
+      resource: REMOTE_NODE,
+      onA: { r: last + failure },
+      remoteState: 'in_ccm="false" holder=""',
+      attributes,
+    }).keys.includes('r_clear_failcount_0');
+  assert.equal(isCleared(record('r', 'start')), false);
+  assert.equal(isCleared(record('r', 'stop', { call: 3 })), true);
+});
