@@ -124,7 +124,8 @@ export class ExactFailCountChecker extends Checker {
     if (!this.#counts.has(key)) verdicts.judge('fail-counts');
     this.#counts.set(key, count);
     count.results.add(result);
-    const isUndisturbed = isComplete && this.#world.nodes.every(isWorking);
+    const isUndisturbed =
+      isComplete && this.#world.nodes.every(isWorking) && status !== EXECUTION.notConnected;
     if (!isUndisturbed || settings.features.failureTimeout > 0 || now - this.#lastCleanup < CLEANUP_MS)
       this.#excuse(other => other === count);
   }
