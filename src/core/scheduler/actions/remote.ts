@@ -135,6 +135,11 @@ function orderOther(
   node: Node,
   { connection, state }: { readonly connection: Resource; readonly state: ConnectionState },
 ): void {
+  // The present holder cancels a monitor. After the start of a moving connection, that would be too late for the demotion.
+  if (action.task === 'cancel' && state === 'alive' && hasOwnStatus(node.status)) {
+    orderBeforeStop(action, connection, ORDER.ordered);
+    return;
+  }
   if (isRecurring(action)) {
     orderAfterStart(connection, action, ORDER.firstImpliesThen);
     return;
