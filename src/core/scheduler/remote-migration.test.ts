@@ -34,6 +34,7 @@ function plan({
   remoteState = 'in_ccm="true" holder="a"',
   constraints = '',
   attributes = '',
+  onRemote = absent('vm'),
 }) {
   const member = name =>
     `id="${name}" uname="${name}" incarnation="0/1" in_ccm="true" crmd="online" join="member" expected="member"`;
@@ -46,7 +47,7 @@ function plan({
     <rsc_defaults>${meta('s', 'resource-stickiness', 1)}${meta('t', 'failure-timeout', 20)}</rsc_defaults></configuration><status>
     <node_state ${member('a')}>${history({ vm: record('vm', 'start'), ...onA })}${attributes}</node_state>
     <node_state ${member('b')}>${history(absent('vm', ...others))}</node_state>
-    <node_state id="r" uname="r" remote_node="true" incarnation="1" expected_up="true" ${remoteState}>${history(absent('vm'))}</node_state>
+    <node_state id="r" uname="r" remote_node="true" incarnation="1" expected_up="true" ${remoteState}>${history(onRemote)}</node_state>
     </status></cib>`);
   const { graph, drawing } = schedule({ cib: root, now: instant(1_700_000_000_000) });
   const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
@@ -93,4 +94,20 @@ test('the failure of a lost connection expires only after its recovery', () => {
     }).keys.includes('r_clear_failcount_0');
   assert.equal(isCleared(record('r', 'start')), false);
   assert.equal(isCleared(record('r', 'stop', { call: 3 })), true);
+});
+
+test('a monitor on a remote node is cancelled before the connection moves', () => {
+  const { edges } = plan({
+    resource: REMOTE_NODE,
+    onA: { vm: absent('vm').vm, r: record('r', 'start') },
+    onRemote: {
+      vm:
+        record('vm', 'start') + record('vm', 'monitor', { call: 2, interval: 5000, key: 'vm_monitor_5000' }),
+    },
+    constraints: '<rsc_location id="n" rsc="r" node="b" score="INFINITY"/>',
+  });
+  assert.deepEqual(
+    edges.filter(edge => edge.includes('Cancel')),
+    ['Cancel vm_monitor_5000 r > r_stop_0 a'],
+  );
 });
