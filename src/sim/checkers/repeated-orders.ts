@@ -1,4 +1,5 @@
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import { isConnectionAgent } from '../../core/messages/executor-remote.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { NO_DC } from '../../core/operation-history/transition-key.ts';
@@ -24,7 +25,8 @@ interface LastOrder {
 /**
  * No DC orders an operation again that is still running, or that has succeeded: a second `migrate_to` fails, and its failure
  * would justify a restart. A probe, a failure or a new executor ends that knowledge. A finished stop may be repeated, because
- * the failure of a migration or a restart of a group stops the resource wherever it might be.
+ * the failure of a migration or a restart of a group stops the resource wherever it might be. So may the `migrate_to` of a
+ * connection, which only announces the next holder.
  */
 export class RepeatedOrderChecker extends Checker {
   readonly #world: World;
@@ -38,7 +40,7 @@ export class RepeatedOrderChecker extends Checker {
 
   override executorRequested(index: number, request: ExecutorRequest): void {
     if (request.kind !== 'execute' || request.action.asker !== 'controller') return;
-    const { node, resource, operation, interval, call, userData = '' } = request.action;
+    const { node, resource, agent, operation, interval, call, userData = '' } = request.action;
     if (node !== undefined || interval > 0 || operation === 'notify') return;
     const { name } = this.#world.node(index).member;
     const orders = this.#findOrders(name);
@@ -48,7 +50,8 @@ export class RepeatedOrderChecker extends Checker {
     // A fenced node stops its services itself. No DC has ordered that, so the order of one is no repetition.
     if (userData.endsWith(NO_DC)) orders.delete(resource);
     if (!CHANGES.has(operation) || userData.endsWith(NO_DC)) return;
-    if (last?.operation !== operation || (last.hasEnded && operation === 'stop')) return;
+    const isRepeatable = operation === 'stop' || (operation === 'migrate_to' && isConnectionAgent(agent));
+    if (last?.operation !== operation || (last.hasEnded && isRepeatable)) return;
     const when = last.hasEnded ? 'after its success' : 'while it is running';
     this.#world.fail(
       'single-dispatch',
