@@ -289,6 +289,26 @@ test('a survivor with a CIB from Pacemaker starts the first term only for a chan
   assert.ok(first.disk.lineage.term > 0 && first.disk.lineage.cluster !== undefined);
 });
 
+test('a survivor with a fence device confirms the first change of a cluster only after the fencing', () => {
+  const cluster = new CibCluster(1, 2);
+  const [first, last] = cluster.nodes;
+  first.disk = { cib: withAttribute(emptyCib(), 'epoch', '5') };
+  cluster.allHaveQuorum = true;
+  cluster.start(first);
+  cluster.settle();
+  cluster.request(first, 1, DEVICE);
+  cluster.settle();
+  cluster.request(first, 2, addNode('early'));
+  cluster.settle();
+  for (const request of [1, 2]) assert.match(cluster.replies.get(request).provisional, /provisional/);
+  assert.equal(first.state.lineage.cluster, undefined);
+  record(cluster, first, last, 'down');
+  cluster.request(first, 3, addNode('late'));
+  cluster.settle();
+  assert.deepEqual(cluster.replies.get(3), { ok: true });
+  assert.ok(storedTerm(first) > 0);
+});
+
 test('each waiting change has its own 15 s, and the write of a daemon starts no wait', () => {
   const { cluster, first, last } = start(2, DEVICE);
   split(cluster);

@@ -46,7 +46,7 @@ interface AwaitedNodes {
  * left cleanly, or are confirmed by an administrator.
  */
 function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
-  const { view, lineage } = turn.state;
+  const { view } = turn.state;
   if (!view.quorate || view.hasMajority || getAgreed(turn)?.hasOwnTerm) return undefined;
   const cib = getCib(turn);
   const options = readClusterOptions(cib, { now: hostNow(turn.env) });
@@ -59,8 +59,7 @@ function findAwaitedNodes(turn: Turn): AwaitedNodes | undefined {
   const uncertain = absent.filter(name => !isOff(stateOf(name)));
   const isActive = (name: NodeName) => {
     const isMember = view.members.includes(name);
-    if (isUnknown(name))
-      return !isMember && lineage.term > 0 && isFenceable && options.flag('startup-fencing');
+    if (isUnknown(name)) return !isMember && isFenceable && options.flag('startup-fencing');
     return isFenceable || (isMember && read(stateOf(name), 'crmd') === 'online');
   };
   const active = uncertain.filter(isActive);
@@ -80,10 +79,14 @@ export function findTermRequest(turn: Turn): 'change' | 'fencing' | undefined {
   return turn.state.lineage.term > 0 ? 'fencing' : undefined;
 }
 
-/** The nodes for which a client's write waits. A cluster that has never had a term is often configured on its first node. */
+/**
+ * The nodes for which a client's write waits. A cluster that has never had a term is often configured on its first node, so
+ * there the write does not wait, and is provisional.
+ */
 export function listBlockingNodes(turn: Turn): readonly NodeName[] {
+  if (turn.state.lineage.term === 0) return [];
   const { active = [], unheard = [] } = findAwaitedNodes(turn) ?? {};
-  return [...new Set([...active, ...(turn.state.lineage.term > 0 ? unheard : [])])];
+  return [...new Set([...active, ...unheard])];
 }
 
 /** Whether an absent node can return with a status that lacks the writes of this agreement. */
