@@ -4,7 +4,7 @@ import type { ClusterStatus, NodeStatus } from './cluster-status.ts';
  * The nodes outside a partition without quorum. They can be off, or form a partition that runs the services: the CIB of
  * this partition does not show which.
  */
-export const listNodesOutsideMinority = ({ quorate, nodes }: ClusterStatus): readonly NodeStatus[] =>
+const listNodesOutsideMinority = ({ quorate, nodes }: ClusterStatus): readonly NodeStatus[] =>
   quorate ? [] : nodes.filter(({ kind, online, pending }) => kind === 'cluster' && !online && !pending);
 
 /** With `no-quorum-policy=ignore`, the partition fences those nodes and runs all services itself. */

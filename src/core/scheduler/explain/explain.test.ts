@@ -141,6 +141,7 @@ for (const [cause, config, kinds, change] of STOPPED) {
       resource: 'web',
       activeNodes: [],
       plannedNode: undefined,
+      ...(config.quorate === false && { isInMinority: true }),
     });
     assert.deepEqual([...new Set(explanation.reasons.map(({ kind }) => kind))], kinds);
     assert.deepEqual(remedy, [change]);

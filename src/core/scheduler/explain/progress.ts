@@ -1,7 +1,6 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
 import { isMigration, isPending } from '../../operation-history/operation-record.ts';
 import { endsWithFailure, listRecords, listUnprobedNodes } from '../../status/history/doubts.ts';
-import { listNodesOutsideMinority } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
@@ -41,7 +40,7 @@ export interface Progress {
   readonly probing?: readonly string[];
   /** An unmanaged instance counts as stopped, but these nodes have not probed it. */
   readonly unprobed?: readonly string[];
-  /** The partition has no quorum, and nodes outside it may run the resource. */
+  /** The partition has no quorum, so nodes outside it may run the resource, also ones that its CIB lacks. */
   readonly isInMinority?: true;
   /** The partition starts resources nevertheless. */
   readonly ignoresQuorum?: true;
@@ -134,7 +133,7 @@ function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   const { status } = resource.cluster;
   const unprobed = listUnprobedNodes(status, resource.status).map(({ name }) => name);
-  const isInMinority = listNodesOutsideMinority(status).length > 0;
+  const isInMinority = !status.quorate;
   const { failureIgnored, failed } = resource.flags;
   const hasHiddenFailure =
     (failureIgnored || (!failed && resource.activeOn.every(({ online }) => online))) &&
