@@ -35,11 +35,13 @@ function plan({
   constraints = '',
   attributes = '',
   onRemote = absent('vm'),
+  edit = text => text,
 }) {
   const member = name =>
     `id="${name}" uname="${name}" incarnation="0/1" in_ccm="true" crmd="online" join="member" expected="member"`;
   const others = resource === GUEST ? ['r', 'machine'] : ['r'];
-  const { root } = parseXml(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
+  const { root } = parseXml(
+    edit(`<cib have-quorum="1" dc-uuid="a"><configuration><crm_config/>
     <nodes><node id="a" uname="a"/><node id="b" uname="b"/></nodes><resources>
     <primitive id="vm" ${DUMMY}>${meta('m', 'allow-migrate', true)}</primitive>
     <primitive id="fence" class="stonith" type="fence_dummy"/>${resource}</resources>
@@ -48,7 +50,8 @@ function plan({
     <node_state ${member('a')}>${history({ vm: record('vm', 'start'), ...onA })}${attributes}</node_state>
     <node_state ${member('b')}>${history(absent('vm', ...others))}</node_state>
     <node_state id="r" uname="r" remote_node="true" incarnation="1" expected_up="true" ${remoteState}>${history(onRemote)}</node_state>
-    </status></cib>`);
+    </status></cib>`),
+  );
   const { graph, drawing } = schedule({ cib: root, now: instant(1_700_000_000_000) });
   const keys = graph.synapses.flatMap(({ actions }) => actions.map(({ operationKey }) => operationKey));
   return { keys, edges: drawing.edges.map(({ from, to }) => `${from} > ${to}`) };
@@ -110,4 +113,39 @@ test('a monitor on a remote node is cancelled before the connection moves', () =
     edges.filter(edge => edge.includes('Cancel')),
     ['Cancel vm_monitor_5000 r > r_stop_0 a'],
   );
+});
+
+test('after a new connection, the monitor of a service waits for its probe', () => {
+  const { edges } = plan({
+    resource: REMOTE_NODE,
+    onA: { vm: absent('vm').vm, r: record('r', 'start') },
+    onRemote: { vm: record('vm', 'start') },
+    edit: text =>
+      text
+        .replace(
+          '<meta_attributes id="m">',
+          '<operations><op id="o" name="monitor" interval="5s"/></operations>$&',
+        )
+        .replace(/(remote_node.*<lrm_resource) /, '$1 needs-probe="true" '),
+  });
+  assert.ok(edges.includes('vm_monitor_0 r > vm_monitor_5000 r'), edges.join('\n'));
+});
+
+test('without quorum, a service does not move to a remote node, and one that is there stays', () => {
+  const freeze = text =>
+    text
+      .replace('have-quorum="1"', 'have-quorum="0"')
+      .replace(
+        '<crm_config/>',
+        `<crm_config>${meta('q', 'no-quorum-policy', 'freeze').replaceAll('meta_attributes', 'cluster_property_set')}</crm_config>`,
+      );
+  const listActions = options =>
+    plan({ resource: REMOTE_NODE, ...options })
+      .keys.filter(key => key.startsWith('vm_'))
+      .sort();
+  const onA = { r: record('r', 'start') };
+  assert.ok(listActions({ onA }).includes('vm_stop_0'));
+  assert.deepEqual(listActions({ onA, edit: freeze }), []);
+  const onRemote = { vm: record('vm', 'start') };
+  assert.deepEqual(listActions({ onA: { ...onA, ...absent('vm') }, onRemote, edit: freeze }), []);
 });

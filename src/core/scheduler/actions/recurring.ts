@@ -1,6 +1,7 @@
 import { OCF } from '../../model/operation-status.ts';
 import { parseRole, type Role } from '../../model/role.ts';
 import type { ConfiguredOperation } from '../../status/cluster-status.ts';
+import { isExpectedRemote } from '../../status/node-state.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import {
@@ -106,6 +107,10 @@ function scheduleForActiveRole(resource: Resource, start: Action, recurring: Rec
   }
   if (resource.nextRole === 'Promoted') setExpectedStatus(action, OCF.runningPromoted);
   if (node === undefined || resource.flags.managed) orderAfterStart(resource, action);
+  // After a new connection, the service may be gone. With `on-fail=ignore`, a failed monitor would hide the probe's result.
+  if (node !== undefined && isExpectedRemote(node.status) && is(start, ACTION.optional))
+    for (const probe of findActionsOnNode(resource, 'monitor', node))
+      addOrdering(resource.cluster, probe, action, ORDER.ordered, 'probe-before-change');
 }
 
 function orderAfterStart(resource: Resource, action: Action): void {

@@ -1,6 +1,7 @@
 import { isTrue } from '../../model/boolean.ts';
 import { MINUS_INFINITY, parseScore } from '../../model/score.ts';
 import { getFailCount, hasFailures } from '../../status/history/fail-counts.ts';
+import { isExpectedRemote } from '../../status/node-state.ts';
 import { addNodeScore, banCandidate, sumScores } from '../assign/node-scores.ts';
 import { findActionsOnNode } from '../model/action-index.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -41,7 +42,7 @@ export function applyHealth(cluster: Cluster): void {
 
 /**
  * Applies everything that changes node scores before colocations: shutdown locks, location constraints, stickiness,
- * failures and exclusive discovery.
+ * failures, exclusive discovery and a frozen partition.
  */
 export function applyNodeCriteria(cluster: Cluster): void {
   if (cluster.status.options.shutdownLock) {
@@ -57,6 +58,20 @@ export function applyNodeCriteria(cluster: Cluster): void {
     if (hasFailures(node)) for (const resource of cluster.resources) banWhereItFails(resource, node);
     for (const resource of exclusive) applyExclusiveDiscovery(resource, node);
   }
+  if (!cluster.status.quorate && cluster.status.options.noQuorumPolicy === 'freeze')
+    banNewRemoteNodes(cluster);
+}
+
+/**
+ * Without quorum, only this partition has the record of a start. A start on a remote node outlasts the fencing of this
+ * partition, so the others could start a second copy while it runs.
+ */
+function banNewRemoteNodes({ nodes, resources }: Cluster): void {
+  const isActiveOn = (resource: Resource, node: Node): boolean =>
+    resource.activeOn.includes(node) || resource.children.some(child => isActiveOn(child, node));
+  for (const node of nodes.filter(({ status }) => status.kind === 'remote' && isExpectedRemote(status)))
+    for (const resource of resources)
+      if (!isActiveOn(resource, node)) addNodeScore(resource, node, MINUS_INFINITY, 'frozen-partition');
 }
 
 /** Adds the stickiness to the score of the node on which a resource is active, if it is exactly one. */

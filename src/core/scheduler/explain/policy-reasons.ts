@@ -19,6 +19,7 @@ export const setMeta = (resource: Resource, name: string, value: string): Edit =
 });
 
 export const NO_QUORUM: Reason = { kind: 'no-quorum', freezes: false, undo: [{ kind: 'gain-quorum' }] };
+export const FROZEN: Reason = { ...NO_QUORUM, freezes: true };
 
 /** Why the options of the cluster or of the resource keep it stopped on all nodes. */
 export function policyReasons(resource: Resource): readonly Reason[] {
@@ -36,7 +37,7 @@ export function policyReasons(resource: Resource): readonly Reason[] {
 
 function quorumReasons({ cluster, flags }: Resource): readonly Reason[] {
   const { noQuorumPolicy } = cluster.status.options;
-  if (noQuorumPolicy === 'freeze') return [{ ...NO_QUORUM, kind: 'no-quorum', freezes: true }];
+  if (noQuorumPolicy === 'freeze') return [FROZEN];
   const stops = noQuorumPolicy === 'stop' || noQuorumPolicy === 'demote';
   return stops && (flags.needsQuorum || flags.needsFencing) ? [NO_QUORUM] : [];
 }

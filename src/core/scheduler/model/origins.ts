@@ -23,6 +23,8 @@ export type ScoreRule =
   /** A resource inside a container runs only on the guest node of that container. */
   | 'in-container'
   | 'shutdown-lock'
+  /** Without quorum, no resource moves to a remote node. */
+  | 'frozen-partition'
   /** The target role is Stopped. */
   | 'target-role'
   | 'no-capacity'
