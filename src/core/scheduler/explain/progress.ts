@@ -1,6 +1,7 @@
 /** What happens to a resource between its present state and its planned one, and what delays or prevents that. */
 import { isMigration, isPending } from '../../operation-history/operation-record.ts';
 import { endsWithFailure, listRecords, listUnprobedNodes } from '../../status/history/doubts.ts';
+import { isMinority } from '../../status/unreachable-nodes.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
@@ -133,7 +134,7 @@ function getDoubts(resource: Resource): Progress {
   const probing = resource.activeOn.length === 0 ? listProbingNodes(resource) : [];
   const { status } = resource.cluster;
   const unprobed = listUnprobedNodes(status, resource.status).map(({ name }) => name);
-  const isInMinority = !status.quorate;
+  const isInMinority = isMinority(status);
   const { failureIgnored, failed } = resource.flags;
   const hasHiddenFailure =
     (failureIgnored || (!failed && resource.activeOn.every(({ online }) => online))) &&
