@@ -144,7 +144,7 @@ const FAULTY_AGENTS: Record<string, readonly [agent: string, verdict: RegExp]> =
   ],
   'a stop that leaves a process': [
     prepend('action_start', `(while [ -d "\${state%/*}" ]; do sleep 1; done) >/dev/null 2>&1 &`),
-    /^FAILED +processes after stop +still running: \d+ \(Agent\)/m,
+    /^FAILED +processes after stop +still running: .*\d+ \(Agent\)/m,
   ],
   'a stop that leaves a lock': [
     prepend('action_start', 'is_running || mkdir "$state.lock" || exit 1'),
