@@ -67,6 +67,13 @@ export class Cluster {
   }
 }
 
+/** A shell command that kills the daemons of the units, and ends when systemd has created their next processes. */
+export function formatCrash(units: readonly string[]): string {
+  const readProcesses = `systemctl show -P MainPID ${units.join(' ')}`;
+  return `old=$(${readProcesses} | grep .); kill -9 $old
+    while ${readProcesses} | grep -qxF -e 0 -e "$old"; do sleep 0.02; done`;
+}
+
 /** With the settings of `crm cluster init`, except for a shorter token timeout. */
 export const formatCorosyncConfiguration = (hosts: readonly string[]): string => `totem {
   version: 2

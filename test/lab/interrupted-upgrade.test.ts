@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import type { TestContext } from 'node:test';
 import { Random } from '../../src/core/base/random.ts';
-import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
+import { Cluster, formatCorosyncConfiguration, formatCrash } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { buildReleasedPackage } from './releases.ts';
@@ -170,6 +170,13 @@ testOnHosts(
       assert.notEqual(services.findHost('node1'), 'node1');
       assert.equal(await run('pidof pacemakerd pacemaker-execd; pgrep -x service-control || true'), '');
       await services.waitUntilActive('node1', { on: 'node2' });
+    });
+
+    await hosts.writeFile(slowDaemon, 'sleep 2\nexec /usr/sbin/pacemakerd\n');
+    await check('a reboot while a crashed pacemakerd starts again', slowStart, async () => {
+      await runAndReboot(hosts, 'node1', `${formatCrash(['pacemaker'])}\nsystemctl reboot`);
+      await services.waitUntilActive('node1', { on: 'node2' });
+      await run("journalctl | grep 'starting one for the shutdown'");
     });
   },
 );

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { Cluster } from './cluster.ts';
+import { Cluster, formatCrash } from './cluster.ts';
 import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 const skip = findObstacle() ?? false;
+
+/** The frozen process cannot finish the stop before it is killed. */
+const CRASH_IN_STOP = `daemon=$(systemctl show -P MainPID pacemaker)
+  kill -STOP $daemon; systemctl stop --no-block pacemaker
+  until [ "$(systemctl show -P SubState pacemaker)" = stop-sigterm ]; do sleep 0.02; done
+  kill -9 $daemon`;
 
 test('the package on three servers', { skip, timeout: 600_000 }, async context => {
   const hosts = await Hosts.start(3);
@@ -70,7 +76,7 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
     const node = (await cluster.findNodeOf('web')) as string;
     const startedAt = () => hosts.execute(node, 'systemctl show -P ActiveEnterTimestampMonotonic web');
     const before = await startedAt();
-    await hosts.execute(node, 'kill -9 $(pidof pacemakerd) $(pidof pacemaker-execd)');
+    await hosts.execute(node, formatCrash(['pacemaker', 'pacemaker-execd']));
     await waitUntil('both daemons run', async () => {
       const states = await hosts.execute(node, 'systemctl is-active pacemaker pacemaker-execd || true');
       return states === 'active\nactive\n';
@@ -79,13 +85,22 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
     assert.equal(await startedAt(), before, 'the service was not restarted');
   });
 
-  await step('a node stops its services although its executor ends at that moment', async () => {
-    const node = (await cluster.findNodeOf('web')) as string;
-    await hosts.execute(node, 'kill -9 $(pidof pacemaker-execd); systemctl stop pacemaker');
-    assert.ok(!(await hosts.succeeds(node, 'systemctl is-active web || test -S /var/run/crm/cib_ro')));
-    await hosts.execute(node, 'systemctl start pacemaker');
-    await cluster.waitUntilOnline();
-  });
+  for (const [moment, fault] of [
+    ['its executor ends at that moment', 'kill -9 $(pidof pacemaker-execd)'],
+    ['its pacemakerd is just starting after a crash', formatCrash(['pacemaker'])],
+    ['both daemons are just starting after a crash', formatCrash(['pacemaker', 'pacemaker-execd'])],
+    ['its pacemakerd crashes during the stop', CRASH_IN_STOP],
+  ])
+    await step(`a node stops its services although ${moment}`, async () => {
+      await hosts.execute('node1', 'crm_resource --wait --timeout 120s');
+      const node = (await cluster.findNodeOf('web')) as string;
+      await hosts.execute(node, `${fault}\nsystemctl stop pacemaker`);
+      const leftovers = `systemctl is-active web | grep -x active; find -L /run/crm/cib_ro -type s
+        pgrep -lx 'pacemakerd|service-control' || true`;
+      assert.equal(await hosts.execute(node, leftovers), '');
+      await hosts.execute(node, 'systemctl start pacemaker');
+      await cluster.waitUntilOnline();
+    });
 
   await step('a restart of Corosync moves the services, and no node is fenced', async () => {
     for (const host of hosts.names) {
