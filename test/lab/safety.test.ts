@@ -134,7 +134,9 @@ testOnHosts(
 
 testOnHosts('a node is fenced if pacemakerd dies during its shutdown, just after a start', 3, async hosts => {
   const { services } = await startCluster(hosts);
-  const script = `systemctl --no-block stop pacemaker; sleep 0.15; ${signalDaemon('pacemaker', 'KILL')}; sleep 2`;
+  // Without the socket, the unit starts no other pacemakerd, which would finish the stop.
+  const kill = `rm /run/crm/pacemakerd.socket; ${signalDaemon('pacemaker', 'KILL')}`;
+  const script = `systemctl --no-block stop pacemaker; sleep 0.15; ${kill}; sleep 2`;
   await hosts.execute('node3', `echo '${script}' >/run/after-start-db; systemctl disable pacemaker`);
   await services.add('db', { host: 'node3' });
   await services.waitUntilActive('db', { notOn: 'node3' });

@@ -103,10 +103,14 @@ const killDuringShutdown: FaultKind = ({ hosts }, random) => {
       const isFenced = watchFencing(hosts, host);
       const kill = `${signalDaemon('pacemaker', 'KILL')} || true`;
       await hosts.execute(host, `systemctl --no-block stop pacemaker; sleep ${delay / 1000}; ${kill}`);
-      const isDown = `crm_mon -1 --output-as=xml | grep -q '<node name="${host}".* online="false".* unclean="false"'`;
+      const hasStopped = 'systemctl show -P ActiveState pacemaker | grep -Ex "inactive|failed"';
+      // A node on which only Corosync runs is pending.
+      const hasLeft = `crm_mon -1 --output-as=xml |
+        grep -Eq '<node name="${host}".* (online="false"|pending="true").* unclean="false"'`;
       await waitSlowly(
-        `${host} is fenced or down`,
-        async () => isFenced() || hosts.succeeds(otherHost, isDown),
+        `${host} is fenced or has left`,
+        async () =>
+          isFenced() || ((await hosts.succeeds(host, hasStopped)) && hosts.succeeds(otherHost, hasLeft)),
       );
       await startAgain(hosts, host);
     },

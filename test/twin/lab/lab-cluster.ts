@@ -15,11 +15,12 @@ import type { Product } from './products.ts';
 const WAIT_FOR_SYSTEMD = 'until systemctl show -P Version >/dev/null 2>&1; do sleep 0.3; done';
 const CIB_FILE = '/var/lib/pacemaker/cib/cib.xml';
 
-/** `systemctl stop` alone would wait for the resources. */
+/** `systemctl stop` alone would wait for the resources. Without its socket, a killed `pacemakerd` gets no successor. */
 const formatReset = ({ keepsCorosync }: { readonly keepsCorosync: boolean }): string => `
 for unit in pacemaker pacemaker-execd pacemaker_remote ${keepsCorosync ? '' : 'corosync'}; do
   [ ! -L /run/systemd/units/invocation:$unit.service ] && [ $unit != pacemaker ] || units="$units $unit"
 done
+rm -f /run/crm/pacemakerd.socket
 systemctl stop --no-block $units; systemctl kill --signal=KILL $units; systemctl stop $units; systemctl reset-failed
 rm -rf /var/lib/pacemaker/*/* /var/log/pacemaker/* /run/crm/* /run/pacemaker* /run/twin/* /run/resource-agents/* \\
   /usr/lib/ocf/resource.d/twin/* /dev/shm/qb-[0-9]* ${keepsCorosync ? '' : '/dev/shm/qb-* /var/lib/corosync/*'}
