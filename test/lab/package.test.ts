@@ -95,9 +95,8 @@ async function testPackage(context: TestContext, cluster: Cluster): Promise<void
       await hosts.execute('node1', 'crm_resource --wait --timeout 120s');
       const node = (await cluster.findNodeOf('web')) as string;
       await hosts.execute(node, `${fault}\nsystemctl stop pacemaker`);
-      const leftovers = `systemctl is-active web | grep -x active; find -L /run/crm/cib_ro -type s
-        pgrep -lx 'pacemakerd|service-control' || true`;
-      assert.equal(await hosts.execute(node, leftovers), '');
+      assert.ok(!(await hosts.succeeds(node, 'systemctl is-active web || test -S /var/run/crm/cib_ro')));
+      assert.equal(await hosts.execute(node, "pgrep -lx 'pacemakerd|service-control' || true"), '');
       await hosts.execute(node, 'systemctl start pacemaker');
       await cluster.waitUntilOnline();
     });
