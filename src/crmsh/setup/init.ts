@@ -92,7 +92,7 @@ async function findHosts(
 }
 
 /** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
-const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true' };
+const RESOURCE_DEFAULTS = { 'resource-stickiness': '1' };
 
 async function setResourceDefaults(session: Session): Promise<void> {
   for (const [name, value] of Object.entries(RESOURCE_DEFAULTS)) {

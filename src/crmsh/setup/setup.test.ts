@@ -89,17 +89,16 @@ test('init gives all hosts the same configuration and says what is missing', asy
   assert.match(takeOutput(), /crm configure primitive fence-node2 stonith:fence_ipmilan/);
 });
 
-test('init sets a stickiness and early-monitor, and join leaves them alone', async () => {
+test('init sets the defaults of resources, and join leaves them alone', async () => {
   const { crm, hosts } = createBench('node1');
-  const count = () =>
-    hosts.commands.filter(command =>
-      /(?:resource-stickiness --update 1|early-monitor --update true)$/.test(command),
-    ).length;
+  const listDefaults = () =>
+    hosts.commands.flatMap(command => /--type rsc_defaults .* --name (.*)$/.exec(command)?.[1] ?? []);
+  const expected = ['resource-stickiness --update 1'];
   assert.ok(await crm('init', '-N', 'node2'));
-  assert.equal(count(), 2);
+  assert.deepEqual(listDefaults(), expected);
   hosts.files.delete(`node1:${COROSYNC_CONF}`);
   assert.ok(await crm('join', '-c', 'node2'));
-  assert.equal(count(), 2);
+  assert.deepEqual(listDefaults(), expected);
 });
 
 test('init does not touch a host of another cluster without a confirmation', async () => {
