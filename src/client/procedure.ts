@@ -11,6 +11,7 @@ import {
   type ProcedureStep,
 } from '../planning/procedures/procedure.ts';
 import type { Procedure, ProcedureRequest } from '../planning/procedures/stage.ts';
+import { DEFAULT_TIMEOUT_MS, Waiter } from './procedure-runner.ts';
 
 const DECIDER = { beginProcedure, findNextStep, abandonProcedure };
 
@@ -47,37 +48,9 @@ export interface ProcedureResult {
   readonly downtimes?: readonly Downtime[] | undefined;
 }
 
-export const DEFAULT_TIMEOUT_MS = 1_800_000;
 const POLL_INTERVAL_MS = 250;
 /** Agents write to the configuration, too, so a write can find another version than it was made for. */
 const MAX_WRITES = 20;
-
-/** The waits of a procedure: each is shown once, and all end at a deadline or an interruption. */
-export class Waiter {
-  readonly #client: ProcedureClient;
-  readonly #deadline: number;
-  #shown = '';
-  #wokenAt: number;
-
-  constructor(client: ProcedureClient, timeoutMs: number) {
-    this.#client = client;
-    this.#wokenAt = client.elapsedMs();
-    this.#deadline = this.#wokenAt + timeoutMs;
-  }
-
-  /** Returns a result if the procedure must end. */
-  async wait(activity: string): Promise<ProcedureResult | undefined> {
-    const client = this.#client;
-    if (client.elapsedMs() > this.#deadline)
-      return { outcome: 'failed', lines: [`the time limit has passed during the wait for ${activity}`] };
-    if (activity !== this.#shown) client.report(`  waiting for ${activity}`);
-    this.#shown = activity;
-    // The check of a large cluster takes a second, which its transition needs more.
-    await client.sleep(Math.max(POLL_INTERVAL_MS, 4 * Math.min(client.elapsedMs() - this.#wokenAt, 1000)));
-    this.#wokenAt = client.elapsedMs();
-    return client.isInterrupted() ? INTERRUPTED : undefined;
-  }
-}
 
 export const INTERRUPTED: ProcedureResult = { outcome: 'interrupted', lines: ['interrupted'] };
 

@@ -99,13 +99,13 @@ async function runCommands(shell: Shell, { file, command }: ShellArguments): Pro
     : runPipe(shell, process.stdin);
 }
 
-// The reader of a pipe can exit early, as in `crm configure show | head`. A procedure must end cleanly, as after a hang-up.
+// The reader of a pipe can exit early, as in `crm configure show | head`. A procedure continues, as after a hang-up.
 let hasHungUp = false;
 process.stdout.on('error', () => {
-  if (hasHungUp) return;
-  if (!isProcedureRunning()) process.exit(0);
-  hasHungUp = process.emit('SIGHUP');
+  hasHungUp ||= isProcedureRunning();
+  if (!hasHungUp) process.exit(0);
 });
+process.stderr.on('error', () => undefined);
 void main().then(status => {
   process.exitCode = status;
 });

@@ -1,9 +1,11 @@
 /** For tests of procedures: the shell on a simulated cluster of the nodes a, b and c, in its virtual time. */
+
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { formatText } from '../planning/change.ts';
 import { readCib } from '../sim/steered-cluster.ts';
 import type { CommandRunner } from '../system/ssh/host-command.ts';
+import { interruptProcedures } from './procedure-sweep.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 import { createBench } from './shell-fixture.ts';
 
@@ -77,5 +79,4 @@ export const killAt = (pattern: RegExp) => (line: string) => {
   if (pattern.test(line)) throw new Error('killed');
 };
 
-export const interruptAt = (pattern: RegExp) => (line: string) =>
-  pattern.test(line) && process.emit('SIGHUP');
+export const interruptAt = (pattern: RegExp) => (line: string) => pattern.test(line) && interruptProcedures();

@@ -1,6 +1,6 @@
 /** `cluster backup`. */
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { INTERRUPTED } from '../../client/procedure.ts';
+import { INTERRUPTED } from '../../client/procedure-runner.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { BUILD } from '../../core/model/version.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';

@@ -1,16 +1,16 @@
 /** What all procedures of the shell share: their options, their connection, the interruption and the exit status. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  DEFAULT_TIMEOUT_MS,
-  type Downtime,
-  type ProcedureClient,
-  type ProcedureResult,
-} from '../../client/procedure.ts';
+import type { Downtime, ProcedureClient, ProcedureResult } from '../../client/procedure.ts';
+import { withMark } from '../../client/procedure-mark.ts';
+import { DEFAULT_TIMEOUT_MS, ObservationError, type RunContext } from '../../client/procedure-runner.ts';
 import { formatElapsed } from '../../core/base/duration-text.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { element } from '../../core/xml/element.ts';
+import type { ActionResult } from '../../planning/procedures/decision.ts';
 import { hostTime } from '../../system/clock.ts';
+import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import { withInterruption } from './interruption.ts';
 
@@ -37,13 +37,46 @@ const REAL_CLOCK = { sleep: (time: number) => sleep(time), elapsedMs: () => perf
 const RECONNECT_MS = 60_000;
 const RECONNECT_PAUSE_MS = 500;
 
-class ConnectionError extends Error {}
+/** For `runSteps`. It needs no cluster. */
+export const withRunContext = <Result>(
+  session: Session,
+  run: (context: RunContext) => Promise<Result>,
+): Promise<Result> =>
+  withInterruption(isInterrupted =>
+    run({ ...(session.io.clock ?? REAL_CLOCK), report: text => session.writeLine(text), isInterrupted }),
+  );
+
+/** Shows the procedure in the health while `run` runs. `command` must have no secret. */
+export function markProcedure<Context extends RunContext, Result>(
+  session: Session,
+  context: Context,
+  command: string,
+  run: (context: Context) => Promise<Result>,
+): Promise<Result> {
+  const request = async (message: ClientRequest): Promise<ClientReply> => {
+    const reply = await session.request(message);
+    if (reply.ok || reply.refusal !== 'not-connected') return reply;
+    // The procedure may have restarted `pacemakerd`.
+    await session.close();
+    return session.request(message);
+  };
+  const now = (): number => (session.io.clock ?? REAL_CLOCK).hostTime().now;
+  return withMark(context, { command, request, now }, run);
+}
+
+/** `purpose` completes "cannot …". */
+export function toActionResult(result: HostResult, purpose: string): ActionResult {
+  if (result.status === 0) return { kind: 'ok', output: result.output };
+  const kind = result.status === 255 ? 'unknown' : 'failed';
+  const doubt = kind === 'unknown' ? ' (the result is unknown)' : '';
+  return { kind, lines: [`cannot ${purpose}: ${describeFailure(result)}${doubt}`] };
+}
 
 export const withClient = (
   session: Session,
   run: (client: ProcedureClient) => Promise<boolean>,
 ): Promise<boolean> =>
-  withInterruption(async isInterrupted => {
+  withRunContext(session, async context => {
     const clock = session.io.clock ?? REAL_CLOCK;
     let hasConnected = false;
     const request = async (message: ClientRequest): Promise<ClientReply> => {
@@ -52,24 +85,18 @@ export const withClient = (
         hasConnected ||= reply.ok;
         if (reply.ok || reply.refusal !== 'not-connected') return reply;
         await session.close();
-        if (!hasConnected || isInterrupted() || clock.elapsedMs() > end) return reply;
+        if (!hasConnected || context.isInterrupted() || clock.elapsedMs() > end) return reply;
       }
     };
     const readInput = async () => {
       const reply = await request({ kind: 'cib', operation: 'query' });
-      if (!reply.ok) throw new ConnectionError(reply.message);
+      if (!reply.ok) throw new ObservationError(reply.message);
       return { cib: reply.output ?? element('cib'), ...clock.hostTime() };
     };
     try {
-      return await run({
-        ...clock,
-        request,
-        readInput,
-        report: text => session.writeLine(text),
-        isInterrupted,
-      });
+      return await run({ ...context, request, readInput });
     } catch (error) {
-      if (!(error instanceof ConnectionError)) throw error;
+      if (!(error instanceof ObservationError)) throw error;
       const lines = [error.message, ...(hasConnected ? ['repeat the command on a node that runs'] : [])];
       return reportResult(session, { outcome: hasConnected ? 'failed' : 'refused', lines });
     }

@@ -1,14 +1,13 @@
 /** `cluster drill` and `cluster crash_test`: cause a fault, measure the recovery, and restore the cluster. */
 
 import {
-  INTERRUPTED,
   type ProcedureClient,
   type ProcedureResult,
   queryDowntimes,
   queryEvents,
   runProcedure,
-  Waiter,
 } from '../../client/procedure.ts';
+import { INTERRUPTED, Waiter } from '../../client/procedure-runner.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument, type Section } from '../../core/corosync/document.ts';
 import { readCorosyncTimes } from '../../core/corosync/times.ts';

@@ -1,12 +1,7 @@
 /** `cluster restore`: reads the backup, has new hosts set up if necessary, and restores the secrets and the configuration. */
 
-import {
-  INTERRUPTED,
-  type ProcedureClient,
-  type ProcedureResult,
-  Waiter,
-  writeWithRetries,
-} from '../../client/procedure.ts';
+import { type ProcedureClient, type ProcedureResult, writeWithRetries } from '../../client/procedure.ts';
+import { INTERRUPTED, Waiter } from '../../client/procedure-runner.ts';
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';

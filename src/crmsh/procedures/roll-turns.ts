@@ -4,14 +4,13 @@
  */
 
 import {
-  INTERRUPTED,
   type ProcedureClient,
   type ProcedureResult,
   queryDowntimes,
   runProcedure,
-  Waiter,
   writeWithRetries,
 } from '../../client/procedure.ts';
+import { INTERRUPTED, Waiter } from '../../client/procedure-runner.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';

@@ -1,6 +1,7 @@
 /** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
 
-import { INTERRUPTED, queryEvents, writeWithRetries } from '../../client/procedure.ts';
+import { queryEvents, writeWithRetries } from '../../client/procedure.ts';
+import { INTERRUPTED } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';

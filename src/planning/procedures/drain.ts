@@ -1,5 +1,7 @@
 /** Empties a node: the primaries move first, and then the node goes into standby. */
+
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { DRAIN_PREFIX } from '../../core/cib/procedure-records.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { collectEffects } from '../../core/rehearsal/settle.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
@@ -18,7 +20,7 @@ import {
   nameService,
   type Service,
 } from './copies.ts';
-import { createBan, createPreference, createRollHolds, DRAIN_PREFIX } from './holds.ts';
+import { createBan, createPreference, createRollHolds } from './holds.ts';
 import { findNodeOf, lookAhead, type Outlook } from './outlook.ts';
 import { applyStage, type Beginning, type DrainRequest, type Stage } from './stage.ts';
 

@@ -1,14 +1,10 @@
 /** The location constraints with which a procedure holds services on nodes. Their ids begin with the prefix of the procedure. */
+import { DRAIN_PREFIX, ROLL_SET, SWITCHOVER_PREFIX } from '../../core/cib/procedure-records.ts';
 import { listEntries, replaceEntries, splitIntoObjects } from '../../core/crm-language/objects.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { Service } from './copies.ts';
-
-export const SWITCHOVER_PREFIX = 'cli-switchover-';
-export const DRAIN_PREFIX = 'cli-drain-';
-/** The set of cluster properties with the progress of a roll. */
-export const ROLL_SET = 'cli-roll';
 
 /** Whether the object exists only while a procedure or a restart runs. */
 export const isTemporaryObject = (id: string): boolean =>

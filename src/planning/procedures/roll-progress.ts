@@ -3,11 +3,11 @@
  * not in it, because users who may change properties must not be able to choose a command that root runs.
  */
 import { COUNT, list, oneOf, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
+import { parseRollValue, ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { listEntries, replaceEntries, splitIntoObjects } from '../../core/crm-language/objects.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import { CENSUS } from './census.ts';
-import { ROLL_SET } from './holds.ts';
 
 const PROGRESS = record(
   {
@@ -43,7 +43,10 @@ export function readProgress(cib: XmlElement): Progress | undefined {
   const set = listEntries(cib).find(entry => entry.kind === 'property' && entry.id === ROLL_SET);
   if (set === undefined) return undefined;
   const progress = Object.fromEntries(
-    set.element.children.map(pair => [attribute(pair, 'name')?.slice(PREFIX.length), parseValue(pair)]),
+    set.element.children.map(pair => [
+      attribute(pair, 'name')?.slice(PREFIX.length),
+      parseRollValue(attribute(pair, 'value')),
+    ]),
   );
   if (PROGRESS.check(progress) === undefined) return progress as Progress;
   throw new UnreadableProgress(
@@ -56,14 +59,6 @@ const formatValue = (value: unknown): string =>
   JSON.stringify(value)
     .replace(/'|\\"|\\\\/g, text => `\\u00${text.charCodeAt(text.length - 1).toString(16)}`)
     .replaceAll('"', "'");
-
-function parseValue(pair: XmlElement): unknown {
-  try {
-    return JSON.parse(attribute(pair, 'value')?.replaceAll("'", '"') ?? '');
-  } catch {
-    return null;
-  }
-}
 
 export function writeProgress(cib: XmlElement, progress: Progress | undefined): XmlElement {
   const others = listEntries(cib).filter(entry => entry.kind !== 'property' || entry.id !== ROLL_SET);

@@ -1,4 +1,5 @@
 /** The decisions of a roll, which drains one node after the other. */
+import { DRAIN_PREFIX } from '../../core/cib/procedure-records.ts';
 import { listInactive } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
@@ -8,13 +9,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type Plan } from '../plan.ts';
 import { listServices, type Service } from './copies.ts';
-import {
-  createRollHolds,
-  DRAIN_PREFIX,
-  isTemporaryObject,
-  listLocations,
-  replaceLocations,
-} from './holds.ts';
+import { createRollHolds, isTemporaryObject, listLocations, replaceLocations } from './holds.ts';
 import { lookAhead } from './outlook.ts';
 import { planProcedure } from './procedure.ts';
 import { type DrainRequest, setStandby } from './stage.ts';

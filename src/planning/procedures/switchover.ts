@@ -1,5 +1,7 @@
 /** Moves a service, or the primary of a promotable clone, to another node. */
+
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { SWITCHOVER_PREFIX } from '../../core/cib/procedure-records.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
 import type { Schedule, ScheduleInput } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -14,14 +16,7 @@ import {
   nameService,
   type Service,
 } from './copies.ts';
-import {
-  createBan,
-  createPreference,
-  listLocations,
-  readPreferredNode,
-  replaceLocations,
-  SWITCHOVER_PREFIX,
-} from './holds.ts';
+import { createBan, createPreference, listLocations, readPreferredNode, replaceLocations } from './holds.ts';
 import { findNodeOf, findReason, lookAhead } from './outlook.ts';
 import { applyStage, type Beginning, isHoldOf, type Stage, type SwitchoverRequest } from './stage.ts';
 

@@ -1,0 +1,164 @@
+/**
+ * The one loop of all procedures: observe, decide, act or wait. See docs/internals/procedures.md.
+ *
+ * 1. Each action follows from facts that were observed after the last action or wait. An unknown result is no success.
+ * 2. After a stop, the procedure gives back what it has taken, and describes what is left.
+ * 3. Only a decision ends it with success, never the result of an action.
+ */
+import type { ActionResult, Attempt, Decision, Past } from '../planning/procedures/decision.ts';
+
+export interface RunContext {
+  readonly sleep: (milliseconds: number) => Promise<void>;
+  /** A monotonic clock. */
+  readonly elapsedMs: () => number;
+  /** Shows a step. */
+  readonly report: (text: string) => void;
+  readonly isInterrupted: () => boolean;
+}
+
+/** Pure. A promise lets a server compute it in another thread. */
+type Decide<Facts, Action> = (
+  facts: Facts,
+  past: Past<Action>,
+) => Decision<Action> | Promise<Decision<Action>>;
+
+export interface Steps<Facts, Action> {
+  /** Changes nothing. May throw `ObservationError`. */
+  readonly observe: (past: Past<Action>) => Promise<Facts>;
+  readonly decide: Decide<Facts, Action>;
+  readonly perform: (action: Action) => Promise<ActionResult>;
+  /**
+   * Replaces `decide` after a failure or an interruption, if something may have changed. The lines of its `done` are the last
+   * ones: what is down, what is left, and the command that helps. No signal ends this phase.
+   */
+  readonly giveBack?: Decide<Facts, Action>;
+  /** The last line if `giveBack` is absent, or does not reach its end. */
+  readonly advice?: string;
+}
+
+export interface RunResult {
+  /** After `refused`, nothing has been changed. */
+  readonly outcome: 'done' | 'refused' | 'failed' | 'interrupted';
+  readonly lines: readonly string[];
+}
+
+/** The facts cannot be read. */
+export class ObservationError extends Error {}
+
+export const DEFAULT_TIMEOUT_MS = 1_800_000;
+export const INTERRUPTED: RunResult = { outcome: 'interrupted', lines: ['interrupted'] };
+
+const POLL_INTERVAL_MS = 250;
+const MAX_ATTEMPTS = 1000;
+/** A short time limit must not cut off the return of a service. */
+const MIN_GIVE_BACK_MS = 120_000;
+const AWAIT_WRITERS = { kind: 'wait', activity: 'the writes of other clients' } as const;
+
+/** `timeoutMs` limits the waits between two actions. */
+export async function runSteps<Facts, Action>(
+  context: RunContext,
+  steps: Steps<Facts, Action>,
+  { timeoutMs = DEFAULT_TIMEOUT_MS }: { readonly timeoutMs?: number } = {},
+): Promise<RunResult> {
+  const attempts: Attempt<Action>[] = [];
+  const result = await runPhase(context, steps, { attempts, timeoutMs });
+  if (result.outcome === 'done') return result;
+  if (attempts.every(attempt => attempt.result.kind === 'refused'))
+    return result.outcome === 'failed' ? { ...result, outcome: 'refused' } : result;
+  const rest =
+    steps.giveBack &&
+    (await runPhase(
+      { ...context, isInterrupted: () => false },
+      { ...steps, decide: steps.giveBack },
+      { attempts, timeoutMs: Math.max(timeoutMs, MIN_GIVE_BACK_MS) },
+    ));
+  const advice = rest?.outcome === 'done' || steps.advice === undefined ? [] : [steps.advice];
+  return { ...result, lines: [...new Set([...result.lines, ...(rest?.lines ?? []), ...advice])] };
+}
+
+const fail = (...lines: readonly string[]): RunResult => ({ outcome: 'failed', lines });
+
+interface Phase<Action> {
+  readonly attempts: Attempt<Action>[];
+  readonly timeoutMs: number;
+}
+
+async function runPhase<Facts, Action>(
+  context: RunContext,
+  steps: Steps<Facts, Action>,
+  phase: Phase<Action>,
+): Promise<RunResult> {
+  let end: RunResult | undefined;
+  try {
+    while (end === undefined && phase.attempts.length < MAX_ATTEMPTS)
+      end = await takeStep(context, steps, phase);
+  } catch (error) {
+    if (!(error instanceof ObservationError)) throw error;
+    end = fail(error.message);
+  }
+  // Ctrl-C also ends the program of a step, which then looks like a failure.
+  if (end?.outcome !== 'done' && context.isInterrupted()) return INTERRUPTED;
+  return end ?? fail(`the goal is not reached after ${MAX_ATTEMPTS} steps`);
+}
+
+/** Waits for the next action, and performs it. Returns a result if the phase ends. */
+async function takeStep<Facts, Action>(
+  context: RunContext,
+  { observe, decide, perform }: Steps<Facts, Action>,
+  { attempts, timeoutMs }: Phase<Action>,
+): Promise<RunResult | undefined> {
+  const waiter = new Waiter(context, timeoutMs);
+  const past = { attempts, waitedMs: waiter.waitedMs };
+  for (;;) {
+    let decision = await decide(await observe(past), past);
+    if (decision.kind === 'done') return { outcome: 'done', lines: decision.lines };
+    if (decision.kind === 'stop') return fail(...decision.lines);
+    if (context.isInterrupted()) return INTERRUPTED;
+    if (decision.kind === 'act') {
+      if (decision.text !== undefined) waiter.show(decision.text);
+      const result = await perform(decision.action);
+      if (result.kind !== 'outdated') {
+        attempts.push({ action: decision.action, result });
+        return result.kind === 'ok' || decision.mayFail ? undefined : fail(...result.lines);
+      }
+      decision = AWAIT_WRITERS;
+    }
+    const end = await waiter.wait(decision.activity, decision.limitMs);
+    if (end !== undefined) return end;
+  }
+}
+
+/** The waits of a procedure: each is shown once, and all end at a deadline or an interruption. */
+export class Waiter {
+  readonly waitedMs = new Map<string, number>();
+  readonly #context: RunContext;
+  readonly #timeoutMs: number;
+  readonly #begunAt: number;
+  #shown = '';
+  #wokenAt: number;
+
+  constructor(context: RunContext, timeoutMs: number) {
+    this.#context = context;
+    this.#timeoutMs = timeoutMs;
+    this.#begunAt = context.elapsedMs();
+    this.#wokenAt = this.#begunAt;
+  }
+
+  show(text: string): void {
+    if (text !== this.#shown) this.#context.report(text);
+    this.#shown = text;
+  }
+
+  /** Returns a result if the procedure must end. */
+  async wait(activity: string, limitMs = this.#timeoutMs): Promise<RunResult | undefined> {
+    const { elapsedMs, sleep, isInterrupted } = this.#context;
+    if (elapsedMs() > this.#begunAt + limitMs)
+      return fail(`the time limit has passed during the wait for ${activity}`);
+    this.show(`  waiting for ${activity}`);
+    // The check of a large cluster takes a second, which its transition needs more.
+    await sleep(Math.max(POLL_INTERVAL_MS, 4 * Math.min(elapsedMs() - this.#wokenAt, 1000)));
+    this.waitedMs.set(activity, (this.waitedMs.get(activity) ?? 0) + elapsedMs() - this.#wokenAt);
+    this.#wokenAt = elapsedMs();
+    return isInterrupted() ? INTERRUPTED : undefined;
+  }
+}
