@@ -20,7 +20,7 @@ export interface EnvironmentSettings {
 /** `PCMK_service` on a remote node. Its agents must not expect Corosync. */
 export const REMOTE_SERVICE = 'pacemaker-remoted';
 
-const EXCLUDED_VARIABLES = /^(?:NODE_|npm_|INIT_CWD$|OCF_RES|OCF_CHECK_LEVEL$)/;
+const EXCLUDED_VARIABLES = /^(?:NODE_|UV_THREADPOOL_SIZE$|npm_|INIT_CWD$|OCF_RES|OCF_CHECK_LEVEL$)/;
 
 /** Variables for agents of all standards. */
 export function commonEnvironment({

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { lstatSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { createTestFolder } from '../testing/test-folder.ts';
+import { replaceFile, replaceFileSync, TEMPORARY_SUFFIX } from './replace-file.ts';
+
+for (const replace of [replaceFile, replaceFileSync]) {
+  test(`${replace.name} follows no link, and creates a private file`, async context => {
+    const folder = createTestFolder(context);
+    writeFileSync(`${folder}/other`, 'other');
+    for (const target of ['other', 'missing']) {
+      const path = `${folder}/to-${target}`;
+      for (const name of [path, `${path}${TEMPORARY_SUFFIX}`]) symlinkSync(target, name);
+      await replace(path, 'new');
+      assert.equal(readFileSync(path, 'utf8'), 'new');
+      assert.equal(lstatSync(path).mode, 0o100600);
+    }
+    assert.equal(readFileSync(`${folder}/other`, 'utf8'), 'other');
+    assert.deepEqual(readdirSync(folder), ['other', 'to-missing', 'to-other']);
+  });
+
+  test(`${replace.name} leaves no temporary file after an error`, async context => {
+    const folder = createTestFolder(context);
+    mkdirSync(`${folder}/file`);
+    await assert.rejects(async () => replace(`${folder}/file`, 'new'), /EISDIR/);
+    assert.deepEqual(readdirSync(folder), ['file']);
+  });
+}
