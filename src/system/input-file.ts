@@ -1,5 +1,5 @@
 /** The reader of every CIB and configuration text that comes from a file, a pipe or a URL: limit, compression, encoding. */
-import { closeSync, fstatSync, openSync, readSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import {
   decodeBytes,
   findCompression,
@@ -10,6 +10,7 @@ import {
 import { lookUp } from '../core/base/table.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
+import { writeOutputFile } from './private-file.ts';
 
 export const STANDARD_INPUT = 0;
 
@@ -84,7 +85,7 @@ export function writeCibFile(path: string, text: string): void {
     : path.endsWith('.gz')
       ? process.getBuiltinModule('node:zlib').gzipSync(text)
       : text;
-  writeFileSync(path, content, { mode: 0o600 });
+  writeOutputFile(path, content, 0o600);
 }
 
 const fail = (message: string): InputFailure => ({ ok: false, line: 0, message });

@@ -12,6 +12,7 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { hostTime } from '../system/clock.ts';
+import { openOutputFile } from '../system/private-file.ts';
 import { definition } from './monitor/definition.ts';
 import { runDisplay } from './monitor/display.ts';
 import { ExternalAgent } from './monitor/external-agent.ts';
@@ -79,13 +80,23 @@ const BACKGROUND_VARIABLE = 'PCMK_crm_mon_background';
 /** Starts `crm_mon` again with the same arguments as a background process, and writes its process id to a file. */
 function startInBackground(args: readonly string[], pidFile: string | undefined): void {
   const { spawn } = process.getBuiltinModule('node:child_process');
+  // First, so that no process is left if the file cannot be written.
+  const file = pidFile === undefined ? undefined : openPidFile(pidFile);
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1] ?? '', ...args], {
     detached: true,
     stdio: 'ignore',
     env: { ...process.env, [BACKGROUND_VARIABLE]: '1' },
   });
-  if (pidFile !== undefined) writeFileSync(pidFile, `${child.pid}\n`);
+  if (file !== undefined) writeFileSync(file, `${child.pid}\n`);
   child.unref();
+}
+
+function openPidFile(path: string): number {
+  try {
+    return openOutputFile(path);
+  } catch (error) {
+    throw new ToolError('error', `Cannot write ${path}: ${(error as Error).message}`);
+  }
 }
 
 function createExternalAgent(values: Values, { environment }: Invocation): ExternalAgent | undefined {

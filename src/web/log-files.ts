@@ -1,11 +1,12 @@
 /** Reads a time span from the log files of the daemons, also from rotated and compressed ones. */
 import { createReadStream } from 'node:fs';
-import { readdir, stat } from 'node:fs/promises';
+import { lstat, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { LogExcerpt } from '../core/api/inventory.ts';
+import { hasTrustedOwner } from '../system/private-file.ts';
 import type { TimeSpan } from './services.ts';
 
 const MAX_LINES = 2000;
@@ -41,6 +42,7 @@ export async function readLogFiles(folder: string, span: TimeSpan): Promise<Omit
 
 /** A line without a time belongs to the one before. */
 async function* readLines(path: string, { from, to }: TimeSpan): AsyncGenerator<Line> {
+  if (await lstat(path).then(entry => entry.isSymbolicLink() && !hasTrustedOwner(entry))) return;
   const status = await stat(path);
   if (!status.isFile() || status.mtimeMs < from) return;
   const file = createReadStream(path);

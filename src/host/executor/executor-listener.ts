@@ -3,7 +3,7 @@
  * account. The request `list` and its reply have the `version` of the protocol, the reply also identifies the `program`. A
  * request of a newer version gets the reply `refused`.
  */
-import { chownSync } from 'node:fs';
+import { lchownSync } from 'node:fs';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import type { ExecutorReply, ExecutorRequest } from '../../core/messages/executor.ts';
@@ -31,7 +31,7 @@ export class ExecutorListener {
   /** `owner` is the account of `pacemakerd`, if it is not that of this process. */
   async listen(path: string, owner?: { readonly uid: number; readonly gid: number }): Promise<void> {
     await listenAt(this.#server, path);
-    if (owner !== undefined) chownSync(path, owner.uid, owner.gid);
+    if (owner !== undefined) lchownSync(path, owner.uid, owner.gid);
   }
 
   reply(reply: ExecutorReply): void {

@@ -1,4 +1,4 @@
-import { existsSync, openSync, unlinkSync } from 'node:fs';
+import { lstatSync, openSync, unlinkSync } from 'node:fs';
 import { connect, type Server } from 'node:net';
 import { basename, dirname, resolve } from 'node:path';
 
@@ -17,18 +17,22 @@ export function socketPath(path: string): string {
 
 /** Removes the socket file of an earlier process, which would prevent binding the socket. */
 export function removeStaleSocket(path: string): void {
-  if (existsSync(path)) unlinkSync(path);
+  if (lstatSync(path, { throwIfNoEntry: false }) !== undefined) unlinkSync(path);
 }
 
 /** Access of accounts that are neither the owner nor in the group of the socket. */
-export const FOR_ALL_ACCOUNTS = { readableAll: true, writableAll: true } as const;
+export const FOR_ALL_ACCOUNTS = { umask: 0 } as const;
 
 /** Opens the socket of a server. Replaces that of an earlier process. */
 export function listenAt(server: Server, path: string, access?: typeof FOR_ALL_ACCOUNTS): Promise<void> {
   removeStaleSocket(path);
   return new Promise((resolve, reject) => {
     server.once('error', reject);
-    server.listen({ path: socketPath(path), ...access }, resolve);
+    const address = socketPath(path);
+    // Not by `chmod`, which follows a link that has replaced the socket.
+    const umask = access && process.umask(access.umask);
+    server.listen(address, resolve);
+    if (umask !== undefined) process.umask(umask);
   });
 }
 

@@ -1,6 +1,6 @@
 /** The outputs of a continuously updated display: a terminal, a pipe or a file. */
 
-import { renameSync, writeFileSync } from 'node:fs';
+import { replaceFileSync } from '../../system/replace-file.ts';
 import { formatWindow, getScrollDistance, splitKeys } from './window.ts';
 
 export interface Screen {
@@ -64,10 +64,7 @@ export const createPlainScreen = (write: (text: string) => void): Screen => ({
 
 /** Replaces a file atomically, so that readers never see an incomplete status. */
 export const createFileScreen = (path: string): Screen => ({
-  draw: text => {
-    writeFileSync(`${path}.${process.pid}`, text);
-    renameSync(`${path}.${process.pid}`, path);
-  },
+  draw: text => replaceFileSync(path, text, { mode: 0o666, flush: false }),
   onKey: () => undefined,
   close: () => undefined,
 });

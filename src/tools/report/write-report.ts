@@ -68,9 +68,10 @@ function sortLog(text: string): string {
     .join('');
 }
 
-/** Creates the folder of the report. */
+/** Creates the folder of the report. Throws if the name exists: in /tmp, another account can have created it. */
 export function createReportFolder(folder: string): void {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  mkdirSync(dirname(folder), { recursive: true, mode: 0o700 });
+  mkdirSync(folder, { mode: 0o700 });
 }
 
 /** Replaces the folder by an archive. Returns the path of the archive, or the reason why it could not be written. */
@@ -80,7 +81,8 @@ export async function packReport(
   const [parent, name] = [dirname(folder), basename(folder)].map(quoteForShell);
   const script = `umask 077; cd ${parent} || exit
 if command -v bzip2 >/dev/null; then type=j; archive=${name}.tar.bz2; else type=z; archive=${name}.tar.gz; fi
-tar -c"$type"f "$archive" ${name} && echo "$archive"`;
+new=$(mktemp ./.report.XXXXXX) || exit
+tar -c"$type"f "$new" ${name} && mv -T -- "$new" "$archive" && echo "$archive" || { rm -f "$new"; exit 1; }`;
   const result = await runCommand({ script, timeoutSeconds: 600 });
   if (result.status !== 0) return { error: describeFailure(result) };
   rmSync(folder, { recursive: true, force: true });

@@ -1,13 +1,13 @@
 /** The common part of all command-line tools: `--help`, `--version`, output formats, error messages and exit codes. */
 
-import { writeFileSync, writeSync } from 'node:fs';
+import { writeSync } from 'node:fs';
 import type { Connection } from '../../client/connection.ts';
 import { type ExitCode, exitMessage, exitNumber } from '../../core/model/exit-code.ts';
 import { formatVersion } from '../../core/model/version.ts';
 import { formatResult } from '../../core/report/result.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { checkArgumentBytes } from '../../system/input-file.ts';
-import { writePrivateFile } from '../../system/private-file.ts';
+import { writeOutputFile, writePrivateFile } from '../../system/private-file.ts';
 import {
   type CommandDefinition,
   type CommandLine,
@@ -226,7 +226,7 @@ export async function executeTool<Options extends CommonOptions & OptionDefiniti
   // No output: a crm_mon in the background writes the file.
   if (!isFile || fileContent.length === 0) return exit;
   try {
-    (tool.printsSecrets ? writePrivateFile : writeFileSync)(path, fileContent.join(''));
+    (tool.printsSecrets ? writePrivateFile : writeOutputFile)(path, fileContent.join(''));
     return exit;
   } catch (error) {
     writeError(`${definition.name}: ${(error as Error).message}\n`);

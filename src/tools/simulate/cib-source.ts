@@ -1,6 +1,6 @@
 /** Reads the CIB for `crm_simulate` from the cluster, a file or standard input, and writes the output files. */
 
-import { closeSync, openSync, writeFileSync } from 'node:fs';
+import { closeSync, writeFileSync } from 'node:fs';
 import { formatInputProblem } from '../../core/base/encoding.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { finalizeChange } from '../../core/cib/finalize-change.ts';
@@ -17,7 +17,7 @@ import {
   STANDARD_INPUT,
   writeCibFile,
 } from '../../system/input-file.ts';
-import { openPrivateFile } from '../../system/private-file.ts';
+import { openOutputFile, openPrivateFile } from '../../system/private-file.ts';
 import { type CommandLine, findLastOption } from '../shared/command-line.ts';
 import { withCib } from '../shared/session.ts';
 import { type Invocation, ToolError } from '../shared/tool.ts';
@@ -159,7 +159,7 @@ export function writeOutputFile(
   { exit, isPublic = false }: OutputOptions = {},
 ): void {
   try {
-    const file = path === '-' ? STANDARD_OUTPUT : isPublic ? openSync(path, 'w') : openPrivateFile(path);
+    const file = path === '-' ? STANDARD_OUTPUT : isPublic ? openOutputFile(path) : openPrivateFile(path);
     for (const batch of typeof text === 'string' ? [text] : joinParts(text)) writeFileSync(file, batch);
     if (file !== STANDARD_OUTPUT) closeSync(file);
   } catch (error) {
