@@ -9,6 +9,7 @@ export const formatSettingsFile = (): string =>
 
 export const LOG_ROTATION = `/var/log/pacemaker/pacemaker.log {
   weekly
+  dateext
   rotate 99
   maxsize 100M
   compress

@@ -21,34 +21,34 @@ function prepare(context: TestContext, text: string) {
   return { file, log, open: () => new EventStore(folder, (_, line) => log.push(line)) };
 }
 
-test('after a power failure, the incomplete line is reported, and costs no later event', context => {
+test('after a power failure, the incomplete line is reported, and costs no later event', async context => {
   const { file, log, open } = prepare(context, formatEventFile([create(1)]));
   appendFileSync(file, '{"version":1,"id"');
   const store = open();
   assert.deepEqual(store.read(), [create(1)]);
   assert.match(log.join(), /skipped 1 damaged lines of .*events.jsonl; the first is line 2/);
   store.save([create(2)], [create(1), create(2)]);
-  store.close();
+  await store.close();
   assert.deepEqual(open().read(), [create(1), create(2)]);
 });
 
-test('a node without a CIB sets the events of its previous cluster aside', context => {
+test('a node without a CIB sets the events of its previous cluster aside', async context => {
   const { file, log, open } = prepare(context, formatEventFile([create(1)]));
   const store = open();
   assert.deepEqual(store.beginAgain(), []);
   store.save([create(2)], [create(2)]);
-  store.close();
+  await store.close();
   assert.deepEqual(open().read(), [create(2)]);
   assert.equal(readFileSync(`${file}.old`, 'utf8'), formatEventFile([create(1)]));
   assert.deepEqual(log, ['this node has no CIB, so its history begins again']);
 });
 
-test('the file of a newer release stays unchanged', context => {
+test('the file of a newer release stays unchanged', async context => {
   const { file, log, open } = prepare(context, '{"version":99}\n');
   const store = open();
   assert.deepEqual(store.read(), []);
   store.save([create(1)], [create(1)]);
-  store.close();
+  await store.close();
   assert.equal(readFileSync(file, 'utf8'), '{"version":99}\n');
   assert.match(log.join(), /version 99 of the format "events" is from a newer release/);
 });

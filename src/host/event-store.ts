@@ -2,15 +2,20 @@
  * The file with the record of events: one line of JSON for each. New events are appended together, at most once a second.
  * When the file has twice the size of a full record, the record replaces it.
  */
-import { appendFileSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
-import { appendFile, mkdir, rename, writeFile } from 'node:fs/promises';
+import { readFileSync, renameSync } from 'node:fs';
+import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { MAX_RECORD_SIZE } from '../core/events/record.ts';
 import { formatEventFile, parseEventFile } from '../core/messages/event-file.ts';
+import { BlockingQueue, diskOf, waitAtMost } from '../system/blocking-queue.ts';
+import { replaceFile } from '../system/replace-file.ts';
 
 const WRITE_DELAY_MS = 1000;
+const CLOSE_PATIENCE_MS = 2000;
+/** Of more events that wait for a stalled disk, only those in the record are saved. */
+const MAX_UNSAVED_EVENTS = 10_000;
 const FILE_OPTIONS = { mode: 0o600, flush: true } as const;
 const FOLDER_OPTIONS = { recursive: true, mode: 0o750 } as const;
 
@@ -21,8 +26,8 @@ function describeError(error: unknown): string {
 export class EventStore {
   readonly #path: string;
   readonly #log: (level: LogLevel, text: string) => void;
+  readonly #queue: BlockingQueue;
   #all: readonly ClusterEvent[] = [];
-  /** Until their write has succeeded. */
   #unsaved: readonly ClusterEvent[] = [];
   #size = 0;
   /** `damaged`: the next write replaces the file. `refused`: the file stays unchanged. */
@@ -33,6 +38,7 @@ export class EventStore {
   constructor(folder: string, log: (level: LogLevel, text: string) => void) {
     this.#path = join(folder, 'events.jsonl');
     this.#log = log;
+    this.#queue = new BlockingQueue(diskOf(folder));
   }
 
   /** A node without its events gets those of its peers. */
@@ -73,36 +79,32 @@ export class EventStore {
   save(added: readonly ClusterEvent[], all: readonly ClusterEvent[]): void {
     if (this.#condition === 'refused') return;
     this.#all = all;
-    this.#unsaved = [...this.#unsaved, ...added];
-    this.#timer ??= setTimeout(() => void this.#write(), WRITE_DELAY_MS).unref();
+    if (this.#unsaved.length < MAX_UNSAVED_EVENTS) this.#unsaved = [...this.#unsaved, ...added];
+    this.#timer ??= setTimeout(() => void this.#flush(), WRITE_DELAY_MS).unref();
   }
 
-  /** Before the process ends. A reader drops the lines that a running write repeats. */
-  close(): void {
-    clearTimeout(this.#timer);
-    if (this.#unsaved.length === 0) return;
-    try {
-      mkdirSync(dirname(this.#path), FOLDER_OPTIONS);
-      appendFileSync(
-        this.#path,
-        `${this.#condition === 'good' ? '' : '\n'}${formatEventFile(this.#unsaved)}`,
-        { mode: FILE_OPTIONS.mode },
-      );
-    } catch (error) {
-      this.#reportFailure(error);
-    }
+  /** Before the process ends. Does not wait long for a stalled disk: the peers have the events, too. */
+  close(): Promise<void> {
+    return waitAtMost(this.#flush(), CLOSE_PATIENCE_MS);
+  }
+
+  #flush(): Promise<void> {
+    return this.#queue.add(() => this.#write());
   }
 
   async #write(): Promise<void> {
-    const count = this.#unsaved.length;
-    const isReplaced = this.#condition === 'damaged' || this.#size > 2 * MAX_RECORD_SIZE;
-    const text = formatEventFile(isReplaced ? this.#all : this.#unsaved);
+    const unsaved = this.#unsaved;
+    clearTimeout(this.#timer);
+    [this.#timer, this.#unsaved] = [undefined, []];
+    if (unsaved.length === 0) return;
+    const isReplaced =
+      this.#condition === 'damaged' ||
+      this.#size > 2 * MAX_RECORD_SIZE ||
+      unsaved.length >= MAX_UNSAVED_EVENTS;
+    const text = formatEventFile(isReplaced ? this.#all : unsaved);
     try {
       await mkdir(dirname(this.#path), FOLDER_OPTIONS);
-      if (isReplaced) {
-        await writeFile(`${this.#path}.new`, text, FILE_OPTIONS);
-        await rename(`${this.#path}.new`, this.#path);
-      } else await appendFile(this.#path, text, FILE_OPTIONS);
+      await (isReplaced ? replaceFile : appendFile)(this.#path, text, FILE_OPTIONS);
       this.#size = (isReplaced ? 0 : this.#size) + text.length;
       this.#condition = 'good';
       this.#hasFailed = false;
@@ -110,9 +112,6 @@ export class EventStore {
       this.#condition = 'damaged';
       this.#reportFailure(error);
     }
-    this.#unsaved = this.#unsaved.slice(count);
-    this.#timer = undefined;
-    if (this.#unsaved.length > 0) this.save([], this.#all);
   }
 
   #reportFailure(error: unknown): void {

@@ -1,8 +1,9 @@
-/** The log of a daemon. Writes are synchronous, so that no line is lost in a crash. */
-import { closeSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
+/** The log of a daemon. A write never waits for its output. */
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LogLevel } from '../core/daemons/contract.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
+import { LogFile, type LogFileOptions } from './log-file.ts';
 
 export type Fields = Readonly<Record<string, string | number | undefined>>;
 
@@ -24,9 +25,6 @@ const LEVEL_NAMES: Readonly<Record<LogLevel, string>> = {
 };
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'] as const;
 
-/** A larger file is renamed to `NAME.1`, replacing the previous one, and a new file is started. */
-const MAX_FILE_BYTES = 16 * 1024 * 1024;
-
 export interface LogEntry {
   readonly time: Date;
   readonly level: LogLevel;
@@ -39,6 +37,7 @@ export interface LogOutput {
   /** Less important entries are omitted. */
   readonly level: LogLevel;
   readonly write: (entry: LogEntry) => void;
+  readonly file?: LogFile;
 }
 
 export class Log {
@@ -54,6 +53,27 @@ export class Log {
     const entry = { time: new Date(), level, text, fields: omitUndefined(fields) };
     for (const output of outputs) output.write(entry);
   }
+
+  /** Call it just before the process ends. */
+  flush(): void {
+    for (const { file } of this.#outputs) file?.flush();
+  }
+}
+
+export const createWarning = (text: string): LogEntry => ({
+  time: new Date(),
+  level: 'warning',
+  text,
+  fields: {},
+});
+
+export function openFileOutput(
+  level: LogLevel,
+  format: (entry: LogEntry) => string,
+  options: Omit<LogFileOptions, 'formatWarning'>,
+): Required<LogOutput> {
+  const file = new LogFile({ ...options, formatWarning: text => format(createWarning(text)) });
+  return { level, file, write: entry => file.append(format(entry)) };
 }
 
 const omitUndefined = (fields: Fields): LogEntry['fields'] =>
@@ -70,16 +90,15 @@ export function openNodeLog(options: {
 }): Log {
   const { folder, node, daemon, level = 'info' } = options;
   createFolder(folder);
-  const text = new Appender(join(folder, `${daemon}.log`));
-  const json = new Appender(join(folder, `${daemon}.json`));
   const source = { node, daemon, pid: process.pid };
+  const formatJson = ({ time, level, text, fields }: LogEntry): string =>
+    `${JSON.stringify({ time: time.toISOString(), level, ...source, text, ...fields })}\n`;
   return new Log([
-    { level, write: entry => text.append(formatLine(entry, source)) },
-    {
-      level,
-      write: ({ time, level, text, fields }) =>
-        json.append(`${JSON.stringify({ time: time.toISOString(), level, ...source, text, ...fields })}\n`),
-    },
+    openFileOutput(level, entry => formatLine(entry, source), {
+      path: join(folder, `${daemon}.log`),
+      isLimited: true,
+    }),
+    openFileOutput(level, formatJson, { path: join(folder, `${daemon}.json`), isLimited: true }),
   ]);
 }
 
@@ -87,7 +106,7 @@ function createFolder(path: string): void {
   try {
     mkdirSync(path, { recursive: true });
   } catch {
-    // The daemon runs without a log, see `Appender`.
+    // The daemon runs without a log.
   }
 }
 
@@ -117,30 +136,7 @@ export function formatLine(
 const PART = /^(controller|cluster layer): (.*)$/s;
 const DAEMON_WIDTH = 20;
 
-class Appender {
-  readonly #path: string;
-  #file: number | undefined;
-  #size = 0;
-
-  constructor(path: string) {
-    this.#path = path;
-  }
-
-  /** A daemon continues without its log: a full disk must not end it. */
-  append(text: string): void {
-    try {
-      this.#file ??= openSync(this.#path, 'a');
-      this.#size += writeSync(this.#file, text);
-      if (this.#size < MAX_FILE_BYTES) return;
-      closeSync(this.#file);
-      this.#file = undefined;
-      this.#size = 0;
-      renameSync(this.#path, `${this.#path}.1`);
-    } catch {}
-  }
-}
-
-function formatTimestamp(time: Date): string {
+export function formatTimestamp(time: Date): string {
   const padTwo = (value: number) => String(value).padStart(2, '0');
   const clock = [time.getHours(), time.getMinutes(), time.getSeconds()].map(padTwo).join(':');
   const fraction = String(time.getMilliseconds()).padStart(3, '0');
@@ -156,6 +152,7 @@ export function exitOnUncaughtError(log: Log): void {
     );
     process.exit(exitNumber('software'));
   };
+  process.prependListener('exit', () => log.flush());
   process.on('uncaughtException', fail);
   process.on('unhandledRejection', fail);
 }

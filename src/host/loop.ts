@@ -1,9 +1,11 @@
 /**
  * Event loop of a daemon: passes each event to the machine, then performs the effects that the machine returned.
- * Results of effects are posted as new events. Events are handled one at a time.
+ * Results of effects are posted as new events. Events are handled one at a time. A machine enforces its deadlines
+ * at a tick, which follows the results that have already arrived.
  */
 import type { Machine } from '../core/daemons/contract.ts';
 import { now } from '../system/clock.ts';
+import { DeadlineTimer } from '../system/deadline-timer.ts';
 
 /** One function for each kind of effect. A missing kind is a type error. */
 export type Performers<Effect extends { readonly kind: string }> = {
@@ -26,11 +28,12 @@ export class Loop<
   readonly #machine: Machine<State, Event | Tick, Effect, Env>;
   readonly #performers: Performers<Effect>;
   readonly #env: () => Env;
+  readonly #isReading: (() => boolean) | undefined;
   readonly #queue: (Event | Tick)[] = [];
   #state: State;
   #running = false;
   #stopped = false;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: DeadlineTimer | undefined;
   /** Time at which the timer fires. */
   #timerAt = Number.POSITIVE_INFINITY;
 
@@ -38,10 +41,13 @@ export class Loop<
     readonly machine: Machine<State, Event | Tick, Effect, Env>;
     readonly performers: Performers<Effect>;
     readonly env: () => Env;
+    /** Whether a result has arrived whose event is not posted yet. The tick waits for it. */
+    readonly isReading?: () => boolean;
   }) {
     this.#machine = options.machine;
     this.#performers = options.performers;
     this.#env = options.env;
+    this.#isReading = options.isReading;
     this.#state = options.machine.initial;
   }
 
@@ -66,7 +72,7 @@ export class Loop<
   stop(): void {
     this.#stopped = true;
     this.#queue.length = 0;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
   }
 
   #handle(event: Event | Tick): void {
@@ -87,11 +93,11 @@ export class Loop<
   #setTimer(): void {
     const deadline = this.#stopped ? undefined : this.#machine.deadline(this.#state);
     if (deadline === undefined || deadline >= this.#timerAt) return;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#timerAt = deadline;
     // At least 1 ms, so that sockets are served even if the machine keeps returning a deadline in the past.
     const delay = Math.min(Math.max(deadline - now(), 1), MAX_TIMER_MS);
-    this.#timer = setTimeout(() => this.#handleTimer(), delay);
+    this.#timer = new DeadlineTimer(delay, () => this.#handleTimer(), this.#isReading);
   }
 
   #handleTimer(): void {

@@ -117,6 +117,7 @@ export class PacemakerExecd {
     this.#loop = new Loop({
       machine: executor,
       performers,
+      isReading: () => this.#agents.isReading || this.#alerts.isReading,
       env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset(), remotePort }),
     });
     this.#listener =
@@ -137,7 +138,7 @@ export class PacemakerExecd {
 
   #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
     if (effect.startsService)
-      this.#services.startService(effect.effect, effect, () => this.#agents.spawn(effect));
+      this.#agents.spawn(effect, create => this.#services.startService(effect.effect, effect, create));
     else this.#agents.spawn({ ...effect, awaitsRestart: this.#services.awaitsRestart(effect.resource) });
   }
 

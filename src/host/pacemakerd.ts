@@ -264,6 +264,7 @@ export class Pacemakerd {
       exit: ({ outcome, reason }) => this.#exit(outcome, reason),
       panic: ({ reason }) => {
         this.#options.log.write('crit', `stopping this node immediately: ${reason}`);
+        this.#options.log.flush();
         this.#options.stopServicesAtOnce();
         process.kill(process.pid, 'SIGKILL');
       },
@@ -304,7 +305,7 @@ export class Pacemakerd {
     this.#loop.stop();
     // The attributes and the status of a node end when it leaves the cluster.
     if (outcome === 'stopped') for (const store of [this.#attributes, this.#status]) store.clear();
-    this.#events.close();
+    const eventsSaved = this.#events.close();
     this.#scheduler.stop();
     this.#commands.close();
     this.#fencerService?.close();
@@ -316,6 +317,7 @@ export class Pacemakerd {
     const end = async () => {
       if (outcome === 'stopped') await sbdLink?.end();
       sbdLink?.close();
+      await eventsSaved;
       this.#options.exit(outcome);
     };
     void end();

@@ -4,6 +4,7 @@ import { exitNumber } from '../core/model/exit-code.ts';
 import { readConfigurationFile } from '../host/configuration-file.ts';
 import { Hub, QUORUM_CONFIGURATION } from '../host/local-bus/hub.ts';
 import { exitOnUncaughtError, openNodeLog } from '../host/log.ts';
+import { waitForDisks } from '../system/blocking-queue.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool } from '../tools/shared/tool.ts';
 
@@ -32,6 +33,7 @@ async function runHub(folder: string): Promise<never> {
   const quorum = readConfigurationFile(join(folder, 'bus.json'), 'bus configuration', QUORUM_CONFIGURATION);
   const log = openNodeLog({ folder, node: 'bus', daemon: 'pacemaker-bus' });
   exitOnUncaughtError(log);
+  await waitForDisks();
   const hub = new Hub({
     quorum,
     peerTimeout: PEER_TIMEOUT_MS,

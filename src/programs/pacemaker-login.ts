@@ -5,7 +5,7 @@
 import { text } from 'node:stream/consumers';
 import { record, TEXT } from '../core/base/shape.ts';
 import { decodeVersionedShape } from '../core/messages/versioned.ts';
-import { readGroups } from '../host/ipc/peer-credentials.ts';
+import { readGroups } from '../host/ipc/accounts.ts';
 import { libc } from '../host/service/libc.ts';
 import { type Credentials, findLoginProblem } from '../host/service/pam.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';

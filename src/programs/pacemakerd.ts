@@ -6,6 +6,7 @@ import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
+import { waitForDisks } from '../system/blocking-queue.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';
@@ -71,7 +72,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   const { log, system } = await startService('pacemakerd', configuration);
   const keeper = system?.startKeeper();
   const stopServicesAtOnce =
-    system?.continueAsClusterUser() ?? (() => killNodeProcesses(configuration.folder as string));
+    (await system?.continueAsClusterUser()) ?? (() => killNodeProcesses(configuration.folder as string));
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
@@ -96,7 +97,11 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     },
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());
-  process.on('SIGHUP', () => daemon.handOver());
+  process.on('SIGHUP', () => {
+    // A process cannot end while a thread waits for a stalled disk, and the peers would miss its successor. The line tests that of the log.
+    log.write('info', 'the hand-over begins when the disks have answered');
+    void waitForDisks().then(() => daemon.handOver());
+  });
   try {
     await daemon.start();
   } catch (error) {

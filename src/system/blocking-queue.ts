@@ -20,21 +20,27 @@ const unfinishedTasks = new Set<Task>();
 
 export const diskOf = (path: string): string => `${DISK}${path}`;
 
+interface QueueLimits {
+  readonly threads?: number;
+  readonly maxWaiting?: number;
+}
+
 export class BlockingQueue {
   readonly #subject: string;
   readonly #waiting: (() => void)[] = [];
+  readonly #maxWaiting: number;
   #freeThreads: number;
 
   /** `subject` names what the tasks wait for, in the health. With one thread, they run in the order of the calls. */
-  constructor(subject = '', { threads = 1 }: { readonly threads?: number } = {}) {
+  constructor(subject = '', { threads = 1, maxWaiting = MAX_WAITING_TASKS }: QueueLimits = {}) {
+    this.#maxWaiting = maxWaiting;
     this.#subject = subject;
     this.#freeThreads = threads;
   }
 
   /** `work` makes one blocking call at a time. Rejects at once if too many tasks wait. */
   async run<Result>(work: () => Promise<Result>, subject: string = this.#subject): Promise<Result> {
-    if (this.#waiting.length >= MAX_WAITING_TASKS)
-      throw new Error(`${subject || 'the host'} does not answer`);
+    if (this.#waiting.length >= this.#maxWaiting) throw new Error(`${subject || 'the host'} does not answer`);
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();
     const task: Task = { subject, ended };
     unfinishedTasks.add(task);
@@ -75,7 +81,8 @@ export function listStalls(now: number = performance.now()): readonly string[] {
   return [...new Set(stalled.flatMap(({ subject }) => subject || []))].sort();
 }
 
-export const hasUnfinishedTasks = (): boolean => unfinishedTasks.size > 0;
+export const hasTasksBesidesDisks = (): boolean =>
+  [...unfinishedTasks].some(({ subject }) => !subject.startsWith(DISK));
 
 /** Resolves when the disks have finished the present tasks. */
 export async function waitForDisks(): Promise<void> {

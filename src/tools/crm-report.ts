@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Instant, instant } from '../core/base/time.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
@@ -67,7 +67,9 @@ async function readTime(text: string | undefined, now: Instant): Promise<Instant
 function chooseFolder(name: string | undefined, { environment }: Invocation, now: Instant): string {
   const date = new Date(now).toISOString().slice(0, 10);
   const folder = name === undefined ? join(environment.HOME ?? '.', `pcmk-${date}`) : resolve(name);
-  const existing = [folder, `${folder}.tar.bz2`, `${folder}.tar.gz`].find(path => existsSync(path));
+  const existing = [folder, `${folder}.tar.bz2`, `${folder}.tar.gz`].find(path =>
+    lstatSync(path, { throwIfNoEntry: false }),
+  );
   if (existing === undefined) return folder;
   throw failure(`${existing} already exists, specify another name with --dest`);
 }

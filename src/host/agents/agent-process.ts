@@ -83,6 +83,10 @@ export class AgentProcess {
     return this.#process?.pid;
   }
 
+  get hasEnded(): boolean {
+    return this.#hasEnded;
+  }
+
   /** Signals the whole process group. When the program has exited, remaining processes of the group are killed. */
   kill(signal: 'TERM' | 'KILL'): void {
     this.#isKilled = true;

@@ -1,7 +1,7 @@
-/** Runs agents of all standards for the executor, and kills their process groups on request. */
-import { unreachable } from '../../core/base/assert.ts';
-import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
-import { SecretStore } from '../../system/secrets/secret-store.ts';
+import type { EffectId, ExecutorEffect, ExecutorEvent, SpawnFailure } from '../../core/daemons/contract.ts';
+import { waitAtMost } from '../../system/blocking-queue.ts';
+import { findAgent, readProgram, readSecrets } from './agent-files.ts';
+import type { AgentLog } from './agent-log.ts';
 import {
   AgentProcess,
   type ExitHandlers,
@@ -17,10 +17,10 @@ import {
 } from './environment.ts';
 import { FlightRecorder, type RecordedAction } from './flight-recorder.ts';
 import { readLsbMetadata } from './lsb-metadata.ts';
-import { MetadataCache } from './metadata-cache.ts';
+import { MetadataCache, readFileVersion } from './metadata-cache.ts';
 import { ProcessRecords } from './process-records.ts';
 import type { ProcessOwner } from './process-tree.ts';
-import { type AgentFolders, findUnit, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
+import { type AgentFolders, type ResolvedAgent, resolveAgent, resolveProgram } from './resolve.ts';
 import { findHeaderMistake } from './script-header.ts';
 import { createSecretFilter } from './secret-filter.ts';
 import { Systemd } from './systemd.ts';
@@ -31,6 +31,8 @@ type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }> & {
   readonly awaitsRestart?: boolean;
 };
 export type AgentEvent = Extract<ExecutorEvent, { readonly kind: 'exited' | 'spawn-failed' | 'recorded' }>;
+/** Calls `create`, which creates the process of the agent before it returns. */
+type AroundCreation = (create: () => void) => void;
 type Call = Spawn & RecordedAction;
 
 interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
@@ -45,6 +47,7 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
   readonly processRecordFolder?: string;
   /** For the executor: the folder for flight records. Secrets are then hidden in the output, which goes to the log. */
   readonly logFolder?: string;
+  readonly agentLog?: AgentLog | undefined;
   /** The program of an OCF agent that is not installed. */
   readonly program?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -54,12 +57,17 @@ interface AgentRunnerOptions extends Pick<EnvironmentSettings, 'usesHostLog'> {
 }
 
 interface RunningAction {
+  readonly hasEnded?: () => boolean;
   kill(signal: 'TERM' | 'KILL'): void;
   killAfterRecord(signal: 'TERM' | 'KILL'): void;
 }
 
 /** The `list` of a large hypervisor is long. The limit is Pacemaker's. */
 const MAX_FENCE_OUTPUT_BYTES = 10 * 1024 * 1024;
+
+const AGENT_LOG_INTERVAL_MS = 1000;
+/** The result of an agent does not wait longer for the explanation of its failure. */
+const HEADER_PATIENCE_MS = 500;
 
 export class AgentRunner {
   readonly #options: AgentRunnerOptions;
@@ -69,12 +77,12 @@ export class AgentRunner {
   readonly #systemd = new Systemd();
   readonly #running = new Map<EffectId, RunningAction>();
   readonly #metadata = new MetadataCache();
-  readonly #secrets: SecretStore;
+  /** The agents of the standard `service` that were a systemd unit at their last action. */
+  readonly #serviceUnits = new Set<string>();
   readonly #recorder: FlightRecorder;
 
   constructor(options: AgentRunnerOptions) {
     this.#options = options;
-    this.#secrets = new SecretStore(options.secretFolder);
     this.#recorder = new FlightRecorder(options.logFolder);
     const { environment: inherited, folders, commandFolder, stateFolder, processRecordFolder } = options;
     this.#environmentSettings = {
@@ -84,7 +92,12 @@ export class AgentRunner {
       commandFolder,
       stateFolder,
     };
-    this.#commonEnvironment = commonEnvironment(this.#environmentSettings);
+    this.#commonEnvironment = {
+      ...commonEnvironment(this.#environmentSettings),
+      ...(options.agentLog && { HA_LOGFILE: options.agentLog.path }),
+    };
+    if (options.agentLog !== undefined)
+      setInterval(() => this.#moveLogLines(), AGENT_LOG_INTERVAL_MS).unref();
     this.#processRecords =
       processRecordFolder === undefined ? undefined : new ProcessRecords(processRecordFolder);
   }
@@ -95,48 +108,70 @@ export class AgentRunner {
   }
 
   /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */
-  spawn(request: Spawn): void {
-    const secrets = this.#secrets.resolve(request.resource, request.parameters);
-    // A stop must not depend on the secrets.
-    if (!secrets.ok && request.action !== 'stop') {
-      this.#postLater({
-        kind: 'spawn-failed',
-        effect: request.effect,
-        reason: 'no-secrets',
-        error: secrets.error,
-      });
-      return;
-    }
-    const { parameters } = secrets.ok ? secrets : request;
-    const hideSecrets = createSecretFilter(request.parameters, parameters);
-    const effect = { ...request, parameters, hideSecrets, startedAt: performance.now() };
-    const { program, folders } = this.#options;
-    const resolved =
-      program === undefined ? resolveAgent(effect.agent, folders) : resolveProgram('ocf', program, [program]);
-    switch (resolved.kind) {
-      case 'none': {
-        const { reason, error } = resolved;
-        this.#postLater({ kind: 'spawn-failed', effect: effect.effect, reason, error });
-        return;
-      }
-      case 'systemd':
-        this.#startUnitAction(effect, resolved.unit);
-        return;
-      case 'ocf':
-      case 'stonith':
-        this.#startUnlessCached(effect, this.#buildProgram(effect, resolved));
-        return;
-      case 'lsb':
-        if (effect.action === 'meta-data') this.#postOutput(effect, readLsbMetadata(resolved.program));
-        else this.#start(effect, this.#buildProgram(effect, resolved));
-        return;
-      default:
-        unreachable(resolved);
-    }
+  spawn(request: Spawn, around: AroundCreation = create => create()): void {
+    const { effect, action } = request;
+    const kill = (signal: 'TERM' | 'KILL'): void => {
+      this.#running.delete(effect);
+      this.#postLater({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
+    };
+    const killAfterRecord = (signal: 'TERM' | 'KILL'): void => {
+      const summary = `${action} has not begun: the disk with its agent or its secrets does not answer`;
+      this.#postLater({ kind: 'recorded', effect, record: { summary, details: [] } });
+      kill(signal);
+    };
+    this.#running.set(effect, { kill, killAfterRecord });
+    void this.#prepare(request)
+      .catch(
+        ({ message }: Error) =>
+          () =>
+            this.#postFailure(request, { reason: 'failed', error: message }),
+      )
+      // A killed action must not begin when the disk answers again.
+      .then(begin => this.#running.delete(effect) && around(begin));
   }
 
-  findUnit(agent: Spawn['agent']): string | undefined {
-    return findUnit(agent, this.#options.folders);
+  /** Reads the files of an action. Returns the function that begins it. */
+  async #prepare(request: Spawn): Promise<() => void> {
+    const startedAt = performance.now();
+    const secrets = await readSecrets(this.#options.secretFolder, request);
+    if (!secrets.ok) return () => this.#postFailure(request, { reason: 'no-secrets', error: secrets.error });
+    const { parameters } = secrets;
+    const call = {
+      ...request,
+      parameters,
+      hideSecrets: createSecretFilter(request.parameters, parameters),
+      startedAt,
+    };
+    const resolved = await this.#resolve(request.agent);
+    if (resolved.kind === 'none') return () => this.#postFailure(request, resolved);
+    if (resolved.kind === 'systemd') return () => this.#startUnitAction(call, resolved.unit);
+    const metadata = await this.#findMetadata(call, resolved);
+    if (typeof metadata === 'string') return () => this.#postOutput(call, metadata);
+    return () => this.#start(call, this.#buildProgram(call, resolved), metadata);
+  }
+
+  async #resolve(agent: Spawn['agent']): Promise<ResolvedAgent> {
+    const { program, folders } = this.#options;
+    const resolved = await findAgent(check =>
+      program === undefined
+        ? resolveAgent(agent, folders, check)
+        : resolveProgram('ocf', program, [program], check),
+    );
+    if (agent.standard !== 'service') return resolved;
+    if (resolved.kind === 'systemd') this.#serviceUnits.add(agent.type);
+    else this.#serviceUnits.delete(agent.type);
+    return resolved;
+  }
+
+  /** The name of the systemd unit, if the agent is one. For the standard `service`, it is known when an action has begun. */
+  findUnit({ standard, type }: Spawn['agent']): string | undefined {
+    const isUnit = standard === 'systemd' || (standard === 'service' && this.#serviceUnits.has(type));
+    return isUnit ? toUnitName(type) : undefined;
+  }
+
+  /** Whether an agent has exited, and its event is not posted yet. */
+  get isReading(): boolean {
+    return [...this.#running.values()].some(({ hasEnded }) => hasEnded?.());
   }
 
   /** Signals the process group of an agent. Does nothing if the agent has exited. */
@@ -163,6 +198,13 @@ export class AgentRunner {
 
   #postLater(event: AgentEvent): void {
     setImmediate(() => this.#options.post(event));
+  }
+
+  #postFailure(
+    { effect }: Spawn,
+    { reason, error }: { readonly reason: SpawnFailure; readonly error: string },
+  ): void {
+    this.#postLater({ kind: 'spawn-failed', effect, reason, error });
   }
 
   #buildProgram(
@@ -194,26 +236,30 @@ export class AgentRunner {
     }
   }
 
-  #startUnlessCached(effect: Call, program: Program): void {
-    const isMetadata = /^meta-?data$/.test(effect.action) && Object.keys(effect.parameters).length === 0;
-    const cached = isMetadata ? this.#metadata.find(JSON.stringify(effect.agent), program.path) : undefined;
-    if (typeof cached === 'string') this.#postOutput(effect, cached);
-    else this.#start(effect, program, cached);
+  /** Returns the metadata that the action would print, or a function that stores them. */
+  async #findMetadata(
+    { action, parameters, agent }: Call,
+    { kind, program }: Extract<ResolvedAgent, { readonly program: string }>,
+  ): Promise<ReturnType<MetadataCache['find']> | undefined> {
+    if (kind === 'lsb') return action === 'meta-data' ? readProgram(program, readLsbMetadata) : undefined;
+    if (!/^meta-?data$/.test(action) || Object.keys(parameters).length > 0) return undefined;
+    return this.#metadata.find(JSON.stringify(agent), await readProgram(program, readFileVersion));
   }
 
   #start(call: Call, program: Program, storeOutput?: (stdout: string) => void): void {
     const { effect } = call;
     const { post, spawner } = this.#options;
     const handlers: ExitHandlers = {
-      exited: result => {
+      exited: async result => {
+        const explained = await addHeaderMistake(result, program);
         this.#removeRunning(effect, child.pid);
         if (result.status === 0) storeOutput?.(result.stdout);
         if (result.status !== undefined) this.#recorder.recordEnd(call);
-        post({ kind: 'exited', effect, ...this.#hideSecrets(call, addHeaderMistake(result, program)) });
+        post({ kind: 'exited', effect, ...this.#hideSecrets(call, explained) });
       },
-      failed: error => {
+      failed: async error => {
         this.#removeRunning(effect, undefined);
-        const message = findHeaderMistake(program.path) ?? error.message;
+        const message = (await readHeaderMistake(program.path)) ?? error.message;
         post({ kind: 'spawn-failed', effect, reason: toSpawnFailure(error), error: message });
       },
     };
@@ -224,6 +270,7 @@ export class AgentRunner {
     if (session === undefined) return;
     this.#processRecords?.add(session);
     this.#running.set(effect, {
+      hasEnded: () => child.hasEnded,
       kill: signal => child.kill(signal),
       killAfterRecord: signal => child.killAfter(this.#record(call, { session }, child.output), signal),
     });
@@ -240,6 +287,11 @@ export class AgentRunner {
   #removeRunning(effect: EffectId, pid: number | undefined): void {
     this.#running.delete(effect);
     if (pid !== undefined) this.#processRecords?.remove(pid);
+    this.#moveLogLines();
+  }
+
+  #moveLogLines(): void {
+    this.#options.agentLog?.moveLines({ isIdle: this.#running.size === 0 });
   }
 
   /** The end of the action does not end the unit's processes, so only its result waits for the record. */
@@ -256,7 +308,7 @@ export class AgentRunner {
       this.#running.delete(effect);
       if (!end.signal.aborted) this.#recorder.recordEnd(call);
       await recording;
-      this.#postLater({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
+      this.#options.post({ kind: 'exited', effect, ...this.#hideSecrets(call, result) });
     });
   }
 
@@ -265,12 +317,15 @@ export class AgentRunner {
   }
 }
 
+const readHeaderMistake = (path: string): Promise<string | undefined> =>
+  waitAtMost(readProgram(path, findHeaderMistake), HEADER_PATIENCE_MS).catch(() => undefined);
+
 /**
  * With CRLF, `env` does not find the interpreter (127, or 126 if PATH has an unreadable folder), and a shell refuses an
  * option in the first line (2).
  */
-function addHeaderMistake(result: ExitResult, { path }: Program): ExitResult {
-  const mistake = [2, 126, 127].includes(result.status ?? 0) ? findHeaderMistake(path) : undefined;
+async function addHeaderMistake(result: ExitResult, { path }: Program): Promise<ExitResult> {
+  const mistake = [2, 126, 127].includes(result.status ?? 0) ? await readHeaderMistake(path) : undefined;
   return mistake === undefined
     ? result
     : { ...result, stderr: `ocf-exit-reason:${mistake}\n${result.stderr}` };

@@ -1,6 +1,7 @@
 /** Runs alert agents for the executor, as the user of the cluster. */
 import { getSystemErrorMessage } from 'node:util';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
+import { prepareProgram } from './agent-files.ts';
 import { AgentProcess, type Spawner } from './agent-process.ts';
 import { commonEnvironment, type EnvironmentSettings } from './environment.ts';
 import { formatTime } from './time-format.ts';
@@ -18,7 +19,7 @@ interface AlertRunnerOptions extends EnvironmentSettings {
 export class AlertRunner {
   readonly #options: AlertRunnerOptions;
   readonly #post: (event: AgentEvent) => void;
-  readonly #running = new Map<EffectId, AgentProcess>();
+  readonly #running = new Map<EffectId, Pick<AgentProcess, 'kill' | 'hasEnded'>>();
 
   constructor(options: AlertRunnerOptions, post: (event: AgentEvent) => void) {
     this.#options = options;
@@ -26,7 +27,25 @@ export class AlertRunner {
   }
 
   /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */
-  spawn({ effect, path, ...alert }: AlertEffect): void {
+  spawn(alert: AlertEffect): void {
+    const { effect, path } = alert;
+    const kill = (signal: 'TERM' | 'KILL'): void => {
+      this.#running.delete(effect);
+      setImmediate(() =>
+        this.#post({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' }),
+      );
+    };
+    this.#running.set(effect, { kill, hasEnded: false });
+    const begin = (): unknown => this.#running.has(effect) && this.#start(alert);
+    void prepareProgram(path).then(begin, begin);
+  }
+
+  /** Whether an agent has exited, and its event is not posted yet. */
+  get isReading(): boolean {
+    return [...this.#running.values()].some(({ hasEnded }) => hasEnded);
+  }
+
+  #start({ effect, path, ...alert }: AlertEffect): void {
     const { account, spawner } = this.#options;
     const program = {
       path,

@@ -8,7 +8,7 @@ import { open, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FlightRecord } from '../../core/daemons/contract.ts';
 import { listLastLines } from '../../core/daemons/executor/outcome.ts';
-import { BlockingQueue, waitAtMost } from './blocking-queue.ts';
+import { BlockingQueue, diskOf, waitAtMost } from '../../system/blocking-queue.ts';
 import {
   findBlockingProcess,
   type ProcessOwner,
@@ -46,11 +46,12 @@ export class FlightRecorder {
   /** Milliseconds of the last runs that have ended with an exit status, by action and resource. */
   readonly #durations = new Map<string, readonly number[]>();
   readonly #reads = new BlockingQueue();
-  readonly #writes = new BlockingQueue();
+  readonly #writes: BlockingQueue;
 
   /** Without a folder, no files are written. */
   constructor(folder: string | undefined) {
     this.#folder = folder;
+    this.#writes = new BlockingQueue(folder && diskOf(folder));
   }
 
   recordEnd(action: RecordedAction): void {

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { element } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
@@ -7,19 +7,11 @@ import { formatXml } from '../../core/xml/format.ts';
 const LSB_HEADER = /^### BEGIN INIT INFO\n([\s\S]*?)^### END INIT INFO/m;
 
 /** Agent metadata of an init script, created from its LSB header. */
-export function readLsbMetadata(program: string): string {
-  const header = LSB_HEADER.exec(readScript(program))?.[1] ?? '';
+export async function readLsbMetadata(program: string): Promise<string> {
+  const header = LSB_HEADER.exec(await readFile(program, 'utf8').catch(() => ''))?.[1] ?? '';
   const field = (name: string) => new RegExp(`^# ${name}:[ \\t]*(.*)$`, 'm').exec(header)?.[1]?.trim();
   const short = field('Short-Description') ?? basename(program);
   return formatServiceMetadata(basename(program), short, field('Description') ?? short);
-}
-
-function readScript(program: string): string {
-  try {
-    return readFileSync(program, 'utf8');
-  } catch {
-    return '';
-  }
 }
 
 /** Agent metadata for a service that has none of its own: an init script or a systemd unit. */

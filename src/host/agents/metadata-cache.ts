@@ -1,5 +1,4 @@
-/** Metadata of agents. The cluster requests them at each start of a resource, because an upgrade can change them. */
-import { statSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 
 /** An agent can also read its metadata from other files. */
 const MAX_AGE_MS = 60_000;
@@ -14,9 +13,8 @@ interface Entry {
 export class MetadataCache {
   readonly #entries = new Map<string, Entry>();
 
-  /** Returns the metadata if `program` has not changed since it printed them, or else a function that stores new ones. */
-  find(agent: string, program: string): string | ((xml: string) => void) {
-    const version = readFileVersion(program);
+  /** Returns the metadata if the same `version` of the program has printed them, or else a function that stores new ones. */
+  find(agent: string, version: string): string | ((xml: string) => void) {
     const readAt = performance.now();
     const cached = this.#entries.get(agent);
     if (cached?.xml !== undefined && cached.version === version && readAt - cached.readAt < MAX_AGE_MS)
@@ -30,9 +28,9 @@ export class MetadataCache {
   }
 }
 
-function readFileVersion(path: string): string {
+export async function readFileVersion(path: string): Promise<string> {
   try {
-    const { ino, size, ctimeMs } = statSync(path);
+    const { ino, size, ctimeMs } = await stat(path);
     return `${path} ${ino} ${size} ${ctimeMs}`;
   } catch {
     return '';

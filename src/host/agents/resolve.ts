@@ -31,31 +31,48 @@ export type ResolvedAgent =
   | { readonly kind: 'systemd'; readonly unit: string }
   | { readonly kind: 'none'; readonly reason: SpawnFailure; readonly error: string };
 
-export function resolveAgent(agent: AgentReference, folders: AgentFolders): ResolvedAgent {
+export type ProgramState = 'executable' | 'denied' | 'missing';
+export type ProgramCheck = (path: string) => ProgramState;
+
+/** For tools. Daemons use `agent-files.ts`. */
+function checkProgram(path: string): ProgramState {
+  if (!isAccessible(path, constants.F_OK)) return 'missing';
+  return isAccessible(path, constants.X_OK) ? 'executable' : 'denied';
+}
+
+export function resolveAgent(
+  agent: AgentReference,
+  folders: AgentFolders,
+  check: ProgramCheck = checkProgram,
+): ResolvedAgent {
   const { standard, provider, type } = agent;
   switch (standard) {
     case 'ocf': {
       const name = provider === undefined ? undefined : [provider, type];
       if (name === undefined || !name.every(isFileName))
         return unresolved('not-installed', `invalid agent name ocf:${provider}:${type}`);
-      return resolveProgram('ocf', `ocf:${provider}:${type}`, [
-        join(folders.project, 'ocf', ...name),
-        join(folders.ocfRoot, 'resource.d', ...name),
-      ]);
+      return resolveProgram(
+        'ocf',
+        `ocf:${provider}:${type}`,
+        [join(folders.project, 'ocf', ...name), join(folders.ocfRoot, 'resource.d', ...name)],
+        check,
+      );
     }
     case 'stonith':
-      if (isPluginName(type)) return resolvePlugin(type, folders);
+      if (isPluginName(type)) return resolvePlugin(type, folders, check);
       if (!isFileName(type)) return unresolved('not-installed', `invalid agent name stonith:${type}`);
-      return resolveProgram('stonith', `stonith:${type}`, [
-        join(folders.project, 'fence', type),
-        ...folders.fence.map(folder => join(folder, type)),
-      ]);
+      return resolveProgram(
+        'stonith',
+        `stonith:${type}`,
+        [join(folders.project, 'fence', type), ...folders.fence.map(folder => join(folder, type))],
+        check,
+      );
     case 'lsb':
-      return resolveInitScript(type, folders);
+      return resolveInitScript(type, folders, check);
     case 'systemd':
       return { kind: 'systemd', unit: type };
     case 'service': {
-      const script = resolveInitScript(type, folders);
+      const script = resolveInitScript(type, folders, check);
       return script.kind === 'none' && script.reason === 'not-installed'
         ? { kind: 'systemd', unit: type }
         : script;
@@ -74,11 +91,12 @@ export function findUnit(agent: AgentReference, folders: AgentFolders): string |
 /** Plugins have names such as `ssh` and `external/ipmi`; those of fence agents begin with `fence_`. */
 const isPluginName = (name: string): boolean => /^(?!fence_)(?:external\/)?[a-z][\w-]*$/.test(name);
 
-function resolvePlugin(type: string, { project, fence }: AgentFolders): ResolvedAgent {
+function resolvePlugin(type: string, { project, fence }: AgentFolders, check: ProgramCheck): ResolvedAgent {
   const runner = resolveProgram(
     'stonith',
     `stonith:${type}`,
     fence.map(folder => join(folder, 'stonith')),
+    check,
   );
   return runner.kind === 'none'
     ? runner
@@ -88,10 +106,10 @@ function resolvePlugin(type: string, { project, fence }: AgentFolders): Resolved
 /** Whether the name is a file name without a path, and not that of a hidden file. */
 const isFileName = (name: string): boolean => name !== '' && !name.includes('/') && !name.startsWith('.');
 
-function resolveInitScript(type: string, { initScripts }: AgentFolders): ResolvedAgent {
-  if (isAbsolute(type)) return resolveProgram('lsb', `lsb:${type}`, [type]);
+function resolveInitScript(type: string, { initScripts }: AgentFolders, check: ProgramCheck): ResolvedAgent {
+  if (isAbsolute(type)) return resolveProgram('lsb', `lsb:${type}`, [type], check);
   return isFileName(type)
-    ? resolveProgram('lsb', `lsb:${type}`, [join(initScripts, type)])
+    ? resolveProgram('lsb', `lsb:${type}`, [join(initScripts, type)], check)
     : unresolved('not-installed', `invalid agent name lsb:${type}`);
 }
 
@@ -99,10 +117,12 @@ export function resolveProgram(
   kind: 'ocf' | 'lsb' | 'stonith',
   name: string,
   candidates: readonly string[],
+  check: ProgramCheck,
 ): ResolvedAgent {
   for (const candidate of candidates) {
-    if (!isAccessible(candidate, constants.F_OK)) continue;
-    if (isAccessible(candidate, constants.X_OK)) return { kind, program: candidate };
+    const state = check(candidate);
+    if (state === 'missing') continue;
+    if (state === 'executable') return { kind, program: candidate };
     return unresolved(
       'denied',
       `no permission to execute ${candidate}: check its mode (chmod +x) and the mount option noexec`,

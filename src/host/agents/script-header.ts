@@ -1,11 +1,11 @@
-/** Mistakes in the first line of a script. The kernel reports them as if the script did not exist. */
-import { closeSync, existsSync, openSync, readSync } from 'node:fs';
+import { close, constants, open, read } from 'node:fs';
+import { access } from 'node:fs/promises';
 
 /** The kernel reads no more of the first line. */
 const HEADER_BYTES = 256;
 
-export function findHeaderMistake(path: string): string | undefined {
-  const [line = ''] = readHeader(path).split('\n');
+export async function findHeaderMistake(path: string): Promise<string | undefined> {
+  const [line = ''] = (await readHeader(path)).split('\n');
   if (line.startsWith('\uFEFF#!'))
     return `${path} begins with a byte order mark, which hides its first line: convert the file with dos2unix`;
   if (!line.startsWith('#!')) return undefined;
@@ -14,21 +14,19 @@ export function findHeaderMistake(path: string): string | undefined {
   if (line.includes('\r'))
     return `the lines of ${path} end with CR instead of LF: convert the file with mac2unix`;
   const [interpreter = ''] = line.slice(2).trim().split(/\s/);
-  return existsSync(interpreter)
-    ? undefined
-    : `the interpreter ${interpreter} in the first line of ${path} is not installed`;
+  return access(interpreter).then(
+    () => undefined,
+    () => `the interpreter ${interpreter} in the first line of ${path} is not installed`,
+  );
 }
 
-function readHeader(path: string): string {
-  const header = Buffer.alloc(HEADER_BYTES);
-  try {
-    const file = openSync(path, 'r');
-    try {
-      return header.toString('utf8', 0, readSync(file, header));
-    } finally {
-      closeSync(file);
-    }
-  } catch {
-    return '';
-  }
-}
+/** Empty if the file cannot be read. With callbacks, which cost each monitor less than `fs/promises`. */
+export const readHeader = (path: string): Promise<string> =>
+  new Promise(resolve =>
+    open(path, constants.O_NONBLOCK, (error, file) => {
+      if (error !== null) return resolve('');
+      read(file, Buffer.alloc(HEADER_BYTES), (_, length, header) =>
+        close(file, () => resolve(header.toString('utf8', 0, length))),
+      );
+    }),
+  );

@@ -1,22 +1,7 @@
-/**
- * Reads and writes the folder with the CIB and its backups. `core/cib/files` plans the steps of each write. Only the steps
- * that wait for the disk run in another thread: each change of threads takes longer than the other steps.
- */
+/** Reads and writes the folder with the CIB and its backups. `core/cib/files` plans the steps of each write. */
 
-import {
-  closeSync,
-  copyFileSync,
-  existsSync,
-  fsync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, readdirSync, statSync, writeFile } from 'node:fs';
+import { copyFile, link, mkdir, open, rename, stat, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unreachable } from '../../core/base/assert.ts';
@@ -26,6 +11,7 @@ import { type FileStep, type FolderState, planBackup, planStore } from '../../co
 import type { Lineage } from '../../core/cib/lineage.ts';
 import type { CibBackup } from '../../core/daemons/contract.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
+import { BlockingQueue, diskOf } from '../../system/blocking-queue.ts';
 import { readInputFile } from '../../system/input-file.ts';
 
 const FILE_MODE = 0o600;
@@ -40,11 +26,11 @@ export class CibFolder {
   readonly #path: string;
   #folder: FolderState = { hasLive: false, nextBackup: 0 };
   #repairs: readonly FileStep[] = [];
-  /** The last call of `store`. The next call waits for it. */
-  #lastStore: Promise<void> = Promise.resolve();
+  readonly #queue: BlockingQueue;
 
   constructor(path: string) {
     this.#path = path;
+    this.#queue = new BlockingQueue(diskOf(path));
   }
 
   /** Creates the folder if it is missing. Unreadable files count as corrupt. Throws `NewerFormatError`. */
@@ -67,9 +53,7 @@ export class CibFolder {
 
   /** Resolves when the CIB is durable. Rejects with the system error if it cannot be written. */
   store(cib: XmlElement, lineage: Lineage, backup?: CibBackup): Promise<void> {
-    const stored = this.#lastStore.then(() => this.#store(cib, lineage, backup));
-    this.#lastStore = stored.catch(() => undefined);
-    return stored;
+    return this.#queue.run(() => this.#store(cib, lineage, backup));
   }
 
   #read(problems: string[]): ReadonlyMap<string, string> {
@@ -88,8 +72,8 @@ export class CibFolder {
 
   /** An administrator can have deleted or replaced any file, or the folder, since the last store. */
   async #store(cib: XmlElement, lineage: Lineage, backup: CibBackup | undefined): Promise<void> {
-    if (mkdirSync(this.#path, { recursive: true, mode: FOLDER_MODE }) !== undefined)
-      await syncAndClose(openSync(dirname(this.#path), 'r'));
+    if ((await mkdir(this.#path, { recursive: true, mode: FOLDER_MODE })) !== undefined)
+      await syncFolder(dirname(this.#path));
     const backupSteps = backup === undefined ? [] : planBackup(backup.file, backup.cib, backup.lineage);
     for (const step of [...this.#repairs, ...backupSteps]) await this.#perform(step);
     this.#repairs = [];
@@ -102,19 +86,18 @@ export class CibFolder {
     const pathOf = (name: string): string => join(this.#path, name);
     switch (step.kind) {
       case 'write':
-        return syncAndClose(createFile(pathOf(step.file), step.text));
       case 'write-unsynced':
-        return closeSync(createFile(pathOf(step.file), step.text));
+        return createFile(pathOf(step.file), step.text, { flush: step.kind === 'write' });
       case 'link':
         return linkIfPossible(pathOf(step.from), pathOf(step.to));
       case 'rename':
-        return renameSync(pathOf(step.from), pathOf(step.to));
+        return rename(pathOf(step.from), pathOf(step.to));
       case 'move-aside':
-        if (!existsSync(pathOf(step.file))) return;
-        mkdirSync(pathOf(step.folder), { recursive: true, mode: FOLDER_MODE });
-        return renameSync(pathOf(step.file), join(pathOf(step.folder), step.file));
+        if ((await stat(pathOf(step.file)).catch(() => undefined)) === undefined) return;
+        await mkdir(pathOf(step.folder), { recursive: true, mode: FOLDER_MODE });
+        return rename(pathOf(step.file), join(pathOf(step.folder), step.file));
       case 'sync-folder':
-        return syncAndClose(openSync(this.#path, 'r'));
+        return syncFolder(this.#path);
       default:
         return unreachable(step);
     }
@@ -131,11 +114,11 @@ function readText(path: string, problems: string[]): string {
 }
 
 /** Linux refuses a hard link to a file of another account, for example one that root has copied into the folder. */
-function linkIfPossible(from: string, to: string): void {
-  rmSync(to, { force: true });
-  for (const create of [linkSync, copyFileSync]) {
+async function linkIfPossible(from: string, to: string): Promise<void> {
+  await deleteFile(to);
+  for (const create of [link, copyFile]) {
     try {
-      create(from, to);
+      await create(from, to);
       return;
     } catch (error) {
       if (!['ENOENT', 'EPERM', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
@@ -143,25 +126,20 @@ function linkIfPossible(from: string, to: string): void {
   }
 }
 
-/** Returns the open file. An existing one can belong to another account, or be linked to a backup. */
-function createFile(path: string, text: string): number {
-  rmSync(path, { force: true });
-  const file = openSync(path, 'w', FILE_MODE);
-  try {
-    writeFileSync(file, text);
-  } catch (error) {
-    closeSync(file);
-    throw error;
-  }
-  return file;
+async function deleteFile(path: string): Promise<void> {
+  await unlink(path).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'ENOENT') throw error;
+  });
 }
 
-const sync = promisify(fsync);
+/** An existing file can belong to another account, or be linked to a backup. */
+async function createFile(path: string, text: string, { flush }: { readonly flush: boolean }): Promise<void> {
+  await deleteFile(path);
+  // Not that of `fs/promises`, which takes a turn of the event loop for each 512 KiB.
+  await promisify(writeFile)(path, text, { flag: 'wx', mode: FILE_MODE, flush });
+}
 
-async function syncAndClose(file: number): Promise<void> {
-  try {
-    await sync(file);
-  } finally {
-    closeSync(file);
-  }
+async function syncFolder(path: string): Promise<void> {
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
 }

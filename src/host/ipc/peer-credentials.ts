@@ -1,61 +1,20 @@
 /**
  * Identifies the account at the other end of a Unix socket. Node.js has no function for this, so libc is called
- * through `koffi`, which is loaded with the first connection because loading it takes a while.
+ * through `koffi`, which is loaded on first use because loading it takes a while.
  */
 import type { Socket } from 'node:net';
-import type { default as Koffi } from 'koffi';
 import { assert } from '../../core/base/assert.ts';
 import type { ClientIdentity } from '../../core/messages/client.ts';
 import { linuxNumbers } from '../service/linux-numbers.ts';
+import type { Accounts, Credentials } from './accounts.ts';
 
 const CREDENTIAL_BYTES = 12;
-const USUAL_GROUP_COUNT = 256;
 
-export interface Credentials {
-  readonly pid: number;
-  readonly uid: number;
-  readonly gid: number;
-}
+let accounts: Promise<Accounts> | undefined;
 
-interface Libc {
-  readonly getsockopt: (fd: number, level: number, option: number, value: Buffer, length: number[]) => number;
-  readonly userOf: (uid: number) => string | undefined;
-  readonly groupsOf: (user: string, gid: number) => readonly string[];
-}
-
-let libc: Promise<Libc> | undefined;
-
-async function loadLibc(): Promise<Libc> {
-  const { default: koffi } = await import('koffi');
-  const library = koffi.load('libc.so.6');
-  return {
-    getsockopt: library.func('int getsockopt(int, int, int, void *, _Inout_ uint32_t *)'),
-    ...loadAccountFunctions(koffi, library),
-  };
-}
-
-function loadAccountFunctions(
-  koffi: typeof Koffi,
-  library: ReturnType<typeof Koffi.load>,
-): Pick<Libc, 'userOf' | 'groupsOf'> {
-  // `struct passwd` and `struct group` both start with the name. The other fields are not needed.
-  const record = koffi.struct({ name: 'str' });
-  const getpwuid = library.func('getpwuid', koffi.pointer(record), ['uint32_t']);
-  const getgrgid = library.func('getgrgid', koffi.pointer(record), ['uint32_t']);
-  const getgrouplist = library.func('int getgrouplist(const char *, uint32_t, void *, _Inout_ int *)');
-  const readName = (pointer: unknown): string | undefined =>
-    pointer === null ? undefined : koffi.decode(pointer, record).name;
-  return {
-    userOf: uid => readName(getpwuid(uid)),
-    groupsOf: (user, gid) => {
-      let ids = new Uint32Array(USUAL_GROUP_COUNT);
-      const count: [number] = [ids.length];
-      // The call fails if the user has more groups, and sets their number. A missing group can be one that an ACL restricts.
-      while (getgrouplist(user, gid, ids, count) < 0 && count[0] > ids.length)
-        ids = new Uint32Array(count[0]);
-      return [...ids.subarray(0, count[0])].flatMap(id => readName(getgrgid(id)) ?? []);
-    },
-  };
+export function loadAccounts(): Promise<Accounts> {
+  accounts ??= import('./accounts.ts').then(({ Accounts }) => Accounts.load());
+  return accounts;
 }
 
 /** `daemons`: this process's account, root and hacluster. `clients`: also members of the group haclient. */
@@ -66,40 +25,21 @@ export async function authenticate(
   socket: Socket,
   allowedPeers: AllowedPeers,
 ): Promise<ClientIdentity | undefined> {
-  libc ??= loadLibc();
-  const functions = await libc;
+  const { getsockopt } = await loadAccounts();
   if (socket.destroyed) return undefined;
-  return identify(readCredentials(socket, functions.getsockopt), allowedPeers, functions);
+  const identity = await identify(readCredentials(socket, getsockopt), allowedPeers);
+  return socket.destroyed ? undefined : identity;
 }
 
-/** Like `authenticate`, for a library that reads the credentials itself and cannot wait. */
-export async function loadAuthenticator(
+export async function identify(
+  peer: Credentials,
   allowedPeers: AllowedPeers,
-): Promise<(credentials: Credentials) => ClientIdentity | undefined> {
-  libc ??= loadLibc();
-  const functions = await libc;
-  return credentials => identify(credentials, allowedPeers, functions);
-}
-
-function identify(
-  { pid, uid, gid }: Credentials,
-  allowedPeers: AllowedPeers,
-  { userOf, groupsOf }: Libc,
-): ClientIdentity | undefined {
-  // No ACL applies to root. Agents run as root, and must not wait for a directory service that the cluster may be starting.
-  if (uid === 0) return { user: 'root', groups: [], pid };
-  const user = userOf(uid) ?? String(uid);
-  const groups = groupsOf(user, gid);
-  const isDaemon = uid === process.getuid?.() || user === 'hacluster';
-  return isDaemon || (allowedPeers === 'clients' && groups.includes('haclient'))
-    ? { user, groups, pid }
-    : undefined;
-}
-
-/** The names of a user's groups. `mainGroup` is the id of one of them. */
-export async function readGroups(user: string, mainGroup: number): Promise<readonly string[]> {
-  libc ??= loadLibc();
-  return (await libc).groupsOf(user, mainGroup);
+): Promise<ClientIdentity | undefined> {
+  const accounts = await loadAccounts();
+  const user =
+    accounts.findDaemon(peer.uid) ??
+    (allowedPeers === 'clients' ? await accounts.findMember(peer) : undefined);
+  return user && { ...user, pid: peer.pid };
 }
 
 /** Kills the process at the other end of a socket. Does nothing if it has ended, or if its id is unknown. */
@@ -110,7 +50,7 @@ export function killProcess(pid: number | undefined): void {
   } catch {}
 }
 
-function readCredentials(socket: Socket, getsockopt: Libc['getsockopt']): Credentials {
+function readCredentials(socket: Socket, getsockopt: Accounts['getsockopt']): Credentials {
   const fd = fileDescriptorOf(socket);
   const value = Buffer.alloc(CREDENTIAL_BYTES);
   const length = [CREDENTIAL_BYTES];
@@ -129,8 +69,5 @@ export function fileDescriptorOf(socket: Socket): number {
 }
 
 /** The account of this process, named like that of a peer. */
-export async function readOwnUser(): Promise<string> {
-  libc ??= loadLibc();
-  const uid = process.getuid?.() ?? 0;
-  return (await libc).userOf(uid) ?? String(uid);
-}
+export const readOwnUser = async (): Promise<string | undefined> =>
+  (await loadAccounts()).findDaemon(process.getuid?.() ?? 0)?.user;

@@ -1,6 +1,6 @@
 /** A service of libqb's IPC: exchanges texts with programs that use Pacemaker's libraries, such as `sbd`. */
 import koffi from 'koffi';
-import type { Credentials } from '../ipc/peer-credentials.ts';
+import type { Credentials } from '../ipc/accounts.ts';
 import { getPollHandlers, guardCallback } from './event-loop.ts';
 import { libqb } from './library.ts';
 import { type Answer, decodeRequest, encodeAnswer, type HeaderForm, type Request } from './packet.ts';

@@ -3,8 +3,9 @@ import { randomUUID } from 'node:crypto';
 import { formatMessageFlags } from '../../core/ipc/exchange.ts';
 import type { ChannelInput, ChannelOutput } from '../../core/messages/remote.ts';
 import { formatXml } from '../../core/xml/format.ts';
-import { type Credentials, loadAuthenticator } from '../ipc/peer-credentials.ts';
+import type { Credentials } from '../ipc/accounts.ts';
 import { answerPing, parseRequest } from '../libqb/channel-handlers.ts';
+import { admitClients } from '../libqb/client-access.ts';
 import { type IpcClient, type IpcHandlers, IpcService } from '../libqb/ipc-service.ts';
 import type { HeaderForm } from '../libqb/packet.ts';
 import { isSbd } from '../sbd/sbd-status.ts';
@@ -30,16 +31,16 @@ export class LibraryServices {
 
   /** Throws if libqb is not installed, or a name is in use. */
   async open(): Promise<void> {
-    const authenticate = await loadAuthenticator('clients');
-    const isAllowed: IpcHandlers['isAllowed'] = peer => authenticate(peer) !== undefined;
     for (const name of SERVICES) {
       const findObstacle = () => (this.#options.hasHolder() ? undefined : EREMOTEIO);
-      this.#services.push(new IpcService(name, { isAllowed, findObstacle, ...this.#createHandlers(name) }));
+      this.#services.push(
+        new IpcService(name, await admitClients({ findObstacle, ...this.#createHandlers(name) })),
+      );
     }
     // Tools recognize a remote node by the refusal. But `sbd` does not start to watch before it gets an answer.
     const findObstacle = ({ pid }: Credentials) => (isSbd(pid) ? undefined : EREMOTEIO);
     const request: IpcHandlers['request'] = (client, message) => void answerPing(client, message, 'running');
-    this.#services.push(new IpcService('pacemakerd', { isAllowed, findObstacle, request }));
+    this.#services.push(new IpcService('pacemakerd', await admitClients({ findObstacle, request })));
   }
 
   send(message: ChannelOutput): void {

@@ -1,7 +1,10 @@
 import { exitNumber } from '../../core/model/exit-code.ts';
+import { waitAtMost, waitForDisks } from '../../system/blocking-queue.ts';
 import { exitOnUncaughtError, type Log, openNodeLog } from '../log.ts';
 import type { NodeConfiguration } from '../node-configuration.ts';
 import type { SystemService } from './system-service.ts';
+
+const LOG_PATIENCE_MS = 1000;
 
 export interface DaemonService {
   readonly log: Log;
@@ -14,6 +17,8 @@ export async function startService(daemon: string, configuration: NodeConfigurat
   try {
     const service = await openService(daemon, configuration);
     exitOnUncaughtError(service.log);
+    // The log is open then, unless its disk is stalled.
+    await waitAtMost(waitForDisks(), LOG_PATIENCE_MS);
     return service;
   } catch (error) {
     process.stderr.write(`${daemon}: ${error instanceof Error ? error.message : error}\n`);
@@ -30,6 +35,9 @@ async function openService(
     return { log: openNodeLog({ folder: paths.logFolder, node, daemon, level: logLevel }) };
   }
   // Loaded only here: the demo needs no native library.
+  const { default: koffi } = await import('koffi');
+  // Modules of the name service run on this stack. It can only be set before the first library is loaded.
+  koffi.config({ async_stack_size: 1024 * 1024 });
   const { SystemService } = await import('./system-service.ts');
   const system = new SystemService(daemon, paths);
   return { log: system.log, system };

@@ -5,6 +5,7 @@
 import { sendSignal } from '../../system/process-table.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
+import { connectSocket } from './syslog.ts';
 
 /** Signs of life are sent at this part of the interval after which systemd kills the daemon. */
 const WATCHDOG_FRACTION = 0.3;
@@ -22,7 +23,7 @@ export class InitNotifier {
     const { NOTIFY_SOCKET: path, WATCHDOG_USEC: microseconds, PACEMAKER_RELOAD_PID: reloadPid } = environment;
     for (const name of VARIABLES) delete environment[name];
     if (path === undefined) return;
-    this.#descriptor = connectSocket(path);
+    this.#descriptor = connectSocket(path, linuxNumbers().SOCK_DGRAM);
     this.#reloadPid = reloadPid === undefined ? undefined : Number(reloadPid);
     // Not only when the daemon is ready: during a reload, the watchdog also runs while a new `pacemakerd` starts.
     if (microseconds !== undefined)
@@ -57,16 +58,4 @@ export class InitNotifier {
     const { MSG_DONTWAIT, MSG_NOSIGNAL } = linuxNumbers();
     libc().send(this.#descriptor, text, Buffer.byteLength(text), MSG_DONTWAIT | MSG_NOSIGNAL);
   }
-}
-
-function connectSocket(path: string): number | undefined {
-  const { socket, connect } = libc();
-  const { AF_UNIX, SOCK_DGRAM, SOCK_CLOEXEC } = linuxNumbers();
-  const descriptor = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-  // An abstract socket has an @ for the first byte, which is zero.
-  const name = Buffer.from(path.replace(/^@/, '\0'));
-  const family = Buffer.alloc(2);
-  family.writeUInt16LE(AF_UNIX);
-  const address = Buffer.concat([family, name]);
-  return descriptor >= 0 && connect(descriptor, address, address.length) === 0 ? descriptor : undefined;
 }

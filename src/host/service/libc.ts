@@ -10,7 +10,6 @@ function load() {
   const library = koffi.load('libc.so.6');
   const passwd = koffi.struct({ name: 'str', password: 'str', uid: 'uint32_t', gid: 'uint32_t' });
   const getpwnam = library.func('getpwnam', koffi.pointer(passwd), ['str']);
-  const openlog = library.func('void openlog(void *identifier, int options, int facility)');
   return {
     /** Returns `undefined` if the user does not exist. `gid` is the user's main group. */
     findAccount: (user: string): Account | undefined => {
@@ -19,7 +18,6 @@ function load() {
     },
     /** Variadic: PowerPC passes the parameters of such functions in another way. */
     prctl: library.func('int prctl(int option, ...)'),
-    initgroups: library.func('int initgroups(const char *user, uint32_t group)'),
     capget: library.func('int capget(void *header, void *data)'),
     capset: library.func('int capset(void *header, void *data)'),
     getrlimit: library.func('int getrlimit(int resource, void *limits)'),
@@ -30,10 +28,7 @@ function load() {
     reboot: library.func('int reboot(int command)'),
     localtime: library.func('void *localtime(int64_t *time)'),
     strftime: library.func('size_t strftime(void *text, size_t size, const char *format, void *time)'),
-    /** The C library keeps the pointer to the identifier, so its memory is never freed. */
-    openlog: (identifier: string, options: number, facility: number): void =>
-      openlog(allocateText(identifier), options, facility),
-    syslog: library.func('void syslog(int priority, const char *format, ...)'),
+    _exit: library.func('void _exit(int status)'),
     socket: library.func('int socket(int family, int type, int protocol)'),
     setsockopt: library.func(
       'int setsockopt(int descriptor, int level, int option, void *value, uint32_t length)',
@@ -47,13 +42,6 @@ function load() {
     syscall: library.func('long syscall(long number, ...)'),
     send: library.func('int64_t send(int descriptor, const char *text, size_t length, int flags)'),
   };
-}
-
-function allocateText(text: string): unknown {
-  const size = Buffer.byteLength(text) + 1;
-  const pointer: unknown = koffi.alloc('char', size);
-  koffi.encode(pointer, koffi.array('char', size, 'String'), text);
-  return pointer;
 }
 
 let library: ReturnType<typeof load> | undefined;

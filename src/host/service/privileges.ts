@@ -2,13 +2,24 @@
  * `pacemakerd` is started by root, opens what only root can open, and then continues as the user hacluster. Only the
  * executor stays root, because it runs the agents.
  */
-import { chmodSync, chownSync, lchownSync, lstatSync, mkdirSync, readdirSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fchmodSync,
+  fchownSync,
+  fstatSync,
+  lchownSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { hasTrustedOwner } from '../../system/private-file.ts';
+import { CLUSTER_GROUP, CLUSTER_USER, readClusterGroupIds } from '../ipc/accounts.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
-
-const CLUSTER_USER = 'hacluster';
-const CLUSTER_GROUP = 'haclient';
 
 const FOLDER_MODE = 0o750;
 
@@ -28,19 +39,26 @@ export function findClusterAccount(): ClusterAccount {
   return account;
 }
 
-/** Creates the folders if they are missing, and gives them to the cluster's account. */
-export function prepareFolders(folders: readonly string[], { uid, gid }: ClusterAccount): void {
-  for (const folder of folders) {
-    if (mkdirSync(folder, { recursive: true }) !== undefined) chmodSync(folder, FOLDER_MODE);
-    if (lstatSync(folder).uid !== uid) chownSync(folder, uid, gid);
-  }
-}
-
-/** Gives the files in a folder to the cluster's account. Root owns files that it has restored from a backup. */
-export function takeOverFiles(folder: string, { uid, gid }: ClusterAccount): void {
-  for (const name of readdirSync(folder)) {
-    const file = join(folder, name);
-    if (lstatSync(file).uid !== uid) lchownSync(file, uid, gid);
+/**
+ * Creates the folder if it is missing, and gives it to the cluster's account. Other accounts lose the permission to write, which
+ * Pacemaker's packages give to haclient: root uses the names in the folder. `withFiles`: root owns files that it has restored.
+ */
+export function prepareFolder(path: string, { uid, gid }: ClusterAccount, { withFiles = false } = {}): void {
+  const isNew = !existsSync(path) && mkdirSync(path, { recursive: true }) !== undefined;
+  const entry = lstatSync(path);
+  const noLink = entry.isSymbolicLink() && hasTrustedOwner(entry) ? 0 : constants.O_NOFOLLOW;
+  if (entry.isSymbolicLink() && noLink !== 0) throw new Error('it is a link that root does not own');
+  const folder = openSync(path, constants.O_DIRECTORY | noLink);
+  try {
+    const status = fstatSync(folder);
+    if (status.uid !== uid) fchownSync(folder, uid, gid);
+    if (isNew || (status.mode & 0o022) !== 0) fchmodSync(folder, isNew ? FOLDER_MODE : status.mode & 0o7755);
+    // By the descriptor, because the name can have become a link.
+    const opened = `/proc/self/fd/${folder}`;
+    for (const file of withFiles ? readdirSync(opened).map(name => join(opened, name)) : [])
+      if (lstatSync(file).uid !== uid) lchownSync(file, uid, gid);
+  } finally {
+    closeSync(folder);
   }
 }
 
@@ -48,13 +66,13 @@ export function takeOverFiles(folder: string, { uid, gid }: ClusterAccount): voi
  * Continues as the cluster's user. Only the permissions to restart the host and to kill a hanging executor are kept. Throws
  * if others would remain.
  */
-export function dropPrivileges({ gid }: ClusterAccount): void {
-  const { prctl, initgroups, capget, capset } = libc();
+export async function dropPrivileges({ uid, gid }: ClusterAccount): Promise<void> {
+  process.setgroups?.(await readClusterGroupIds(gid));
+  const { prctl, capget, capset } = libc();
   const { PR_SET_KEEPCAPS, _LINUX_CAPABILITY_VERSION_3, CAP_KILL, CAP_SYS_BOOT } = linuxNumbers();
   checkCall('prctl', prctl(PR_SET_KEEPCAPS, 'unsigned long', 1));
-  checkCall('initgroups', initgroups(CLUSTER_USER, gid));
   process.setgid?.(gid);
-  process.setuid?.(CLUSTER_USER);
+  process.setuid?.(uid);
   const header = Uint32Array.of(_LINUX_CAPABILITY_VERSION_3, 0);
   // Effective, permitted and inheritable capabilities 0 to 31, then 32 to 63.
   const sets = new Uint32Array(6);

@@ -1,6 +1,7 @@
 /** How the daemons with an executor run agents. */
 import { join } from 'node:path';
 import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
+import { AgentLog } from '../agents/agent-log.ts';
 import { AgentRunner } from '../agents/agent-runner.ts';
 import { AlertRunner } from '../agents/alert-runner.ts';
 import { PosixSpawner } from '../agents/posix-spawn.ts';
@@ -26,6 +27,7 @@ export function createRunners(
     spawner: new PosixSpawner(),
   };
   const account = system?.account === undefined ? {} : { account: system.account };
+  const logFile = system?.logFile;
   return {
     agents: post =>
       new AgentRunner({
@@ -34,6 +36,7 @@ export function createRunners(
         environment: process.env,
         secretFolder: configuration.paths.secretFolder,
         logFolder: configuration.paths.logFolder,
+        agentLog: logFile && new AgentLog(join(stateFolder, 'agents.log'), text => logFile.append(text)),
         processRecordFolder: join(stateFolder, 'actions'),
         post,
       }),

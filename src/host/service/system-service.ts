@@ -3,23 +3,21 @@ import { symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
+import { hasTasksBesidesDisks, listStalls } from '../../system/blocking-queue.ts';
 import { allowGroup } from '../corosync/access.ts';
 import type { Log } from '../log.ts';
+import type { LogFile } from '../log-file.ts';
 import { parseResetOptions, prepareHostReset } from './host-reset.ts';
 import { InitNotifier } from './init-notifier.ts';
 import { Keeper } from './keeper.ts';
-import {
-  type ClusterAccount,
-  dropPrivileges,
-  findClusterAccount,
-  prepareFolders,
-  takeOverFiles,
-} from './privileges.ts';
+import { libc } from './libc.ts';
+import { type ClusterAccount, dropPrivileges, findClusterAccount, prepareFolder } from './privileges.ts';
 import { releaseMemoryWhenGrown } from './release-memory.ts';
 import { openSystemLog } from './system-log.ts';
 
 export class SystemService {
   readonly log: Log;
+  readonly logFile: LogFile | undefined;
   /** The account of `pacemakerd`, if this process runs as root. */
   readonly account: ClusterAccount | undefined;
   readonly #paths: NodePaths;
@@ -33,15 +31,21 @@ export class SystemService {
     writeFileSync('/proc/self/comm', daemon);
     this.account = process.getuid?.() === 0 ? findClusterAccount() : undefined;
     if (this.account !== undefined) {
-      prepareFolders([dirname(paths.clientSocket)], this.account);
+      prepareFolder(dirname(paths.clientSocket), this.account);
       if (daemon === 'pacemakerd') linkOldSocketName(paths.clientSocket);
       try {
-        prepareFolders([paths.logFolder], this.account);
+        prepareFolder(paths.logFolder, this.account);
+        // The agents of containers create folders there, and mount them.
+        prepareFolder(join(paths.logFolder, 'bundles'), this.account);
       } catch {
         // The disk is full or broken. The system log has all messages, too.
       }
     }
-    this.log = openSystemLog({ daemon, environment: process.env, owner: this.account });
+    const { log, file } = openSystemLog({ daemon, environment: process.env, owner: this.account });
+    this.log = log;
+    this.logFile = file;
+    // The usual exit waits for all threads, also for one that waits for a server.
+    process.on('exit', status => (hasTasksBesidesDisks() || listStalls().length > 0) && libc()._exit(status));
   }
 
   /** Must precede `continueAsClusterUser`. */
@@ -59,22 +63,21 @@ export class SystemService {
   }
 
   /** Gives up root's permissions. Returns a function that resets the host. */
-  continueAsClusterUser(): () => void {
+  async continueAsClusterUser(): Promise<() => void> {
     const resetHost = prepareHostReset(parseResetOptions(readHostOption('PCMK_panic_action', process.env)));
     if (this.account === undefined) return resetHost;
     const { cibFolder, eventFolder, schedulerInputFolder } = this.#paths;
     for (const folder of [cibFolder, eventFolder, schedulerInputFolder])
       this.#prepareDataFolder(folder, this.account);
     allowGroup(this.account.gid);
-    dropPrivileges(this.account);
+    await dropPrivileges(this.account);
     return resetHost;
   }
 
   /** A node continues without its disk, see `core/daemons/cib-manager/storage/disk.ts`. */
   #prepareDataFolder(folder: string, account: ClusterAccount): void {
     try {
-      prepareFolders([folder], account);
-      takeOverFiles(folder, account);
+      prepareFolder(folder, account, { withFiles: true });
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.log.write('err', `cannot prepare ${folder}: ${reason}`);

@@ -9,28 +9,28 @@ const folder = mkdtempSync(join(tmpdir(), 'secrets-'));
 after(() => rmSync(folder, { recursive: true, force: true }));
 const store = new SecretStore(join(folder, 'secrets'));
 
-test('parameters with lrm:// get their values from the store', () => {
+test('parameters with lrm:// get their values from the store', async () => {
   store.write({ resource: 'db', parameter: 'password' }, 'x y');
   const parameters = { password: 'lrm://', user: 'me' };
   for (const resource of ['db', 'db:1'])
-    assert.deepEqual(store.resolve(resource, parameters), {
+    assert.deepEqual(await store.resolve(resource, parameters), {
       ok: true,
       parameters: { password: 'x y', user: 'me' },
     });
   assert.equal(statSync(store.pathOf({ resource: 'db', parameter: 'password' })).mode & 0o777, 0o600);
 });
 
-test('a missing or changed value is refused, and the message names the file', () => {
+test('a missing or changed value is refused, and the message names the file', async () => {
   const path = store.pathOf({ resource: 'db', parameter: 'password' });
   writeFileSync(path, 'other');
-  const changed = store.resolve('db', { password: 'lrm://' });
+  const changed = await store.resolve('db', { password: 'lrm://' });
   assert.ok(!changed.ok && changed.error.includes(`${path} does not fit its digest`));
   store.delete({ resource: 'db', parameter: 'password' });
-  const missing = store.resolve('db', { password: 'lrm://' });
+  const missing = await store.resolve('db', { password: 'lrm://' });
   assert.ok(!missing.ok && missing.error.includes(`${path} cannot be read`));
 });
 
-test('a parameter name cannot select a file in another folder', () => {
+test('a parameter name cannot select a file in another folder', async () => {
   store.write({ resource: 'web', parameter: 'key' }, 'k');
-  assert.equal(store.resolve('db', { '../web/key': 'lrm://' }).ok, false);
+  assert.equal((await store.resolve('db', { '../web/key': 'lrm://' })).ok, false);
 });

@@ -3,9 +3,11 @@
  * value is in a file of this host that only root can read: `FOLDER/RESOURCE/PARAMETER`. Its digest is in `PARAMETER.sign`.
  * Folder and format are those of Pacemaker.
  */
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { md5Of } from '../../core/cib/digest.ts';
+import { replaceFileSync } from '../replace-file.ts';
 
 /** The value in the CIB of a parameter whose value is in the store. */
 export const SECRET_MARK = 'lrm://';
@@ -41,22 +43,28 @@ export class SecretStore {
   }
 
   read(name: SecretName): SecretReading {
+    const [value, digest] = this.#listFiles(name).map(readText);
+    return checkSecret(this.pathOf(name), { value, digest });
+  }
+
+  async #readInThread(name: SecretName): Promise<SecretReading> {
+    const texts: (string | undefined)[] = [];
+    for (const path of this.#listFiles(name)) texts.push(await readFile(path, 'utf8').catch(() => undefined));
+    const [value, digest] = texts;
+    return checkSecret(this.pathOf(name), { value, digest });
+  }
+
+  #listFiles(name: SecretName): readonly string[] {
     const path = this.pathOf(name);
-    const value = isFileName(name.resource) && isFileName(name.parameter) ? readLine(path) : undefined;
-    if (value === undefined) return { ok: false, problem: 'missing', message: `${path} cannot be read` };
-    const digest = readLine(`${path}.sign`);
-    if (digest === undefined)
-      return { ok: false, problem: 'no-digest', message: `${path}.sign cannot be read` };
-    return digest.toLowerCase() === md5Of(value)
-      ? { ok: true, value }
-      : { ok: false, problem: 'wrong-digest', message: `${path} does not fit its digest` };
+    return isFileName(name.resource) && isFileName(name.parameter) ? [path, `${path}.sign`] : [];
   }
 
   write(name: SecretName, value: string): void {
     const path = this.pathOf(name);
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
-    writeFileSync(path, `${value}\n`, { mode: 0o600 });
-    writeFileSync(`${path}.sign`, `${md5Of(value)}\n`, { mode: 0o600 });
+    replaceFileSync(path, `${value}\n`);
+    // At once: a monitor between the two fails.
+    replaceFileSync(`${path}.sign`, `${md5Of(value)}\n`, { flush: false });
   }
 
   delete(name: SecretName): void {
@@ -66,13 +74,14 @@ export class SecretStore {
   }
 
   /** Replaces each `lrm://` by the value in the store. Instances of a clone (`db:0`) can share the values of `db`. */
-  resolve(resource: string, parameters: Parameters): ResolvedParameters {
+  async resolve(resource: string, parameters: Parameters): Promise<ResolvedParameters> {
     const secrets = Object.entries(parameters).filter(([, value]) => value === SECRET_MARK);
-    if (secrets.length === 0) return { ok: true, parameters };
     const values: Record<string, string> = { ...parameters };
     for (const [parameter] of secrets) {
-      const reading = this.read({ resource, parameter });
-      const shared = reading.ok ? reading : this.read({ resource: resource.replace(/:\d+$/, ''), parameter });
+      const reading = await this.#readInThread({ resource, parameter });
+      const shared = reading.ok
+        ? reading
+        : await this.#readInThread({ resource: resource.replace(/:\d+$/, ''), parameter });
       if (!shared.ok)
         return {
           ok: false,
@@ -84,12 +93,28 @@ export class SecretStore {
   }
 }
 
+export const hasSecrets = (parameters: Parameters): boolean =>
+  Object.values(parameters).includes(SECRET_MARK);
+
+function checkSecret(
+  path: string,
+  texts: Readonly<Record<'value' | 'digest', string | undefined>>,
+): SecretReading {
+  const [value, digest] = [texts.value?.trimEnd(), texts.digest?.trimEnd()];
+  if (value === undefined) return { ok: false, problem: 'missing', message: `${path} cannot be read` };
+  if (digest === undefined)
+    return { ok: false, problem: 'no-digest', message: `${path}.sign cannot be read` };
+  return digest.toLowerCase() === md5Of(value)
+    ? { ok: true, value }
+    : { ok: false, problem: 'wrong-digest', message: `${path} does not fit its digest` };
+}
+
 /** Names from the CIB must not lead to other folders. */
 const isFileName = (name: string): boolean => !name.includes('/') && name !== '..' && name !== '.';
 
-function readLine(path: string): string | undefined {
+function readText(path: string): string | undefined {
   try {
-    return readFileSync(path, 'utf8').trimEnd();
+    return readFileSync(path, 'utf8');
   } catch {
     return undefined;
   }

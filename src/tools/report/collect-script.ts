@@ -137,6 +137,7 @@ collect_logs() {
   eval "set -- $logs"
   for log in "$@"; do
     if [ ! -f "$log" ] || [ "$(stat -c %Y "$log")" -lt "$from" ]; then continue; fi
+    if [ -h "$log" ] && [ "$(stat -c %u "$log")" != 0 ] && [ "$(stat -c %u "$log")" != "$(stat -L -c %u "$log")" ]; then continue; fi
     name=$(basename "$log" .gz).extract.txt
     case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines >"$name"
     if [ ! -s "$name" ]; then rm "$name"; continue; fi

@@ -6,6 +6,7 @@ import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core
 import type { Spawner } from '../../host/agents/agent-process.ts';
 import type { AgentEvent } from '../../host/agents/agent-runner.ts';
 import { defaultAgentFolders } from '../../host/agents/resolve.ts';
+import { DeadlineTimer } from '../../system/deadline-timer.ts';
 import { findCommandFolder, findProjectFolder } from '../../system/project-folder.ts';
 import { findNodeFolders } from '../shared/node-folders.ts';
 
@@ -40,7 +41,7 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
   return new Promise(resolve => {
     let hasTimedOut = false;
     const post = (event: AgentEvent) => {
-      clearTimeout(timer);
+      timer.cancel();
       const outcome = hasTimedOut && event.kind !== 'recorded' ? TIMED_OUT : getOutcome(event);
       // The signal follows the record.
       setImmediate(resolve, outcome);
@@ -56,10 +57,11 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
       ...(call.program === undefined ? {} : { program: call.program }),
       post,
     });
-    const timer = setTimeout(() => {
+    const expire = (): void => {
       hasTimedOut = true;
       agents.signalAfterRecord(effect, 'KILL');
-    }, call.timeout);
+    };
+    const timer = new DeadlineTimer(call.timeout, expire, () => agents.isReading);
     const { agent, action, parameters = {}, resource = 'undefined' } = call;
     agents.spawn({ kind: 'spawn', effect, agent, action, parameters, resource });
   });
