@@ -28,7 +28,7 @@ export class SimulatedHosts {
       const output = this.files.get(`${host}:${readPath}`);
       return output === undefined ? fail('No such file or directory') : { status: 0, output, errors: '' };
     }
-    const [, writtenPath] = /^file='([^']+)'\numask/.exec(script) ?? [];
+    const [, writtenPath] = /^file='([^']+)'\nreplace_file/.exec(script) ?? [];
     if (writtenPath !== undefined) {
       this.files.set(`${host}:${writtenPath}`, input.toString());
       return { status: 0, output: '', errors: '' };

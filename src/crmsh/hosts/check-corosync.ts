@@ -1,10 +1,8 @@
 /** Lets Corosync check the text of a corosync.conf before it is written. */
-import { describeFailure } from '../../system/ssh/host-command.ts';
+import { describeFailure, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import type { ClusterHost } from './cluster-hosts.ts';
 import { runOnHosts } from './run-on-hosts.ts';
-
-const SSH_FAILURE = 255;
 
 /** A host that joins has no key yet, so the check gets one. */
 const SCRIPT = `command -v corosync >/dev/null || exit 0
@@ -26,7 +24,7 @@ export async function checkCorosyncConfiguration(
   const results = await runOnHosts(session, hosts, { script: SCRIPT, input: content, timeoutSeconds: 60 });
   let ok = true;
   for (const [index, result] of results.entries()) {
-    if (result.status === 0 || result.status === SSH_FAILURE) continue;
+    if (result.status === 0 || isUnknownResult(result)) continue;
     const reason = result.output.split('\n').find(line => /error/i.test(line)) ?? describeFailure(result);
     ok = session.error(
       `corosync.conf was not changed, because Corosync on ${hosts[index]?.name} refuses the new text: ${reason}`,

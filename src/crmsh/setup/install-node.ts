@@ -35,7 +35,7 @@ systemctl try-restart pacemaker-web 2>/dev/null
 echo "$moved"`;
 
 /** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */
-const INSTALL_SCRIPT = `read -r configuration; read -r authkey
+const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
 ${RESET_SCRIPT}
 set -e
 umask 077
@@ -46,7 +46,9 @@ grep -Eq '^[[:space:]]*key[[:space:]]*:' ${COROSYNC_CONF} || chmod 644 ${COROSYN
 if command -v firewall-cmd && firewall-cmd --state; then
   firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload
 fi >/dev/null 2>&1 || :
-systemctl --quiet enable corosync pacemaker 2>/dev/null
+for unit in corosync pacemaker corosync-qdevice; do
+  case " $enabled " in *" $unit "*) systemctl --quiet enable $unit ;; *) systemctl --quiet disable $unit || : ;; esac 2>/dev/null
+done
 systemctl start corosync pacemaker`;
 
 const UNINSTALL_SCRIPT = `${RESET_SCRIPT}
@@ -60,8 +62,11 @@ export async function installNode(
   session: Session,
   node: ClusterHost,
   { configuration, authkey }: ClusterFiles,
+  {
+    enabledUnits = ['corosync', 'pacemaker'],
+  }: { readonly enabledUnits?: readonly string[] | undefined } = {},
 ): Promise<boolean> {
-  const input = `${Buffer.from(configuration).toString('base64')}\n${authkey}\n`;
+  const input = `${Buffer.from(configuration).toString('base64')}\n${authkey}\n${enabledUnits.join(' ')}\n`;
   const command = { script: INSTALL_SCRIPT, input, timeoutSeconds: STOP_TIMEOUT_SECONDS };
   return reportReset(session, node, await runOnHost(session, node, command), 'start the cluster');
 }

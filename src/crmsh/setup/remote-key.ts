@@ -1,6 +1,8 @@
 /** The key that the nodes share with all remote and guest nodes. Its owner can run any agent as root on those. */
+
 import { randomBytes } from 'node:crypto';
 import { describeFailure } from '../../system/ssh/host-command.ts';
+import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -18,11 +20,12 @@ const READ_KEY = `${FIND_KEY}
 if [ -n "$certificate" ]; then echo ${CERTIFICATE}; elif [ -s "$key" ]; then base64 -w0 "$key"; fi`;
 
 /** Pacemaker's controller reads the key as a member of haclient. */
-const WRITE_KEY = `${FIND_KEY}
+const formatKeyWrite = (bytes: number): string => `${FIND_KEY}
+${REPLACE_FILE}
 set -e; umask 077
 group=root; ! getent group haclient >/dev/null || group=haclient
 [ -d "$(dirname "$key")" ] || install -d -m 750 -g $group "$(dirname "$key")"
-base64 -d >"$key.new"; chgrp $group "$key.new"; chmod 640 "$key.new"; sync "$key.new"; mv "$key.new" "$key"`;
+base64 -d | replace_file "$key" 640 ${bytes} :$group`;
 
 /** Returns the key in base64, empty if the host has none. Prints the error if this fails. */
 export async function readKey(session: Session, host: ClusterHost): Promise<string | undefined> {
@@ -37,7 +40,10 @@ export async function writeKey(
   hosts: readonly ClusterHost[],
   key: string,
 ): Promise<boolean> {
-  const results = await runOnHosts(session, hosts, { script: WRITE_KEY, input: key });
+  const results = await runOnHosts(session, hosts, {
+    script: formatKeyWrite(Buffer.byteLength(key, 'base64')),
+    input: key,
+  });
   return reportFailures(session, hosts, results, 'write the key of Pacemaker Remote');
 }
 

@@ -1,14 +1,14 @@
 /** A command for `sh`. */
 export interface HostCommand {
-  /** Name or address of another host. Absent for this host. */
+  /** Name or address of another host, also as `USER@HOST`. Absent for this host. */
   readonly host?: string;
   readonly script: string;
   readonly input?: string | Uint8Array;
   readonly timeoutSeconds?: number;
   /** Whether the command uses the terminal, as an editor does. It then has no output here. */
   readonly usesTerminal?: boolean;
-  /** Whether ssh may ask for a password at the terminal. */
-  readonly allowsPassword?: boolean;
+  /** ssh runs as this local account, and may ask for a password at the terminal. The script does not get sudo. */
+  readonly passwordLogin?: { readonly account: string };
 }
 
 export interface HostResult {
@@ -17,6 +17,11 @@ export interface HostResult {
   readonly output: string;
   readonly errors: string;
 }
+
+export const UNKNOWN_STATUS = 255;
+
+/** After a timeout or a lost connection, the command may have run, may still run, or may not have begun. */
+export const isUnknownResult = ({ status }: HostResult): boolean => status === UNKNOWN_STATUS;
 
 /** Executes a command. Tests pass their own hosts. */
 export type CommandRunner = (command: HostCommand) => Promise<HostResult>;

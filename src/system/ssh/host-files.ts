@@ -12,7 +12,19 @@ const optionalHost = (host: string | undefined) => (host === undefined ? {} : { 
 export const readHostFile = (runCommand: CommandRunner, { host, path }: HostFile): Promise<HostResult> =>
   runCommand({ ...optionalHost(host), script: `cat -- ${quoteForShell(path)}` });
 
-/** Replaces a file, so that no reader sees a part of it. Creates its folder if necessary. Without `mode`, the file keeps its permissions. */
+/**
+ * Defines `replace_file PATH MODE BYTES [OWNER]` for a script. It writes its input so that neither a reader nor a power cut finds a part
+ * of the file. A lost connection looks like the end of the input, so it counts the bytes. It follows no link that the owner of the
+ * folder has planted.
+ */
+export const REPLACE_FILE = `replace_file() (
+  umask 077; new=$1.new.$$; trap 'rm -f "$new"' EXIT
+  mkdir -p -m 755 "$(dirname "$1")" && rm -f "$new" && set -C && exec 3>"$new" && cat >&3 || exit
+  [ "$(wc -c <"$new")" = "$3" ] || { echo "$1 has not arrived whole" >&2; exit 1; }
+  { [ -z "$4" ] || chown "$4" /dev/fd/3; } && chmod "$2" /dev/fd/3 && sync "$new" && mv -T "$new" "$1" && sync "$(dirname "$1")"
+)`;
+
+/** Replaces a file. Creates its folder if necessary. Without `mode`, the file keeps its permissions. */
 export function writeHostFile(
   runCommand: CommandRunner,
   { host, path, content, mode }: HostFile & { readonly content: string | Uint8Array; readonly mode?: string },
@@ -28,7 +40,7 @@ export function writeHostFile(
     });
   const newMode = mode ?? '"$(stat -L -c %a "$file" 2>/dev/null || echo 644)"';
   const script = `file=${quoteForShell(path)}
-umask 077
-mkdir -p -m 755 "\${file%/*}" && cat > "$file.new" && chmod ${newMode} "$file.new" && mv "$file.new" "$file"`;
+${REPLACE_FILE}
+replace_file "$file" ${newMode} ${Buffer.byteLength(content)}`;
   return runCommand({ ...optionalHost(host), script, input: content });
 }

@@ -1,8 +1,13 @@
-/** Executes commands on this host, or on others over ssh. */
-import { spawn, spawnSync } from 'node:child_process';
-import type { HostCommand, HostResult } from './host-command.ts';
+/** Executes commands on this host, or on others over ssh. A command of root runs as root there, if necessary through sudo. */
+import { spawnSync } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
+import { type HostCommand, type HostResult, quoteForShell, UNKNOWN_STATUS } from './host-command.ts';
+import { type Login, listLogins, USERS_FILE } from './logins.ts';
+import { type AccountIds, runProgram } from './run-program.ts';
 
 const SSH_OPTIONS = [
+  '-T',
   '-oConnectTimeout=10',
   '-oServerAliveInterval=5',
   '-oStrictHostKeyChecking=accept-new',
@@ -11,97 +16,123 @@ const SSH_OPTIONS = [
   `-oControlPath=~/.ssh/crm-%C-${process.pid}`,
 ];
 
-/** A prompt would block a command that runs on several hosts. */
-const WITHOUT_PROMPT = '-oBatchMode=yes';
+/** A new connection takes up to two seconds, so all commands share one. That of a killed process closes after ten minutes. */
+const SHARE_CONNECTION = ['-oControlMaster=auto', '-oControlPersist=600'];
 
 /** The administrator's commands, which the search path of a non-interactive session can lack. */
 const SEARCH_PATH = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:$PATH; export PATH';
 
-const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
-const DEFAULT_TIMEOUT_SECONDS = 120;
+/**
+ * The login shell can be zsh or csh, which read a script differently. So it gets only this line, and the script is the first line of the
+ * input. A command of the administrator can rely on bash if that is the shell of root. sudo deletes the two variables.
+ */
+const LAUNCHER = `sh -c 'read -r script || exit; export SSH_CONNECTION="$0" CRM_LOGIN="$1"; case $SHELL in */bash) set bash --norc;; *) set sh;; esac; exec "$@" -c "$(echo "$script" | base64 -d)"' "$SSH_CONNECTION" "$USER"`;
+
+/** The output before this line is a greeting of the login shell. */
+const BEGIN = '-- crm: begin of the output --';
+
+/** Another account would not help. */
+const NETWORK_ERROR = /^ssh: (?:connect to|Could not resolve)|timed out|no result within/m;
+const LOGIN_TIMEOUT_SECONDS = 60;
+
+interface Connection {
+  readonly destination: string;
+  readonly ids: AccountIds;
+  readonly usesSudo: boolean;
+}
 
 /** Open and pending connections, by host. */
-const connections = new Map<string, Promise<void>>();
+const connections = new Map<string, Promise<Connection | HostResult>>();
+const sharedConnections = new Map<string, Connection>();
 
-/** A new connection takes up to two seconds, so all commands of this process share one. */
-function shareConnection(host: string): Promise<void> {
-  if (connections.size === 0) process.once('exit', closeConnections);
-  const connection = connections.get(host) ?? openConnection(host);
-  connections.set(host, connection);
+const isRoot = (): boolean => process.getuid?.() === 0;
+
+/** Never rejects. On another host, `$CRM_LOGIN` is the account of the login, and `$SUDO_USER` is as on this host. */
+export async function runCommand(command: HostCommand): Promise<HostResult> {
+  const { host, script, passwordLogin } = command;
+  if (host === undefined) return runProgram(['sh', '-c', `${SEARCH_PATH}\n${script}`], command);
+  if (passwordLogin !== undefined)
+    return runOverSsh(await prepareLogin({ destination: host, ...passwordLogin }), command);
+  const pending = connections.get(host) ?? connect(host);
+  connections.set(host, pending);
+  const connection = await pending;
+  if ('destination' in connection) return runOverSsh(connection, command);
+  connections.delete(host);
   return connection;
 }
 
-async function openConnection(host: string): Promise<void> {
-  // If this process is killed, the connection closes itself after ten idle minutes.
-  const isOpen = await runSsh([WITHOUT_PROMPT, '-oControlMaster=yes', '-oControlPersist=600', '-fN', host]);
-  // Without it, the next command opens a connection of its own and reports the reason if this fails.
-  if (!isOpen) connections.delete(host);
+/** Returns the first login that leads to root, or the failures of all. */
+async function connect(destination: string): Promise<Connection | HostResult> {
+  const users = await readFile(USERS_FILE, 'utf8').catch(() => '');
+  const logins = isRoot()
+    ? listLogins(destination, { hostName: hostname(), sudoUser: process.env.SUDO_USER, users })
+    : [{ account: undefined, destination }];
+  const errors = new Set<string>();
+  let unprivileged: Connection | undefined;
+  for (const login of logins) {
+    const connection = await prepareLogin(login);
+    const result = await logIn(connection);
+    if (result.status === 0 && (!isRoot() || result.output.trim() === '0')) return connection;
+    if (result.status === 0) {
+      const elevated = { ...connection, usesSudo: true };
+      const sudo = await runOverSsh(elevated, { script: ':', timeoutSeconds: LOGIN_TIMEOUT_SECONDS });
+      if (sudo.status === 0) return elevated;
+      errors.add(
+        `${login.destination} needs sudo without a password: ${sudo.errors.trim().split('\n').at(-1)}`,
+      );
+      // `crm_report --user` collects the files that this account can read.
+      if (login.account === undefined && login.destination === destination) unprivileged = connection;
+    } else errors.add(result.errors.trim());
+    if (NETWORK_ERROR.test(result.errors)) break;
+  }
+  return unprivileged ?? { status: UNKNOWN_STATUS, output: '', errors: `${[...errors].join('\n')}\n` };
+}
+
+async function prepareLogin({ account, destination }: Login): Promise<Connection> {
+  const entry = account && isRoot() ? (await runProgram(['getent', 'passwd', '--', account], {})).output : '';
+  const [, , uid, gid] = entry.split(':');
+  return {
+    destination,
+    ids: gid === undefined ? {} : { uid: Number(uid), gid: Number(gid) },
+    usesSudo: false,
+  };
+}
+
+/** The output is the id of the user. */
+async function logIn(connection: Connection): Promise<HostResult> {
+  if (sharedConnections.size === 0) process.once('exit', closeConnections);
+  sharedConnections.set(`${connection.ids.uid} ${connection.destination}`, connection);
+  const command = { script: 'id -u', timeoutSeconds: LOGIN_TIMEOUT_SECONDS };
+  const result = await runOverSsh(connection, command, SHARE_CONNECTION);
+  // A home folder can be read-only.
+  return /unix_listener|muxserver_listen/.test(result.errors) ? runOverSsh(connection, command) : result;
 }
 
 function closeConnections(): void {
-  for (const host of connections.keys())
-    spawnSync('ssh', [...SSH_OPTIONS, '-Oexit', host], { stdio: 'ignore' });
+  for (const { destination, ids } of sharedConnections.values())
+    spawnSync('ssh', [...SSH_OPTIONS, '-Oexit', '--', destination], { stdio: 'ignore', ...ids });
 }
 
-/** Returns whether `ssh` succeeded. Its output must not be a pipe, which the open connection would keep open. */
-const runSsh = (args: readonly string[]): Promise<boolean> =>
-  new Promise(resolve => {
-    const child = spawn('ssh', [...SSH_OPTIONS, ...args], { stdio: 'ignore' });
-    child.on('error', () => resolve(false));
-    child.on('exit', status => resolve(status === 0));
-  });
-
-function getProgram({ host, script, allowsPassword = false }: HostCommand): readonly string[] {
-  const text = `${SEARCH_PATH}\n${script}`;
-  if (host === undefined) return ['sh', '-c', text];
-  return ['ssh', ...(allowsPassword ? [] : [WITHOUT_PROMPT]), ...SSH_OPTIONS, host, text];
+async function runOverSsh(
+  { destination, ids, usesSudo }: Connection,
+  command: HostCommand,
+  options: readonly string[] = [],
+): Promise<HostResult> {
+  const { SUDO_USER: person } = process.env;
+  const script = `echo '${BEGIN}'; echo '${BEGIN}' >&2; ${person ? `export SUDO_USER=${quoteForShell(person)}` : 'unset SUDO_USER'}; ${SEARCH_PATH}\n${command.script}`;
+  const parts = [Buffer.from(script).toString('base64'), '\n', command.input ?? ''];
+  // A prompt would block a command that runs on several hosts.
+  const prompt = command.passwordLogin === undefined ? ['-oBatchMode=yes'] : [];
+  const launcher = `exec ${usesSudo ? 'sudo -n -H ' : ''}${LAUNCHER}`;
+  const { status, output, errors } = await runProgram(
+    ['ssh', ...prompt, ...SSH_OPTIONS, ...options, '--', destination, launcher],
+    { ...command, input: Buffer.concat(parts.map(part => Buffer.from(part))) },
+    ids,
+  );
+  // The script has not run: root's key on a cloud image only prints the name of the right account.
+  if (!output.includes(BEGIN)) return { status: UNKNOWN_STATUS, output: '', errors: `${output}${errors}` };
+  return { status, output: removeGreeting(output), errors: removeGreeting(errors) };
 }
 
-/** Never rejects: a command that cannot be started or takes too long has the status of `ssh` without a connection. */
-export async function runCommand(command: HostCommand): Promise<HostResult> {
-  if (command.host !== undefined && command.allowsPassword !== true) await shareConnection(command.host);
-  return execute(command);
-}
-
-function execute(command: HostCommand): Promise<HostResult> {
-  const { input, usesTerminal = false, timeoutSeconds = DEFAULT_TIMEOUT_SECONDS } = command;
-  const [program, ...args] = getProgram(command);
-  return new Promise(resolve => {
-    const child = spawn(program ?? '', args, { stdio: usesTerminal ? 'inherit' : 'pipe' });
-    const output: Buffer[] = [];
-    const errors: Buffer[] = [];
-    let size = 0;
-    let failure: string | undefined;
-    const fail = (message: string) => {
-      failure ??= message;
-      child.kill('SIGKILL');
-    };
-    const collect = (chunks: Buffer[]) => (chunk: Buffer) => {
-      size += chunk.length;
-      if (size > MAX_OUTPUT_BYTES) fail('the command printed too much');
-      else chunks.push(chunk);
-    };
-    const timer = usesTerminal
-      ? undefined
-      : setTimeout(() => fail(`no result within ${timeoutSeconds} s`), timeoutSeconds * 1000);
-    const finish = (status: number | null) => {
-      clearTimeout(timer);
-      const message = Buffer.concat(errors).toString();
-      resolve({
-        status: failure === undefined ? (status ?? 255) : 255,
-        output: Buffer.concat(output).toString(),
-        errors: failure === undefined ? message : `${message}${failure}\n`,
-      });
-    };
-    child.stdout?.on('data', collect(output));
-    child.stderr?.on('data', collect(errors));
-    // The command may end without reading its input.
-    child.stdin?.on('error', () => undefined);
-    child.stdin?.end(input);
-    child.on('error', error => {
-      failure ??= error.message;
-      finish(null);
-    });
-    child.on('close', finish);
-  });
-}
+const removeGreeting = (text: string): string =>
+  text.includes(BEGIN) ? text.slice(text.indexOf(BEGIN) + BEGIN.length + 1) : text;
