@@ -35,3 +35,13 @@ test('a host whose test did not finish is an error', () => {
   assert.equal(reportFencingTest(session, ['node2'], [unfinished]), false);
   assert.match(takeErrors(), /node1: the test of the fence devices did not finish/);
 });
+
+test('a node whose peer could not be asked is not checked, and not without a device', () => {
+  const stopped = { host: 'node2', lines: ['inactive pacemaker', 'tested'] };
+  for (const answers of [[outputs[0]], [outputs[0], stopped]]) {
+    const { session, takeOutput, takeErrors } = createTestSession(() => Promise.reject(new Error('unused')));
+    reportFencingTest(session, ['node1', 'node2'], answers);
+    assert.match(takeOutput(), /node1: not checked, because node2 could not test the devices/);
+    assert.equal(takeErrors(), '');
+  }
+});

@@ -19,7 +19,7 @@ interface TestOutput {
 }
 
 /**
- * Prints for each node which devices can fence it, and from which other nodes. Returns whether every node can be fenced.
+ * Prints for each node which devices can fence it, and from which other nodes. Returns whether the test has found no fault.
  * Without any device, the check of the cluster's options reports the problem.
  */
 export function reportFencingTest(
@@ -28,6 +28,7 @@ export function reportFencingTest(
   outputs: readonly TestOutput[],
 ): boolean {
   const has = (output: TestOutput, line: string) => output.lines.includes(line);
+  const isComplete = (output: TestOutput) => has(output, 'tested') && !has(output, 'inactive pacemaker');
   const devices = new Set(
     outputs.flatMap(({ lines }) => lines.flatMap(line => /^(?:works|fails) (\S+)/.exec(line)?.[1] ?? [])),
   );
@@ -52,7 +53,12 @@ export function reportFencingTest(
       );
       return users.length === 0 ? [] : [`${device} (from ${users.map(({ host }) => host).join(', ')})`];
     });
+    const untested = nodes.filter(
+      name => name !== node && !outputs.some(output => output.host === name && isComplete(output)),
+    );
     if (working.length > 0) session.writeLine(`  ${node}: ${working.join(', ')}`);
+    else if (untested.length > 0)
+      session.writeLine(`  ${node}: not checked, because ${untested.join(', ')} could not test the devices`);
     else ok = session.error(`${node}: no other node has a working fence device for it`);
   }
   return ok;
