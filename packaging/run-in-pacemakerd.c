@@ -76,6 +76,7 @@ static bool send_request(int connection, int count, char **arguments) {
   for (const char *const *name = AGENT_VARIABLES; *name; name++) {
     if (getenv(*name)) fprintf(text, "%c%s=%s", 0, *name, getenv(*name));
   }
+  if (getenv("SUDO_USER")) fprintf(text, "%cSUDO_USER=%s", 0, getenv("SUDO_USER"));
   if (fclose(text) != 0) return false;
   for (ssize_t sent; length > 0; length -= sent, request += sent) {
     sent = send(connection, request, length, MSG_NOSIGNAL);

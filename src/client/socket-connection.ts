@@ -53,7 +53,9 @@ class SocketConnection implements Connection {
     this.#stream = stream;
     this.#timeout = timeout;
     stream.open({ line: line => this.#handleLine(line), closed: () => this.#handleClose() });
-    stream.send(encodeVersioned('client socket', { hello: name, for: user }));
+    stream.send(
+      encodeVersioned('client socket', { hello: name, for: user, sudoUser: process.env.SUDO_USER }),
+    );
   }
 
   request: Connection['request'] = request => {

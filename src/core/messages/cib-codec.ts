@@ -77,6 +77,7 @@ function encodeWrite({ call, request, identity, sentAt, zoneOffset, validAt }: C
     cib_user: identity.user,
     cib_groups: identity.groups.length === 0 ? undefined : identity.groups.join(','),
     cib_clientname: identity.name,
+    'sudo-user': identity.sudoUser,
     cib_clientpid: identity.pid,
     at: sentAt,
     zone: zoneOffset,
@@ -209,6 +210,7 @@ function decodeWrite(xml: XmlElement): CibWriteMessage | undefined {
     groups: attribute(xml, 'cib_groups')?.split(',') ?? [],
     ...(pid === undefined ? {} : { pid: Number(pid) }),
     ...text('name', 'cib_clientname'),
+    ...text('sudoUser', 'sudo-user'),
   };
   const sentAt = instant(Number(attribute(xml, 'at') ?? 0));
   const zone = attribute(xml, 'zone');

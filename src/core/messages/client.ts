@@ -30,8 +30,16 @@ export const CLIENT_IDENTITY = USER.extend({
   pid: optional(COUNT),
   /** Name sent by the client, for logs and for `origin` in the history: crm_resource, crm_mon … */
   name: optional(TEXT),
+  /** The person who has become root, for the event history. It has no effect on permissions. */
+  sudoUser: optional(TEXT),
 });
 export type ClientIdentity = TypeOf<typeof CLIENT_IDENTITY>;
+
+/** Adds the client's variable `SUDO_USER`. Only root may name a person: another account could blame a colleague. */
+export const addSudoUser = (identity: ClientIdentity, sudoUser: unknown): ClientIdentity =>
+  identity.user === 'root' && typeof sudoUser === 'string' && /^[\p{L}\p{N}_.@$\\ -]{1,256}$/u.test(sudoUser)
+    ? { ...identity, sudoUser }
+    : identity;
 
 export const CIB_REQUEST = CIB_CALL.extend({
   /** Use the local copy of the CIB, even if the peers have not agreed on it. */

@@ -8,6 +8,7 @@ import { TEXT } from '../../core/base/shape.ts';
 import { isUnrestricted } from '../../core/cib/access/permissions.ts';
 import type { ClientId, SupervisorEvent } from '../../core/daemons/contract.ts';
 import {
+  addSudoUser,
   type ClientIdentity,
   type ClientReply,
   type ClientRequest,
@@ -204,11 +205,11 @@ export function identifyClient(
   ownUser?: string,
 ): ClientIdentity | undefined {
   const decoded = decodeMessage(line);
-  const greeting: { readonly hello?: unknown; readonly for?: unknown } =
+  const greeting: { readonly hello?: unknown; readonly for?: unknown; readonly sudoUser?: unknown } =
     decoded.ok && decoded.value instanceof Object ? decoded.value : {};
   const name = typeof greeting.hello === 'string' ? greeting.hello.slice(0, MAX_NAME_LENGTH) : '';
   const identity = { ...peer, name: name === '' || TEXT.check(name) !== undefined ? 'unknown' : name };
-  if (greeting.for === undefined) return identity;
+  if (greeting.for === undefined) return addSudoUser(identity, greeting.sudoUser);
   const isAllowed =
     (isUnrestricted(peer.user) || peer.user === ownUser) && USER.check(greeting.for) === undefined;
   return isAllowed ? { ...identity, ...(greeting.for as User) } : undefined;

@@ -8,7 +8,7 @@
 import { isUtf8 } from 'node:buffer';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hasForbiddenCharacter } from '../../core/base/text.ts';
-import type { ClientIdentity } from '../../core/messages/client.ts';
+import { addSudoUser, type ClientIdentity } from '../../core/messages/client.ts';
 import { findVersionProblem } from '../../core/model/formats.ts';
 import { authenticate } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
@@ -109,5 +109,5 @@ export function parseCommand(request: string, identity: ClientIdentity): Command
   );
   const problem = findVersionProblem('command socket', Number(version));
   if (problem !== undefined) throw new Error(problem);
-  return { name, args, environment, identity: { ...identity, name } };
+  return { name, args, environment, identity: addSudoUser({ ...identity, name }, environment.SUDO_USER) };
 }

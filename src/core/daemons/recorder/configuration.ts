@@ -76,7 +76,11 @@ export function describeWrite(write: ConfigurationWrite): Fact | undefined {
   const drop = describeDrop(before.objects.get(keys[0] ?? ''), after.objects.get(keys[0] ?? ''));
   return {
     kind: 'configuration',
-    ...{ user: identity.user, client: toPrintableLine(identity.name ?? 'unknown'), node: origin },
+    ...{
+      user: identity.sudoUser ?? identity.user,
+      client: toPrintableLine(identity.name ?? 'unknown'),
+      node: origin,
+    },
     subjects: keys
       .slice(0, MAX_SUBJECTS)
       .map(key => (after.objects.get(key) ?? before.objects.get(key))?.id ?? key),

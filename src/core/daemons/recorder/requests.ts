@@ -40,9 +40,18 @@ export function answerRequest(turn: Turn, identity: ClientIdentity, body: Events
   return { ok: true, output: encodeEvents(events) };
 }
 
-function reportRequest(turn: Turn, { user, name = 'unknown' }: ClientIdentity, request: Request): void {
+function reportRequest(
+  turn: Turn,
+  { user, sudoUser, name = 'unknown' }: ClientIdentity,
+  request: Request,
+): void {
   reportFact(turn, {
-    ...({ kind: 'request', user, client: toPrintableLine(name), node: turn.env.node.name } as const),
+    ...({
+      kind: 'request',
+      user: sudoUser ?? user,
+      client: toPrintableLine(name),
+      node: turn.env.node.name,
+    } as const),
     text: toPrintableLine(request.text, MAX_TEXT_LENGTH),
     details: toPrintableLine(request.details ?? '', MAX_TEXT_LENGTH),
     subjects: request.subjects.slice(0, MAX_SUBJECTS).map(subject => toPrintableLine(subject)),
