@@ -1,14 +1,16 @@
 /**
- * `run-tests.ts short|long [--list]`: runs one of the two parts of the tests that need no root. Each test is in exactly one
- * part: it is short unless it is named here.
+ * `run-tests.ts PART [--list]` runs a part of the tests. Each test that needs no root is `short` unless it is named here as `long`.
+ * These two parts append their skipped tests to the file SKIPPED_TESTS, and the part `skipped` runs those.
+ * `lab` has the tests on several hosts that CI runs, and `all-labs` has all.
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, globSync } from 'node:fs';
+import { appendFileSync, existsSync, globSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { isFailed, type Job, printTotal, type Result, readJsonLines, runJobs } from './tests/jobs.ts';
+import { listAllLabJobs, listLabJobsOfCommit } from './tests/lab-jobs.ts';
 
 const PARALLEL_FILES = globSync([
   'src/**/*.test.ts',
-  'packaging/*.test.ts',
+  '{packaging,scripts}/**/*.test.ts',
   'test/{corpus,fuzz,manual,models,mutants,twin}/**/*.test.ts',
 ]).sort();
 
@@ -38,35 +40,69 @@ const LONG_TITLES = new Map([
   ['test/twin/replay.test.ts', /^(?!primitive-)\S+ runs as on Pacemaker$/],
 ]);
 
-/** Each run ends with a list of its skipped tests. */
-const REPORTERS = ['spec', './scripts/list-skipped-tests.cjs'].flatMap(name => [
-  `--test-reporter=${name}`,
-  '--test-reporter-destination=stdout',
-]);
+/** Loading the source costs more than most tests. The tests in these folders change no state of their process, so they share one. */
+const SHARED_PROCESS =
+  /^(src\/core\/daemons|src\/core|src\/sim\/remote|src\/sim|src\/planning|src\/page|src\/crmsh|src\/tools|test\/twin|test\/corpus)\//;
 
-/** The arguments of each call of `node --test`. */
-function listRuns(isLong: boolean): readonly (readonly string[])[] {
-  const select = (files: readonly string[]): readonly string[] =>
-    files.filter(file => !LONG_TITLES.has(file) && LONG_FILES.includes(file) === isLong);
-  // By default, Node.js leaves one processor idle.
-  const parallel = `--test-concurrency=${availableParallelism()}`;
-  const patterns = [...LONG_TITLES.values()].map(
-    title => `--test-${isLong ? 'name' : 'skip'}-pattern=${title}`,
-  );
+/** Tests on hosts mostly wait. */
+const PARALLEL_LABS = 3;
+
+interface Stage {
+  readonly jobs: readonly Job[];
+  readonly concurrency: number;
+}
+
+function listStages(isLong: boolean): readonly Stage[] {
+  const toJobs = (all: readonly string[]): Job[] => {
+    const selected = all.filter(file => !LONG_TITLES.has(file) && LONG_FILES.includes(file) === isLong);
+    const groups = Map.groupBy(selected, file => (isLong ? file : (SHARED_PROCESS.exec(file)?.[1] ?? file)));
+    return [...groups]
+      .map(([name, files]) => ({ name, files }))
+      .sort((a, b) => b.files.length - a.files.length);
+  };
+  const mixed = [...LONG_TITLES].map(([name, title]) => ({
+    name,
+    files: [name],
+    options: [`--test-${isLong ? 'name' : 'skip'}-pattern=${title}`],
+  }));
   return [
-    [parallel, ...select(PARALLEL_FILES)],
-    [parallel, ...patterns, ...LONG_TITLES.keys()],
-    ['--test-concurrency=1', ...select(SERIAL_FILES)],
+    { jobs: [...mixed, ...toJobs(PARALLEL_FILES)], concurrency: availableParallelism() },
+    { jobs: toJobs(SERIAL_FILES), concurrency: 1 },
   ];
 }
 
-const [part, option] = process.argv.slice(2);
-if (part !== 'short' && part !== 'long') throw new Error('the first argument is short or long');
+function listSkippedJobs(): Job[] {
+  const groups = Map.groupBy(readJsonLines<Result>(process.env.SKIPPED_TESTS ?? ''), ({ files }) =>
+    files.join(' '),
+  );
+  return [...groups].map(([name, tests]) => ({
+    name,
+    files: name.split(' '),
+    options: tests.map(({ outerTitle }) => `--test-name-pattern=^${RegExp.escape(outerTitle)}$`),
+  }));
+}
+
+const PARTS = new Map<string, () => readonly Stage[]>([
+  ['short', () => listStages(false)],
+  ['long', () => listStages(true)],
+  ['skipped', () => [{ jobs: listSkippedJobs(), concurrency: 2 }]],
+  ['lab', () => [{ jobs: listLabJobsOfCommit(), concurrency: PARALLEL_LABS }]],
+  ['all-labs', () => [{ jobs: listAllLabJobs(), concurrency: 2 }]],
+]);
+
+const [part = '', option] = process.argv.slice(2);
+const stages = PARTS.get(part)?.();
+if (stages === undefined) throw new Error(`the first argument is one of: ${[...PARTS.keys()].join(', ')}`);
 const missing = [...LONG_FILES, ...LONG_TITLES.keys()].find(file => !existsSync(file));
 if (missing !== undefined) throw new Error(`${missing} does not exist: correct ${import.meta.filename}`);
 
-for (const words of listRuns(part === 'long')) {
-  if (option === '--list') console.log(words.join('\n'));
-  else if (spawnSync(process.execPath, ['--test', ...REPORTERS, ...words], { stdio: 'inherit' }).status !== 0)
-    process.exit(1);
+if (option === '--list') {
+  for (const { files } of stages.flatMap(({ jobs }) => jobs)) console.log(files.join('\n'));
+} else {
+  const results: Result[] = [];
+  for (const { jobs, concurrency } of stages) results.push(...(await runJobs(jobs, concurrency)));
+  const list = part === 'short' || part === 'long' ? process.env.SKIPPED_TESTS : undefined;
+  for (const result of results) if (list && result.skip) appendFileSync(list, `${JSON.stringify(result)}\n`);
+  printTotal(results);
+  if (results.some(isFailed)) process.exitCode = 1;
 }

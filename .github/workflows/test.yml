@@ -8,5 +8,13 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v4
+        with:
+          # Tests of upgrades build the released commits.
+          fetch-depth: 0
+      - name: Get Pacemaker's scheduler cases
+        run: |
+          git clone --depth 1 --branch Pacemaker-3.0.2 https://github.com/ClusterLabs/pacemaker "$RUNNER_TEMP/pacemaker"
+          echo "PACEMAKER_SOURCE=$RUNNER_TEMP/pacemaker" >>"$GITHUB_ENV"
       - run: npm test
       - run: npm run test:long
+      - run: node_modules/node/bin/node scripts/tests/commit-seeds.ts

@@ -3,7 +3,18 @@
  * docs/internals/lab.md.
  */
 import { execFile, execFileSync, spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  cpSync,
+  existsSync,
+  globSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -51,7 +62,7 @@ export class Hosts {
   /** The state and the disks of the hosts. */
   readonly #folder = `/run/lab-test-${process.pid}`;
   readonly #environment: NodeJS.ProcessEnv;
-  #loopDevice: string | undefined;
+  readonly #loopDevices: number[] = [];
 
   private constructor(count: number, sharedFolder = mkdtempSync(join(tmpdir(), 'lab-'))) {
     this.names = Array.from({ length: count }, (_, index) => `node${index + 1}`);
@@ -119,13 +130,17 @@ export class Hosts {
     await this.executeOnAll(`mkdir -p $(dirname ${path}) && cp ${file} ${path}`);
   }
 
-  /** Creates a block device that all hosts have as `SHARED_DISK`, also after a boot. */
-  async addSharedDisk(): Promise<void> {
-    const file = join(this.sharedFolder, 'disk');
-    execFileSync('truncate', ['-s', '16M', file]);
-    this.#loopDevice = execFileSync('losetup', ['-f', '--show', file], { encoding: 'utf8' }).trim();
-    execFileSync('cp', ['-a', this.#loopDevice, join(this.sharedFolder, 'device')]);
-    await this.executeOnAll(`cp -a ${this.sharedFolder}/device ${SHARED_DISK}`);
+  /** Creates a block device that all hosts have at `path`, also after a boot. Returns its path on the machine. */
+  async addSharedDisk(path = SHARED_DISK, size = '16M'): Promise<string> {
+    const file = join(this.sharedFolder, `disk${this.#loopDevices.length}`);
+    execFileSync('truncate', ['-s', size, file]);
+    const device = execFileSync('losetup', ['-f', '--show', file], { encoding: 'utf8' }).trim();
+    // The kernel removes a detached device at its last close, so also after a kill of the test.
+    this.#loopDevices.push(openSync(device, 'r'));
+    execFileSync('losetup', ['-d', device]);
+    execFileSync('cp', ['-a', '--remove-destination', device, join(this.sharedFolder, 'device')]);
+    await this.executeOnAll(`cp -a ${this.sharedFolder}/device ${path}`);
+    return device;
   }
 
   /** Lets root log in from each host to the others. */
@@ -181,21 +196,26 @@ export class Hosts {
 
   async stop(): Promise<void> {
     await this.control('down');
-    if (this.#loopDevice !== undefined) execFileSync('losetup', ['-d', this.#loopDevice]);
+    for (const descriptor of this.#loopDevices.splice(0)) closeSync(descriptor);
     rmSync(this.sharedFolder, { recursive: true, force: true });
   }
 }
 
-/** Builds a package and returns its path. */
+let packageCache = process.env.PACKAGE_CACHE;
+
+/** Puts a package into the folder and returns its path. Each is built once for a process, or for all with the same `PACKAGE_CACHE`. */
 export function buildPackage(
   folder: string,
   version: string,
   format: 'deb' | 'rpm' = 'deb',
   role: 'cluster' | 'remote' = 'cluster',
 ): string {
-  const script = join(PROJECT, 'packaging/package.ts');
+  if (packageCache === undefined) {
+    packageCache = mkdtempSync(join(tmpdir(), 'package-'));
+    process.once('exit', () => rmSync(packageCache, { recursive: true }));
+  }
+  const output = join(packageCache, `${role}-${version}-${format}`);
   const words = [
-    script,
     '--fast',
     '--role',
     role,
@@ -204,11 +224,20 @@ export function buildPackage(
     '--version',
     version,
     '--output',
-    folder,
+    `${output}.new`,
   ];
-  return /^(.*): [\d.]+ MiB$/m.exec(
-    execFileSync(process.execPath, words, { encoding: 'utf8' }),
-  )?.[1] as string;
+  const buildOnce = ['sh', '-c', '[ -d "$0" ] || { "$@" && mv "$0.new" "$0"; }', output];
+  execFileSync('flock', [
+    `${output}.lock`,
+    ...buildOnce,
+    process.execPath,
+    join(PROJECT, 'packaging/package.ts'),
+    ...words,
+  ]);
+  const [name] = globSync(`pacemaker-ts*.${format}`, { cwd: output });
+  for (const entry of readdirSync(output))
+    cpSync(join(output, entry), join(folder, entry), { recursive: true });
+  return join(folder, name);
 }
 
 export async function waitUntil(

@@ -1,5 +1,4 @@
-import { copyFileSync, existsSync, globSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { copyFileSync, existsSync, globSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import manifest from '../../package.json' with { type: 'json' };
@@ -27,24 +26,16 @@ export function testOnHosts(
   });
 }
 
-const presentPackages = new Map<string, string>();
-
 /** A package in the folder that the environment variable `PACEMAKER_PACKAGES` names. Tests use it, and build none. */
 export function findBuiltPackage(name: string, format = 'deb'): string | undefined {
   const folder = process.env.PACEMAKER_PACKAGES;
   return folder && globSync(join(folder, `${name}[_-][0-9]*.${format}`))[0];
 }
 
-/** Builds the package of this tree once for all tests of a file. Returns its path on the hosts. */
+/** Builds the package of this tree. Returns its path on the hosts. */
 export function buildPresentPackage(hosts: Hosts, format: 'deb' | 'rpm' = 'deb'): string {
-  let file = presentPackages.get(format) ?? findBuiltPackage('pacemaker-ts', format);
-  if (file === undefined) {
-    const folder = mkdtempSync(join(tmpdir(), 'package-'));
-    process.once('exit', () => rmSync(folder, { recursive: true }));
-    file = buildPackage(folder, manifest.version, format);
-  }
-  presentPackages.set(format, file);
-  return sharePackage(hosts, file);
+  const file = findBuiltPackage('pacemaker-ts', format);
+  return file ? sharePackage(hosts, file) : buildPackage(hosts.sharedFolder, manifest.version, format);
 }
 
 export function sharePackage(hosts: Hosts, file: string): string {

@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { printTotal, runJobs } from './jobs.ts';
+
+// With this variable of an outer `node --test`, a child ignores its reporter.
+delete process.env.NODE_TEST_CONTEXT;
+
+const PASSES = "test('a', () => {});";
+for (const [title, sources, total] of [
+  [
+    'the total counts each result of a shared process',
+    [PASSES, "test('b', () => { throw 1; }); test('c', { skip: 'x' });"],
+    /^1 passed, 1 failed, 1 skipped$/,
+  ],
+  ['a file that cannot be loaded is a failure', [PASSES, 'throw 1;'], / 1 failed/],
+  ['a killed process is a failure', ['process.kill(process.pid, 9);'], / 1 failed/],
+]) {
+  test(title, async context => {
+    const folder = mkdtempSync(join(tmpdir(), 'jobs-'));
+    context.after(() => rmSync(folder, { recursive: true }));
+    const files = sources.map((_, i) => join(folder, `${i}.mjs`));
+    for (const [i, file] of files.entries())
+      writeFileSync(file, `import { test } from 'node:test'; ${sources[i]}`);
+    const log = context.mock.method(console, 'log', () => {});
+    printTotal(await runJobs([{ name: 'sample', files }], 1));
+    assert.match(log.mock.calls.at(-1).arguments[0], total);
+  });
+}
