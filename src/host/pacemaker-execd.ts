@@ -4,7 +4,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import * as executor from '../core/daemons/executor/executor.ts';
 import { createClockOffsetMeter, now } from '../system/clock.ts';
-import type { AgentRunner } from './agents/agent-runner.ts';
+import type { AgentEvent, AgentRunner } from './agents/agent-runner.ts';
 import type { AlertRunner } from './agents/alert-runner.ts';
 import { ActiveResourceStore } from './executor/active-resource-store.ts';
 import { ExecutorListener } from './executor/executor-listener.ts';
@@ -15,6 +15,8 @@ import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
+import { withMark } from './watch/process-mark.ts';
+import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 
 const LEFTOVER_POLL_MS = 50;
@@ -27,7 +29,7 @@ export interface PacemakerExecdOptions {
   readonly log: Log;
   /** Account of `pacemakerd`, if it is not that of this process. */
   readonly clientAccount?: { readonly uid: number; readonly gid: number };
-  readonly agents: (post: (event: ExecutorEvent) => void) => AgentRunner;
+  readonly agents: (post: (event: AgentEvent) => void) => AgentRunner;
   readonly alerts: (post: (event: ExecutorEvent) => void) => AlertRunner;
   /** Replaces the socket for `pacemakerd`: `pacemaker-remoted` has its executor in the same process. */
   readonly createListener?: (post: (event: ExecutorEvent) => void) => Listener;
@@ -43,6 +45,7 @@ export class PacemakerExecd {
   readonly #listener: Listener;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
+  readonly #parts: ServiceParts;
   readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
     if (event.kind === 'link-opened') this.#certificates.check();
@@ -83,7 +86,7 @@ export class PacemakerExecd {
       watch: service => this.#services.watch(service),
       unwatch: ({ resource }) => this.#services.unwatch(resource),
       'kill-service': ({ effect, ...service }) =>
-        void this.#services
+        void this.#parts
           .kill(service)
           .then(kill => this.#loop.post({ kind: 'service-killed', effect, ...kill })),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
@@ -117,29 +120,29 @@ export class PacemakerExecd {
     this.#loop = new Loop({
       machine: executor,
       performers,
-      isReading: () => this.#agents.isReading || this.#alerts.isReading,
+      isReading: () => this.#agents.isReading || this.#alerts.isReading || this.#parts.isListing,
       env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset(), remotePort }),
     });
     this.#listener =
       createListener?.(event => this.#loop.post(event)) ??
       new ExecutorListener(event => this.#loop.post(event));
-    this.#services = new ServiceWatch({
+    const services: ServicePartsOptions = {
       stateFolder: configuration.paths.agentStateFolder,
       findUnit: agent => this.#agents.findUnit(agent),
-      hint: passHint ?? (hint => this.#loop.post(hint)),
       log: (level, text) => log.write(level, text),
-    });
-    this.#agents = agents(event => {
-      if (event.kind === 'exited' || event.kind === 'spawn-failed') this.#services.endAgent(event.effect);
-      this.#loop.post(event);
-    });
+    };
+    const post = (event: ExecutorEvent) => this.#loop.post(event);
+    this.#parts = new ServiceParts(services);
+    this.#services = new ServiceWatch({ ...services, parts: this.#parts, hint: passHint ?? post });
+    this.#agents = agents(event => this.#parts.passEvent(event, post));
     this.#alerts = alerts(event => this.#loop.post(event));
   }
 
   #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
-    if (effect.startsService)
-      this.#agents.spawn(effect, create => this.#services.startService(effect.effect, effect, create));
-    else this.#agents.spawn({ ...effect, awaitsRestart: this.#services.awaitsRestart(effect.resource) });
+    const awaitsRestart = this.#services.awaitsRestart(effect.resource);
+    this.#agents.spawn({ ...effect, awaitsRestart }, create =>
+      withMark(this.#parts.beginAgent(effect), create),
+    );
   }
 
   /**

@@ -73,3 +73,17 @@ test('the DC waits for the second stop, although both take longer than one timeo
 test('a seed with all options has no violation', () => {
   assert.equal(run({ seed: 1, nodes: 2, hasExecutorOptions: true }).violation, undefined);
 });
+
+for (const [isVerified, nodes] of [
+  [false, 2],
+  [true, 1],
+])
+  test(`after a stop that stops nothing, verify-stop=${isVerified} leaves the service on ${nodes} of the nodes`, () => {
+    const cluster = createCluster(`verify-stop=${isVerified}`);
+    cluster.misbehave('shop', 'stop', 'node3', { hasStorage: false });
+    cluster.change('location shop-home shop -inf: node3');
+    cluster.run(30_000);
+    assert.equal(cluster.world.truth.activeOn('shop').size, nodes);
+    assert.equal(cluster.world.truth.roleOn('shop', 'node3') === undefined, isVerified);
+    assert.doesNotMatch(readLines(cluster), /fence|failed/);
+  });

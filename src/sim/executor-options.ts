@@ -1,7 +1,8 @@
-/** `--executor-options`: `early-monitor`, `monitor-retries` and `stop-escalation`, and the world that answers their effects. */
+/** `--executor-options`: all options of the executor, and the world that answers their effects. */
 import { Random } from '../core/base/random.ts';
 import type { ExecutorEffect, ExecutorEvent } from '../core/daemons/contract.ts';
 import type { Settings } from './settings.ts';
+import type { AgentRun, RunPlan } from './world/agents.ts';
 import type { SimNode } from './world/node.ts';
 
 export interface ExecutorOptionSettings {
@@ -11,6 +12,8 @@ export interface ExecutorOptionSettings {
   readonly missedShare: number;
   /** Of the monitors: a hint follows although the service is well. */
   readonly wrongHintShare: number;
+  /** Of the verified stops: the agent stops nothing, whatever it reports. */
+  readonly emptyStopShare: number;
 }
 
 /** The options have a `Random` of their own, so that a seed keeps its other settings. */
@@ -20,9 +23,13 @@ export function addExecutorOptions(settings: Settings): Settings {
     'early-monitor': 'true',
     'monitor-retries': String(random.pick([1, 1, 2, 3])),
     'stop-escalation': 'kill',
+    'verify-stop': 'true',
   };
   const shares = { missedShare: random.pick([0, 0, 0.3]), wrongHintShare: random.pick([0, 0.05, 0.5]) };
-  return { ...settings, executorOptions: { defaults, ...shares } };
+  return {
+    ...settings,
+    executorOptions: { defaults, ...shares, emptyStopShare: random.pick([0, 0.1, 0.4]) },
+  };
 }
 
 type Effect = Extract<ExecutorEffect, { readonly kind: 'watch' | 'unwatch' | 'kill-service' }>;
@@ -60,6 +67,19 @@ export class ServiceWatches {
     for (const resource of this.#watched)
       if (world.serviceOf(resource) === service && !this.#isMissed())
         this.#hint(resource, random.within(1, 20));
+  }
+
+  /** For an agent whose effect has `listsParts`. */
+  inspect(plan: RunPlan, { service, node, action }: AgentRun): RunPlan {
+    const { random, world } = this.#node;
+    const isEmpty = action === 'stop' && random.chance(world.settings.executorOptions?.emptyStopShare ?? 0);
+    const listParts = () =>
+      world.truth.roleOn(service, node) === undefined ? [] : [`process 1 (${service})`];
+    return {
+      ...plan,
+      ...(isEmpty && { effect: () => {} }),
+      outcome: () => ({ ...plan.outcome(), parts: listParts() }),
+    };
   }
 
   #isMissed(): boolean {

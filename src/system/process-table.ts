@@ -13,7 +13,19 @@ export interface ProcessEntry {
   readonly stateLetter: string;
   /** The first 15 characters of the name of its program. */
   readonly name: string;
+  /** The number of its controlling terminal, or 0. */
+  readonly terminal: number;
+  /**
+   * The random addresses at which the kernel has loaded its program. Only its forks share them. Absent if they are not
+   * random, or hidden from this account.
+   */
+  readonly image: string | undefined;
+  /** For one that has ended: its status as `waitpid` returns it. */
+  readonly waitStatus: number;
 }
+
+/** `PF_RANDOMIZE` in the flags of a process. */
+const HAS_RANDOM_ADDRESSES = 0x400000;
 
 /** Returns nothing if the process does not exist, or if this account cannot read the file. */
 export function readProcessFile(pid: number, name: string): string | undefined {
@@ -40,6 +52,12 @@ export function readProcess(pid: number): ProcessEntry | undefined {
     state: hasEnded ? 'ended' : field(3) === 'T' ? 'stopped' : 'running',
     stateLetter: field(3),
     name: text.slice(text.indexOf('(') + 1, text.lastIndexOf(')')),
+    terminal: Number(field(7)),
+    image:
+      Number(field(9)) & HAS_RANDOM_ADDRESSES && field(28) !== '0'
+        ? `${field(26)} ${field(28)} ${field(47)}`
+        : undefined,
+    waitStatus: Number(field(52)),
   };
 }
 

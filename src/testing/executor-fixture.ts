@@ -7,6 +7,7 @@ import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../core/mes
 export class ExecutorBench {
   state = executor.initial;
   now = 0;
+  lastSpawn: executor.Effect | undefined;
   readonly log: string[] = [];
   /** The executor's log. Errors are in `log`, too. */
   readonly messages: string[] = [];
@@ -19,6 +20,7 @@ export class ExecutorBench {
     const [state, effects] = executor.step(this.state, event, { now: instant(this.now) });
     this.state = state;
     for (const effect of effects) {
+      if (effect.kind === 'spawn') this.lastSpawn = effect;
       if (effect.kind === 'log') this.messages.push(`${effect.level} ${effect.text}`);
       if (effect.kind !== 'log' || effect.level === 'err') this.log.push(formatEffect(effect));
     }

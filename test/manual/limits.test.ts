@@ -22,7 +22,7 @@ const CONSTANTS = {
   'results that the executor keeps without `pacemakerd`':
     'core/daemons/executor/result.ts MAX_UNACKNOWLEDGED',
   '`monitor-retries`': 'core/model/executor-options.ts MAX_MONITOR_RETRIES',
-  'processes of one service that `early-monitor` watches': 'host/watch/service-watch.ts MAX_PROCESSES',
+  'processes of one service that `early-monitor` watches': 'host/watch/process-watch.ts MAX_PROCESSES',
   'alert agents that run at once': 'core/daemons/executor/alerts.ts MAX_RUNNING',
   'alerts that wait': 'core/daemons/executor/alerts.ts MAX_WAITING',
   'entries of the fencing history': 'core/daemons/fencer/operation.ts MAX_HISTORY',

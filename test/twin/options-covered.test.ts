@@ -17,6 +17,7 @@ const UNOBSERVABLE: Readonly<Record<string, string>> = {
   'early-monitor': 'Pacemaker has no such option. test/lab/executor-options.test.ts runs it.',
   'monitor-retries': 'Like early-monitor.',
   'stop-escalation': 'Like early-monitor.',
+  'verify-stop': 'Like early-monitor.',
   name: 'It is the first word of each operation.',
 };
 

@@ -238,6 +238,8 @@ export type ExecutorEvent =
       readonly signal?: string;
       readonly stdout: string;
       readonly stderr: string;
+      /** For `listsParts`: `process 812 (nginx)`, `address 10.0.0.1 on eth0`, `mount /srv`. */
+      readonly parts?: readonly string[];
     }
   | {
       readonly kind: 'spawn-failed';
@@ -249,11 +251,12 @@ export type ExecutorEvent =
   | { readonly kind: 'recorded'; readonly effect: EffectId; readonly record: FlightRecord }
   /** Something that the effect `watch` has named is gone. `reason`: `process 812 (nginx) has ended`. */
   | { readonly kind: 'hint'; readonly resource: string; readonly reason: string }
-  /** `processes`: `812 (nginx)`. `problem`: why some may still run. */
+  /** `processes`: `812 (nginx)`. `spared`: those that others may use. `problem`: why some may still run. */
   | {
       readonly kind: 'service-killed';
       readonly effect: EffectId;
       readonly processes: readonly string[];
+      readonly spared?: readonly string[];
       readonly problem?: string;
     }
   | { readonly kind: 'tick' }
@@ -288,6 +291,10 @@ export type ExecutorEffect =
       readonly resource: string;
       /** The processes that the agent leaves running are the service, for `watch` and `kill-service`. */
       readonly startsService?: true;
+      /** The processes that this stop leaves must still be found. */
+      readonly stopsService?: true;
+      /** The event `exited` has the parts of the service that exist after the agent. */
+      readonly listsParts?: true;
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

@@ -103,12 +103,17 @@ export const encodeAction = (action: RemoteAction): AttributeValues => ({
   lrmd_rsc_start_delay: action.startDelay,
   lrmd_monitors_early: action.options?.monitorsEarly,
   lrmd_kills_service: action.options?.killsService,
+  lrmd_verifies_stop: action.options?.verifiesStop,
 });
 
 function readOptions(source: XmlElement): RemoteAction['options'] {
   const monitorsEarly = readFlag(source, 'lrmd_monitors_early');
   const killsService = readFlag(source, 'lrmd_kills_service');
-  return (monitorsEarly ?? killsService) && omitUndefined({ monitorsEarly, killsService });
+  const verifiesStop = readFlag(source, 'lrmd_verifies_stop');
+  return (
+    (monitorsEarly ?? killsService ?? verifiesStop) &&
+    omitUndefined({ monitorsEarly, killsService, verifiesStop })
+  );
 }
 
 export const readAction = (source: XmlElement): RemoteAction => ({

@@ -5,13 +5,19 @@ import { isTrue } from './boolean.ts';
 import { findBundleId, stripInstanceNumber } from './names.ts';
 import { readOption, type Settings } from './options/registry.ts';
 
-export const EXECUTOR_OPTION_NAMES = ['early-monitor', 'monitor-retries', 'stop-escalation'] as const;
+export const EXECUTOR_OPTION_NAMES = [
+  'early-monitor',
+  'monitor-retries',
+  'stop-escalation',
+  'verify-stop',
+] as const;
 
 /** An option that is off is absent. */
 export interface ExecutorOptions {
   readonly monitorsEarly?: true;
   readonly monitorRetries?: number;
   readonly killsService?: true;
+  readonly verifiesStop?: true;
 }
 
 /** By the id of a primitive, and by `formatBundleKey` for the containers and addresses of a bundle. */
@@ -20,10 +26,13 @@ export type ExecutorOptionTable = Readonly<Record<string, ExecutorOptions>>;
 export const NO_OPTIONS: ExecutorOptions = {};
 export const EMPTY_OPTION_TABLE: ExecutorOptionTable = {};
 
+/** The exit reason of a start or monitor that has succeeded. */
+export const NO_PARTS_REASON = 'verify-stop finds no process, address or mount of the service';
+
 const MAX_MONITOR_RETRIES = 10;
 /** Before a recurring monitor is repeated. */
 export const MONITOR_RETRY_PAUSE = seconds(1);
-/** For the end of the killed processes. The second stop then runs in any case. */
+/** For the end of the killed processes. */
 export const KILL_TIMEOUT = seconds(10);
 /** The executor needs up to this long to end an agent after its timeout. */
 const AGENT_END_TIME = seconds(4);
@@ -37,6 +46,7 @@ export function readExecutorOptions(meta: Settings): ExecutorOptions {
     ...(isManaged && isTrue(read('early-monitor')) && { monitorsEarly: true }),
     ...(monitorRetries > 0 && { monitorRetries }),
     ...(read('stop-escalation')?.toLowerCase() === 'kill' && { killsService: true }),
+    ...(isTrue(read('verify-stop')) && { verifiesStop: true }),
   };
 }
 

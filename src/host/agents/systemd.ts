@@ -203,11 +203,34 @@ class UnitAction {
       await this.#reload();
       end = await this.#runJob(method);
     }
-    if (isRunning(end.state)) return toResult(EXIT.ok);
+    if (isRunning(end.state)) return this.#clearStartCount();
     if (end.refusal?.code !== 'NoSuchUnit')
-      return this.#addJournal(toResult(EXIT.failed, await this.#explainFailedStart(end)), startedAtMs);
+      return this.#addJournal(
+        toResult(EXIT.failed, await this.#explainFailedStart(end, startedAtMs)),
+        startedAtMs,
+      );
     // The missing unit can also be one that this unit requires.
     return toResult(EXIT.notInstalled, end.refusal.message);
+  }
+
+  /** The cluster limits its recoveries by `migration-threshold`. They must not use up the unit's `StartLimitBurst=`. */
+  async #clearStartCount(): Promise<SystemdResult> {
+    const { name, signal } = this.#options;
+    const call = { member: 'ResetFailedUnit', signature: 's', body: [name] };
+    await this.#systemd.call(call, signal).catch((error: unknown) => {
+      if (!(error instanceof Refusal)) throw error;
+    });
+    return toResult(EXIT.ok);
+  }
+
+  /** A unit that has failed before keeps that result when its start limit refuses a start. */
+  async #hasHitStartLimit(state: UnitState, startedAtMs: number): Promise<boolean> {
+    const failure = await this.#unit.readFailure(state);
+    if (failure === 'start-limit-hit') return true;
+    // With `resources`, systemd could not create the process.
+    if (failure === undefined || failure === 'resources') return false;
+    const lastStartMs = Number(await this.#unit.readProperty(state, 'Unit.InactiveExitTimestamp')) / 1000;
+    return lastStartMs > 0 && lastStartMs < startedAtMs;
   }
 
   /** Whether systemd has loaded the present files of the unit, with the override. */
@@ -217,11 +240,13 @@ class UnitAction {
     return (await this.#unit.readProperty(state, 'Unit.NeedDaemonReload')) === false;
   }
 
-  async #explainFailedStart({ state, refusal, result }: JobEnd): Promise<string> {
+  async #explainFailedStart({ state, refusal, result }: JobEnd, startedAtMs: number): Promise<string> {
     const { name } = this.#unit;
     if (refusal !== undefined) return refusal.message;
     if (result !== undefined && result !== 'done' && result !== 'failed')
       return `the start job of ${name} has ended with the result '${result}'`;
+    if (result === 'failed' && (await this.#hasHitStartLimit(state, startedAtMs)))
+      return `${name} has reached the start limit of systemd (StartLimitBurst=); "systemctl reset-failed ${name}" clears it`;
     const failure = await this.#unit.describeFailure(state);
     if (failure !== undefined) return failure;
     return result === 'failed' || state.activeState === 'failed'

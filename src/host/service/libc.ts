@@ -39,6 +39,9 @@ function load() {
     epoll_create1: library.func('int epoll_create1(int flags)'),
     epoll_ctl: library.func('int epoll_ctl(int epoll, int operation, int descriptor, void *event)'),
     epoll_wait: library.func('int epoll_wait(int epoll, void *events, int count, int timeout)'),
+    ioctl: library.func('int ioctl(int descriptor, unsigned long request, ...)'),
+    getifaddrs: library.func('int getifaddrs(_Out_ void **first)'),
+    freeifaddrs: library.func('void freeifaddrs(void *first)'),
     syscall: library.func('long syscall(long number, ...)'),
     send: library.func('int64_t send(int descriptor, const char *text, size_t length, int flags)'),
   };

@@ -11,7 +11,7 @@ const TARGETS = {
   ppc64: ['powerpc64le', '-D__powerpc__', '-D__powerpc64__', '-D_CALL_ELF=2'],
 };
 const HEADERS =
-  'fcntl grp linux/capability linux/rtnetlink poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
+  'fcntl grp linux/capability linux/rtnetlink net/if poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
 
 /** What native calls assume about structures, and the numbers outside the table. */
 const LAYOUTS = [

@@ -5,6 +5,8 @@
 import { lookUp } from '../../core/base/table.ts';
 
 const COMMON_NUMBERS = {
+  AF_INET: 2,
+  AF_INET6: 10,
   AF_NETLINK: 16,
   AF_UNIX: 1,
   CAP_KILL: 5,
@@ -12,6 +14,7 @@ const COMMON_NUMBERS = {
   EPOLL_CTL_ADD: 1,
   EPOLLET: 0x80000000,
   EPOLLIN: 1,
+  IFF_RUNNING: 0x40,
   _LINUX_CAPABILITY_VERSION_3: 0x20080522,
   MADV_DONTNEED: 4,
   MSG_DONTWAIT: 0x40,

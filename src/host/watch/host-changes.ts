@@ -1,53 +1,32 @@
-/** Notifications of the kernel about addresses, links and mounts that have gone. */
-import { closeSync, existsSync, openSync, readdirSync, readFileSync } from 'node:fs';
-import { isIPv6, SocketAddress } from 'node:net';
-import { networkInterfaces } from 'node:os';
-import { normalize } from 'node:path';
+/** Notifications of the kernel about addresses, links and mounts. */
+import { closeSync, openSync } from 'node:fs';
 import { libc } from '../service/libc.ts';
 import { linuxNumbers } from '../service/linux-numbers.ts';
 import { watchDescriptor } from './descriptor-watch.ts';
+import { type HostObject, MOUNTS, type Network, readMounts, readNetwork } from './host-objects.ts';
 
-/** A name that a parameter can have, and the sentence for its removal. */
-type Names = ReadonlyMap<string, string>;
-export type ReportRemoval = (name: string, reason: string) => void;
-
-const MOUNTS = '/proc/self/mountinfo';
 const MAX_MESSAGES = 10_000;
 
-/** The values of a resource in the spelling of the kernel: `10.0.0.1/24` and `/srv//data/` name `10.0.0.1` and `/srv/data`. */
-export function listNamedThings(parameters: Readonly<Record<string, string>>): ReadonlySet<string> {
-  const values = Object.entries(parameters).flatMap(([name, value]) =>
-    /^(?:CRM_meta_|crm_feature_set$)/.test(name) ? [] : [value, ...value.split(/[\s,]+/)],
-  );
-  return new Set(values.map(normalizeName));
-}
-
-function normalizeName(text: string): string {
-  if (text.startsWith('/')) return normalize(text).replace(/(?<=.)\/$/, '');
-  const address = /^([\da-f.:]+)(?:\/\d+)?$/i.exec(text)?.[1] ?? text;
-  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
-}
-
-/** Compares the names after each notification. So a lost notification, or a removal that is undone at once, does no harm. */
-function compareOnChange(read: () => Names, report: ReportRemoval): () => void {
-  let names = read();
+/** Reports the whole state, now and after each notification. So a lost notification does no harm. */
+function createReporter<State>(read: () => State, report: (state: State) => void): () => void {
+  report(read());
   return () => {
-    const before = names;
+    let state: State;
     try {
-      names = read();
+      state = read();
     } catch {
-      // For example no free descriptor: the next notification compares again.
+      // For example no free descriptor: the next notification reads again.
       return;
     }
-    for (const [name, reason] of before) if (!names.has(name)) report(name, reason);
+    report(state);
   };
 }
 
 /** Returns the function that ends the watch. Throws if the kernel refuses it. */
-export function watchNetwork(report: ReportRemoval): () => void {
+export function watchNetwork(report: (network: Network) => void): () => void {
   const { socket, bind, recv } = libc();
   const numbers = linuxNumbers();
-  const compare = compareOnChange(readNetwork, report);
+  const changed = createReporter(readNetwork, report);
   const descriptor = socket(
     numbers.AF_NETLINK,
     numbers.SOCK_DGRAM | numbers.SOCK_CLOEXEC,
@@ -66,49 +45,14 @@ export function watchNetwork(report: ReportRemoval): () => void {
     let errors = 0;
     for (let i = 0; i < MAX_MESSAGES && errors < 2; i += 1)
       if (recv(descriptor, address, address.length, numbers.MSG_DONTWAIT) < 0) errors += 1;
-    compare();
+    changed();
   });
 }
 
-function readNetwork(): Names {
-  const names = new Map<string, string>();
-  // It has only the links that are up and have an address.
-  const interfaces = networkInterfaces();
-  for (const link of [...Object.keys(interfaces), ...listWorkingLinks()])
-    names.set(link, `the link ${link} is down or removed`);
-  for (const { address } of Object.values(interfaces).flatMap(addresses => addresses ?? []))
-    names.set(address, `the address ${address} is gone`);
-  return names;
-}
-
-function listWorkingLinks(): readonly string[] {
-  const isWorking = (link: string): boolean => {
-    try {
-      return !readFileSync(`/sys/class/net/${link}/operstate`, 'utf8').includes('down');
-    } catch {
-      return false;
-    }
-  };
-  return existsSync('/sys/class/net') ? readdirSync('/sys/class/net').filter(isWorking) : [];
-}
-
 /** Returns the function that ends the watch. Throws if the kernel refuses it. */
-export function watchMounts(report: ReportRemoval): () => void {
-  const compare = compareOnChange(readMounts, report);
-  return watchEdges(openSync(MOUNTS, 'r'), compare);
-}
-
-function readMounts(): Names {
-  const lines = readFileSync(MOUNTS, 'utf8').split('\n');
-  const paths = lines.flatMap(line => line.split(' ')[4] ?? []);
-  return new Map(
-    paths.map(escaped => {
-      const path = escaped.replace(/\\([0-7]{3})/g, (_, code) =>
-        String.fromCharCode(Number.parseInt(code, 8)),
-      );
-      return [path, `${path} is unmounted`];
-    }),
-  );
+export function watchMounts(report: (mounts: readonly HostObject[]) => void): () => void {
+  const changed = createReporter(readMounts, report);
+  return watchEdges(openSync(MOUNTS, 'r'), changed);
 }
 
 /** Calls `changed` at each new input, although a file such as that of the mounts is readable all the time. Takes the descriptor. */

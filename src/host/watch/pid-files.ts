@@ -1,21 +1,65 @@
-/** The pid files that the parameters of a resource name. */
+/** The processes to which the parameters of a resource lead: by a pid file, or by a path in a command line. */
 import { constants } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { basename, join } from 'node:path';
+import { memoize } from '../../core/base/memoize.ts';
 import type { Service } from '../../core/daemons/contract.ts';
+import { BlockingQueue, diskOf, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
+import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
+import { readCommandLine } from '../agents/process-tree.ts';
+import { MAX_READ_MS, type MarkedProcess } from './process-census.ts';
 
 const MAX_BYTES = 32;
 const PID_WORD = /(?<![a-z])pid|pid(?:_?file)?$/i;
 
-export const listPidFiles = ({ parameters }: Service): readonly string[] =>
-  Object.entries(parameters).flatMap(([name, value]) => {
+const reads = new BlockingQueue('', { threads: 4 });
+const pidReads = new SharedReads<number | undefined>();
+const commandReads = new BlockingQueue();
+
+function listPidFiles({ agent, parameters }: Service): readonly string[] {
+  const { rundir = '/var/run/redis', pidfile_name = 'redis-server.pid' } = parameters;
+  if (agent.type === 'redis') return [join(rundir, pidfile_name)];
+  return Object.entries(parameters).flatMap(([name, value]) => {
     if (!value.startsWith('/')) return [];
     if (name === 'pgdata') return join(value, 'postmaster.pid');
     return PID_WORD.test(name) || PID_WORD.test(basename(value)) ? value : [];
   });
+}
+
+export async function readPidFiles(service: Service): Promise<readonly ProcessEntry[]> {
+  const read = (path: string) => pidReads.read(path, () => reads.run(() => readPidFile(path), diskOf(path)));
+  const pids = await Promise.all(
+    listPidFiles(service).map(path => waitAtMost(read(path), MAX_READ_MS).catch(() => undefined)),
+  );
+  return pids.flatMap(pid => (pid && readProcess(pid)) || []).filter(({ state }) => state !== 'ended');
+}
+
+/** A daemon from before the option was set often has its configuration file in its command line. */
+export async function findByCommandLine(
+  processes: readonly MarkedProcess[],
+  { parameters }: Service,
+): Promise<readonly ProcessEntry[]> {
+  const paths = Object.values(parameters).filter(value => /^\/.*\/./.test(value));
+  if (paths.length === 0) return [];
+  const commands = await readCommandsOfDaemons(processes);
+  return [...commands].flatMap(([entry, words]) => (paths.some(path => words.includes(path)) ? entry : []));
+}
+
+const readCommandsOfDaemons = memoize(async (processes: readonly MarkedProcess[]) => {
+  const commands = new Map<ProcessEntry, readonly string[]>();
+  const daemons = processes.filter(
+    ({ parent, mark, stateLetter }) => parent === 1 && mark === undefined && stateLetter !== 'D',
+  );
+  const reading = commandReads.add(async () => {
+    for (const entry of daemons)
+      commands.set(entry, (await readCommandLine(entry.pid)).join(' ').split(/[ =]/));
+  });
+  await waitAtMost(reading, MAX_READ_MS);
+  return commands;
+});
 
 /** Can block as long as the file system does. Returns nothing if the file does not begin with a process id. */
-export async function readPidFile(path: string): Promise<number | undefined> {
+async function readPidFile(path: string): Promise<number | undefined> {
   const file = await open(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOCTTY).catch(
     () => undefined,
   );

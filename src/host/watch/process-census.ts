@@ -1,37 +1,49 @@
 /** The processes of the host, each with the mark of the resource that has started it. */
-import { readlinkSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { listProcesses, type ProcessEntry } from '../../system/process-table.ts';
-import { BlockingQueue, waitAtMost } from '../agents/blocking-queue.ts';
+import { setTimeout as wait } from 'node:timers/promises';
+import { BlockingQueue, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
+import { listProcessIds, type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { isRunning, type ProcessIdentity } from './process-handle.ts';
 import { findMarkInEnvironment, readMark } from './process-mark.ts';
 
 /** For the files of a process whose memory is locked, and those on a file system that hangs. */
 export const MAX_READ_MS = 3000;
+const MAX_PASSES = 3;
+/** The pause after a search, as a multiple of its duration. */
+const PAUSE_FACTOR = 8;
+const MAX_PAUSE_MS = 250;
 
 export interface MarkedProcess extends ProcessEntry {
   readonly mark: bigint | undefined;
 }
 
-export const identify = ({ pid, startTime }: ProcessIdentity): string => `${pid} ${startTime}`;
+export function identify({ pid, startTime }: ProcessIdentity): string {
+  return `${pid} ${startTime}`;
+}
 
 export class ProcessCensus {
   /** A process keeps the mark with which it was first seen. */
   #marks = new Map<string, bigint | undefined>();
   /** The processes whose environment was read. */
   #examined = new Set<string>();
-  readonly #reads = new BlockingQueue();
+  readonly #reads = new BlockingQueue('', { threads: 2 });
+  readonly #sharedReads = new SharedReads<void>();
+  #next: Promise<readonly MarkedProcess[]> | undefined;
+  #pauseEnd = 0;
 
-  /** Leaves out init, and this process with its ancestors: the administrator may have started it from a service such as sshd. */
+  /**
+   * Oldest first. Leaves out init, and this process with its ancestors: the administrator may have started it from a service
+   * such as sshd.
+   */
   list(): readonly MarkedProcess[] {
-    const running = listProcesses().filter(({ state }) => state !== 'ended');
+    const running = listRunning();
     const parents = new Map(running.map(({ pid, parent }) => [pid, parent]));
     const spared = new Set([0, 1]);
     for (let pid = process.pid; !spared.has(pid); pid = parents.get(pid) ?? 0) spared.add(pid);
     const marks = new Map<string, bigint | undefined>();
-    const ownMark = readMark(process.pid);
+    const [ownMark, ownImage] = [readMark(process.pid), readProcess(process.pid)?.image];
     const processes = running
-      .filter(({ pid }) => !spared.has(pid))
+      .filter(({ pid, image }) => !spared.has(pid) && (image === undefined || image !== ownImage))
       .map(entry => {
         const key = identify(entry);
         const mark = this.#marks.has(key) ? this.#marks.get(key) : readMark(entry.pid);
@@ -44,58 +56,59 @@ export class ProcessCensus {
     return processes;
   }
 
-  /** Like `list`, but first reads the environments of new processes, which can block. */
-  async listWithEnvironments(): Promise<readonly MarkedProcess[]> {
-    const processes = this.list();
+  /** Like `list`, but also reads the environments of new processes. Callers share a search, which begins after their call. */
+  search(): Promise<readonly MarkedProcess[]> {
+    this.#next ??= wait(Math.max(0, this.#pauseEnd - performance.now())).then(() => {
+      this.#next = undefined;
+      const beganAt = performance.now();
+      const processes = this.list();
+      const endedAt = performance.now();
+      this.#pauseEnd = endedAt + Math.min(PAUSE_FACTOR * (endedAt - beganAt), MAX_PAUSE_MS);
+      return this.#addEnvironments(processes);
+    });
+    return this.#next;
+  }
+
+  async #addEnvironments(processes: readonly MarkedProcess[]): Promise<readonly MarkedProcess[]> {
     const sessions = new Map(processes.map(({ pid, session }) => [pid, session]));
     // A child in the session of its parent is found as a descendant. That also leaves out the threads of the kernel.
     const candidates = processes
       .filter(({ mark, parent, session }) => mark === undefined && sessions.get(parent) !== session)
       .filter(entry => entry.stateLetter !== 'D' && !this.#examined.has(identify(entry)));
-    const reading = this.#reads.add(async () => {
-      for (const entry of candidates.toReversed()) await this.#examine(entry);
-    });
-    await waitAtMost(reading, MAX_READ_MS);
-    return processes.map(entry => ({ ...entry, mark: this.#marks.get(identify(entry)) }));
+    if (candidates.length === 0) return processes;
+    for (const entry of candidates.toReversed()) {
+      if (this.#examined.has(identify(entry))) continue;
+      const reading = this.#sharedReads.read(identify(entry), () =>
+        this.#reads.add(() => this.#examine(entry)),
+      );
+      const isRead = await waitAtMost(
+        reading.then(() => true),
+        MAX_READ_MS,
+      );
+      // A read that hangs delays only this search.
+      this.#examined.add(identify(entry));
+      if (!isRead) break;
+    }
+    return processes.map(entry => ({ ...entry, mark: entry.mark ?? this.#marks.get(identify(entry)) }));
   }
 
   async #examine(entry: ProcessEntry): Promise<void> {
     const mark = findMarkInEnvironment(await readFile(`/proc/${entry.pid}/environ`, 'utf8').catch(() => ''));
-    this.#examined.add(identify(entry));
     if (mark !== undefined && isRunning(entry)) this.#marks.set(identify(entry), mark);
   }
 }
 
-/** A container can have an executor of its own, with the same folders and resources. */
-function isInOwnNamespace({ pid }: ProcessIdentity): boolean {
-  try {
-    return readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync('/proc/self/ns/pid');
-  } catch {
-    return false;
+/** A process that has ended during a pass can have left a child, which only the next pass finds. */
+function listRunning(): readonly ProcessEntry[] {
+  const [seen, running] = [new Set<number>(), [] as ProcessEntry[]];
+  for (let pass = 0, hasEnds = true; hasEnds && pass < MAX_PASSES; pass += 1) {
+    hasEnds = false;
+    for (const pid of listProcessIds().filter(id => !seen.has(id))) {
+      seen.add(pid);
+      const entry = readProcess(pid);
+      if (entry === undefined || entry.state === 'ended') hasEnds = true;
+      else running.push(entry);
+    }
   }
-}
-
-/**
- * The processes of a service: those with its mark, those in `known`, and their descendants. A process with the mark of
- * another resource is left out, and so are its descendants.
- */
-export function selectService(
-  processes: readonly MarkedProcess[],
-  mark: bigint,
-  known: readonly ProcessIdentity[] = [],
-): readonly MarkedProcess[] {
-  const keys = new Set(known.map(identify));
-  const isOwn = (entry: MarkedProcess) => (entry.mark ?? mark) === mark;
-  const members = new Set(
-    processes.filter(entry =>
-      entry.mark === mark
-        ? isInOwnNamespace(entry)
-        : keys.size > 0 && isOwn(entry) && keys.has(identify(entry)),
-    ),
-  );
-  if (members.size === 0) return [];
-  const children = Map.groupBy(processes, ({ parent }) => parent);
-  for (const { pid } of members)
-    for (const child of children.get(pid) ?? []) if (isOwn(child)) members.add(child);
-  return [...members];
+  return running.sort((left, right) => Number(left.startTime) - Number(right.startTime));
 }

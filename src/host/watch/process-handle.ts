@@ -1,12 +1,32 @@
 /** A descriptor for a process (Linux 5.3). Unlike an id, it never comes to mean another process. */
-import { closeSync } from 'node:fs';
+import { closeSync, readFileSync } from 'node:fs';
 import { constants } from 'node:os';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Kill } from '../../core/daemons/executor/repetitions.ts';
 import { type ProcessEntry, readProcess, sendSignal } from '../../system/process-table.ts';
+import { TICKS_PER_SECOND } from '../agents/process-tree.ts';
 import { libc } from '../service/libc.ts';
 import { linuxNumbers } from '../service/linux-numbers.ts';
 import { watchDescriptor } from './descriptor-watch.ts';
 
 export type ProcessIdentity = Pick<ProcessEntry, 'pid' | 'startTime'>;
+
+/** `unknown`: by SIGTERM, or the kernel no longer has the exit status. */
+export type ProcessEnd = 'clean' | 'crash' | 'unknown';
+
+const MAX_END_MS = 5000;
+const END_POLL_MS = 10;
+/** From `linux/pidfd.h` of Linux 6.15, the same on all known processors. */
+const PIDFD_INFO = { request: 0xc040ff0b, bytes: 64, exitFlag: 8, exitOffset: 60 };
+
+export function describeProcess({ pid, name }: Pick<ProcessEntry, 'pid' | 'name'>): string {
+  return `${pid} (${name.replace(/[\p{Cc}\u{FFFE}\u{FFFF}]/gu, '?')})`;
+}
+
+/** In the unit of `startTime`. */
+export function readUptimeTicks(): number {
+  return Math.round(Number.parseFloat(readFileSync('/proc/uptime', 'utf8')) * TICKS_PER_SECOND);
+}
 
 export function isRunning({ pid, startTime }: ProcessIdentity): boolean {
   const entry = readProcess(pid);
@@ -33,18 +53,47 @@ export function signalProcess(process: ProcessIdentity, signal: 'SIGSTOP' | 'SIG
   return isSent;
 }
 
+/** SIGKILL does not end a process that waits for a disk. */
+export async function waitForKilled(killed: readonly ProcessEntry[]): Promise<Kill> {
+  let left = killed.filter(isRunning);
+  for (const end = performance.now() + MAX_END_MS; left.length > 0 && performance.now() < end; ) {
+    await wait(END_POLL_MS);
+    left = left.filter(isRunning);
+  }
+  const problem = `${left.slice(0, 5).map(describeProcess).join(', ')} did not end`;
+  return { processes: killed.map(describeProcess), ...(left.length > 0 && { problem }) };
+}
+
+/** `/proc` has the status until the parent has read it. After that the descriptor has it, since Linux 6.15. */
+function readEnd({ pid, startTime }: ProcessIdentity, descriptor: number): ProcessEnd {
+  const zombie = readProcess(pid);
+  const info = Buffer.alloc(PIDFD_INFO.bytes);
+  info.writeUInt8(PIDFD_INFO.exitFlag);
+  let status = zombie?.startTime === startTime ? zombie.waitStatus : undefined;
+  if (
+    libc().ioctl(descriptor, PIDFD_INFO.request, 'void *', info) === 0 &&
+    info.readUInt8() & PIDFD_INFO.exitFlag
+  )
+    status = info.readInt32LE(PIDFD_INFO.exitOffset);
+  const { SIGTERM } = constants.signals;
+  // A shell and Java turn the signal into an exit status.
+  if (status === undefined || status === SIGTERM || status >> 8 === 128 + SIGTERM) return 'unknown';
+  return status === 0 ? 'clean' : 'crash';
+}
+
 /** Calls `ended` once, never during this call. Returns the function that ends the watch. */
-export function watchProcess(process: ProcessIdentity, ended: () => void): () => void {
+export function watchProcess(process: ProcessIdentity, ended: (end: ProcessEnd) => void): () => void {
   const descriptor = openProcess(process.pid);
   if (!isRunning(process)) {
     if (descriptor !== undefined) closeSync(descriptor);
-    const immediate = setImmediate(ended);
+    const immediate = setImmediate(() => ended('unknown'));
     return () => clearImmediate(immediate);
   }
   if (descriptor === undefined) return () => undefined;
   const close = watchDescriptor(descriptor, () => {
+    const end = readEnd(process, descriptor);
     close();
-    ended();
+    ended(end);
   });
   return close;
 }

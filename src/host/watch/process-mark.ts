@@ -1,6 +1,6 @@
 /**
  * Finds out which resource has started a process. A daemon leaves its parent and its session, and nginx and PostgreSQL
- * overwrite their environment. Control groups belong to systemd, and need root. But every process inherits its limits, and
+ * overwrite their environment. `su` leaves a control group, and the demo has none. But every process inherits its limits, and
  * Linux has ignored the limit of file locks since 2.4.25. So an agent starts with a soft limit that names its resource. The
  * mark needs no record, and outlasts the executor.
  */
@@ -17,8 +17,8 @@ export const computeMark = (stateFolder: string, resource: string): bigint =>
   FIRST_MARK | (createHash('sha256').update(`${stateFolder}\0${resource}`).digest().readBigUInt64BE() >> 2n);
 
 /** Processes that `start` creates have the mark, unless the hard limit is lower. */
-export const withMark = <Result>(mark: bigint, start: () => Result): Result =>
-  withSoftLimit(linuxNumbers().RLIMIT_LOCKS, mark, start);
+export const withMark = <Result>(mark: bigint | undefined, start: () => Result): Result =>
+  mark === undefined ? start() : withSoftLimit(linuxNumbers().RLIMIT_LOCKS, mark, start);
 
 export function readMark(pid: number): bigint | undefined {
   const limit = /^Max file locks +(\d+)/m.exec(readProcessFile(pid, 'limits') ?? '')?.[1];

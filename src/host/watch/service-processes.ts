@@ -1,172 +1,174 @@
 /**
- * Finds and kills the processes of a service that an agent has started. Invariants:
+ * Records, lists and kills the processes of a service that an agent has started. Invariants:
  *
- * 1. Only a process that descends from an agent of the resource is killed. Its mark proves that. So does a pid file, but
- *    only as it was at the end of the start, and for a process that began during the start: an older file can be stale,
- *    or come from another host.
- * 2. A signal goes to a process, not to its id.
- * 3. A guess is good enough for a watch: a wrong hint costs one monitor.
+ * 1. Only a member of the service that is not shared is killed: see `membership.ts`.
+ * 2. A pid file makes a member only as it was at the end of the start, and only of a process that began during the start: an
+ *    older file can be stale, or come from another host.
+ * 3. Each search renews the record, so that a member is still found when its parent has ended.
+ * 4. A signal goes to a process, not to its id.
  */
-import { readFileSync } from 'node:fs';
-import { setTimeout as wait } from 'node:timers/promises';
-import { COUNT, list, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import type { Service } from '../../core/daemons/contract.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { type ProcessEntry, readProcess, readProcessFile } from '../../system/process-table.ts';
-import { BlockingQueue, waitAtMost } from '../agents/blocking-queue.ts';
-import { readCommandLine, TICKS_PER_SECOND } from '../agents/process-tree.ts';
-import { RecordFolder } from '../record-folder.ts';
-import { listPidFiles, readPidFile } from './pid-files.ts';
-import { identify, MAX_READ_MS, type MarkedProcess, ProcessCensus, selectService } from './process-census.ts';
-import { isRunning, signalProcess } from './process-handle.ts';
+import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
+import { isInOtherUnit, omitShared, type RecordedProcess, selectMembers, selectRoots } from './membership.ts';
+import { readPidFiles } from './pid-files.ts';
+import { identify, type MarkedProcess, ProcessCensus } from './process-census.ts';
+import {
+  describeProcess,
+  isRunning,
+  readUptimeTicks,
+  signalProcess,
+  waitForKilled,
+} from './process-handle.ts';
 import { computeMark } from './process-mark.ts';
-
-const OPEN = { isOpen: true };
-const STARTED = record({ processes: list(record({ pid: COUNT, startTime: TEXT }, OPEN)) }, OPEN);
+import type { ServiceRecords } from './service-records.ts';
 
 const MAX_FREEZE_ROUNDS = 20;
-const MAX_END_MS = 5000;
-const END_POLL_MS = 10;
+const MAX_RECORDED = 200;
 
-export function describeProcess({ pid, name }: Pick<ProcessEntry, 'pid' | 'name'>): string {
-  return `${pid} (${name.replace(/\p{Cc}/gu, '?')})`;
+export interface Start {
+  readonly service: Service;
+  /** By `readUptimeTicks`. */
+  readonly beganAt: number;
+  /** The other services whose start has overlapped with this one. */
+  readonly neighbours: readonly Service[];
 }
 
-/** In the unit of `startTime`. */
-export function readUptimeTicks(): number {
-  return Math.round(Number.parseFloat(readFileSync('/proc/uptime', 'utf8')) * TICKS_PER_SECOND);
+function toRecorded({ pid, startTime, image }: RecordedProcess) {
+  return image === undefined ? { pid, startTime } : { pid, startTime, image };
 }
 
 export class ServiceProcesses {
+  readonly census = new ProcessCensus();
   readonly #stateFolder: string;
-  readonly #census = new ProcessCensus();
-  readonly #started: RecordFolder<TypeOf<typeof STARTED>>;
-  readonly #reads = new BlockingQueue();
+  readonly #records: ServiceRecords;
+  /** The resources for which a search has ended since their last stop. */
+  readonly #searched = new Set<string>();
 
-  constructor(stateFolder: string, reportUnreadable: (message: string) => void) {
+  constructor(stateFolder: string, records: ServiceRecords) {
     this.#stateFolder = stateFolder;
-    this.#started = new RecordFolder({
-      path: `${stateFolder}/services`,
-      format: 'service processes',
-      shape: STARTED,
-      // The records of active resources are in the same place: the executor logs the problem for both.
-      reportProblem: () => undefined,
-      reportUnreadable,
-    });
+    this.#records = records;
   }
 
   markOf(resource: string): bigint {
     return computeMark(this.#stateFolder, resource);
   }
 
-  /** At the end of an agent that has run since `beganAt`, by `readUptimeTicks`. */
-  async recordStart(service: Service, beganAt: number): Promise<void> {
+  /** At the end of the agent. */
+  async recordStart({ service, beganAt, neighbours }: Start): Promise<void> {
+    const { resource } = service;
     const endedAt = readUptimeTicks();
-    const named = (await this.#readPidFiles(service)).filter(
-      ({ pid, startTime }) =>
-        Number(startTime) >= beganAt && Number(startTime) <= endedAt && !isInOtherUnit(pid),
-    );
-    if (named.length === 0) return;
-    const processes = [...this.#readStarted(service).filter(isRunning), ...named];
-    this.#started.save(encodeURIComponent(service.resource), {
-      processes: processes.map(({ pid, startTime }) => ({ pid, startTime })),
-    });
+    const isNew = ({ startTime }: ProcessEntry) =>
+      Number(startTime) >= beganAt && Number(startTime) <= endedAt;
+    const named = (await readPidFiles(service)).filter(entry => isNew(entry) && !isInOtherUnit(entry));
+    const processes = await this.census.search();
+    const members = this.select(processes, resource, named);
+    // A terminal that has opened during two starts can be that of either service.
+    this.#record(resource, members, neighbours.length === 0 ? members.filter(isNew) : named);
+    const { borrowed, objects } = this.#records.get(resource);
+    const added = named.filter(({ pid }) => !members.some(member => member.pid === pid));
+    if (members.length + objects.length + named.length === 0) {
+      const lenders = this.#records
+        .listOthers(resource)
+        .filter(other => !neighbours.some(neighbour => neighbour.resource === other));
+      added.push(...this.#findLaunched(processes, lenders, isNew));
+    }
+    this.#records.update(resource, { borrowed: [...borrowed.filter(isRunning), ...added].map(toRecorded) });
   }
 
-  /** For each service, the processes whose end is a hint: not their workers. */
-  async findMainProcesses(services: readonly Service[]): Promise<readonly (readonly ProcessEntry[])[]> {
-    const processes = await this.#census.listWithEnvironments();
-    let commands: Promise<ReadonlyMap<MarkedProcess, readonly string[]>> | undefined;
-    const findMain = async (service: Service): Promise<readonly ProcessEntry[]> => {
-      const members = selectService(processes, this.markOf(service.resource));
-      const pids = new Set(members.map(({ pid }) => pid));
-      // A child of this process is a running agent.
-      const roots = members.filter(({ parent }) => !pids.has(parent) && parent !== process.pid);
-      const main = [...roots, ...(await this.#readPidFiles(service))];
-      const paths = Object.values(service.parameters).filter(value => /^\/.*\/./.test(value));
-      if (main.length > 0 || paths.length === 0) return main;
-      // A daemon from before the option was set often has its configuration file in its command line.
-      commands ??= this.#readCommandsOfDaemons(processes);
-      return [...(await commands)].flatMap(([entry, words]) =>
-        paths.some(path => words.includes(path)) ? entry : [],
-      );
-    };
-    const found: (readonly ProcessEntry[])[] = [];
-    for (const service of services) found.push(await findMain(service));
-    return found;
+  /** The new programs that a daemon of these resources has launched, as supervisord does for its clients. */
+  #findLaunched(
+    processes: readonly MarkedProcess[],
+    resources: readonly string[],
+    isNew: (entry: ProcessEntry) => boolean,
+  ): readonly ProcessEntry[] {
+    const daemons = new Map(
+      resources.flatMap(other => this.#records.get(other).processes).map(entry => [entry.pid, entry]),
+    );
+    return processes.filter(
+      entry => isNew(entry) && daemons.has(entry.parent) && daemons.get(entry.parent)?.image !== entry.image,
+    );
+  }
+
+  /** `assumed`: further processes that count as recorded. */
+  select(
+    processes: readonly MarkedProcess[],
+    resource: string,
+    assumed: readonly RecordedProcess[] = [],
+  ): readonly MarkedProcess[] {
+    return selectMembers(processes, this.markOf(resource), [
+      ...this.#records.get(resource).processes,
+      ...assumed,
+    ]);
+  }
+
+  async list(resource: string): Promise<readonly ProcessEntry[]> {
+    const members = this.select(await this.census.search(), resource);
+    this.#record(resource, members);
+    return members;
+  }
+
+  /** Without workers. Needs no search while the recorded processes are unchanged, so it can follow each monitor. */
+  async listMain(resource: string): Promise<readonly ProcessEntry[]> {
+    const recorded = this.#records.get(resource).processes;
+    const unchanged = recorded.flatMap(({ pid, startTime, image }) => {
+      const entry = readProcess(pid);
+      return entry?.startTime === startTime && entry.image === image && entry.state !== 'ended' ? entry : [];
+    });
+    const isCurrent = this.#searched.has(resource) && unchanged.length === recorded.length;
+    return selectRoots(isCurrent ? unchanged : await this.list(resource));
+  }
+
+  /** The stop will end the parents by which some members are found. */
+  recordBeforeStop(resource: string): void {
+    if (this.#records.get(resource).processes.length > 0)
+      this.#record(resource, this.select(this.census.list(), resource));
+  }
+
+  /** After a stop that has succeeded. A helper that it has left stays a member. */
+  recordStop(resource: string): void {
+    this.#searched.delete(resource);
+    const processes = this.#records.get(resource).processes.filter(isRunning);
+    this.#records.update(resource, { processes, borrowed: [] });
+  }
+
+  /** The oldest of its forks stands for all. `started`: these count as the service's own, even on a terminal. */
+  #record(resource: string, members: readonly ProcessEntry[], started: readonly ProcessEntry[] = []): void {
+    const before = this.#records.get(resource).processes;
+    const known = new Set([...before, ...started].map(identify));
+    const own = members.filter(entry => entry.terminal === 0 || known.has(identify(entry)));
+    const forks = Map.groupBy(own, ({ image, pid, terminal }) => `${image ?? pid} ${terminal}`);
+    const oldest = [...forks.values()].flatMap(([first]) => first ?? []);
+    // A search that has begun later may have ended earlier.
+    const missed = before.filter(entry => !members.some(({ pid }) => pid === entry.pid) && isRunning(entry));
+    this.#records.update(resource, {
+      processes: [...oldest, ...missed].slice(0, MAX_RECORDED).map(toRecorded),
+    });
+    this.#searched.add(resource);
   }
 
   /** All processes are stopped first, so that none creates a child that would lose its parent and escape. */
-  async kill(service: Service, signal: AbortSignal): Promise<Kill> {
-    await this.#census.listWithEnvironments();
+  async kill(resource: string, signal: AbortSignal): Promise<Kill> {
+    await this.census.search();
     signal.throwIfAborted();
-    const [mark, started] = [this.markOf(service.resource), this.#readStarted(service)];
+    const others = this.#records.listOthers(resource).map(other => this.#records.get(other));
+    const claimed = new Set(others.flatMap(other => [...other.processes, ...other.borrowed]).map(identify));
     const found = new Map<string, ProcessEntry>();
+    let spared: readonly ProcessEntry[] = [];
     for (let round = 0; round < MAX_FREEZE_ROUNDS; round += 1) {
-      const members = selectService(this.#census.list(), mark, [...started, ...found.values()]);
-      const added = members.filter(entry => !found.has(identify(entry)));
-      if (added.length === 0) break;
+      const members = this.select(this.census.list(), resource, [...found.values()]);
+      const own = omitShared(members, this.#records.get(resource).processes, claimed);
+      const added = own.filter(entry => !found.has(identify(entry)));
       for (const entry of added) {
         found.set(identify(entry), entry);
         signalProcess(entry, 'SIGSTOP');
       }
+      spared = members.filter(entry => !found.has(identify(entry)));
+      if (added.length === 0) break;
     }
-    const killed = [...found.values()].filter(entry => signalProcess(entry, 'SIGKILL'));
-    const left = await waitForEnd([...found.values()]);
-    return {
-      processes: killed.map(describeProcess),
-      ...(left.length > 0 && { problem: `${left.slice(0, 5).map(describeProcess).join(', ')} did not end` }),
-    };
+    // Children first: when a parent ends, the kernel can wake its stopped children.
+    for (const entry of [...found.values()].reverse()) signalProcess(entry, 'SIGKILL');
+    const kill = await waitForKilled([...found.values()]);
+    return spared.length === 0 ? kill : { ...kill, spared: spared.map(describeProcess) };
   }
-
-  #readStarted({ resource }: Service): TypeOf<typeof STARTED>['processes'] {
-    return this.#started.read(encodeURIComponent(resource))?.processes ?? [];
-  }
-
-  async #readPidFiles(service: Service): Promise<readonly ProcessEntry[]> {
-    const paths = listPidFiles(service);
-    if (paths.length === 0) return [];
-    const entries: ProcessEntry[] = [];
-    const reading = this.#reads.add(async () => {
-      for (const path of paths) {
-        const pid = await readPidFile(path);
-        const entry = pid === undefined ? undefined : readProcess(pid);
-        if (entry !== undefined && entry.state !== 'ended') entries.push(entry);
-      }
-    });
-    await waitAtMost(reading, MAX_READ_MS);
-    return [...entries];
-  }
-
-  async #readCommandsOfDaemons(
-    processes: readonly MarkedProcess[],
-  ): Promise<ReadonlyMap<MarkedProcess, readonly string[]>> {
-    const commands = new Map<MarkedProcess, readonly string[]>();
-    const daemons = processes.filter(
-      ({ parent, mark, stateLetter }) => parent === 1 && mark === undefined && stateLetter !== 'D',
-    );
-    const reading = this.#reads.add(async () => {
-      for (const entry of daemons)
-        commands.set(entry, (await readCommandLine(entry.pid)).join(' ').split(/[ =]/));
-    });
-    await waitAtMost(reading, MAX_READ_MS);
-    return commands;
-  }
-}
-
-/** `su` moves a process to the scope of a session, but never to another service of systemd. */
-function isInOtherUnit(pid: number): boolean {
-  const readUnit = (id: number) => /[^/\n]+\.service(?=\/|$)/m.exec(readProcessFile(id, 'cgroup') ?? '')?.[0];
-  const unit = readUnit(pid);
-  return unit !== undefined && unit !== readUnit(process.pid);
-}
-
-/** Returns the processes that still run. */
-async function waitForEnd(processes: readonly ProcessEntry[]): Promise<readonly ProcessEntry[]> {
-  let left = processes.filter(isRunning);
-  for (const end = performance.now() + MAX_END_MS; left.length > 0 && performance.now() < end; ) {
-    await wait(END_POLL_MS);
-    left = left.filter(isRunning);
-  }
-  return left;
 }

@@ -5,14 +5,15 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { constants } from 'node:os';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { readProcess } from '../../system/process-table.ts';
+import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { rejectOnAbort } from '../agents/systemd.ts';
 import { findSystemdAddress, Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
 import { waitForRestart } from '../agents/systemd-restart.ts';
 import { isRunning, Unit } from '../agents/systemd-unit.ts';
-import { describeProcess } from './service-processes.ts';
+import { waitForKilled } from './process-handle.ts';
 
 const UNIT_FOLDER = '/run/systemd/units';
+const QUERY_TIMEOUT_MS = 5000;
 
 export class ServiceUnits {
   readonly #connection: SystemdConnection | undefined;
@@ -70,9 +71,25 @@ export class ServiceUnits {
     const connection = this.#connection;
     if (connection === undefined) return { processes: [] };
     const killing = connection.use(() => killUnit(connection, name, signal));
-    return { processes: await rejectOnAbort(killing, signal) };
+    return waitForKilled(await rejectOnAbort(killing, signal));
+  }
+
+  /** All in the unit's control group, also those that `KillMode=` lets systemd leave. */
+  async listProcesses(name: string): Promise<readonly ProcessEntry[]> {
+    const connection = this.#connection;
+    if (connection === undefined) return [];
+    const signal = AbortSignal.timeout(QUERY_TIMEOUT_MS);
+    const listing = connection.use(() => listUnitProcesses(new Unit(connection, name, signal)));
+    return (await rejectOnAbort(listing, signal)).flatMap(pid => readProcess(pid) ?? []);
   }
 }
+
+/** systemd unloads a stopped unit when its last process has ended. */
+const listUnitProcesses = (unit: Unit): Promise<readonly number[]> =>
+  unit.listProcesses().catch((error: unknown) => {
+    if (error instanceof Refusal && ['NoSuchUnit', 'InvalidArgs'].includes(error.code)) return [];
+    throw error;
+  });
 
 async function findEnd(unit: Unit): Promise<string | undefined> {
   const state = await waitForRestart(unit);
@@ -84,19 +101,19 @@ async function killUnit(
   systemd: SystemdConnection,
   name: string,
   signal: AbortSignal,
-): Promise<readonly string[]> {
+): Promise<readonly ProcessEntry[]> {
   const unit = new Unit(systemd, name, signal);
   const state = await unit.readState();
   if (state === undefined) return [];
   const mode = name.endsWith('.service') ? await unit.readProperty(state, 'Service.KillMode') : undefined;
   const isWhole = mode !== 'process' && mode !== 'none';
   const pids = isWhole
-    ? await unit.listProcesses()
+    ? await listUnitProcesses(unit)
     : [
         await unit.readProperty(state, 'Service.MainPID'),
         await unit.readProperty(state, 'Service.ControlPID'),
       ];
-  const processes = pids.flatMap(pid => readProcess(Number(pid)) ?? []).map(describeProcess);
+  const processes = pids.flatMap(pid => readProcess(Number(pid)) ?? []);
   for (const whom of isWhole ? ['all'] : ['main', 'control']) {
     const call = { member: 'KillUnit', signature: 'ssi', body: [name, whom, constants.signals.SIGKILL] };
     await systemd.call(call, signal).catch((error: unknown) => {

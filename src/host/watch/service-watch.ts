@@ -1,86 +1,61 @@
 /**
- * Performs the executor's effects `watch`, `unwatch` and `kill-service`. At rest it only holds descriptors: the processes of
- * a service are searched after its first two monitors, and after the two that follow a hint. A daemon can write its pid
- * file late.
+ * Performs the executor's effects `watch` and `unwatch`. Agents are wrong while the host is changing: a monitor fails, and
+ * the stop succeeds without stopping anything. So a hint needs a settled state. Invariants:
+ *
+ * 1. Nothing is left that could bring the service back: see `process-watch.ts` and `systemd-restart.ts`.
+ * 2. Each link that the service uses is up, and has the host's own address. Until then, every hint waits.
+ * 3. An address or a mount has been gone for `SETTLE_MS`, with rule 2 true all the time: `ifdown` removes the addresses first.
  */
-import { setImmediate, setTimeout as wait } from 'node:timers/promises';
-import type { EffectId, ExecutorEvent, Service } from '../../core/daemons/contract.ts';
-import type { Kill } from '../../core/daemons/executor/repetitions.ts';
-import { KILL_TIMEOUT } from '../../core/model/executor-options.ts';
-import type { Log } from '../log.ts';
-import { listNamedThings, type ReportRemoval, watchMounts, watchNetwork } from './host-changes.ts';
-import { watchProcess } from './process-handle.ts';
-import { withMark } from './process-mark.ts';
-import { describeProcess, readUptimeTicks, ServiceProcesses } from './service-processes.ts';
-import { ServiceUnits } from './service-units.ts';
+import type { ExecutorEvent, Service } from '../../core/daemons/contract.ts';
+import { watchMounts, watchNetwork } from './host-changes.ts';
+import { type HostObject, isInNetwork, isManagedBy, listNamedThings, type Network } from './host-objects.ts';
+import { ProcessWatch } from './process-watch.ts';
+import type { ServiceParts, ServicePartsOptions } from './service-parts.ts';
 
-const SEARCHES = 2;
-/** Services that start together share a search. */
-const SEARCH_SPACING_MS = 250;
-const MAX_PROCESSES = 16;
+const SETTLE_MS = 400;
 
 export type Hint = Extract<ExecutorEvent, { readonly kind: 'hint' }>;
 
-interface ServiceWatchOptions {
-  /** `HA_RSCTMP` of the agents. */
-  readonly stateFolder: string;
-  /** The name of the systemd unit, if the agent is one. */
-  readonly findUnit: (agent: Service['agent']) => string | undefined;
+interface ServiceWatchOptions extends Pick<ServicePartsOptions, 'findUnit' | 'log'> {
+  readonly parts: ServiceParts;
   readonly hint: (hint: Hint) => void;
-  readonly log: Log['write'];
 }
 
 interface Watch {
   readonly service: Service;
   readonly names: ReadonlySet<string>;
   readonly end: AbortController;
-  readonly isUnit: boolean;
-  /** Since the last monitor that has found the service active. */
+  processes?: ProcessWatch;
+  /** The host at the last monitor that has found the service active. */
+  healthy: Host;
+  /** Since that monitor. */
   hasHint: boolean;
-  searchesLeft: number;
-  /** Each ends the watch of one process. */
-  processWatches: readonly (() => void)[];
+  /** The reason of a hint that waits for a link. */
+  heldBack?: string | undefined;
+  timer?: NodeJS.Timeout | undefined;
+}
+
+interface Host extends Network {
+  readonly mounts: readonly HostObject[];
 }
 
 export class ServiceWatch {
   readonly #options: ServiceWatchOptions;
-  readonly #processes: ServiceProcesses;
-  readonly #units = new ServiceUnits();
   readonly #watches = new Map<string, Watch>();
-  readonly #awaitingSearch = new Set<Watch>();
-  /** The agents that may leave processes running. */
-  readonly #starts = new Map<EffectId, { readonly service: Service; readonly beganAt: number }>();
   #hostWatches: readonly (() => void)[] = [];
-  #isSearching = false;
+  #host: Host = { addresses: [], links: new Map(), mounts: [] };
 
   constructor(options: ServiceWatchOptions) {
     this.#options = options;
-    this.#processes = new ServiceProcesses(options.stateFolder, message => options.log('err', message));
-  }
-
-  /** `spawn` must create the process of the agent before it returns. */
-  startService(effect: EffectId, service: Service, spawn: () => void): void {
-    this.#starts.set(effect, { service, beganAt: readUptimeTicks() });
-    withMark(this.#processes.markOf(service.resource), spawn);
-  }
-
-  /** Called at the end of each agent. */
-  endAgent(effect: EffectId): void {
-    const start = this.#starts.get(effect);
-    if (start === undefined) return;
-    this.#starts.delete(effect);
-    this.#processes
-      .recordStart(start.service, start.beganAt)
-      .catch(error => this.#warn(`the pid file of ${start.service.resource}`, error));
   }
 
   watch(service: Service): void {
     const watch = this.#watches.get(service.resource) ?? this.#add(service);
+    // The monitor may have looked before a change that has had no hint yet.
+    if (findLoss(watch, this.#host) === undefined) watch.healthy = this.#host;
     watch.hasHint = false;
-    if (watch.isUnit || watch.searchesLeft === 0) return;
-    watch.searchesLeft -= 1;
-    this.#awaitingSearch.add(watch);
-    if (!this.#isSearching) void this.#searchAll();
+    watch.heldBack = undefined;
+    watch.processes?.renew();
   }
 
   /** Whether a monitor should wait for the restart of a stopped unit. A hint has waited for it already. */
@@ -92,90 +67,69 @@ export class ServiceWatch {
     const watch = this.#watches.get(resource);
     if (watch === undefined) return;
     this.#watches.delete(resource);
-    this.#awaitingSearch.delete(watch);
     watch.end.abort();
-    for (const close of watch.processWatches) close();
+    clearTimeout(watch.timer);
     if (this.#watches.size > 0) return;
     for (const close of this.#hostWatches) close();
     this.#hostWatches = [];
   }
 
-  /** Never rejects. */
-  kill(service: Service): Promise<Kill> {
-    const signal = AbortSignal.timeout(KILL_TIMEOUT / 2);
-    const unit = this.#options.findUnit(service.agent);
-    const killing =
-      unit === undefined ? this.#processes.kill(service, signal) : this.#units.kill(unit, signal);
-    return killing.catch((error: Error): Kill => ({ processes: [], problem: error.message }));
-  }
-
   #add(service: Service): Watch {
     if (this.#watches.size === 0) this.#watchHost();
-    const unit = this.#options.findUnit(service.agent);
-    const watch: Watch = {
-      service,
-      names: listNamedThings(service.parameters),
-      end: new AbortController(),
-      isUnit: unit !== undefined,
-      hasHint: false,
-      searchesLeft: SEARCHES,
-      processWatches: [],
-    };
+    const { findUnit, parts } = this.#options;
+    const names = listNamedThings(service.parameters);
+    const watch: Watch = { service, names, end: new AbortController(), healthy: this.#host, hasHint: false };
     this.#watches.set(service.resource, watch);
     const { signal } = watch.end;
-    if (unit !== undefined)
-      this.#units
-        .watch(unit, reason => this.#hint(watch, reason), signal)
-        .catch(error => signal.aborted || this.#warn(unit, error));
+    const failed = (error: unknown) => signal.aborted || this.#warn(service.resource, error);
+    const ended = (reason: string): void => {
+      if (watch.timer === undefined && areLinksReady(watch, this.#host)) this.#hint(watch, reason);
+      else watch.heldBack = reason;
+    };
+    const unit = findUnit(service.agent);
+    if (unit !== undefined) parts.units.watch(unit, ended, signal).catch(failed);
+    // The only process of an address announces it, and ends soon.
+    else if (!this.#host.addresses.some(address => isManagedBy(service, address)))
+      watch.processes = new ProcessWatch({ service, processes: parts.processes, signal, ended, failed });
     return watch;
   }
 
   #watchHost(): void {
-    const report: ReportRemoval = (name, reason) => {
-      for (const watch of [...this.#watches.values()]) if (watch.names.has(name)) this.#hint(watch, reason);
+    const update = (change: Partial<Host>): void => {
+      this.#host = { ...this.#host, ...change };
+      for (const watch of this.#watches.values()) this.#waitUntilSettled(watch);
     };
-    this.#hostWatches = Object.entries({ addresses: watchNetwork, mounts: watchMounts }).flatMap(
-      ([subject, begin]) => {
-        try {
-          return begin(report);
-        } catch (error) {
-          this.#warn(subject, error);
-          return [];
-        }
-      },
-    );
+    const watches = {
+      addresses: () => watchNetwork(update),
+      mounts: () => watchMounts(mounts => update({ mounts })),
+    };
+    this.#hostWatches = Object.entries(watches).flatMap(([subject, begin]) => {
+      try {
+        return begin();
+      } catch (error) {
+        this.#warn(subject, error);
+        return [];
+      }
+    });
   }
 
-  async #searchAll(): Promise<void> {
-    this.#isSearching = true;
-    // The result of the monitor goes first.
-    await setImmediate();
-    while (this.#awaitingSearch.size > 0) {
-      const watches = [...this.#awaitingSearch];
-      this.#awaitingSearch.clear();
-      await this.#search(watches).catch(error => this.#warn('processes', error));
-      await wait(SEARCH_SPACING_MS, undefined, { ref: false });
+  #waitUntilSettled(watch: Watch): void {
+    const findReason = () => watch.heldBack ?? findLoss(watch, this.#host);
+    if (findReason() === undefined || !areLinksReady(watch, this.#host)) {
+      clearTimeout(watch.timer);
+      watch.timer = undefined;
+      return;
     }
-    this.#isSearching = false;
-  }
-
-  async #search(watches: readonly Watch[]): Promise<void> {
-    const found = await this.#processes.findMainProcesses(watches.map(({ service }) => service));
-    for (const [i, watch] of watches.entries()) {
-      if (watch.end.signal.aborted) continue;
-      for (const close of watch.processWatches) close();
-      const processes = [...new Map(found[i]?.map(entry => [entry.pid, entry])).values()];
-      watch.processWatches = processes.slice(0, MAX_PROCESSES).map(entry =>
-        watchProcess(entry, () => {
-          watch.searchesLeft = SEARCHES;
-          this.#hint(watch, `the process ${describeProcess(entry)} has ended`);
-        }),
-      );
-    }
+    const settle = (): void => {
+      const reason = findReason();
+      watch.timer = undefined;
+      if (reason !== undefined && !watch.processes?.isChanging) this.#hint(watch, reason);
+    };
+    watch.timer ??= setTimeout(settle, SETTLE_MS).unref();
   }
 
   #hint(watch: Watch, reason: string): void {
-    watch.hasHint = true;
+    Object.assign(watch, { hasHint: true, heldBack: undefined, healthy: this.#host });
     this.#options.hint({ kind: 'hint', resource: watch.service.resource, reason });
   }
 
@@ -185,4 +139,31 @@ export class ServiceWatch {
       `cannot watch ${subject}: ${error instanceof Error ? error.message : error}`,
     );
   }
+}
+
+function findLoss({ names, healthy }: Watch, host: Host): string | undefined {
+  const findLost = (kind: 'addresses' | 'mounts') =>
+    healthy[kind].find(({ name }) => names.has(name) && !host[kind].some(other => other.name === name));
+  const [address, mount] = [findLost('addresses'), findLost('mounts')];
+  return address === undefined
+    ? mount && `${mount.name} is unmounted`
+    : `the address ${address.name} is gone`;
+}
+
+/** IPaddr2 finds its link by the route that the host's own address in that network brings. */
+function areLinksReady({ names, healthy }: Watch, { addresses, links }: Host): boolean {
+  const used = healthy.addresses.filter(({ name }) => names.has(name));
+  const listPeers = (all: readonly HostObject[], address: HostObject) =>
+    all.filter(
+      peer => peer.link === address.link && peer.name !== address.name && isInNetwork(address, peer),
+    );
+  return (
+    [...healthy.links.keys()].every(
+      link => links.get(link) || !(names.has(link) || used.some(address => address.link === link)),
+    ) &&
+    used.every(
+      address =>
+        listPeers(addresses, address).length > 0 || listPeers(healthy.addresses, address).length === 0,
+    )
+  );
 }

@@ -1,6 +1,6 @@
 /**
  * Simulated agents. They can be slow, hang and fail, but they report correctly: after a successful stop the service is
- * stopped, and a monitor returns the actual state.
+ * stopped, and a monitor returns the actual state. Only with `verify-stop` can a stop be wrong: see `executor-options.ts`.
  */
 import type { Random } from '../../core/base/random.ts';
 import { type NodeName, nodeName } from '../../core/model/names.ts';
@@ -52,7 +52,11 @@ export interface RunPlan {
   readonly ignoresTerm: boolean;
   readonly effect?: () => void;
   /** Called at the exit. */
-  readonly outcome: () => { readonly status: number; readonly stdout?: string };
+  readonly outcome: () => {
+    readonly status: number;
+    readonly stdout?: string;
+    readonly parts?: readonly string[];
+  };
 }
 
 type CanMigrate = (from: NodeName, to: NodeName) => boolean;

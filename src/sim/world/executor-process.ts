@@ -148,7 +148,7 @@ export class ExecutorProcess {
       this.#node.schedule(1, () => this.handle({ ...failure, effect: effect.effect }));
       return;
     }
-    const plan = fencing
+    const agentPlan = fencing
       ? planFencing({ action, parameters }, world.fencingBehaviour(run), {
           random,
           powerSwitches: world.powerSwitches,
@@ -158,6 +158,7 @@ export class ExecutorProcess {
           truth: world.truth,
           canMigrate: world.canMigrate,
         });
+    const plan = effect.listsParts ? this.watches.inspect(agentPlan, run) : agentPlan;
     const takesEffectAt = plan.takesEffectAfter === undefined ? undefined : world.now + plan.takesEffectAfter;
     const child: AgentChild = { effect: effect.effect, plan, run, fencing, action, takesEffectAt };
     if (action === 'stop') this.#node.orphans.cancelStart(run.service);
@@ -199,10 +200,10 @@ export class ExecutorProcess {
 
   #handleExit(child: AgentChild): void {
     const { effect, plan } = child;
-    const { status, stdout = '' } = plan.outcome();
+    const { status, stdout = '', parts } = plan.outcome();
     this.#children.delete(effect);
     this.#reportEnd(child, status);
-    this.handle({ kind: 'exited', effect, status, stdout, stderr: '' });
+    this.handle({ kind: 'exited', effect, status, stdout, stderr: '', ...(parts && { parts }) });
   }
 
   #reportEnd({ fencing, run, action }: AgentChild, status: number | undefined): void {

@@ -4,7 +4,7 @@ import type { ExitCode } from '../../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import { defaultAgentFolders, findUnit } from '../../host/agents/resolve.ts';
-import { ServiceWatch } from '../../host/watch/service-watch.ts';
+import { ServiceParts } from '../../host/watch/service-parts.ts';
 import { findProjectFolder } from '../../system/project-folder.ts';
 import { findNodeFolders } from '../shared/node-folders.ts';
 import { operationError, ToolError } from '../shared/tool.ts';
@@ -20,10 +20,9 @@ export async function killResource(context: CommandContext): Promise<ExitCode> {
   // A change of a shadow CIB must not reach a real service.
   if (context.session.target === 'file') throw operationError('disconnected');
   const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
-  const services = new ServiceWatch({
+  const services = new ServiceParts({
     stateFolder: pathsOf(folder).agentStateFolder,
     findUnit: () => findUnit(agent, defaultAgentFolders(findProjectFolder(), environment)),
-    hint: () => undefined,
     log: (_, text) => context.report.error(text),
   });
   const { processes, problem } = await services.kill({ resource: id, agent, parameters: {} });

@@ -167,3 +167,40 @@ test('only a start with an option marks its processes as those of the service', 
       !marks(ON.web, 'start', { asker: 'fencer' }),
   );
 });
+
+/** The service crashes after each of these uptimes, and is recovered. Returns how each crash was found. */
+function listDetections(uptimes, afterCrash = _bench => {}) {
+  const { bench, hint } = setUp(ON, 10_000);
+  const exit = status => bench.exit(bench.lastSpawn.effect, status);
+  let call = 1;
+  return uptimes.map(uptime => {
+    bench.advanceTo(bench.now + uptime);
+    hint();
+    const detection = bench.state.runs.size > 0 ? 'early' : 'regular';
+    if (detection === 'regular') bench.advanceTo(executor.deadline(bench.state));
+    exit(7);
+    afterCrash(bench);
+    for (const [operation, interval] of [
+      ['stop', 0],
+      ['start', 0],
+      ['monitor', 10_000],
+    ]) {
+      bench.request({ kind: 'execute', action: createAction(++call, operation, { interval }) });
+      exit(0);
+    }
+    return detection;
+  });
+}
+
+test('a service that fails right after each recovery falls back to its interval, until it stays up', () => {
+  assert.deepEqual(listDetections([1000, 1000, 1000, 9000]), ['early', 'regular', 'regular', 'early']);
+});
+
+test('a service that fails more often than its interval falls back to it', () => {
+  assert.deepEqual(listDetections(Array(6).fill(4000)), [...Array(4).fill('early'), 'regular', 'regular']);
+});
+
+test('a cleanup ends the fallback', () => {
+  const cleanUp = bench => bench.request({ kind: 'forget', resource: 'web' });
+  assert.deepEqual(listDetections([1000, 1000], cleanUp), ['early', 'early']);
+});

@@ -6,6 +6,9 @@
  * 3. A hint during a run is answered by another run.
  * 4. After `MAX_BURST` early monitors of a resource, one runs in each `HINT_SPACING` at most.
  * 5. A service is watched from a monitor that finds it active until an action changes it.
+ * 6. A service that keeps failing has only its regular monitor, so that a short fault does not use up its
+ *    `migration-threshold`. It keeps failing if it fails again right after a recovery, or has failed `MAX_BURST` times more
+ *    often than its interval would have allowed.
  */
 import { addDuration, type Instant, instant, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
@@ -24,6 +27,9 @@ import {
 
 const MAX_BURST = 3;
 const HINT_SPACING = seconds(5);
+const MIN_UPTIME = seconds(3);
+/** A failure counts for one interval of its monitor, but not for longer than this. */
+const MAX_FAILURE_WEIGHT = seconds(60);
 
 /** Of several monitors, the most frequent one is the cheapest. */
 const findMonitor = ({ state }: Turn, resource: string): Recurring | undefined =>
@@ -40,11 +46,43 @@ export function handleHint(turn: Turn, resource: string, reason: string): void {
   const running = findActiveRun(turn.state, resource)?.action;
   const isLate = running !== undefined && formatRecurringKey(running) === key;
   if ((isLate ? hints.lateSince : hints.openSince) !== undefined) return;
+  if (keepsFailing(turn, monitor)) {
+    const text = `no early monitor of ${resource}, which keeps failing: ${reason}`;
+    if (hints.openSince === undefined) turn.effects.push({ kind: 'log', level: 'notice', text });
+    setRecurring(turn, resource, key, { ...monitor, hints: { ...hints, openSince: hints.openSince ?? now } });
+    return;
+  }
   turn.effects.push({ kind: 'log', level: 'notice', text: `early monitor of ${resource}: ${reason}` });
   const next = isLate
     ? { ...monitor, hints: { ...hints, lateSince: now } }
     : advanceMonitor(now, monitor, { ...hints, openSince: now });
   setRecurring(turn, resource, key, next);
+}
+
+const weighFailure = ({ interval }: ExecutorAction): number => Math.min(interval, MAX_FAILURE_WEIGHT);
+
+const isActive = ({ status, exitStatus }: Outcome): boolean =>
+  status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus);
+
+function keepsFailing({ state, env }: Turn, { action, reported }: Recurring): boolean {
+  const ahead = (state.failingUntil.get(action.resource) ?? env.now) - env.now;
+  const uptime = env.now + env.clockOffset - (reported?.endedAt ?? 0);
+  return ahead > (uptime < MIN_UPTIME ? 0 : (MAX_BURST - 1) * weighFailure(action));
+}
+
+/** For each new result of a recurring operation. */
+export function countFailure(turn: Turn, action: ExecutorAction, outcome: Outcome): void {
+  if (isActive(outcome) || !getOptions(turn.state, action).monitorsEarly) return;
+  const { now } = turn.env;
+  const failingUntil = new Map([...turn.state.failingUntil].filter(([, time]) => time > now));
+  const until = (failingUntil.get(action.resource) ?? now) + weighFailure(action);
+  failingUntil.set(action.resource, instant(Math.min(until, now + MAX_BURST * weighFailure(action))));
+  turn.state = { ...turn.state, failingUntil };
+}
+
+export function clearFailures(turn: Turn, resource: string): void {
+  const failingUntil = new Map(turn.state.failingUntil);
+  if (failingUntil.delete(resource)) turn.state = { ...turn.state, failingUntil };
 }
 
 function advanceMonitor(now: Instant, monitor: Recurring, hints: Hints): Recurring {
@@ -64,11 +102,11 @@ export function carryHints({ env }: Turn, monitor: Recurring, hints: Hints | und
 }
 
 /** Also after a monitor without an interval: `pacemaker-remoted` gets an order for each run. */
-export function updateWatch(turn: Turn, action: ExecutorAction, { status, exitStatus }: Outcome): void {
+export function updateWatch(turn: Turn, action: ExecutorAction, outcome: Outcome): void {
   if (action.operation !== 'monitor' || action.node !== undefined) return;
   const { resource, agent, parameters } = action;
   if (!getOptions(turn.state, action).monitorsEarly) endWatch(turn, resource);
-  else if (status === EXECUTION.done && REGULAR_STATUSES.includes(exitStatus)) {
+  else if (isActive(outcome)) {
     const { watched } = turn.state;
     if (!watched.has(resource)) turn.state = { ...turn.state, watched: new Set(watched).add(resource) };
     turn.effects.push({ kind: 'watch', resource, agent, parameters });

@@ -12,7 +12,8 @@
  * 6. Alert agents run beside all actions. Their end is awaited before the executor exits, up to a limit.
  * 7. Resources that may be active are recorded for later executors until the host restarts; see `active-resources.ts`.
  * 8. Rules 1, 2, 3 and 5 also hold for each remote node; see `remote/connections.ts`.
- * 9. The options of a resource only run its agent earlier or once more; see `early-monitor.ts` and `repetitions.ts`.
+ * 9. The options of a resource only run its agent earlier or once more; see `early-monitor.ts`, `repetitions.ts` and
+ *    `verify-stop.ts`.
  */
 import { unreachable } from '../../base/assert.ts';
 import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
@@ -25,7 +26,7 @@ import { checkClient, endClientCheck, handlePing } from './client-check.ts';
 import { handleHint, updateAllWatches } from './early-monitor.ts';
 import { listNode } from './listing.ts';
 import { finishMetadataRun, handleMetadataExit, handleMetadataRequest } from './metadata.ts';
-import { createSpawnFailure, interpretExit } from './outcome.ts';
+import { createSpawnFailure } from './outcome.ts';
 import { cancelRecurring, clearResource, enqueueDueActions, startNextAction, submitAction } from './queue.ts';
 import {
   continueConnections,
@@ -36,7 +37,7 @@ import {
   listConnections,
   updateChannels,
 } from './remote/connections.ts';
-import { endKill, endRun, enforceTimeouts, keepFlightRecord } from './run.ts';
+import { endKill, endRun, enforceTimeouts, handleExit, keepFlightRecord } from './run.ts';
 import { type ExecutorState, INITIAL_STATE, type Turn } from './state.ts';
 import { takeOver } from './takeover.ts';
 
@@ -117,7 +118,7 @@ function handleEvent(turn: Turn, event: Event): void {
       const run = turn.state.runs.get(event.effect);
       if (run?.kind === 'metadata') handleMetadataExit(turn, run, event);
       else if (run?.kind === 'alert') finishAlert(turn, run, event);
-      else if (run !== undefined) endRun(turn, run, interpretExit(run.action, event), event.stderr);
+      else if (run !== undefined) handleExit(turn, run, event);
       return;
     }
     case 'spawn-failed': {

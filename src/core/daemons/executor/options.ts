@@ -1,6 +1,13 @@
 /** The options that apply to an action; see `model/executor-options.ts`. */
+import { memoize } from '../../base/memoize.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
-import { type ExecutorOptions, findExecutorOptions, NO_OPTIONS } from '../../model/executor-options.ts';
+import {
+  type ExecutorOptions,
+  type ExecutorOptionTable,
+  findExecutorOptions,
+  NO_OPTIONS,
+} from '../../model/executor-options.ts';
+import type { ExecutorEffect } from '../contract.ts';
 import { type ExecutorState, isConnectionAction } from './state.ts';
 
 /** The loss of a connection counts at once. A fence device has no processes. */
@@ -23,7 +30,23 @@ const STARTING: ReadonlySet<string> = new Set([
   'reload-agent',
 ]);
 
-export function startsService(state: ExecutorState, action: ExecutorAction): boolean {
-  const { monitorsEarly, killsService } = getOptions(state, action);
-  return (monitorsEarly ?? killsService ?? false) && STARTING.has(action.operation);
+const hasKills = memoize((table: ExecutorOptionTable): boolean =>
+  Object.values(table).some(({ killsService }) => killsService),
+);
+
+type Tracking = Pick<
+  Extract<ExecutorEffect, { readonly kind: 'spawn' }>,
+  'startsService' | 'stopsService' | 'listsParts'
+>;
+
+export function selectTracking(state: ExecutorState, action: ExecutorAction): Tracking {
+  const { operation, agent } = action;
+  const { monitorsEarly, killsService, verifiesStop } = getOptions(state, action);
+  const listing: Tracking = verifiesStop ? { listsParts: true } : {};
+  if (operation === 'monitor') return listing;
+  if (operation === 'stop') return killsService || verifiesStop ? { ...listing, stopsService: true } : {};
+  if (!STARTING.has(operation) || agent.standard === 'stonith') return {};
+  // The kill of another resource must be able to spare the processes of this one.
+  const isTracked = monitorsEarly || killsService || verifiesStop || hasKills(state.options);
+  return isTracked ? { ...listing, startsService: true } : {};
 }

@@ -2,7 +2,7 @@
 import { addDuration } from '../../base/time.ts';
 import type { ExecutorAction, ExecutorRequest } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
-import { endWatch } from './early-monitor.ts';
+import { clearFailures, endWatch } from './early-monitor.ts';
 import { CANCELLED } from './outcome.ts';
 import { reportResult } from './result.ts';
 import { endRunEarly, startRun } from './run.ts';
@@ -200,6 +200,7 @@ function removeRecurring(turn: Turn, name: string, key: string, reason: 'cancell
 export function clearResource(turn: Turn, resource: string): void {
   deleteResourceAction(turn, resource);
   endWatch(turn, resource);
+  clearFailures(turn, resource);
   dropRecurring(turn, resource);
   const { running, waiting, delayed } = getQueue(turn.state, resource);
   setQueue(turn, resource, {

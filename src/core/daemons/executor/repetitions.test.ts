@@ -123,6 +123,8 @@ for (const [operation, options] of [
 ])
   test(`if every run of a ${operation} hangs, its result comes within the time that the DC allows`, () => {
     const bench = setUp(options, operation);
+    bench.advanceTo(33_999);
+    if (operation === 'stop') bench.feed({ kind: 'service-killed', effect: 2, processes: [] });
     // The last agent is ended within `cluster-delay`.
     bench.advanceTo(extendTimeout(operation, 20_000, options) + 4000);
     assert.match(bench.takeLog().at(-1), /^result 1 \w+ 2\/1/);
@@ -148,4 +150,14 @@ test('a probe that a signal has ended is repeated, unless its resource was delet
     bench.feed({ kind: 'exited', effect: 1, signal: 'SEGV', stdout: '', stderr: '' });
     assert.equal(bench.takeLog().includes('spawn 2 web monitor'), !isDeleted);
   }
+});
+
+test('a process that survives the kill fails the stop', () => {
+  const bench = setUp({ killsService: true }, 'stop');
+  bench.exit(1, 1);
+  bench.takeLog();
+  bench.feed({ kind: 'service-killed', effect: 2, processes: [], problem: '812 (postgres) did not end' });
+  assert.deepEqual(bench.takeLog(), [
+    'result 1 stop 0/1 the service may have survived its kill: 812 (postgres) did not end',
+  ]);
 });

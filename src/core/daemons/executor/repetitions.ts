@@ -1,7 +1,8 @@
 /**
  * `monitor-retries` and `stop-escalation`: a failed run that is repeated before it counts. Invariants:
  *
- * 1. The action has one result: the outcome of its last run. A kill proves nothing.
+ * 1. The action has one result: the outcome of its last run. A kill proves nothing, but one that a process may have
+ *    survived fails the stop: most agents look only at the main process.
  * 2. No other action of the resource runs between the runs of a probe or of a stop. A recurring monitor leaves the queue
  *    during its pause, so a stop does not wait for its repetitions.
  * 3. All runs together take no longer than `extendTimeout`, on which the DC relies.
@@ -12,7 +13,7 @@ import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import type { ExecutorEvent } from '../contract.ts';
 import { getOptions } from './options.ts';
 import type { Outcome } from './outcome.ts';
-import { addErrorOutput, logActionRun } from './run-log.ts';
+import { addErrorOutput, formatList, logActionRun } from './run-log.ts';
 import {
   type ActionRun,
   formatRecurringKey,
@@ -88,13 +89,19 @@ function killService(turn: Turn, failed: FailedRun): boolean {
   return true;
 }
 
-export type Kill = Pick<Extract<ExecutorEvent, { readonly kind: 'service-killed' }>, 'processes' | 'problem'>;
+export type Kill = Pick<
+  Extract<ExecutorEvent, { readonly kind: 'service-killed' }>,
+  'processes' | 'spared' | 'problem'
+>;
 
-export function logKill({ effects }: Turn, { action }: ActionRun, { processes, problem }: Kill): void {
-  const rest = processes.length - MAX_LOGGED_PROCESSES;
-  const list = [...processes.slice(0, MAX_LOGGED_PROCESSES), ...(rest > 0 ? [`and ${rest} more`] : [])];
-  const killed = list.length === 0 ? 'killed no process' : `killed ${list.join(', ')}`;
-  const text = `stop of ${action.resource}: ${killed}${problem === undefined ? '' : `; ${problem}`}`;
+export function logKill(
+  { effects }: Turn,
+  { action }: ActionRun,
+  { processes, spared, problem }: Kill,
+): void {
+  const killed = `killed ${formatList(processes, MAX_LOGGED_PROCESSES) || 'no process'}`;
+  const shared = spared && `spared ${formatList(spared, MAX_LOGGED_PROCESSES)}, which others may use`;
+  const text = `stop of ${action.resource}: ${[killed, shared, problem].filter(Boolean).join('; ')}`;
   effects.push({ kind: 'log', level: 'warning', text });
 }
 

@@ -21,6 +21,11 @@ interface RunReport {
   readonly output?: string | undefined;
 }
 
+export const formatList = (items: readonly string[], limit: number): string =>
+  [...items.slice(0, limit), ...(items.length > limit ? [`and ${items.length - limit} more`] : [])].join(
+    ', ',
+  );
+
 export function logRun({ effects, env: { now } }: Turn, { startedAt }: Run, report: RunReport): void {
   const { level, subject, outcome } = report;
   const duration = durationBetween(startedAt, now);
@@ -72,7 +77,7 @@ export function addErrorOutput(run: ActionRun, outcome: Outcome, stderr: string)
 
 const READ_ONLY_OPERATIONS: ReadonlySet<string> = new Set(['monitor', 'notify', 'list', 'status']);
 
-function isExpected({ userData }: ExecutorAction, { status, exitStatus }: Outcome): boolean {
+export function isExpected({ userData }: ExecutorAction, { status, exitStatus }: Outcome): boolean {
   const expected = parseExpectedExitStatus(userData ?? '') ?? OCF.ok;
   return status === EXECUTION.cancelled || (status === EXECUTION.done && exitStatus === expected);
 }

@@ -2,6 +2,7 @@
 import { assert } from '../../base/assert.ts';
 import { addDuration, type Duration, durationBetween, seconds } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
+import { NO_PARTS_REASON } from '../../model/executor-options.ts';
 import {
   RETRY_PAUSE,
   readActionTimeout,
@@ -9,16 +10,17 @@ import {
   shouldRetry,
 } from '../../model/fence-parameters.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
-import type { EffectId, FlightRecord } from '../contract.ts';
+import type { EffectId, ExecutorEvent, FlightRecord } from '../contract.ts';
 import { distrustProbe, recordActionEnd, recordActionStart } from './active-resources.ts';
 import { reportAlert } from './alerts.ts';
-import { carryHints, endWatchBefore, updateWatch } from './early-monitor.ts';
+import { carryHints, countFailure, endWatchBefore, updateWatch } from './early-monitor.ts';
 import { finishMetadataRun } from './metadata.ts';
-import { startsService } from './options.ts';
+import { selectTracking } from './options.ts';
 import {
   CANCELLED,
   createTimeout,
   findPrintedReason,
+  interpretExit,
   type Outcome,
   replaceUndefinedStatus,
   translateOperation,
@@ -39,6 +41,7 @@ import {
   setRun,
   type Turn,
 } from './state.ts';
+import { describeRemains, judgeParts } from './verify-stop.ts';
 
 /** For an action without a timeout. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -74,16 +77,38 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     effect,
     agent: action.agent,
     action: translateOperation(action),
-    parameters:
-      action.agent.standard === 'stonith' ? selectAgentParameters(action.parameters) : action.parameters,
+    parameters: selectParameters(turn, run),
     resource: action.resource,
-    ...(startsService(turn.state, action) && { startsService: true }),
+    ...selectTracking(turn.state, action),
   });
 }
 
-/** Runs the second stop. */
+function selectParameters({ env }: Turn, run: Omit<ActionRun, 'effect'>): ExecutorAction['parameters'] {
+  const { agent, parameters } = run.action;
+  if (agent.standard === 'stonith') return selectAgentParameters(parameters);
+  if (run.remains === undefined) return parameters;
+  // Many agents compute from this when they use force.
+  return { ...parameters, CRM_meta_timeout: String(Math.floor(run.deadline - env.now)) };
+}
+
+export function handleExit(
+  turn: Turn,
+  run: ActionRun,
+  exit: Extract<ExecutorEvent, { readonly kind: 'exited' }>,
+): void {
+  const { parts, stderr: errorOutput } = exit;
+  const outcome = judgeParts(turn, run, { outcome: interpretExit(run.action, exit), parts, errorOutput });
+  if (outcome !== undefined) endRun(turn, run, outcome, errorOutput);
+}
+
+/** Runs the second stop, if all killed processes have ended. */
 export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: Kill): void {
   logKill(turn, run, kill);
+  if (kill.problem !== undefined) {
+    const exitReason = `the service may have survived its kill: ${kill.problem}`;
+    endRun(turn, { ...run, misses: 1 }, { status: EXECUTION.done, exitStatus: OCF.unknownError, exitReason });
+    return;
+  }
   deleteRun(turn, run.effect);
   spawnAgent(turn, { ...run, misses: 1, deadline: addDuration(turn.env.now, getTimeout(run.action)) });
 }
@@ -144,12 +169,13 @@ function releaseQueue(turn: Turn, name: string, effect: EffectId): void {
 
 /** If the executor ended the run, the outcome is a timeout or a cancellation, regardless of the exit status. */
 function getFinalOutcome(run: ActionRun, outcome: Outcome, errorOutput: string): Outcome | undefined {
-  const { action, ending, flightRecord } = run;
+  const { action, ending, flightRecord, remains = [] } = run;
   switch (ending?.reason) {
     case undefined:
       return replaceUndefinedStatus(action, outcome);
     case 'timeout': {
-      const causes = [flightRecord?.summary, findPrintedReason(errorOutput)].filter(
+      const left = remains.length === 0 ? undefined : describeRemains(remains);
+      const causes = [left, flightRecord?.summary, findPrintedReason(errorOutput)].filter(
         cause => cause !== undefined,
       );
       const output = outcome.output === undefined ? {} : { output: outcome.output };
@@ -177,7 +203,8 @@ function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   const recurring = getQueue(turn.state, run.queue).recurring.get(key);
   if (recurring === undefined) return;
   const { reported, misses, hints } = recurring;
-  const isSame = reported?.status === outcome.status && reported.exitStatus === outcome.exitStatus;
+  const isSame = reported !== undefined && isSameOutcome(reported, outcome);
+  if (!isSame) countFailure(turn, action, outcome);
   // An agent that prints the same in each run would fill the log.
   if (!isSame || misses || recurring.errorOutput !== errorOutput)
     logActionRun(turn, run, outcome, errorOutput);
@@ -191,6 +218,11 @@ function recordOutcome(turn: Turn, run: ActionRun, outcome: Outcome, errorOutput
   };
   setRecurring(turn, run.queue, key, carryHints(turn, next, hints));
 }
+
+const isSameOutcome = (left: Outcome, right: Outcome): boolean =>
+  left.status === right.status &&
+  left.exitStatus === right.exitStatus &&
+  (left.exitReason === NO_PARTS_REASON) === (right.exitReason === NO_PARTS_REASON);
 
 function recordDeviceStart(turn: Turn, { queue }: ActionRun, { status, exitStatus }: Outcome): void {
   const deviceStarted = status === EXECUTION.done && exitStatus === OCF.ok;

@@ -18,6 +18,8 @@ export interface ExecutorState {
   readonly options: ExecutorOptionTable;
   /** The resources between the effects `watch` and `unwatch`. */
   readonly watched: ReadonlySet<string>;
+  /** For `early-monitor`, by resource: each failure moves this time forward. It outlasts the recovery. */
+  readonly failingUntil: ReadonlyMap<string, Instant>;
   readonly remoteNodes: ReadonlyMap<string, RemoteNode>;
   readonly nextEffect: EffectId;
   readonly nextResult: number;
@@ -48,7 +50,7 @@ export interface ExecutorState {
 /** The part of the state that exists once more for each remote node. */
 export type NodeWork = Pick<
   ExecutorState,
-  'queues' | 'runs' | 'resourceActions' | 'activeResources' | 'metadataRequests'
+  'queues' | 'runs' | 'resourceActions' | 'activeResources' | 'metadataRequests' | 'failingUntil'
 >;
 
 export interface RemoteNode extends ConnectionState {
@@ -110,10 +112,12 @@ export type Run = {
       readonly queue: string;
       readonly action: ExecutorAction;
       readonly queuedAt: Instant;
-      /** For the monitor of a fence device: the number of this attempt. Default: 1. */
+      /** For the monitor of a fence device, and a verified stop: the number of this attempt. Default: 1. */
       readonly tries?: number;
       /** Present while no process runs between two attempts: the timeout of the next one, which starts at `deadline`. */
       readonly retryTimeout?: Duration;
+      /** For a stop that `verify-stop` repeats: the parts of the service after its last run. */
+      readonly remains?: readonly string[];
       readonly flightRecord?: FlightRecord;
       /** For a probe or a stop: its failed runs so far. */
       readonly misses?: number;
@@ -137,6 +141,7 @@ export const NO_WORK: NodeWork = {
   resourceActions: new Map(),
   activeResources: new Map(),
   metadataRequests: new Map(),
+  failingUntil: new Map(),
 };
 
 export const INITIAL_STATE: ExecutorState = {

@@ -90,7 +90,7 @@ export const PRIMITIVE_OPTIONS = [
     type: 'boolean',
     default: 'false',
     summary: 'Whether a hint of a failure runs the recurring monitor at once',
-    help: 'Hints: the end of the main process, the end of the systemd unit, the removal of an address, link or mount that a parameter names, and crm_resource --hint.',
+    help: 'Hints: a crash that leaves no process, the end of the systemd unit, the removal of an address or mount that a parameter names, and crm_resource --hint.',
   },
   {
     name: 'monitor-retries',
@@ -106,7 +106,14 @@ export const PRIMITIVE_OPTIONS = [
     values: ['none', 'kill'],
     default: 'none',
     summary: 'Reaction to a failed stop, before it counts as failed',
-    help: 'kill: the processes of the service are killed, and the stop runs once more.',
+    help: 'kill: the processes of the service are killed, and the stop runs once more. A process that survives fails the stop.',
+  },
+  {
+    name: 'verify-stop',
+    type: 'boolean',
+    default: 'false',
+    summary: 'Whether a stop counts only when no process, address or mount of the service is left',
+    help: 'The stop is repeated until its timeout, and then has failed. Not for an agent that leaves a helper running: crm ra test checks that.',
   },
   {
     name: 'container-attribute-target',

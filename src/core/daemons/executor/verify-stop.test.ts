@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { NO_PARTS_REASON } from '../../model/executor-options.ts';
+
+const SERVER = ['process 812 (mariadbd)'];
+const LEFT = 'the stop has left process 812 (mariadbd)';
+
+function setUp(operation, options = {}, properties = {}) {
+  const bench = new ExecutorBench();
+  bench.request({ kind: 'set-options', options: { web: { verifiesStop: true, ...options } } });
+  bench.request({ kind: 'execute', action: createAction(1, operation, properties) });
+  bench.takeLog();
+  const exit = (status, parts) => {
+    const { effect, listsParts } = bench.lastSpawn;
+    bench.feed({ kind: 'exited', effect, status, stdout: '', stderr: '', ...(listsParts && { parts }) });
+  };
+  /** Each run succeeds and leaves the server. Returns the effects after the last one. */
+  const leaveServer = () => {
+    for (;;) {
+      bench.takeLog();
+      exit(0, SERVER);
+      if (bench.log.length > 0) return bench.takeLog();
+      while (bench.log.length === 0) bench.advanceTo(bench.now + 100);
+    }
+  };
+  return { bench, exit, leaveServer };
+}
+
+test('a stop is repeated until nothing is left, before any other action, with the rest of its timeout', () => {
+  const { bench, exit } = setUp('stop');
+  assert.equal(bench.lastSpawn.stopsService, true);
+  bench.request({ kind: 'execute', action: createAction(2, 'start') });
+  exit(0, SERVER);
+  bench.advanceTo(100);
+  assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '19900');
+  exit(0, []);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'result 1 stop 0/0', 'spawn 3 web start']);
+  assert.ok(bench.messages.includes(`notice stop of web is repeated: ${LEFT}`));
+});
+
+test('a stop that leaves a part until its timeout has failed', () => {
+  const { bench, leaveServer } = setUp('stop');
+  assert.deepEqual(leaveServer(), [`result 1 stop 0/1 ${LEFT}`]);
+  assert.equal(bench.now, 19_500);
+});
+
+test('a repetition that hangs ends at the timeout of the stop', () => {
+  const { bench, exit } = setUp('stop');
+  exit(0, SERVER);
+  bench.advanceTo(20_000);
+  exit(0, SERVER);
+  assert.equal(bench.takeLog().at(-1), `result 1 stop 2/1 Agent did not complete within 20s: ${LEFT}`);
+});
+
+test('a failure of the first run counts at once', () => {
+  const { bench, exit } = setUp('stop');
+  exit(1, SERVER);
+  assert.deepEqual(bench.takeLog(), ['result 1 stop 0/1']);
+});
+
+test('a repetition that fails is repeated, too', () => {
+  const { bench, exit } = setUp('stop');
+  exit(0, SERVER);
+  bench.advanceTo(100);
+  exit(1, []);
+  bench.advanceTo(300);
+  exit(0, []);
+  assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'spawn 3 web stop', 'result 1 stop 0/0']);
+});
+
+test('stop-escalation follows the timeout, and the second stop is verified, too', () => {
+  const { bench, leaveServer } = setUp('stop', { killsService: true });
+  const effects = leaveServer();
+  const effect = bench.lastSpawn.effect + 1;
+  assert.deepEqual(effects, ['near-miss', `kill-service ${effect} web`]);
+  bench.feed({ kind: 'service-killed', effect, processes: [] });
+  assert.deepEqual(leaveServer(), [`result 1 stop 0/1 ${LEFT}`]);
+});
+
+test('the removal of the option lets a repeated stop succeed', () => {
+  const { bench, exit } = setUp('stop');
+  exit(0, SERVER);
+  bench.request({ kind: 'set-options', options: {} });
+  bench.advanceTo(100);
+  exit(0, SERVER);
+  assert.equal(bench.takeLog().at(-1), 'result 1 stop 0/0');
+});
+
+test('a start without parts succeeds with a reason', () => {
+  const { bench, exit } = setUp('start');
+  assert.equal(bench.lastSpawn.startsService, true);
+  exit(0, []);
+  assert.deepEqual(bench.takeLog(), [`result 1 start 0/0 ${NO_PARTS_REASON}`]);
+});
+
+test('a monitor reports when the parts can no longer be found, and when they can again', () => {
+  const { bench, exit } = setUp('monitor', {}, { interval: 10_000 });
+  for (const parts of [SERVER, [], [], SERVER]) {
+    exit(0, parts);
+    bench.advanceTo(bench.now + 10_000);
+  }
+  assert.deepEqual(
+    bench.takeLog().filter(line => line.startsWith('result')),
+    ['result 1 monitor 0/0', `result 1 monitor 0/0 ${NO_PARTS_REASON}`, 'result 1 monitor 0/0'],
+  );
+});
+
+test('the start of a resource without options is tracked only if another one can be killed', () => {
+  for (const killsService of [undefined, true]) {
+    const { bench } = setUp('start', { killsService }, { resource: 'db' });
+    assert.deepEqual([bench.lastSpawn.startsService, bench.lastSpawn.listsParts], [killsService, undefined]);
+  }
+});

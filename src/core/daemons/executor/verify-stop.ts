@@ -1,0 +1,70 @@
+/**
+ * `verify-stop`: a stop counts only when the host has no part of the service left: no process, address or mount. Invariants:
+ *
+ * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout.
+ * 2. A failure of the first run counts at once. That of a repetition does not: it may have met the service in a change.
+ * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns.
+ */
+import { addDuration, durationBetween, milliseconds } from '../../base/time.ts';
+import { NO_PARTS_REASON } from '../../model/executor-options.ts';
+import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { type Outcome, REGULAR_STATUSES } from './outcome.ts';
+import { formatList, isExpected, logActionRun } from './run-log.ts';
+import { type ActionRun, setRun, type Turn } from './state.ts';
+
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 1000;
+/** No repetition begins with less time. */
+const MIN_RUN_MS = 500;
+const MAX_NAMED_PARTS = 5;
+
+export const describeRemains = (parts: readonly string[]): string =>
+  `the stop has left ${formatList(parts, MAX_NAMED_PARTS)}`;
+
+interface InspectedRun {
+  readonly outcome: Outcome;
+  /** Absent without `verify-stop`. */
+  readonly parts: readonly string[] | undefined;
+  readonly errorOutput: string;
+}
+
+/** For an agent that has exited. Returns the outcome that counts, or nothing if the stop will run again. */
+export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun): Outcome | undefined {
+  const { outcome, parts, errorOutput } = inspected;
+  if (parts === undefined || run.ending !== undefined || outcome.status !== EXECUTION.done) return outcome;
+  if (run.action.operation !== 'stop') {
+    const isHidden = parts.length === 0 && REGULAR_STATUSES.includes(outcome.exitStatus);
+    // A change of the reason is a new result, and a failure must not count twice.
+    return isHidden && isExpected(run.action, outcome)
+      ? { exitReason: NO_PARTS_REASON, ...outcome }
+      : outcome;
+  }
+  const hasSucceeded = outcome.exitStatus === OCF.ok;
+  if (hasSucceeded ? parts.length === 0 : run.remains === undefined) return outcome;
+  if (!pauseStop(turn, run, parts))
+    return hasSucceeded
+      ? { ...outcome, exitStatus: OCF.unknownError, exitReason: describeRemains(parts) }
+      : outcome;
+  if (!hasSucceeded) logActionRun(turn, run, outcome, errorOutput);
+  return undefined;
+}
+
+/** Returns false if the timeout has no room for another run. */
+function pauseStop(turn: Turn, run: ActionRun, parts: readonly string[]): boolean {
+  const { action, deadline, remains, tries = 1 } = run;
+  const timeLeft = durationBetween(turn.env.now, deadline);
+  if (timeLeft < MIN_RUN_MS + FIRST_PAUSE_MS) return false;
+  const pause = Math.min(FIRST_PAUSE_MS * 2 ** (tries - 1), MAX_PAUSE_MS, timeLeft - MIN_RUN_MS);
+  if (remains === undefined) {
+    const text = `stop of ${action.resource} is repeated: ${describeRemains(parts)}`;
+    turn.effects.push({ kind: 'log', level: 'notice', text });
+  }
+  setRun(turn, {
+    ...run,
+    remains: parts,
+    tries: tries + 1,
+    retryTimeout: milliseconds(timeLeft - pause),
+    deadline: addDuration(turn.env.now, milliseconds(pause)),
+  });
+  return true;
+}

@@ -1,0 +1,122 @@
+/** Addresses and mounts of the real kernel. The file runs itself again in namespaces of its own. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
+import { ServiceHost, service, until } from '../../testing/service-host.ts';
+import { listNamedThings } from './host-objects.ts';
+
+const UNSHARE = ['--user', '--map-root-user', '--net', '--mount'];
+const ADD_LINK = 'ip link add front type veth peer name port';
+const IFUP = 'ip address add 10.9.9.1/24 dev front; ip link set front up';
+const ADD = 'ip address add 10.9.9.9/24 dev front';
+const DELETE = 'ip address del 10.9.9.9/24 dev front';
+const ADDRESS = 'address 10.9.9.9 on front';
+const address = service('web', { ip: '10.9.9.9' }, 'IPaddr2');
+const isInside = process.argv.includes('--in-namespaces');
+
+function testInside(title, body) {
+  if (!isInside) return;
+  test(title, async context => {
+    const host = new ServiceHost(context);
+    await host.run(`ip link del front; ${ADD_LINK}; ip link set port up; ${IFUP}`);
+    await body(host);
+  });
+}
+
+async function expectNoHint(host, script) {
+  await host.run(script);
+  await wait(600);
+  assert.deepEqual(host.hints, [], script);
+}
+
+async function expectHint(host, script, reason) {
+  await host.run(script);
+  await until(() => host.hints.length > 0);
+  assert.deepEqual(host.hints.splice(0), [reason]);
+}
+
+testInside('a lost address is a hint only on a link that is up and configured', async host => {
+  await host.run(ADD);
+  host.watches.watch(address);
+  await expectNoHint(host, 'ip link set front down');
+  await expectNoHint(host, DELETE);
+  await expectNoHint(host, 'ip address flush dev front; ip link set front up');
+  await expectHint(host, IFUP, 'the address 10.9.9.9 is gone');
+});
+
+testInside('a crash during the loss of a link is a hint when the link is back', async host => {
+  const server = service('web', { nic: 'front' });
+  await host.act('start', server, 'sleep 100 & echo $! >web; until grep -q sleep /proc/$!/comm; do :; done');
+  const [main] = await host.find('web');
+  host.watches.watch(server);
+  await expectNoHint(
+    host,
+    'ip link set port down; while ip link show front | grep -q "state UP"; do sleep 0.05; done',
+  );
+  await expectNoHint(host, `kill -9 ${main.pid}`);
+  await expectHint(host, 'ip link set port up', `the process ${main.pid} (sleep) has ended`);
+});
+
+testInside('a mount is a part, and its loss is a hint', async host => {
+  const directory = `${host.folder}/my data`;
+  const files = service('web', { target: `${directory}/` });
+  await host.act('start', files, 'mkdir "my data"; mount -t tmpfs none "my data"');
+  assert.deepEqual(await host.act('stop', files), [`mount ${directory}`]);
+  assert.deepEqual(await host.act('stop', service('old', { directory }, 'Filesystem')), [
+    `mount ${directory}`,
+  ]);
+  host.watches.watch(files);
+  await expectHint(host, 'umount "my data"', `${directory} is unmounted`);
+  assert.deepEqual(await host.act('stop', files), []);
+});
+
+testInside('the address of IPaddr2 is left on a link that is down, but not on lo', async host => {
+  await host.run(`${ADD}; ip link set front down`);
+  assert.deepEqual(await host.act('stop', address), [ADDRESS]);
+  assert.deepEqual(await host.act('stop', address, `${DELETE}; ip address add 10.9.9.9/32 dev lo`), []);
+  await host.run('ip address flush dev lo');
+});
+
+testInside('a later executor finds the address that any agent has added', async host => {
+  const custom = service('web', { vip: '2001:DB8:0::9/64' });
+  await host.act('start', custom, 'ip address add 2001:db8::9/64 dev front');
+  host.replaceExecutor();
+  assert.deepEqual(await host.act('stop', custom), ['address 2001:db8::9 on front']);
+});
+
+testInside(
+  'a server does not own the address on which it listens, even if both start together',
+  async host => {
+    const [early, late] = ['early', 'late'].map(id => service(id, { listen: '10.9.9.9' }));
+    const parts = await Promise.all([
+      host.act('start', early, 'until ip address | grep -q 10.9.9.9; do sleep 0.01; done'),
+      host.act('start', address, ADD),
+    ]);
+    assert.deepEqual([...parts, await host.act('start', late)], [[], [ADDRESS], []]);
+  },
+);
+
+if (!isInside)
+  test('addresses and mounts are parts and give hints', {
+    skip: spawnSync('unshare', [...UNSHARE, 'sh', '-c', ADD_LINK]).status !== 0 && 'unshare or ip cannot run',
+  }, () => {
+    const command = [...UNSHARE, process.execPath, import.meta.filename, '--in-namespaces'];
+    const { status, stdout, stderr } = spawnSync('unshare', command, {
+      encoding: 'utf8',
+      env: { PATH: process.env.PATH },
+    });
+    assert.equal(status, 0, stdout + stderr);
+    assert.match(stdout, /a mount is a part/);
+  });
+
+test('parameters name addresses and mounts in any spelling', () => {
+  const names = listNamedThings({
+    ip: '2001:DB8:0::1/64',
+    list: '10.0.0.1/24,eth0',
+    directory: '/srv//my data/',
+    CRM_meta_name: 'lo',
+  });
+  for (const name of ['2001:db8::1', '10.0.0.1', 'eth0', '/srv/my data']) assert.ok(names.has(name), name);
+  assert.ok(!names.has('lo'));
+});

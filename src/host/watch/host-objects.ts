@@ -1,0 +1,128 @@
+/** The addresses and mounts of the host, and which of them the parameters of a resource name. No disk is accessed. */
+import { readFileSync } from 'node:fs';
+import { isIP, isIPv6, SocketAddress } from 'node:net';
+import { normalize } from 'node:path';
+import koffi from 'koffi';
+import type { Service } from '../../core/daemons/contract.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
+import { libc } from '../service/libc.ts';
+import { linuxNumbers } from '../service/linux-numbers.ts';
+
+export const MOUNTS = '/proc/self/mountinfo';
+
+export interface HostObject {
+  /** Identifies it, also in records: `address 10.0.0.1 on eth0`, `mount /srv`. */
+  readonly key: string;
+  /** The address, or the mount point. */
+  readonly name: string;
+  /** For an address. */
+  readonly link?: string;
+  readonly bytes?: Buffer;
+  readonly mask?: Buffer | undefined;
+  /** For a mount. */
+  readonly device?: string;
+}
+
+export interface Network {
+  /** Also those of a link that is down. */
+  readonly addresses: readonly HostObject[];
+  /** Whether each link is up and has a carrier. */
+  readonly links: ReadonlyMap<string, boolean>;
+}
+
+/** The beginning of `struct ifaddrs`. */
+const INTERFACE = koffi.struct({
+  next: 'void *',
+  label: 'str',
+  flags: 'uint32_t',
+  address: 'void *',
+  mask: 'void *',
+});
+
+/** `networkInterfaces` of Node.js leaves out the links that are down, although they keep their addresses. */
+export function readNetwork(): Network {
+  const first: [unknown] = [null];
+  if (libc().getifaddrs(first) !== 0) throw new Error('cannot list the addresses');
+  const [addresses, links] = [[] as HostObject[], new Map<string, boolean>()];
+  for (let pointer = first[0]; pointer !== null; ) {
+    const { next, label, flags, address, mask } = koffi.decode(pointer, INTERFACE);
+    const link = String(label).replace(/:.*/, '');
+    links.set(link, (flags & linuxNumbers().IFF_RUNNING) !== 0);
+    const bytes = decodeAddress(address);
+    if (bytes !== undefined) {
+      const name = formatAddress(bytes);
+      addresses.push({ key: `address ${name} on ${link}`, name, link, bytes, mask: decodeAddress(mask) });
+    }
+    pointer = next;
+  }
+  libc().freeifaddrs(first[0]);
+  return { addresses, links };
+}
+
+function decodeAddress(pointer: unknown): Buffer | undefined {
+  if (pointer === null) return undefined;
+  const readBytes = (offset: number, count: number) =>
+    Buffer.from(koffi.decode(pointer, offset, 'uint8_t', count));
+  const family = readBytes(0, 2).readUInt16LE();
+  if (family === linuxNumbers().AF_INET) return readBytes(4, 4);
+  return family === linuxNumbers().AF_INET6 ? readBytes(8, 16) : undefined;
+}
+
+const formatAddress = (bytes: Buffer): string =>
+  bytes.length === 4 ? bytes.join('.') : normalizeName(bytes.toString('hex').replace(/.{4}(?!$)/g, '$&:'));
+
+export const isInNetwork = ({ bytes }: HostObject, of: HostObject): boolean =>
+  bytes?.length === of.bytes?.length &&
+  of.mask?.every((bits, i) => (((bytes?.[i] ?? 0) ^ (of.bytes?.[i] ?? 0)) & bits) === 0) === true;
+
+export function readMounts(): readonly HostObject[] {
+  const decode = (text = '') =>
+    text.replace(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(Number.parseInt(code, 8)));
+  const lines = readFileSync(MOUNTS, 'utf8').trimEnd().split('\n');
+  return lines.map(line => {
+    const [name, device] = [decode(line.split(' ')[4]), decode(line.split(' - ')[1]?.split(' ')[1])];
+    // A word such as `tmpfs` is no device.
+    return { key: `mount ${name}`, name, ...(device.includes('/') && { device }) };
+  });
+}
+
+/** The values of a resource in the spelling of the kernel: `10.0.0.1/24` and `/srv//data/` name `10.0.0.1` and `/srv/data`. */
+export function listNamedThings(parameters: Service['parameters']): ReadonlySet<string> {
+  const values = Object.entries(parameters).flatMap(([name, value]) =>
+    /^(?:CRM_meta_|crm_feature_set$)/.test(name) ? [] : [value, ...value.split(/[\s,]+/)],
+  );
+  return new Set(values.map(normalizeName));
+}
+
+function normalizeName(text: string): string {
+  if (text.startsWith('/')) return normalize(text).replace(/(?<=.)\/$/, '');
+  const address = /^([\da-f.:]+)(?:\/\d+)?$/i.exec(text)?.[1] ?? text;
+  return isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
+}
+
+/** A mount is also named by its device: its parameter for the mount point can be a symbolic link. */
+export function selectNamed(objects: readonly HostObject[], { parameters }: Service): readonly HostObject[] {
+  const names = listNamedThings(parameters);
+  return objects.filter(({ name, device }) => names.has(name) || (device !== undefined && names.has(device)));
+}
+
+/** Those that exist now. The instances of a unique clone can share one, which only the last stop removes. */
+export function listNamedObjects(service: Service): readonly HostObject[] {
+  if (stripInstanceNumber(service.resource) !== service.resource) return [];
+  const names = [...listNamedThings(service.parameters)];
+  const addresses = names.some(name => isIP(name) !== 0) ? readNetwork().addresses : [];
+  return selectNamed(
+    [...addresses, ...(names.some(name => name.includes('/')) ? readMounts() : [])],
+    service,
+  );
+}
+
+/** Whether the agent is the usual one for this address or mount. That needs no record, so it holds after any start. */
+export function isManagedBy({ agent, parameters }: Service, { name, link }: HostObject): boolean {
+  const { ip, ipv6addr, nic, directory } = parameters;
+  if (link === undefined) return agent.type === 'Filesystem' && name === normalizeName(directory ?? '');
+  if (!/^(?:IPaddr2?|IPv6addr)$/.test(agent.type) || name !== normalizeName(ip ?? ipv6addr ?? ''))
+    return false;
+  // The servers behind a load balancer keep its address on `lo`.
+  return nic ? link === nic.replace(/:.*/, '') : link !== 'lo';
+}

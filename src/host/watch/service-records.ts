@@ -1,0 +1,57 @@
+/** What the starts of each resource have created. The records outlast the executor. */
+import { unescape as decodeName } from 'node:querystring';
+import { COUNT, list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
+import { RecordFolder } from '../record-folder.ts';
+
+const OPEN = { isOpen: true };
+const PROCESSES = list(record({ pid: COUNT, startTime: TEXT, image: optional(TEXT) }, OPEN));
+const SERVICE = record(
+  {
+    processes: PROCESSES,
+    /** Processes that a daemon of another resource seems to have started for this one. */
+    borrowed: optional(PROCESSES),
+    /** The keys of addresses and mounts. */
+    objects: optional(list(TEXT)),
+  },
+  OPEN,
+);
+
+type ServiceRecord = TypeOf<typeof SERVICE>;
+
+export class ServiceRecords {
+  readonly #folder: RecordFolder<ServiceRecord>;
+  readonly #records = new Map<string, ServiceRecord>();
+
+  constructor(stateFolder: string, reportUnreadable: (message: string) => void) {
+    this.#folder = new RecordFolder({
+      path: `${stateFolder}/services`,
+      format: 'service processes',
+      shape: SERVICE,
+      // The records of active resources are in the same place: the executor logs the problem for both.
+      reportProblem: () => undefined,
+      reportUnreadable,
+    });
+    for (const name of this.#folder.list()) {
+      const saved = this.#folder.read(name);
+      if (saved !== undefined) this.#records.set(decodeName(name), saved);
+    }
+  }
+
+  get(resource: string): Required<ServiceRecord> {
+    const { processes = [], borrowed = [], objects = [] } = this.#records.get(resource) ?? {};
+    return { processes, borrowed, objects };
+  }
+
+  listOthers(resource: string): readonly string[] {
+    return [...this.#records.keys()].filter(other => other !== resource);
+  }
+
+  update(resource: string, change: Partial<ServiceRecord>): void {
+    const next = { ...this.get(resource), ...change };
+    if (JSON.stringify(next) === JSON.stringify(this.get(resource))) return;
+    const isEmpty = Object.values(next).every(({ length }) => length === 0);
+    if (isEmpty) this.#records.delete(resource);
+    else this.#records.set(resource, next);
+    this.#folder.save(encodeURIComponent(resource), isEmpty ? undefined : next);
+  }
+}

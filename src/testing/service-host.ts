@@ -1,0 +1,95 @@
+/** For tests of `host/watch`: shell scripts in the place of agents. Each test has its own folder, and so its own marks. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
+import type { Service } from '../core/daemons/contract.ts';
+import { signalProcess } from '../host/watch/process-handle.ts';
+import { withMark } from '../host/watch/process-mark.ts';
+import { ServiceParts } from '../host/watch/service-parts.ts';
+import { ServiceWatch } from '../host/watch/service-watch.ts';
+import { type ProcessEntry, readProcess } from '../system/process-table.ts';
+
+export async function until(holds: () => unknown): Promise<void> {
+  for (const end = performance.now() + 30_000; !holds(); await wait(10))
+    assert.ok(performance.now() < end, `timeout: ${holds}`);
+}
+
+export const service = (resource: string, parameters = {}, type = 'Test'): Service => ({
+  resource,
+  agent: { standard: 'ocf', type },
+  parameters,
+});
+
+export const awaitFile = (name: string): string => `until [ -s ${name} ]; do sleep 0.01; done`;
+
+/** It leaves the session, has no environment, ignores SIGTERM, and has a worker. */
+export const daemon = (name: string): string =>
+  `setsid -f env -i sh -c 'trap "" TERM; sleep 100 & echo $! >${name}-worker; echo $$ >${name}; exec sleep 100'; ${awaitFile(name)}`;
+
+export class ServiceHost {
+  readonly folder = mkdtempSync(join(tmpdir(), 'service-host-'));
+  /** The reasons of all hints. */
+  readonly hints: string[] = [];
+  parts!: ServiceParts;
+  watches!: ServiceWatch;
+  readonly #processes: ProcessEntry[] = [];
+  #effect = 0;
+
+  constructor(context: { after: (end: () => void) => void }) {
+    this.replaceExecutor();
+    context.after(() => {
+      this.watches.unwatch('web');
+      for (const entry of this.#processes) signalProcess(entry, 'SIGKILL');
+      rmSync(this.folder, { recursive: true, maxRetries: 3 });
+    });
+  }
+
+  replaceExecutor(): void {
+    const options = { findUnit: () => undefined, log: (_: string, text: string) => assert.fail(text) };
+    this.parts = new ServiceParts({ ...options, stateFolder: this.folder });
+    this.watches = new ServiceWatch({
+      ...options,
+      parts: this.parts,
+      hint: hint => this.hints.push(hint.reason),
+    });
+  }
+
+  /** Outside the cluster. */
+  async run(script: string, variables = {}): Promise<void> {
+    const env = { PATH: process.env.PATH, ...variables };
+    const child = spawn('bash', ['-c', script], { cwd: this.folder, stdio: 'ignore', detached: true, env });
+    assert.deepEqual(await once(child, 'exit'), [0, null], script);
+  }
+
+  /** As an agent with `verify-stop`. Returns the parts of the service. */
+  async act(action: string, subject: Service, script = ':'): Promise<readonly string[] | undefined> {
+    const effect = ++this.#effect;
+    // Times of processes have hundredths of a second.
+    await wait(30);
+    const mark = this.parts.beginAgent({
+      ...{ kind: 'spawn', effect, action, listsParts: true, ...subject },
+      ...(action === 'start' && { startsService: true }),
+      ...(action === 'stop' && { stopsService: true }),
+    });
+    await withMark(mark, () => this.run(script));
+    return new Promise(resolve =>
+      this.parts.passEvent({ kind: 'exited', effect, status: 0, stdout: '', stderr: '' }, event =>
+        resolve(event.kind === 'exited' ? event.parts : undefined),
+      ),
+    );
+  }
+
+  /** The processes whose ids are in these files. The end of the test kills them. */
+  async find(...names: readonly string[]): Promise<readonly ProcessEntry[]> {
+    const read = (path: string) => (existsSync(path) ? Number(readFileSync(path, 'utf8')) : 0);
+    const paths = names.map(name => join(this.folder, name));
+    await until(() => paths.every(read));
+    const entries = paths.map(path => readProcess(read(path)) ?? assert.fail(`${path} names no process`));
+    this.#processes.push(...entries);
+    return entries;
+  }
+}
