@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
-import { setTimeout as wait } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as wait } from 'node:timers/promises';
 import { addDuration, type Instant, milliseconds } from '../core/base/time.ts';
 import { now } from '../system/clock.ts';
+import { createTestFolder } from '../testing/test-folder.ts';
 import { Loop } from './loop.ts';
 
 type Event = { readonly kind: 'set-deadline'; readonly deadline: Instant } | { readonly kind: 'tick' };
@@ -12,7 +15,7 @@ interface State {
 }
 
 /** Records how long after its deadline each tick arrives. */
-function createLoop() {
+function createLoop(isReading?: () => boolean) {
   const delays: number[] = [];
   const loop = new Loop<State, Event, never, undefined>({
     machine: {
@@ -25,6 +28,7 @@ function createLoop() {
       deadline: ({ deadline }) => deadline,
     },
     performers: {},
+    isReading,
     env: () => undefined,
   });
   const setDeadline = (delay: number): void =>
@@ -52,4 +56,40 @@ test('a stopped loop has no tick', async () => {
   loop.stop();
   await wait(30);
   assert.deepEqual(delays, []);
+});
+
+const pause = (duration: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, duration);
+
+test('after a pause, a message that has arrived is read before the tick', async context => {
+  const path = `${createTestFolder(context)}/socket`;
+  const server = createServer().listen(path);
+  const sender = connect(path);
+  const [[receiver]] = await Promise.all([once(server, 'connection'), once(sender, 'connect')]);
+  server.close();
+  const { delays, setDeadline } = createLoop();
+  // The timers follow the immediates.
+  await nextTurn();
+  setDeadline(5);
+  sender.end('result');
+  pause(20);
+  await once(receiver, 'data');
+  assert.deepEqual(delays, []);
+  while (delays.length === 0) await wait(5);
+});
+
+test('after a long pause, the senders of results get time to continue', async () => {
+  const { delays, setDeadline } = createLoop();
+  setDeadline(1);
+  pause(550);
+  while (delays.length === 0) await wait(5);
+  assert.ok(delays[0] >= 1000);
+});
+
+test('the tick waits for a result that is being read, but only for a second', {
+  timeout: 60_000,
+}, async () => {
+  const { delays, setDeadline } = createLoop(() => true);
+  setDeadline(1);
+  while (delays.length === 0) await wait(20);
+  assert.ok(delays[0] >= 990);
 });

@@ -9,3 +9,8 @@ export function createTestFolder(context: TestContext): string {
   context.after(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
 }
+
+/** The id of an account and a group without permissions. */
+export const NOBODY = 65_534;
+
+export const REQUIRES_ROOT = { skip: process.getuid?.() !== 0 && 'only root can switch to another account' };

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
+import { waitForDisks } from '../../system/blocking-queue.ts';
 import { SecretStore } from '../../system/secrets/secret-store.ts';
 import { AgentRunner } from './agent-runner.ts';
 
@@ -220,4 +221,35 @@ test('an agent runs again for its metadata only after its file has changed, or a
   assert.equal(await readMetadata(), await readMetadata());
   script('ocf/resource.d/test/Upgraded', 'echo new');
   assert.equal(await readMetadata(), 'new\n');
+});
+
+test('a stalled read of a secret holds up no other agent, and its action does not begin after its kill', async () => {
+  script('ocf/resource.d/test/Counted', `echo $1 >>${root}/calls; cat ${root}/calls`);
+  const [store, name] = [new SecretStore(join(root, 'secrets')), { resource: 'thing:1', parameter: 'slow' }];
+  store.write(name, 'value');
+  rmSync(store.pathOf(name));
+  spawnSync('mkfifo', [store.pathOf(name)]);
+  const runner = new RunnerUnderTest();
+  const stalled = runner.run(1, 'ocf', 'Counted', 'start', { slow: 'lrm://' });
+  assert.equal(await output(runner.run(2, 'ocf', 'Counted', 'monitor')), 'monitor\n');
+  runner.agents.signal(1, 'TERM');
+  assert.partialDeepStrictEqual(await stalled, { kind: 'exited', signal: 'SIGTERM' });
+  writeFileSync(store.pathOf(name), 'value');
+  await waitForDisks();
+  await runner.run(3, 'ocf', 'Counted', 'stop');
+  assert.equal(await output(runner.run(4, 'ocf', 'Counted', 'monitor')), 'monitor\nstop\nmonitor\n');
+});
+
+test('the result of an agent counts as arrived while its service keeps the output open', async () => {
+  script('ocf/resource.d/test/Parent', 'sleep 2 &');
+  const runner = new RunnerUnderTest();
+  const result = runner.run(1, 'ocf', 'Parent', 'start');
+  let wasReading = false;
+  const timer = setInterval(() => {
+    wasReading ||= runner.agents.isReading;
+  }, 1);
+  await result;
+  clearInterval(timer);
+  assert.ok(wasReading);
+  assert.ok(!runner.agents.isReading);
 });

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { chmodSync, lchownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
+import { prepareFolder } from './privileges.ts';
+
+test('the group loses the permission to write in a folder of the cluster', context => {
+  const folder = createTestFolder(context);
+  chmodSync(folder, 0o770);
+  prepareFolder(folder, statSync(folder));
+  assert.equal(statSync(folder).mode & 0o777, 0o750);
+});
+
+test("only root's link gives the files behind it to the cluster's account", REQUIRES_ROOT, context => {
+  const folder = createTestFolder(context);
+  mkdirSync(`${folder}/target`);
+  writeFileSync(`${folder}/target/file`, '');
+  symlinkSync('target', `${folder}/cib`);
+  const prepare = () => prepareFolder(`${folder}/cib`, { uid: NOBODY, gid: NOBODY }, { withFiles: true });
+  lchownSync(`${folder}/cib`, NOBODY, NOBODY);
+  assert.throws(prepare, /a link that root does not own/);
+  assert.equal(statSync(`${folder}/target/file`).uid, 0);
+  lchownSync(`${folder}/cib`, 0, 0);
+  prepare();
+  assert.equal(statSync(`${folder}/target/file`).uid, NOBODY);
+});
