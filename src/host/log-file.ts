@@ -116,7 +116,7 @@ const isPlanted = (entry: Stats): boolean => (entry.isFile() ? entry.nlink > 1 :
 
 /** If another daemon has just done the same, its new file must not replace the full one. */
 async function rotate(path: string, full: Stats): Promise<void> {
-  const taken = `${path}+${process.pid}`;
+  const taken = `${path}+${Math.random()}`;
   await rename(path, taken);
   await rename(taken, (await lstat(taken)).ino === full.ino ? `${path}.1` : path);
 }

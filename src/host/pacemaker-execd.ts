@@ -48,7 +48,7 @@ export class PacemakerExecd {
   readonly #parts: ServiceParts;
   readonly #services: ServiceWatch;
   readonly #links = new RemoteLinks(process.env, event => {
-    if (event.kind === 'link-opened') this.#certificates.check();
+    if (event.kind === 'link-opened') void this.#certificates.check();
     this.#loop.post(event);
   });
   readonly #certificates: CertificateWatch;
@@ -96,7 +96,7 @@ export class PacemakerExecd {
         else this.#agents.signal(effect, signal);
         this.#alerts.signal(effect, signal);
       },
-      'open-link': effect => this.#links.open(effect),
+      'open-link': effect => void this.#links.open(effect),
       'send-on-link': effect => this.#links.send(effect),
       'close-link': effect => this.#links.close(effect),
       'kill-client': () => this.#listener.killClient(),

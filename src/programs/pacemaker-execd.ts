@@ -1,4 +1,5 @@
 import { exitNumber } from '../core/model/exit-code.ts';
+import { startLoopReports } from '../host/loop-report.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { PacemakerExecd } from '../host/pacemaker-execd.ts';
 import { startService } from '../host/service/daemon-service.ts';
@@ -53,6 +54,7 @@ async function runExecutor(folder: string | undefined): Promise<never> {
   await daemon.start();
   system?.ready();
   log.write('notice', 'ready');
+  startLoopReports('pacemaker-execd', configuration.paths, log);
   return new Promise<never>(() => {});
 }
 

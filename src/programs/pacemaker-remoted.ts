@@ -5,6 +5,7 @@ import { exitNumber } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
 import { REMOTE_SERVICE } from '../host/agents/environment.ts';
 import type { Log } from '../host/log.ts';
+import { startLoopReports } from '../host/loop-report.ts';
 import type { NodeConfiguration } from '../host/node-configuration.ts';
 import { readRemotePort } from '../host/remote-port.ts';
 import { PacemakerRemoted } from '../host/remoted/pacemaker-remoted.ts';
@@ -95,19 +96,20 @@ async function runRemoted(): Promise<never> {
     log.write('crit', `cannot start: ${describeError(error)}`);
     throw new ToolError('config', `Cannot start: ${describeError(error)}`);
   }
-  checkKey(log);
+  await checkKey(log);
   system?.ready();
   if (system !== undefined) releaseMemory();
   log.write('notice', `ready on port ${port}`);
+  if (system !== undefined) startLoopReports('pacemaker-remoted', configuration.paths, log);
   return new Promise<never>(() => {});
 }
 
 const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** The daemon continues, because it reads the files again for each connection. */
-function checkKey(log: Log): void {
+async function checkKey(log: Log): Promise<void> {
   try {
-    readTlsSettings(process.env);
+    await readTlsSettings(process.env);
   } catch (error) {
     log.write('err', `no cluster node can connect yet: ${describeError(error)}`);
   }

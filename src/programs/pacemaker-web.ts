@@ -6,11 +6,13 @@ import { exitNumber } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
 import { hostTime } from '../system/clock.ts';
 import { findProjectFolder } from '../system/project-folder.ts';
+import { loadSchemaFiles } from '../system/schema/read-grammar.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';
 import { COMMON_OPTIONS, main, OUTPUT_GROUP, type Tool, ToolError } from '../tools/shared/tool.ts';
 import { type CertificateSource, watchCertificateFile } from '../web/certificate-source.ts';
 import { Cluster } from '../web/cluster.ts';
+import { printLine } from '../web/output.ts';
 import { PlannerThread } from '../web/planner-thread.ts';
 import { readAddress, type ServerOptions, startServer } from '../web/server.ts';
 import { createAgents } from './web-agents.ts';
@@ -98,7 +100,7 @@ export const tool: Tool<typeof definition.options> = {
     }).catch(reportStartError);
     // Without the key, because more users can read the log.
     report.line(`Listening on ${peers.origin}`);
-    history.on('request', line => report.line(line.replace(/\s/g, ' ')));
+    history.on('request', line => printLine(line.replace(/\s/g, ' ')));
     for (const signal of ['SIGTERM', 'SIGINT'] as const)
       process.on(signal, () => void history.save().then(() => process.exit(exitNumber('ok'))));
     await cluster.run();
@@ -128,6 +130,7 @@ function createServices(environment: Environment): ServerOptions['services'] {
     `./planner-worker.${import.meta.url.endsWith('.ts') ? 'ts' : 'cjs'}`,
     import.meta.url,
   );
+  loadSchemaFiles();
   const validator = new SchemaValidator();
   return {
     account,

@@ -2,12 +2,14 @@ import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
 import { CibFolder, NewerFormatError } from '../host/disk/cib-folder.ts';
 import { findCluster } from '../host/find-cluster.ts';
+import { startLoopReports } from '../host/loop-report.ts';
 import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
 import { waitForDisks } from '../system/blocking-queue.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
+import { loadSchemaFiles } from '../system/schema/read-grammar.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';
 import { featuresElement } from '../tools/shared/help.ts';
@@ -73,6 +75,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   const keeper = system?.startKeeper();
   const stopServicesAtOnce =
     (await system?.continueAsClusterUser()) ?? (() => killNodeProcesses(configuration.folder as string));
+  loadSchemaFiles();
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
@@ -111,6 +114,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   }
   system?.ready();
   log.write('notice', 'ready');
+  startLoopReports('pacemakerd', configuration.paths, log);
   return new Promise<never>(() => {});
 }
 

@@ -9,45 +9,34 @@ import { OCF } from '../core/model/operation-status.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { formatTime } from '../host/agents/time-format.ts';
 import { now, systemTime } from '../system/clock.ts';
-import { isProgram } from '../system/program-file.ts';
 import { parseAgent } from '../tools/resource/agents.ts';
 import { runAgent } from '../tools/resource/run-agent.ts';
-import { listAgentTypes, listProviderNames, readAgentMetadata } from '../tools/shared/installed-agents.ts';
+import { searchAgents, searchProgram, searchUnits } from '../tools/shared/agent-search.ts';
+import { readAgentMetadata } from '../tools/shared/installed-agents.ts';
 import type { Agents } from '../web/services.ts';
 
 const LIST_AGE_MS = 60_000;
 const VALIDATION_TIMEOUT_MS = 20_000;
 
 export const createAgents = (environment: Environment): Agents => ({
-  list: createLister(() => listInstalledAgents(environment)),
-  listUnits: createLister(() => listUnits(environment)),
+  list: createLister(() => searchAgents(environment)),
+  listUnits: createLister(listUnits),
   readMetadata: async name => {
     const agent = parseAgent(name);
     return agent && readAgentMetadata(agent, environment);
   },
   validate: primitive => validateParameters(primitive, environment),
-  isProgram,
+  isProgram: searchProgram,
   sendAlert: (alert, node) => sendAlert(alert, node, environment),
 });
 
-function listInstalledAgents(environment: Environment): readonly string[] {
-  return [
-    ...listProviderNames(environment).flatMap(provider =>
-      listAgentTypes(environment, 'ocf', provider).map(type => `ocf:${provider}:${type}`),
-    ),
-    ...listAgentTypes(environment, 'stonith').map(type => `stonith:${type}`),
-  ];
-}
-
 /** A template is no unit without the name of an instance. */
-const listUnits = (environment: Environment): readonly string[] =>
-  listAgentTypes(environment, 'systemd').flatMap(name =>
-    /@(?:\.\w+)?$/.test(name) ? [] : `systemd:${name}`,
-  );
+const listUnits = async (): Promise<readonly string[]> =>
+  (await searchUnits()).flatMap(name => (/@(?:\.\w+)?$/.test(name) ? [] : `systemd:${name}`));
 
-/** Listing the plugins of cluster-glue blocks the server, so the list is kept for a while. */
+/** A search reads hundreds of files, so the list is kept for a while. */
 function createLister(list: Agents['list']): Agents['list'] {
-  let last = { time: Number.NEGATIVE_INFINITY, names: [] as readonly string[] };
+  let last = { time: Number.NEGATIVE_INFINITY, names: Promise.resolve<readonly string[]>([]) };
   return () => {
     if (now() - last.time > LIST_AGE_MS) last = { time: now(), names: list() };
     return last.names;

@@ -70,12 +70,32 @@ export function unpackInput(bytes: Uint8Array, maxBytes: number = MAX_INPUT_BYTE
         : runBzip2('-dc', bytes, maxBytes),
     );
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT') return fail('compressed with bzip2, but the program bzip2 is not installed');
-    return code === 'ENOBUFS' || code === 'ERR_BUFFER_TOO_LARGE'
-      ? fail(`larger than the limit of ${maxBytes / 2 ** 20} MiB after decompression`)
-      : fail(`the ${compression} data are damaged or incomplete`);
+    return explainUnpacking(error, compression, maxBytes);
   }
+}
+
+/** Like `unpackInput`, for a daemon: it does not wait for the program bzip2. */
+export async function unpackInBackground(bytes: Uint8Array, maxBytes: number): Promise<InputText> {
+  if (findCompression(bytes) !== 'bzip2') return unpackInput(bytes, maxBytes);
+  const { execFile } = process.getBuiltinModule('node:child_process');
+  return new Promise(resolve => {
+    const { stdin } = execFile(
+      'bzip2',
+      ['-dc'],
+      { encoding: 'buffer', maxBuffer: maxBytes },
+      (error, output) =>
+        resolve(error === null ? decodeBytes(output) : explainUnpacking(error, 'bzip2', maxBytes)),
+    );
+    stdin?.on('error', () => undefined).end(bytes);
+  });
+}
+
+function explainUnpacking(error: unknown, compression: string, maxBytes: number): InputFailure {
+  const { code = '' } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return fail('compressed with bzip2, but the program bzip2 is not installed');
+  return ['ENOBUFS', 'ERR_BUFFER_TOO_LARGE', 'ERR_CHILD_PROCESS_STDIO_MAXBUFFER'].includes(code)
+    ? fail(`larger than the limit of ${maxBytes / 2 ** 20} MiB after decompression`)
+    : fail(`the ${compression} data are damaged or incomplete`);
 }
 
 /** Writes a CIB back into its file, compressed if the name ends with `.bz2` or `.gz`. A new file is only for its owner. */

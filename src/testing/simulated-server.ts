@@ -29,13 +29,13 @@ const SETTLE_MS = 60_000;
 const validator = new SchemaValidator();
 
 const AGENTS: Agents = {
-  list: () => ['ocf:test:Echo'],
-  listUnits: () => ['systemd:echo'],
+  list: async () => ['ocf:test:Echo'],
+  listUnits: async () => ['systemd:echo'],
   readMetadata:
     async () => `<resource-agent><shortdesc>Echo</shortdesc><parameters><parameter name="word" required="1"/></parameters>
     <actions><action name="monitor" interval="5s" timeout="9s"/><action name="meta-data"/></actions></resource-agent>`,
   validate: async ({ parameters }) => ({ ok: 'word' in parameters, message: 'no word' }),
-  isProgram: path => path.startsWith('/bin/'),
+  isProgram: async path => path.startsWith('/bin/'),
   sendAlert: async ({ recipient = '' }) => ({ ok: true, message: recipient }),
 };
 

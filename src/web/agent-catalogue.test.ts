@@ -7,8 +7,8 @@ import type { Agents } from './services.ts';
 test('each agent runs once, and one without metadata stays in the list', async () => {
   const calls: string[] = [];
   const agents: Partial<Agents> = {
-    list: () => ['ocf:a:Good', 'ocf:a:Broken', 'stonith:fence_a'],
-    listUnits: () => ['systemd:nginx'],
+    list: async () => ['ocf:a:Good', 'ocf:a:Broken', 'stonith:fence_a'],
+    listUnits: async () => ['systemd:nginx'],
     readMetadata: async name => {
       calls.push(name);
       return name.endsWith('Broken')
@@ -17,12 +17,11 @@ test('each agent runs once, and one without metadata stays in the list', async (
     },
   };
   const catalogue = new AgentCatalogue(agents as Agents);
-  assert.deepEqual(
-    [catalogue.read('resource').isComplete, catalogue.read('resource').agents.length],
-    [false, 3],
-  );
+  const [first, second] = await Promise.all([catalogue.read('resource'), catalogue.read('resource')]);
+  assert.equal(first.isComplete, false);
+  assert.equal(second.agents.length, 3);
   await nextTurn();
-  assert.deepEqual(catalogue.read('resource'), {
+  assert.deepEqual(await catalogue.read('resource'), {
     agents: [
       { name: 'ocf:a:Good', summary: 'short', help: 'long' },
       { name: 'ocf:a:Broken', summary: '', help: '' },

@@ -15,10 +15,12 @@ export class AgentCatalogue {
     this.#agents = agents;
   }
 
-  /** Returns at once, with the descriptions so far. */
-  read(kind: AgentKind): Catalogue {
-    const installed = this.#agents.list().filter(name => name.startsWith('stonith:') === (kind === 'fence'));
-    const names = kind === 'fence' ? installed : [...installed, ...this.#agents.listUnits()];
+  /** Returns the descriptions so far. */
+  async read(kind: AgentKind): Promise<Catalogue> {
+    const installed = (await this.#agents.list()).filter(
+      name => name.startsWith('stonith:') === (kind === 'fence'),
+    );
+    const names = kind === 'fence' ? installed : [...installed, ...(await this.#agents.listUnits())];
     const missing = names.filter(name => !this.#descriptions.has(name));
     if (!this.#reading.has(kind)) void this.#describe(kind, missing);
     return {

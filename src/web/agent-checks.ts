@@ -17,8 +17,9 @@ export async function checkAgents(
   agents: Agents,
   { primitives, alerts }: AgentChanges,
 ): Promise<readonly ChangeProblem[]> {
+  const arePrograms = await Promise.all(alerts.map(({ path }) => agents.isProgram(path)));
   const problems: ChangeProblem[] = alerts
-    .filter(({ path }) => !agents.isProgram(path))
+    .filter((_, i) => !arePrograms[i])
     .map(({ id, path }) => ({ object: id, message: describeMissingAlertAgent(path) }));
   const checks = new Map<string, Check>();
   const describe = async (primitive: Primitive | undefined): Promise<readonly string[]> => {
@@ -32,9 +33,9 @@ export async function checkAgents(
     for (const message of await describe(primitive))
       if (!known.includes(message)) problems.push({ object: primitive.id, message });
   }
+  const installed = primitives.length === 0 ? [] : await agents.list();
   const restarted = primitives.filter(
-    ({ primitive, needsValidation }) =>
-      needsValidation && agents.list().includes(formatAgent(primitive.agent)),
+    ({ primitive, needsValidation }) => needsValidation && installed.includes(formatAgent(primitive.agent)),
   );
   const rejections = await Promise.all(
     restarted.slice(0, MAX_VALIDATIONS).map(part => validate(agents, part)),
@@ -49,13 +50,13 @@ async function createCheck(agents: Agents, name: string): Promise<Check> {
     // Generators of systemd create more units, and a template has many instances.
     const isKnown =
       /[.@]/.test(name.replace(/\.service$/, '')) ||
-      agents.listUnits().includes(name.replace(/\.service$/, ''));
+      (await agents.listUnits()).includes(name.replace(/\.service$/, ''));
     return () => (isKnown ? [] : [`this host has no unit file for ${name}`]);
   }
   if (!/^(?:ocf|stonith):/.test(name)) return () => [];
   // Any other name could be the path of a program.
-  if (!agents.list().includes(name)) {
-    const hint = suggestName(name, agents.list());
+  if (!(await agents.list()).includes(name)) {
+    const hint = suggestName(name, await agents.list());
     return () => [`agent ${name} is not installed on this host${hint === undefined ? '' : `; ${hint}`}`];
   }
   const metadata = parseXml((await agents.readMetadata(name)) ?? '');

@@ -19,6 +19,7 @@ import { createUserRoutes } from './api/users.ts';
 import { ApiError } from './errors.ts';
 import { addHealthAddresses } from './health.ts';
 import { Metrics } from './metrics.ts';
+import { printError } from './output.ts';
 import type { Services } from './services.ts';
 
 /** The addresses without a login. */
@@ -97,6 +98,6 @@ function refuseBody(): never {
 function reportError(error: Error, context: Context): Response {
   if (error instanceof ApiError)
     return context.json({ code: error.code, message: error.message, problems: error.problems }, error.status);
-  process.stderr.write(`${context.req.method} ${context.req.path}: ${error.stack}\n`);
+  printError(`${context.req.method} ${context.req.path}: ${error.stack}`);
   return context.json({ code: 'internal', message: 'The server failed: see its log', problems: [] }, 500);
 }

@@ -1,22 +1,33 @@
 /** The file with the sessions whose users have logged out. Their cookies would be valid again after a restart of all servers. */
 import { existsSync, readFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { COUNT, list, record, TEXT, type TypeOf } from '../core/base/shape.ts';
 import { decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
-import { replacePrivateFile } from './private-file.ts';
+import { BlockingQueue, diskOf } from '../system/blocking-queue.ts';
+import { replaceFile } from '../system/replace-file.ts';
+import { printError } from './output.ts';
 import type { EndedSessionStore } from './sessions.ts';
 
 const CONTENT = record({ sessions: list(record({ id: TEXT, endsAt: COUNT })) }, { isOpen: true });
 
 /** Throws if the file cannot be read. */
 export function openEndedSessions(file: string): EndedSessionStore {
+  const disk = new BlockingQueue(diskOf(dirname(file)));
+  let unsaved: EndedSessionStore['initial'] | undefined;
+  const write = async (): Promise<void> => {
+    const text = encodeVersioned('ended sessions', { sessions: unsaved });
+    unsaved = undefined;
+    await mkdir(dirname(file), { recursive: true });
+    await replaceFile(file, text);
+  };
   return {
     initial: existsSync(file) ? readSessions(file) : [],
     save: sessions => {
-      try {
-        replacePrivateFile(file, encodeVersioned('ended sessions', { sessions }));
-      } catch (error) {
-        process.stderr.write(`Cannot save the logouts: ${(error as Error).message}\n`);
-      }
+      const isWriteDue = unsaved !== undefined;
+      unsaved = sessions;
+      if (!isWriteDue)
+        disk.run(write).catch(({ message }: Error) => printError(`Cannot save the logouts: ${message}`));
     },
   };
 }

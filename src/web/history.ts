@@ -17,7 +17,9 @@ import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';
 import { Journal } from '../planning/journal.ts';
+import { BlockingQueue, diskOf } from '../system/blocking-queue.ts';
 import type { Cluster } from './cluster.ts';
+import { printError } from './output.ts';
 
 const MAX_INPUTS = 200;
 /** Formatting a large CIB takes a tenth of a second. Of more transitions between two writes, the last ones are saved. */
@@ -26,23 +28,20 @@ const WRITE_DELAY_MS = 2000;
 
 type UserRequest = Omit<Extract<EventsRequest, { readonly operation: 'add-request' }>, 'kind' | 'operation'>;
 
-function printError(message: string): void {
-  process.stderr.write(`${message}\n`);
-}
-
 export class History extends EventEmitter<{ request: [line: string] }> {
   readonly journal: Journal;
   readonly #cluster: Cluster;
   readonly #folder: string;
   readonly #report: (message: string) => void;
   readonly #unsavedInputs = new Map<number, XmlElement>();
-  #writes = Promise.resolve();
+  readonly #disk: BlockingQueue;
 
   constructor(cluster: Cluster, folder: string, report = printError) {
     super();
     this.#cluster = cluster;
     this.#folder = folder;
     this.#report = report;
+    this.#disk = new BlockingQueue(diskOf(folder));
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     this.journal = new Journal(
       (id, cib) => this.#addInput(id, cib),
@@ -73,17 +72,17 @@ export class History extends EventEmitter<{ request: [line: string] }> {
   /** The CIB before a transition. It has the secrets: without them, a replay would restart their resources. */
   async readInput(id: number): Promise<string | undefined> {
     await this.save();
-    return readFile(this.#getInputPath(id))
+    return this.#disk
+      .run(() => readFile(this.#getInputPath(id)))
       .then(promisify(gunzip))
       .then(String, () => undefined);
   }
 
   /** A full disk must not end the server. */
   save(): Promise<void> {
-    this.#writes = this.#writes
-      .then(() => this.#saveInputs())
+    return this.#disk
+      .run(() => this.#saveInputs())
       .catch(error => this.#report(`Cannot save the history: ${error.message}`));
-    return this.#writes;
   }
 
   async #readEvents(from: number): Promise<void> {
@@ -96,6 +95,8 @@ export class History extends EventEmitter<{ request: [line: string] }> {
     if (this.#unsavedInputs.size === 0)
       void wait(WRITE_DELAY_MS, undefined, { ref: false }).then(() => this.save());
     this.#unsavedInputs.set(id, cib);
+    // While the disk is stalled.
+    for (const old of [...this.#unsavedInputs.keys()].slice(0, -MAX_INPUTS)) this.#unsavedInputs.delete(old);
   }
 
   async #saveInputs(): Promise<void> {

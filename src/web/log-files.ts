@@ -6,6 +6,7 @@ import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import type { LogExcerpt } from '../core/api/inventory.ts';
+import { BlockingQueue } from '../system/blocking-queue.ts';
 import { hasTrustedOwner } from '../system/private-file.ts';
 import type { TimeSpan } from './services.ts';
 
@@ -19,7 +20,11 @@ interface Line {
   readonly text: string;
 }
 
-export async function readLogFiles(folder: string, span: TimeSpan): Promise<Omit<LogExcerpt, 'node'>> {
+const disk = new BlockingQueue();
+
+export const readLogFiles: typeof readFiles = (folder, span) => disk.run(() => readFiles(folder, span));
+
+async function readFiles(folder: string, span: TimeSpan): Promise<Omit<LogExcerpt, 'node'>> {
   const names = (await readdir(folder).catch(() => [])).filter(name => /\.log(?:$|[-.])/.test(name));
   let [lines, count] = [[] as Line[], 0];
   const keepLast = (): void => {

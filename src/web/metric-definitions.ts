@@ -37,6 +37,11 @@ export const METRICS = {
     labels: ['resource', 'node'],
     help: 'The resource stays down after the loss of the node',
   },
+  pacemaker_loop_delay_seconds: {
+    type: 'gauge',
+    labels: ['node', 'daemon'],
+    help: 'Longest delay of the event loop of a daemon in the last minute, in steps of 0.1 s',
+  },
   pacemaker_operation_seconds: {
     type: 'histogram',
     labels: ['operation'],

@@ -5,6 +5,7 @@ import { getEnd } from '../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../planning/history-entries.ts';
 import type { ClusterState } from './cluster.ts';
 import { type GaugeValues, listExporterGauges, listGauges } from './gauges.ts';
+import { readLoopDelays } from './loop-delays.ts';
 import { METRICS, type MetricName } from './metric-definitions.ts';
 import type { Services } from './services.ts';
 
@@ -45,6 +46,7 @@ export class Metrics {
       this.#countNearMisses();
       if (isIdle) this.#handleIdle(state);
       addGauges(registry, listGauges(state, this.#sweep.losses));
+      addGauges(registry, [await readLoopDelays(this.#services.cluster)]);
       for (const metric of [
         this.#operations,
         this.#transitionTimes,

@@ -2,14 +2,15 @@
 
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { createServer as createSecureServer } from 'node:https';
 import { type AddressInfo, isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { getRequestListener } from '@hono/node-server';
 import type { NodePaths } from '../core/model/node-paths.ts';
+import { replaceFileSync } from '../system/replace-file.ts';
 import { createApp, createMonitoringApp } from './app.ts';
 import {
   type CertificateSource,
@@ -20,8 +21,8 @@ import {
 import { openEndedSessions } from './ended-sessions.ts';
 import { History } from './history.ts';
 import { checkPasswordAt } from './login.ts';
+import { printError } from './output.ts';
 import { Peers } from './peers.ts';
-import { replacePrivateFile } from './private-file.ts';
 import type { Services } from './services.ts';
 import { Sessions } from './sessions.ts';
 
@@ -108,8 +109,13 @@ async function createTlsServer(
   if (first.authority !== undefined)
     replacePrivateFile(join(paths.webFolder, 'authority.pem'), first.authority);
   const server = createSecureServer(first);
-  renewCertificate(server, { source, first, reportProblem: text => process.stderr.write(`${text}\n`) });
+  renewCertificate(server, { source, first, reportProblem: printError });
   return server;
+}
+
+function replacePrivateFile(path: string, text: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  replaceFileSync(path, text);
 }
 
 async function listen(server: Server, address: string, port: number): Promise<number> {

@@ -17,13 +17,13 @@ import type { Sessions } from './sessions.ts';
 /** The agents that are installed on the host. */
 export interface Agents {
   /** `ocf:heartbeat:IPaddr2`, `stonith:fence_ipmilan`. */
-  readonly list: () => readonly string[];
+  readonly list: () => Promise<readonly string[]>;
   /** `systemd:nginx`. */
-  readonly listUnits: () => readonly string[];
+  readonly listUnits: () => Promise<readonly string[]>;
   readonly readMetadata: (name: string) => Promise<string | undefined>;
   /** Runs the action `validate-all`. */
   readonly validate: (primitive: Pick<ObjectSummary, 'id' | 'agent' | 'parameters'>) => Promise<Trial>;
-  readonly isProgram: (path: string) => boolean;
+  readonly isProgram: (path: string) => Promise<boolean>;
   readonly sendAlert: (alert: Alert, node: string) => Promise<Trial>;
 }
 

@@ -23,7 +23,7 @@ import type { RemoteCommand, RemoteMessage, RemoteReply } from '../../src/core/m
 import { decodeRemoteMessage } from '../../src/core/messages/remote-message-codec.ts';
 import { encodeRequest } from '../../src/core/messages/remote-request-codec.ts';
 import { FrameLink } from '../../src/host/tls/frame-link.ts';
-import { readTlsSettings } from '../../src/host/tls/tls-settings.ts';
+import type { TlsSettings } from '../../src/host/tls/tls-settings.ts';
 import { mutateXml } from '../fuzz/mutation.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/pacemaker-remoted');
@@ -46,16 +46,18 @@ async function waitFor<T>(description: string, find: () => T | undefined | false
   throw new Error(`timeout: ${description}`);
 }
 
+const readKey = (file: string) => readTlsSettings({ PCMK_authkey_location: file });
+
 class Holder {
   readonly messages: RemoteMessage[] = [];
   readonly link: FrameLink;
   state: 'connecting' | 'open' | 'closed' = 'connecting';
   #lastId = 1000;
 
-  constructor(port: number, keyFile: string) {
+  constructor(port: number, settings: TlsSettings) {
     this.link = new FrameLink(connect(port, '127.0.0.1'), {
       role: 'client',
-      settings: readTlsSettings({ PCMK_authkey_location: keyFile }),
+      settings,
       handlers: {
         opened: () => Object.assign(this, { state: 'open' }),
         closed: () => Object.assign(this, { state: 'closed' }),
@@ -130,7 +132,7 @@ test('pacemaker-remoted', async context => {
     async () => {
       await waitForLog(`cannot read the key ${path('key')}`);
       writeFileSync(path('key'), randomBytes(4096));
-      const stranger = new Holder(port, path('other-key'));
+      const stranger = new Holder(port, await readKey(path('other-key')));
       await waitFor('the refusal', () => stranger.state === 'closed');
       await waitForLog(`same key in ${path('key')}`);
     },
@@ -143,14 +145,14 @@ test('pacemaker-remoted', async context => {
   });
 
   await context.test('keeps the result of an action that ends without a connection', async () => {
-    const first = new Holder(port, path('key'));
+    const first = new Holder(port, await readKey(path('key')));
     const { clientId: resumes = '' } = await first.request(REGISTER);
     await first.request(registration);
     const { code: call } = await first.request(start);
     first.link.close();
     writeFileSync(path('gate'), '');
     await waitForLog('start of r: ok');
-    const second = new Holder(port, path('key'));
+    const second = new Holder(port, await readKey(path('key')));
     await second.request({ ...REGISTER, resumes });
     assert.partialDeepStrictEqual(await second.waitForMessage('result'), {
       call,
@@ -161,7 +163,7 @@ test('pacemaker-remoted', async context => {
   });
 
   await context.test('continues after invalid requests', async () => {
-    const holder = new Holder(port, path('key'));
+    const holder = new Holder(port, await readKey(path('key')));
     await holder.request(REGISTER);
     const random = new Random(1);
     const commands: readonly RemoteCommand[] = [
@@ -181,7 +183,7 @@ test('pacemaker-remoted', async context => {
   });
 
   await context.test('exits after SIGTERM only when the holder has closed its connection', async () => {
-    const holder = new Holder(port, path('key'));
+    const holder = new Holder(port, await readKey(path('key')));
     await holder.request(REGISTER);
     daemon.kill('SIGTERM');
     await holder.waitForMessage('shutdown-request');

@@ -21,6 +21,7 @@ import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
+import { findStalls } from './stalls.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
 
 export const PROBLEM_KINDS = [
@@ -35,6 +36,7 @@ export const PROBLEM_KINDS = [
   'node-unreachable',
   'node-never-joined',
   'node-storage',
+  'node-stalled',
   'dropped-changes',
   'node-certificate',
   'node-ignores-options',
@@ -77,6 +79,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findInactiveResources(input),
     ...findIncompleteClones(input),
     ...findNodeProblems(input),
+    ...findStalls(input.status),
     ...findExpiringCertificates(input),
     ...findIgnoredOptions(input.status),
     ...findDroppedChanges(input),

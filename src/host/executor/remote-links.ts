@@ -13,7 +13,8 @@ import { dropUnsentOnClose } from './socket-linger.ts';
 type Of<Kind> = Extract<LinkEffect, { readonly kind: Kind }>;
 
 export class RemoteLinks {
-  readonly #links = new Map<LinkId, FrameLink>();
+  /** Without a value while the key is read. */
+  readonly #links = new Map<LinkId, FrameLink | undefined>();
   readonly #expiries = new Map<LinkId, CertificateExpiry>();
   readonly #environment: NodeJS.ProcessEnv;
   readonly #post: (event: LinkEvent) => void;
@@ -28,7 +29,8 @@ export class RemoteLinks {
     return [...this.#expiries.values()];
   }
 
-  open({ link, node, host, port }: Of<'open-link'>): void {
+  async open({ link, node, host, port }: Of<'open-link'>): Promise<void> {
+    this.#links.set(link, undefined);
     const socket = new Socket();
     const handlers = {
       opened: (expiry: Date | undefined) => {
@@ -39,11 +41,13 @@ export class RemoteLinks {
       closed: (reason: string) => this.#reportEnd(link, reason),
     };
     try {
-      const settings = readTlsSettings(this.#environment);
+      const settings = await readTlsSettings(this.#environment);
+      if (!this.#links.has(link)) return;
       this.#links.set(link, new FrameLink(socket, { role: 'client', settings, handlers }));
     } catch (error) {
       if (!(error instanceof TlsSetupError)) throw error;
-      this.#post({ kind: 'link-closed', link, reason: error.message, isLocalProblem: true });
+      if (this.#links.delete(link))
+        this.#post({ kind: 'link-closed', link, reason: error.message, isLocalProblem: true });
       return;
     }
     socket.connect({ host, port }, () => socket.destroyed || dropUnsentOnClose(socket));

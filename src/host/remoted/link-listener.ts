@@ -30,7 +30,7 @@ export class LinkListener {
     this.#post = post;
     this.#log = log;
     const options = { keepAlive: true, keepAliveInitialDelay: KEEPALIVE_DELAY_MS };
-    this.#server = createServer(options, socket => this.#accept(socket));
+    this.#server = createServer(options, socket => void this.#accept(socket));
   }
 
   /** Without `host`, on all addresses. */
@@ -54,7 +54,9 @@ export class LinkListener {
     for (const link of this.#links.keys()) this.closeLink(link);
   }
 
-  #accept(socket: Socket): void {
+  async #accept(socket: Socket): Promise<void> {
+    // The peer can reset the connection while the key is read.
+    socket.on('error', () => undefined);
     this.#lastLink += 1;
     const link = this.#lastLink;
     const name = `connection ${link} from ${socket.remoteAddress?.replace(/^::ffff:/, '')}`;
@@ -72,7 +74,9 @@ export class LinkListener {
       },
     };
     try {
-      const settings = readTlsSettings(process.env);
+      const settings = await readTlsSettings(process.env);
+      if (!this.#server.listening) socket.destroy();
+      if (socket.destroyed) return;
       this.#links.set(link, new FrameLink(socket, { role: 'server', settings, handlers }));
     } catch (error) {
       if (!(error instanceof TlsSetupError)) throw error;

@@ -29,15 +29,15 @@ export class CertificateWatch {
 
   start(): void {
     if (!usesCertificates(this.#options.environment)) return;
-    this.check();
-    setInterval(() => this.check(), CHECK_INTERVAL_MS).unref();
+    void this.check();
+    setInterval(() => void this.check(), CHECK_INTERVAL_MS).unref();
   }
 
   /** Reads the files again, so that a renewal ends the warning. Each warning is logged once a day. */
-  check(now = Date.now()): void {
+  async check(now = Date.now()): Promise<void> {
     const { environment, log, listPeers, report } = this.#options;
     if (!usesCertificates(environment)) return;
-    const own = findFirstExpiry(environment);
+    const own = await findFirstExpiry(environment);
     const peers = listPeers();
     const subjects = [
       ...(own === undefined ? [] : [{ name: own.path, expiry: own.expiry }]),
@@ -59,11 +59,11 @@ export class CertificateWatch {
 }
 
 /** The first end in the host's chain, or the last one among the authorities: an old authority can stay beside its successor. */
-function findFirstExpiry(
+async function findFirstExpiry(
   environment: NodeJS.ProcessEnv,
-): { readonly path: string; readonly expiry: string } | undefined {
+): Promise<{ readonly path: string; readonly expiry: string } | undefined> {
   try {
-    const settings = readTlsSettings(environment);
+    const settings = await readTlsSettings(environment);
     if (settings.kind !== 'certificate') return undefined;
     const { certificate, authorities } = settings;
     const own = Math.min(...readEndTimes(certificate));

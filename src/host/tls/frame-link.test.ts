@@ -13,7 +13,7 @@ import { RemoteLinks } from '../executor/remote-links.ts';
 import { CertificateWatch } from './certificate-watch.ts';
 import { FrameLink } from './frame-link.ts';
 import { TlsSession } from './tls-session.ts';
-import { readTlsSettings } from './tls-settings.ts';
+import { readTlsSettings, type TlsSettings } from './tls-settings.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'tls-'));
 after(() => rmSync(folder, { recursive: true }));
@@ -26,10 +26,11 @@ function createKey(name: string, content: Buffer | string = randomBytes(4096)) {
 /** A server that sends each text back. */
 async function startEcho(t: TestContext, environment: NodeJS.ProcessEnv) {
   const closed = Promise.withResolvers<string>();
+  const settings = await readTlsSettings(environment);
   const server = createServer(socket => {
     const link: FrameLink = new FrameLink(socket, {
       role: 'server',
-      settings: readTlsSettings(environment),
+      settings,
       handlers: { opened: () => {}, frame: text => link.send(text), closed: closed.resolve },
     });
   });
@@ -39,12 +40,15 @@ async function startEcho(t: TestContext, environment: NodeJS.ProcessEnv) {
 }
 
 /** Resolves with the answers, or with the reason why the connection has ended. */
-const exchange = (port: number, environment: NodeJS.ProcessEnv, texts = ['<a/>']) =>
+const exchange = async (port: number, environment: NodeJS.ProcessEnv, texts = ['<a/>']) =>
+  exchangeWith(port, await readTlsSettings(environment), texts);
+
+const exchangeWith = (port: number, settings: TlsSettings, texts: readonly string[]) =>
   new Promise<string[] | string>(resolve => {
     const answers: string[] = [];
     const link: FrameLink = new FrameLink(connect(port, '127.0.0.1'), {
       role: 'client',
-      settings: readTlsSettings(environment),
+      settings,
       handlers: {
         opened: () => {
           for (const text of texts) link.send(text);
@@ -102,8 +106,8 @@ test('OpenSSL connects with TLS 1.2, and bytes that are no frame end the connect
   assert.equal(await closed, 'the data are no frame of Pacemaker Remote');
 });
 
-test('each call of send is a record of its own', () => {
-  const settings = readTlsSettings(createKey('records'));
+test('each call of send is a record of its own', async () => {
+  const settings = await readTlsSettings(createKey('records'));
   const toServer: Buffer[] = [];
   const toClient: Buffer[] = [];
   const client = new TlsSession('client', settings, bytes => toServer.push(bytes));
@@ -118,13 +122,16 @@ test('each call of send is a record of its own', () => {
   server.free();
 });
 
-test('a key that cannot be used names the file and the problem', () => {
+test('a key that cannot be used names the file and the problem', async () => {
   const read = (path: string) => () => readTlsSettings({ PCMK_authkey_location: path });
-  assert.throws(read(join(folder, 'none')), /cannot read the key \S+\/none: the file does not exist/);
-  assert.throws(read(folder), /not a regular file/);
-  assert.throws(read(createKey('empty', '').PCMK_authkey_location), /\/empty: the file is empty/);
-  assert.throws(read(createKey('huge', randomBytes(65_536)).PCMK_authkey_location), /more than 65535 bytes/);
-  const settings = readTlsSettings({ ...createKey('any'), PCMK_tls_priorities: 'NONSENSE' });
+  await assert.rejects(read(join(folder, 'none')), /cannot read the key \S+\/none: the file does not exist/);
+  await assert.rejects(read(folder), /not a regular file/);
+  await assert.rejects(read(createKey('empty', '').PCMK_authkey_location), /\/empty: the file is empty/);
+  await assert.rejects(
+    read(createKey('huge', randomBytes(65_536)).PCMK_authkey_location),
+    /more than 65535 bytes/,
+  );
+  const settings = await readTlsSettings({ ...createKey('any'), PCMK_tls_priorities: 'NONSENSE' });
   assert.throws(() => new TlsSession('client', settings, () => {}), /PCMK_tls_priorities \(NONSENSE/);
 });
 
@@ -175,10 +182,13 @@ test('X.509 needs a valid certificate of the authority at both ends', async t =>
   assert.match(String(await exchange(port, holder)), /check the certificate/);
   assert.match(await closed, /certificate is revoked/);
 
-  const open = (change: object) => () =>
-    new TlsSession('client', readTlsSettings({ ...holder, ...change }), () => {});
-  assert.throws(open({ PCMK_key_file: remote.PCMK_key_file }), /cannot use \S+holder.pem with \S+remote.key/);
-  assert.throws(open({ PCMK_ca_file: join(folder, 'ca.conf') }), /cannot use \S+ca.conf/);
+  const open = (change: object) => async () =>
+    new TlsSession('client', await readTlsSettings({ ...holder, ...change }), () => {});
+  await assert.rejects(
+    open({ PCMK_key_file: remote.PCMK_key_file }),
+    /cannot use \S+holder.pem with \S+remote.key/,
+  );
+  await assert.rejects(open({ PCMK_ca_file: join(folder, 'ca.conf') }), /cannot use \S+ca.conf/);
 });
 
 test('the end of a certificate is logged daily from 30 days before, also that of a connected peer', async t => {
@@ -188,7 +198,7 @@ test('the end of a certificate is logged daily from 30 days before, also that of
   const opened = Promise.withResolvers();
   const links = new RemoteLinks(environment, opened.resolve);
   t.after(() => links.closeAll());
-  links.open({ kind: 'open-link', link: 1, node: 'far', host: '127.0.0.1', port });
+  await links.open({ kind: 'open-link', link: 1, node: 'far', host: '127.0.0.1', port });
   assert.deepEqual(await opened.promise, { kind: 'link-opened', link: 1 });
 
   const start = Date.now();
@@ -205,18 +215,18 @@ test('the end of a certificate is logged daily from 30 days before, also that of
       );
     },
   });
-  const checkAfter = (days: number) => {
-    watch.check(start + days * DAY_MS);
+  const checkAfter = async (days: number) => {
+    await watch.check(start + days * DAY_MS);
     return lines.splice(0);
   };
-  assert.deepEqual(checkAfter(0), ['the certificate of the node far expires within 30 days']);
+  assert.deepEqual(await checkAfter(0), ['the certificate of the node far expires within 30 days']);
   assert.deepEqual(reported, ['own 100', 'far 10']);
-  assert.deepEqual(checkAfter(0.5), []);
-  assert.equal(checkAfter(1).length, 1);
+  assert.deepEqual(await checkAfter(0.5), []);
+  assert.equal((await checkAfter(1)).length, 1);
   links.closeAll();
-  assert.deepEqual(checkAfter(69), []);
-  assert.deepEqual(checkAfter(71), ['the certificate own.pem expires within 30 days']);
+  assert.deepEqual(await checkAfter(69), []);
+  assert.deepEqual(await checkAfter(71), ['the certificate own.pem expires within 30 days']);
   createCertificate('own', 'authority', 900);
-  assert.deepEqual(checkAfter(73), []);
-  assert.deepEqual(checkAfter(401), ['the certificate authority.pem has expired']);
+  assert.deepEqual(await checkAfter(73), []);
+  assert.deepEqual(await checkAfter(401), ['the certificate authority.pem has expired']);
 });

@@ -2,12 +2,8 @@
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { element } from '../../core/xml/element.ts';
-import {
-  isFolder,
-  listAgentTypes,
-  listProviderNames,
-  readAgentMetadata,
-} from '../shared/installed-agents.ts';
+import { searchProviders, searchProvidersOf } from '../shared/agent-search.ts';
+import { isFolder, listAgentTypes, readAgentMetadata } from '../shared/installed-agents.ts';
 import { ToolError } from '../shared/tool.ts';
 import type { HostContext } from './context.ts';
 
@@ -16,14 +12,12 @@ export function printStandards(context: HostContext): ExitCode {
   return printList(context, 'standards', ['ocf', 'lsb', 'service', ...systemd, 'stonith']);
 }
 
-export const printProviders = (context: HostContext): ExitCode =>
-  printProviderList(context, listProviderNames(context.invocation.environment), { standard: 'ocf' });
+export const printProviders = async (context: HostContext): Promise<ExitCode> =>
+  printProviderList(context, await searchProviders(context.invocation.environment), { standard: 'ocf' });
 
-export function printProvidersOfAgent(context: HostContext): ExitCode {
+export async function printProvidersOfAgent(context: HostContext): Promise<ExitCode> {
   const type = context.values['list-ocf-alternatives'] ?? '';
-  const providers = listProviderNames(context.invocation.environment).filter(provider =>
-    listAgentTypes(context.invocation.environment, 'ocf', provider).includes(type),
-  );
+  const providers = await searchProvidersOf(context.invocation.environment, type);
   if (providers.length > 0) return printProviderList(context, providers, { for: type });
   throw new ToolError(
     'no-such-object',

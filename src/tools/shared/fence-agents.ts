@@ -9,20 +9,28 @@ const PLUGIN_COMMAND = '/usr/sbin/stonith';
 
 const METADATA_TIMEOUT_MS = 60_000;
 
-function runPluginCommand(...args: readonly string[]): string | undefined {
-  if (!existsSync(PLUGIN_COMMAND)) return undefined;
-  try {
-    const options = { encoding: 'utf8', timeout: METADATA_TIMEOUT_MS, stdio: 'pipe' } as const;
-    return process.getBuiltinModule('node:child_process').execFileSync(PLUGIN_COMMAND, args, options);
-  } catch {
-    return undefined;
-  }
-}
+const PLUGIN_OPTIONS = { encoding: 'utf8', timeout: METADATA_TIMEOUT_MS, killSignal: 'SIGKILL' } as const;
 
-export const listFencePlugins = (): readonly string[] =>
-  runPluginCommand('-L')
-    ?.split('\n')
-    .filter(name => name !== '') ?? [];
+const runPluginCommand = (...args: readonly string[]): Promise<string | undefined> =>
+  new Promise(resolve => {
+    const { execFile } = process.getBuiltinModule('node:child_process');
+    execFile(PLUGIN_COMMAND, args, PLUGIN_OPTIONS, (error, output) =>
+      resolve(error === null ? output : undefined),
+    ).stdin?.end();
+  });
+
+const splitLines = (text = ''): readonly string[] => text.split('\n').filter(name => name !== '');
+
+export const searchFencePlugins = async (): Promise<readonly string[]> =>
+  splitLines(await runPluginCommand('-L'));
+
+export function listFencePlugins(): readonly string[] {
+  if (!existsSync(PLUGIN_COMMAND)) return [];
+  const { status, stdout } = process
+    .getBuiltinModule('node:child_process')
+    .spawnSync(PLUGIN_COMMAND, ['-L'], PLUGIN_OPTIONS);
+  return status === 0 ? splitLines(stdout) : [];
+}
 
 /** Returns nothing if there is no such agent, or if it prints no metadata. */
 export async function readFenceAgentMetadata(

@@ -14,10 +14,11 @@ import { listFencePlugins, readFenceAgentMetadata } from './fence-agents.ts';
 
 const METADATA_TIMEOUT_MS = 30_000;
 
-const getAgentFolders = (environment: Environment) => defaultAgentFolders(findProjectFolder(), environment);
+export const getAgentFolders = (environment: Environment) =>
+  defaultAgentFolders(findProjectFolder(), environment);
 
 /** Folders with a subfolder for each provider of OCF agents. */
-const getProviderParents = (environment: Environment): readonly string[] => {
+export const getProviderParents = (environment: Environment): readonly string[] => {
   const { project, ocfRoot } = getAgentFolders(environment);
   return [join(project, 'ocf'), join(ocfRoot, 'resource.d')];
 };
@@ -33,7 +34,7 @@ function listNames(folder: string, isIncluded: (path: string) => boolean): reado
 export const isFolder = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 
-const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
+export const sortUnique = (names: Iterable<string>): readonly string[] => [...new Set(names)].sort();
 
 export const listProviderNames = (environment: Environment): readonly string[] =>
   sortUnique(getProviderParents(environment).flatMap(folder => listNames(folder, isFolder)));
@@ -66,17 +67,20 @@ export function listAgentTypes(
   }
 }
 
-const UNIT_FOLDERS = [
+export const UNIT_FOLDERS = [
   ...['/etc', '/run', '/usr/local/lib', '/usr/lib', '/lib'].map(root => `${root}/systemd/system`),
   ...['transient', 'generator.early', 'generator', 'generator.late'].map(name => `/run/systemd/${name}`),
 ];
 
-const listUnits = (): readonly string[] =>
+export const selectUnits = (files: readonly string[]): readonly string[] =>
   sortUnique(
-    UNIT_FOLDERS.flatMap(folder =>
-      listNames(folder, path => /\.(?:service|socket|mount|timer|path)$/.test(path)),
-    ).map(name => name.replace(/\.service$/, '')),
+    files
+      .filter(name => /\.(?:service|socket|mount|timer|path)$/.test(name))
+      .map(name => name.replace(/\.service$/, '')),
   );
+
+const listUnits = (): readonly string[] =>
+  selectUnits(UNIT_FOLDERS.flatMap(folder => listNames(folder, () => true)));
 
 const listFenceAgents = (projectFolder: string, systemFolders: readonly string[]): readonly string[] => [
   ...listFencePlugins(),

@@ -31,7 +31,7 @@ export const AGENT_ROUTES = [
     reply: DESCRIBED.extend({ parameters: z.array(PARAMETER), operations: NAMES }),
     handle: async ({ agents }, { name }) => {
       // Any other name could be the path of a program.
-      const isInstalled = agents.list().includes(name) || agents.listUnits().includes(name);
+      const isInstalled = (await agents.list()).includes(name) || (await agents.listUnits()).includes(name);
       const agent = isInstalled ? await readInstalledAgent(agents, name) : undefined;
       return agent ?? reportMissing(`metadata of ${name} on this host`);
     },

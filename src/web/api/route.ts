@@ -2,7 +2,7 @@
 import type { Context, Hono } from 'hono';
 import type { z } from 'zod';
 import { decodeBytes, formatInputProblem } from '../../core/base/encoding.ts';
-import { unpackInput } from '../../system/input-file.ts';
+import { unpackInBackground } from '../../system/input-file.ts';
 import { authenticate, type Caller } from '../access.ts';
 import { ApiError } from '../errors.ts';
 import type { Services } from '../services.ts';
@@ -77,7 +77,8 @@ export const MAX_BODY_BYTES = 16 * 1024 * 1024;
 
 async function readBody({ req: request }: Context, schema: z.ZodType): Promise<unknown> {
   const bytes = new Uint8Array(await request.arrayBuffer());
-  const input = schema.type === 'string' ? unpackInput(bytes, MAX_BODY_BYTES) : decodeBytes(bytes);
+  const input =
+    schema.type === 'string' ? await unpackInBackground(bytes, MAX_BODY_BYTES) : decodeBytes(bytes);
   if (!input.ok) throw new ApiError(400, 'malformed', formatInputProblem('body', input));
   if (schema.type === 'string') return input.text;
   try {

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { ABILITIES } from '../../core/api/inventory.ts';
 import { areAclsEnabled } from '../../core/cib/access/permissions.ts';
+import { waitAtMost, waitForDisks } from '../../system/blocking-queue.ts';
 import { type Caller, findClientAddress, listAbilities, readState, setSessionCookie } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
@@ -11,6 +12,7 @@ import { createToken, getRoleId, readTokens, TOKEN } from '../tokens.ts';
 import { defineRoute, type Route } from './route.ts';
 import { COMMIT, COMMIT_OPTIONS, NAME, NAMES } from './schemas.ts';
 
+const SAVE_PATIENCE_MS = 5000;
 const NOTHING = z.strictObject({});
 
 const ROUTES = [
@@ -59,6 +61,8 @@ const ROUTES = [
     handle: async caller => {
       if (caller.session !== undefined) caller.sessions.end(caller.session);
       await Promise.all([setSessionCookie(caller.context, caller), caller.peers.exchange()]);
+      // The next server must find the logout.
+      await waitAtMost(waitForDisks(), SAVE_PATIENCE_MS);
       return {};
     },
   }),
