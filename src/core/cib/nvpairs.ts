@@ -119,7 +119,8 @@ function collectPlainPairs(set: XmlElement, pairs: string[], isTopLevel = true):
   return true;
 }
 
-function sortSets(
+/** The set that takes precedence comes first. */
+export function sortSets(
   parent: XmlElement,
   { setName, firstSetId, ids }: Pick<UnpackOptions, 'setName' | 'firstSetId' | 'ids'>,
 ): readonly XmlElement[] {

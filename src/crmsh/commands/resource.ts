@@ -42,23 +42,24 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
   complete: listResources,
 });
 
-/** Sets a meta attribute. The option `manage-children` decides about other values of members. */
-export const changeMetaAttribute = (
-  session: Session,
-  ids: readonly string[],
-  metaAttribute: MetaAttribute,
-): Promise<boolean> =>
+/** Sets a meta attribute, unless that would have no effect. */
+export const changeMetaAttribute = (session: Session, ids: readonly string[], metaAttribute: MetaAttribute): Promise<boolean> =>
   changeConfiguration(session, async cib => {
-    const { manageChildren } = session.options;
-    const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
-    if (manageChildren === 'always' || 'problem' in withMembers) return withMembers;
-    const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
-    if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib))
-      return alone;
-    return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
-      ? withMembers
-      : alone;
+    const result = await chooseMetaChange(session, cib, ids, metaAttribute);
+    if ('problem' in result) return result;
+    const { checkMetaEffect } = await import('./meta-effect.ts');
+    return checkMetaEffect(session, result.cib, { ids, ...metaAttribute });
   });
+
+/** The option `manage-children` decides about other values of members. */
+async function chooseMetaChange(session: Session, cib: XmlElement, ids: readonly string[], metaAttribute: MetaAttribute): Promise<ChangeResult> {
+  const { manageChildren } = session.options;
+  const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
+  if (manageChildren === 'always' || 'problem' in withMembers) return withMembers;
+  const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
+  if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib)) return alone;
+  return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`)) ? withMembers : alone;
+}
 
 /** A resource is also in maintenance if its container is, or the cluster. Only its own maintenance and that of its members end. */
 async function endMaintenance(session: Session, ids: readonly string[]): Promise<boolean> {
@@ -111,9 +112,9 @@ function setMetaAttribute(
     changedCib = setAttributeValue(changedCib, { kind: target.kind, object: target.id, set, name }, value);
     for (const member of changesMembers ? listNestedMembers(target, objects) : []) {
       const memberValue = getAttributeValue(member.element, set, name);
-      if (memberValue === undefined || memberValue === value) continue;
+      if (memberValue === undefined) continue;
       const location = { kind: member.kind, object: member.id, set, name };
-      changedCib = setAttributeValue(changedCib, location, undefined);
+      changedCib = setAttributeValue(changedCib, location, memberValue === value ? value : undefined);
     }
   }
   return { cib: changedCib };

@@ -33,12 +33,13 @@ property enable-acl=true
 `;
 
 class Bench {
-  readonly cluster = new SteeredCluster(1, createCib(TEXT));
+  readonly cluster: SteeredCluster;
   /** Completed starts and stops, such as `stop web n2`. */
   readonly actions: string[] = [];
   readonly #seen = new Set<string>();
 
-  constructor() {
+  constructor(text = '') {
+    this.cluster = new SteeredCluster(1, createCib(`${TEXT}${text}`));
     this.cluster.run(60_000);
     this.#record();
     this.actions.length = 0;
@@ -84,11 +85,11 @@ class Bench {
   }
 
   /** Each request of the tool takes `stepMs` of virtual time. */
-  async run(line: string, { user = 'root', stepMs = 2000 } = {}) {
+  async run(line: string, { user = 'root', stepMs = 2000, node = 0 } = {}) {
     const connection: Connection = {
       request: async request => {
         this.cluster.run(stepMs);
-        return this.cluster.request(this.cluster.world.node(0), request, user);
+        return this.cluster.request(this.cluster.world.node(node), request, user);
       },
       onNotification: () => undefined,
       onClose: () => undefined,
@@ -203,3 +204,33 @@ test('--fail restarts the named instance of a unique clone', async () => {
   bench.cluster.run(30_000);
   assert.deepEqual(bench.actions, [`stop worker:1 ${node}`, `start worker:1 ${node}`]);
 });
+
+const OPERATOR = `primitive db ocf:pacemaker:Dummy params passwd=secret
+role no-secrets deny xpath:"//nvpair[@name='passwd']"
+acl_target otto operator no-secrets
+`;
+
+test('a restart ends for a user from whom an ACL hides a password, on the DC and on another node', async () => {
+  const bench = new Bench(OPERATOR);
+  const dc = Number(attribute(bench.cib, 'dc-uuid')) - 1;
+  for (const [id, node] of [['web', dc], ['db', (dc + 1) % 3]]) {
+    const { exit, text } = await bench.run(`--restart -r ${id} --timeout 30s`, { user: 'otto', node });
+    assert.equal(exit, 'ok', text);
+    assert.ok(text.endsWith(`start again:\n * ${id}\n`), text);
+  }
+});
+
+for (const [action, failure] of [['start', 'startFailureShare'], ['monitor', 'monitorFailureShare']]) {
+  test(`a restart fails if the ${action} fails after a while`, async () => {
+    const bench = new Bench(`primitive shop ocf:pacemaker:Dummy op monitor interval=1h meta migration-threshold=1
+location only shop rule -inf: #uname ne n1\n`);
+    const { world } = bench.cluster;
+    world.agentBehaviour = run => ({
+      ...world.settings.agents,
+      duration: 100,
+      ...(run.service === 'shop' && run.action === action && { duration: 7000, [failure]: 1 }),
+    });
+    const { exit, text } = await bench.run('--restart -r shop --timeout 2s');
+    assert.equal(exit, 'timeout', text);
+  });
+}

@@ -20,7 +20,7 @@ import {
   getSelectedNode,
   getSelectedResource,
 } from './context.ts';
-import { getDeadline, listPendingActions, POLL_INTERVAL_MS, waitUntilIdle } from './wait.ts';
+import { getDeadline, listPendingActions, POLL_INTERVAL_MS, queryActivity, waitUntilIdle } from './wait.ts';
 
 /** Without `--timeout`, how long an idle cluster gets to start a resource: a monitor may still set a score. */
 const IDLE_LIMIT_MS = 25_000;
@@ -49,9 +49,15 @@ export async function restartResource(context: CommandContext): Promise<ExitCode
   if (!hasStopped || hasUntouchedInstance(status, await readStatus(context), widened))
     throw createTimeout(`shutdown of ${widened.resource}`, [widened.resource]);
   printResources(context, 'start again', affected);
-  const missing = await awaitStarts(context, { affected, deadline });
-  if (missing.length > 0) throw createTimeout(`restart of ${widened.resource}`, missing);
-  return waitUntilIdle(context, deadline);
+  const requireStarts = async (): Promise<ExitCode> => {
+    const missing = await awaitStarts(context, { affected, deadline });
+    if (missing.length > 0) throw createTimeout(`restart of ${widened.resource}`, missing);
+    return 'ok';
+  };
+  await requireStarts();
+  await waitUntilIdle(context, deadline);
+  // The first monitor can have failed.
+  return requireStarts();
 }
 
 function getTarget(context: CommandContext): RestartTarget {
@@ -68,17 +74,17 @@ const readStatus = async ({ session }: CommandContext): Promise<ClusterStatus> =
 
 /** The resources that the restart stops, as Pacemaker lists them: members of groups, and whole clones and bundles. */
 function listAffectedResources(status: ClusterStatus, target: RestartTarget): readonly string[] {
-  const listStops = (actions: ReturnType<typeof listPendingActions>) =>
+  const listSubjects = (actions: ReturnType<typeof listPendingActions>, name: 'start' | 'stop') =>
     actions.flatMap(({ operation, resource }) => {
-      const primitive =
-        operation === 'stop' && status.resourceById.get(resource?.longId ?? resource?.id ?? '');
+      const primitive = operation === name && status.resourceById.get(resource?.longId ?? resource?.id ?? '');
       return primitive ? [getListedId(primitive)] : [];
     });
+  const due = listPendingActions(status.cib);
+  const [stopping, starting] = [new Set(listSubjects(due, 'stop')), new Set(listSubjects(due, 'start'))];
+  const stops = listSubjects(listPendingActions(assumeRestart(status.cib, target)), 'stop');
   // A resource that was about to stop anyway does not start again.
-  const stoppingAnyway = new Set(listStops(listPendingActions(status.cib)));
-  const stops = listStops(listPendingActions(assumeRestart(status.cib, target)));
-  const own = listActivePrimitives(status, target).map(getListedId);
-  return [...new Set([...own, ...stops].filter(id => !stoppingAnyway.has(id)))];
+  const own = listActivePrimitives(status, target).map(getListedId).filter(id => !stopping.has(id) || starting.has(id));
+  return [...new Set([...own, ...stops.filter(id => !stopping.has(id))])];
 }
 
 function getListedId(primitive: ResourceStatus): string {
@@ -112,24 +118,34 @@ function hasUntouchedInstance(before: ClusterStatus, after: ClusterStatus, targe
   return listActivations(after).some(activation => earlier.has(activation));
 }
 
-/** Returns the resources that have fewer working instances than before. Any node may run them. */
+/** The status has a resource as active, or as promoted, from the begin of that operation. */
+const listWorking = (status: ClusterStatus, resource: string): readonly ResourceStatus[] =>
+  listActivePrimitives(status, { resource }).filter(
+    ({ flags, pendingAction = 'monitor' }) => (!flags.failed || flags.failureIgnored) && /^(?:monitor|notify)$/.test(pendingAction),
+  );
+
+const isPrimary = ({ role }: ResourceStatus): boolean => role === 'Promoted';
+
+/** Returns the resources that have fewer working instances than before, or no primary any more. Any node may run them. */
 async function awaitStarts(
   context: CommandContext,
   { affected, deadline }: { readonly affected: readonly string[]; readonly deadline: number },
 ): Promise<readonly string[]> {
-  const countWorking = (status: ClusterStatus, resource: string): number =>
-    listActivePrimitives(status, { resource }).filter(({ flags }) => !flags.failed || flags.failureIgnored)
-      .length;
+  const scoreIntervals = affected
+    .flatMap(id => listWorking(context.status, id).filter(isPrimary))
+    .flatMap(({ operations }) => operations.map(({ interval }) => interval));
+  const idleLimitMs = IDLE_LIMIT_MS + Math.max(0, ...scoreIntervals);
   let busyAt = performance.now();
   for (;;) {
     const status = await readStatus(context);
-    const missing = affected.filter(
-      id => countWorking(status, id) < Math.max(1, countWorking(context.status, id)),
-    );
+    const missing = affected.filter(id => {
+      const [before, after] = [listWorking(context.status, id), listWorking(status, id)];
+      return after.length < Math.max(1, before.length) || (before.some(isPrimary) && !after.some(isPrimary));
+    });
     if (missing.length === 0) return [];
-    if (context.values.timeout !== undefined || listPendingActions(status.cib).length > 0)
+    if (context.values.timeout !== undefined || !(await queryActivity(context.session, status.cib)).isIdle)
       busyAt = performance.now();
-    if (performance.now() > Math.min(deadline, busyAt + IDLE_LIMIT_MS)) return missing;
+    if (performance.now() > Math.min(deadline, busyAt + idleLimitMs)) return missing;
     await wait(POLL_INTERVAL_MS);
   }
 }

@@ -1,6 +1,7 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
+import { nodeName } from '../../core/model/names.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
@@ -16,6 +17,7 @@ export const POLL_INTERVAL_MS = 250;
 const DEFAULT_TIMEOUT_MS = 60 * 60 * 1000;
 /** A new transition can follow the previous one (a probe sets a promotion score), so one idle check is not enough. */
 const IDLE_CHECKS = 2;
+const DC_TIMEOUT_MS = 5000;
 
 export function getDeadline({ values }: CommandContext): number {
   const timeout = values.timeout === undefined ? 0 : (parseInterval(values.timeout) ?? 0);
@@ -60,8 +62,7 @@ async function pollUntilIdle(
   let idleChecks = 0;
   for (;;) {
     const start = performance.now();
-    const pendingActions = listPendingActions(await session.queryCib());
-    const isIdle = pendingActions.length === 0 && (await isControllerIdle(session));
+    const { pendingActions, isIdle } = await queryActivity(session, await session.queryCib());
     idleChecks = isIdle ? idleChecks + 1 : 0;
     if (idleChecks === requiredChecks) return undefined;
     if (performance.now() > deadline) return pendingActions;
@@ -72,10 +73,34 @@ async function pollUntilIdle(
   }
 }
 
-/** Whether the local controller is not executing a transition. Only that of the DC ever does. */
-async function isControllerIdle(session: Session): Promise<boolean> {
-  if (session.target === 'file') return true;
-  const reply = await session.requestOutput({ kind: 'controller', operation: 'ping' });
-  const state = reply === undefined ? undefined : attribute(reply, 'state');
-  return state === 'S_IDLE' || state === 'S_NOT_DC';
+interface Activity {
+  readonly pendingActions: readonly GraphAction[];
+  readonly isIdle: boolean;
+}
+
+export async function queryActivity(session: Session, cib: XmlElement): Promise<Activity> {
+  const pendingActions = listPendingActions(cib);
+  if (session.target === 'file') return { pendingActions, isIdle: pendingActions.length === 0 };
+  if (pendingActions.length > 0 && (await readsWholeCib(session))) return { pendingActions, isIdle: false };
+  const local = await session.requestOutput({ kind: 'controller', operation: 'ping' });
+  const [state, dc] = ['state', 'dc'].map(name => local && attribute(local, name));
+  if (state !== 'S_NOT_DC' || dc === undefined) return { pendingActions, isIdle: state === 'S_IDLE' };
+  // If an ACL hides a password, the scheduler of this tool plans a restart for ever. Only the DC has the real actions.
+  const isIdle = (await readsWholeCib(session)) || (await isDcIdle(session, dc));
+  return { pendingActions, isIdle };
+}
+
+/** The events are refused to exactly those users from whom an ACL hides a part of the CIB. */
+async function readsWholeCib(session: Session): Promise<boolean> {
+  const reply = await session.request({ kind: 'events', operation: 'query', from: Number.MAX_SAFE_INTEGER });
+  return reply.ok || reply.refusal !== 'denied';
+}
+
+/** A DC that is lost meanwhile never answers. */
+async function isDcIdle(session: Session, dc: string): Promise<boolean> {
+  const reply = await Promise.race([
+    session.request({ kind: 'controller', operation: 'ping', node: nodeName(dc) }),
+    wait(DC_TIMEOUT_MS, undefined, { ref: false }),
+  ]);
+  return reply?.output !== undefined && attribute(reply.output, 'state') === 'S_IDLE';
 }

@@ -1,5 +1,6 @@
 /** Reads and changes single `nvpair` values in the attribute sets of an object. */
 import { appendChildren } from '../../xml/edit.ts';
+import { sortSets, type NvpairSetName } from '../../cib/nvpairs.ts';
 import { attribute, element, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
 import {
   getObjectKey,
@@ -29,16 +30,17 @@ const listSets = (object: XmlElement, setName: string): readonly XmlElement[] =>
 const findNvpair = (set: XmlElement, name: string): XmlElement | undefined =>
   set.children.find(child => child.name === 'nvpair' && attribute(child, 'name') === name);
 
-/** Returns the value from the first set that contains the name. */
+/** Returns the value that counts unless a rule applies. If only sets with rules have the name, that of the first one. */
 export function getAttributeValue(object: XmlElement, setName: string, name: string): string | undefined {
-  for (const set of listSets(object, setName)) {
+  const ranked = sortSets(object, { setName: setName as NvpairSetName, firstSetId: 'cib-bootstrap-options' });
+  for (const set of [...ranked.filter(hasNoRule), ...listSets(object, setName)]) {
     const nvpair = findNvpair(set, name);
     if (nvpair !== undefined) return attribute(nvpair, 'value');
   }
   return undefined;
 }
 
-/** Sets the value in the first set that contains the name. `undefined` deletes it from all sets. */
+/** Sets the value that `getAttributeValue` returns. `undefined` deletes it from all sets. */
 export function setAttributeValue(
   cib: XmlElement,
   location: AttributeLocation,
@@ -68,27 +70,30 @@ function deleteNvpairs(object: XmlElement, { set: setName, name }: AttributeLoca
   return isChanged || children.length < object.children.length ? { ...object, children } : object;
 }
 
-function setNvpair(
-  cib: XmlElement,
-  object: XmlElement,
-  { set: setName, name }: AttributeLocation,
-  value: string,
-): XmlElement {
-  const sets = listSets(object, setName);
-  const set = sets.find(candidate => findNvpair(candidate, name) !== undefined) ?? sets.find(hasNoRule);
+/** A command that stops a resource, for example, must also overrule the sets with rules. */
+const SWITCHES: ReadonlySet<string> = new Set(['target-role', 'is-managed', 'maintenance', 'standby']);
+
+function setNvpair(cib: XmlElement, object: XmlElement, location: AttributeLocation, value: string): XmlElement {
+  const { kind, set: setName, name } = location;
+  const sets = listSets(object, setName).filter(set => findNvpair(set, name) !== undefined);
+  const update = (selected: readonly XmlElement[]): XmlElement =>
+    selected.reduce((changed, set) => {
+      const children = set.children.map(pair => (pair === findNvpair(set, name) ? withAttribute(pair, 'value', value) : pair));
+      return replaceChild(changed, set, { ...set, children });
+    }, object);
+  const isSwitch = SWITCHES.has(name) && (kind === 'node' || setName === 'meta_attributes');
+  if (sets.some(hasNoRule)) return update(isSwitch ? sets : sets.filter(hasNoRule));
+  return isSwitch || sets.length === 0 ? addNvpair(cib, update(sets), location, value) : update(sets.slice(0, 1));
+}
+
+function addNvpair(cib: XmlElement, object: XmlElement, { set: setName, name }: AttributeLocation, value: string): XmlElement {
+  const set = listSets(object, setName).find(hasNoRule);
   const usedIds = new Set(listEntries(cib).flatMap(entry => listIds(entry.element)));
   const createNvpair = (setId: string | undefined) =>
     element('nvpair', { id: createUniqueId(toId(`${setId}-${name}`), usedIds), name, value });
-  if (set === undefined) {
-    const id = createUniqueId(toId(`${attribute(object, 'uname') ?? idOf(object)}-${setName}`), usedIds);
-    return insertSet(object, element(setName, { id }, [createNvpair(id)]));
-  }
-  const nvpair = findNvpair(set, name);
-  const changedSet =
-    nvpair === undefined
-      ? appendChildren(set, createNvpair(idOf(set)))
-      : replaceChild(set, nvpair, withAttribute(nvpair, 'value', value));
-  return replaceChild(object, set, changedSet);
+  if (set !== undefined) return replaceChild(object, set, appendChildren(set, createNvpair(idOf(set))));
+  const id = createUniqueId(toId(`${attribute(object, 'uname') ?? idOf(object)}-${setName}`), usedIds);
+  return insertSet(object, element(setName, { id }, [createNvpair(id)]));
 }
 
 const replaceChild = (parent: XmlElement, child: XmlElement, replacement: XmlElement): XmlElement => ({

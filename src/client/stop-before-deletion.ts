@@ -1,0 +1,35 @@
+/** Stops the resources that a change is about to delete: see `planning/deletion-stops.ts`. */
+import { formatList } from '../core/base/text.ts';
+import { createPatchset } from '../core/cib/patchset/create.ts';
+import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../core/status/read-cluster-status.ts';
+import { assumeStops, selectActive, selectDueStops } from '../planning/deletion-stops.ts';
+import { DEFAULT_TIMEOUT_MS, type ProcedureClient, Waiter } from './procedure.ts';
+
+/** Returns why the resources must not be deleted. Only these resources change, so a patchset that deletes them still applies. */
+export async function stopBeforeDeletion(client: ProcedureClient, deletedIds: readonly string[]): Promise<string | undefined> {
+  const input = await client.readInput();
+  const ids = selectDueStops(readClusterStatus(input), deletedIds);
+  if (ids.length === 0) return undefined;
+  const patchset = createPatchset(input.cib, assumeStops(input.cib, ids), { withoutVersions: true });
+  const reply = patchset && (await client.request({ kind: 'cib', operation: 'patch', input: patchset }));
+  if (reply?.ok === false) return `the cluster refused to stop ${formatList(ids)}: ${reply.message}`;
+  const problem = await awaitStops(client, ids);
+  return problem && `${problem}. Nothing was deleted; "crm resource start ${ids.join(' ')}" withdraws the stop`;
+}
+
+async function awaitStops(client: ProcedureClient, ids: readonly string[]): Promise<string | undefined> {
+  const waiter = new Waiter(client, DEFAULT_TIMEOUT_MS);
+  for (;;) {
+    const present = schedule(await client.readInput());
+    const active = selectActive(present.status, ids);
+    if (active.length === 0) return undefined;
+    if (!isBusy(present)) return `the cluster cannot stop ${formatList(active)}`;
+    const end = await waiter.wait(`the stop of ${formatList(ids)}`);
+    if (end !== undefined) return end.lines.join('; ');
+  }
+}
+
+const isBusy = ({ graph, status }: Schedule): boolean =>
+  graph.synapses.some(({ actions }) => actions.some(({ kind }) => kind !== 'pseudo_event')) ||
+  [...status.resourceById.values()].some(({ pendingAction }) => pendingAction !== undefined);

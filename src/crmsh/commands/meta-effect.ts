@@ -1,0 +1,39 @@
+/** Checks that the scheduler will act on a meta attribute that a command such as `resource stop` has set. */
+import { formatList } from '../../core/base/text.ts';
+import type { ChangeResult } from '../../core/crm-language/objects.ts';
+import { getDisplayId, isActive } from '../../core/report/status/resource-properties.ts';
+import type { ResourceStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { idOf, type XmlElement } from '../../core/xml/element.ts';
+import { hostTime } from '../../system/clock.ts';
+import type { Session } from '../shell/session.ts';
+
+interface Setting {
+  readonly ids: readonly string[];
+  readonly name: string;
+  readonly value: string;
+}
+
+const listLeaves = (resource: ResourceStatus): readonly ResourceStatus[] =>
+  resource.kind === 'group' || resource.kind === 'clone' ? resource.children.flatMap(listLeaves) : [resource];
+
+const formatIds = (resources: readonly ResourceStatus[]): string => formatList([...new Set(resources.map(getDisplayId))]);
+
+export function checkMetaEffect(session: Session, cib: XmlElement, { ids, name, value }: Setting): ChangeResult {
+  const leaves = [...readClusterStatus({ cib, ...hostTime() }).resourceById.values()]
+    .filter(({ xml }) => ids.includes(idOf(xml) ?? ''))
+    .flatMap(listLeaves)
+    .filter(({ flags }) => !flags.removed);
+  const overruled = leaves.filter(({ meta }) => meta.get(name) !== value);
+  if (overruled.length > 0) {
+    const text = `${name}=${value} has no effect on ${formatIds(overruled)}`;
+    // With another setting, the administrator has chosen that members keep their values.
+    if (session.options.manageChildren === 'always')
+      return { problem: `${text}: a template or a reference has another value that takes precedence; change it there` };
+    session.warn(`${text}: another value takes precedence`);
+  }
+  const unmanaged = leaves.filter(leaf => !leaf.flags.managed && isActive(leaf, 'any') === (value === 'Stopped'));
+  if (name === 'target-role' && unmanaged.length > 0)
+    session.warn(`${name}=${value} has no effect while the cluster does not manage ${formatIds(unmanaged)}`);
+  return { cib };
+}
