@@ -3,39 +3,27 @@
  * what the client has seen.
  */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Cluster } from './cluster.ts';
 import { findObstacle, Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage } from './lab-test.ts';
 import { readParts } from './manual.ts';
+import { AGENT, CREATE_RUN_FOLDER, DATA, DatabaseClient, findPrimary, SLOW_MS } from './postgresql.ts';
 
 const NODES = ['node1', 'node2', 'node3'];
-const CLIENT = 'node4';
-const DATA = '/var/lib/postgresql/15/main';
 const POSTMASTER = `$(head -1 ${DATA}/postmaster.pid)`;
 /** 2 s and the interval of the primary's monitor. */
 const TOLERANCE_SECONDS = 2 + 5;
 /** A shorter pause between two writes is only the load of the machine. */
 const PAUSE_MS = 2000;
-const SLOW_MS = 300_000;
 
-const CONNECTION =
-  'host=10.77.0.100 user=shop connect_timeout=2 tcp_user_timeout=1000 keepalives_idle=1 keepalives_interval=1';
-const PSQL = `env PGPASSWORD=secret /usr/lib/postgresql/15/bin/psql -qAt '${CONNECTION}'`;
-/** Prints the id and the time of each confirmed write, and connects again after an error. */
-const WRITER = `while sleep 0.25; do
-  echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${PSQL} 2>/dev/null
-done | while read -r id; do echo "$id $EPOCHREALTIME"; done`;
-/** On a lab host, the service that does this at boot sometimes fails. */
-const CREATE_RUN_FOLDER = 'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
 /** Once the primary is demoted, its checkpointer does not react, so that the shutdown never ends. */
 const BLOCK_STOP = `until [ -e ${DATA}/standby.signal ] &&
   kill -STOP $(pgrep -P ${POSTMASTER} -f checkpointer); do sleep 0.05; done`;
 
-const hasAgent = existsSync('/usr/lib/ocf/resource.d/heartbeat/pgsqlms') && existsSync(DATA);
+const hasAgent = existsSync(AGENT) && existsSync(DATA);
 const skip = findObstacle() ?? (hasAgent ? false : 'PostgreSQL 15 or resource-agents-paf is not installed');
 
 test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
@@ -47,23 +35,14 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
   const runPart = async (part, names = part.hosts) => {
     for (const command of part.commands) await Promise.all(names.map(host => hosts.execute(host, command)));
   };
-  const writes = join(hosts.sharedFolder, 'writes');
-  const readWrites = () =>
-    [...readFileSync(writes, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(([, id, time]) => ({
-      id,
-      time: Math.round(Number(time) * 1000),
-    }));
-  const findPrimary = async (host: string) =>
-    /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(
-      await cluster.readStatus(host),
-    )?.[1];
+  const client = new DatabaseClient(hosts, 'node4');
   const settle = async (host: string, standbys: number) => {
     const begin = Date.now();
     const isReplicating = async () => {
       const scores = (await cluster.readStatus(host)).match(
         /name="master-postgres" value="(?:1001|1000|990)"/g,
       );
-      return scores?.length === standbys + 1 && readWrites().at(-1)?.time > begin;
+      return scores?.length === standbys + 1 && client.readWrites().at(-1)?.time > begin;
     };
     await waitUntil(
       'the client writes, and the standbys replicate',
@@ -76,13 +55,13 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
 
   /** `cause` gets the primary. `describe` returns the expected text of the incident. */
   const observe = async (title: string, { cause, describe, losesNode = false }) => {
-    const primary = await findPrimary('node1');
+    const primary = await findPrimary(cluster);
     const survivors = NODES.filter(node => !losesNode || node !== primary);
     const begin = Date.now();
-    const isInterrupted = async () => readWrites().at(-1).time < Date.now() - PAUSE_MS;
+    const isInterrupted = async () => client.readWrites().at(-1).time < Date.now() - PAUSE_MS;
     await Promise.all([cause(primary), waitUntil('the writes are interrupted', isInterrupted, SLOW_MS)]);
     await settle(survivors[0], survivors.length - 1);
-    const times = [begin, ...readWrites().flatMap(({ time }) => (time > begin ? time : []))].sort();
+    const times = [begin, ...client.readWrites().flatMap(({ time }) => (time > begin ? time : []))].sort();
     // After a crash, the agent starts the primary for a moment to recover it. The gap lasts until the writes stay.
     const pauses = times.slice(1).flatMap((end, i) => (end - times[i] > PAUSE_MS ? [[times[i], end]] : []));
     const gap = (pauses.at(-1)[1] - pauses[0][0]) / 1000;
@@ -124,18 +103,8 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await hosts.executeOnAll('systemctl disable --now ssh');
     const switchover = findPart(/resource switchover/);
     for (const part of parts.slice(0, parts.indexOf(switchover))) await runPart(part);
-    const createTable = () => hosts.succeeds(CLIENT, `${PSQL} -c 'CREATE TABLE orders (id uuid)'`);
-    await waitUntil(
-      'the database accepts writes',
-      async () => (await createTable()) || wait(1000, false),
-      SLOW_MS,
-    );
-    await hosts.writeFile('/root/writer', WRITER);
     await hosts.writeFile('/root/block-stop', BLOCK_STOP);
-    await hosts.execute(
-      CLIENT,
-      `touch ${writes}; systemd-run -p StandardOutput=append:${writes} bash /root/writer`,
-    );
+    await client.start();
     await settle('node1', 2);
 
     await observe('a switchover', {
@@ -167,14 +136,8 @@ test('a replicated database', { skip, timeout: 3_600_000 }, async context => {
     await runPart(findPart(/history story/));
 
     assert.equal(hosts.readFencedHosts().length, 2);
-    const confirmed = readWrites();
-    const stored = new Set((await hosts.execute(CLIENT, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'));
-    assert.deepEqual(
-      confirmed.filter(({ id }) => !stored.has(id)),
-      [],
-      'no confirmed write is lost',
-    );
-    context.diagnostic(`${confirmed.length} confirmed writes`);
+    assert.deepEqual(await client.listLostWrites(), []);
+    context.diagnostic(`${client.readWrites().length} confirmed writes`);
     const [, fenced] = hosts.readFencedHosts();
     assert.match(
       await hosts.execute(fenced, 'cat /var/log/pacemaker/timeout-*-postgres-stop.txt'),
