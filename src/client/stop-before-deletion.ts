@@ -4,10 +4,14 @@ import { createPatchset } from '../core/cib/patchset/create.ts';
 import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { assumeStops, selectActive, selectDueStops } from '../planning/deletion-stops.ts';
-import { DEFAULT_TIMEOUT_MS, type ProcedureClient, Waiter } from './procedure.ts';
+import type { ProcedureClient } from './procedure.ts';
+import { DEFAULT_TIMEOUT_MS, Waiter } from './procedure-runner.ts';
 
 /** Returns why the resources must not be deleted. Only these resources change, so a patchset that deletes them still applies. */
-export async function stopBeforeDeletion(client: ProcedureClient, deletedIds: readonly string[]): Promise<string | undefined> {
+export async function stopBeforeDeletion(
+  client: ProcedureClient,
+  deletedIds: readonly string[],
+): Promise<string | undefined> {
   const input = await client.readInput();
   const ids = selectDueStops(readClusterStatus(input), deletedIds);
   if (ids.length === 0) return undefined;
@@ -15,7 +19,9 @@ export async function stopBeforeDeletion(client: ProcedureClient, deletedIds: re
   const reply = patchset && (await client.request({ kind: 'cib', operation: 'patch', input: patchset }));
   if (reply?.ok === false) return `the cluster refused to stop ${formatList(ids)}: ${reply.message}`;
   const problem = await awaitStops(client, ids);
-  return problem && `${problem}. Nothing was deleted; "crm resource start ${ids.join(' ')}" withdraws the stop`;
+  return (
+    problem && `${problem}. Nothing was deleted; "crm resource start ${ids.join(' ')}" withdraws the stop`
+  );
 }
 
 async function awaitStops(client: ProcedureClient, ids: readonly string[]): Promise<string | undefined> {

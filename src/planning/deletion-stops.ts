@@ -4,21 +4,29 @@
  */
 import { setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../core/crm-language/objects.ts';
-import { getActiveNodes, hasPart } from '../core/report/status/resource-properties.ts';
-import type { ClusterStatus } from '../core/status/cluster-status.ts';
+import { hasPart } from '../core/report/status/resource-properties.ts';
+import type { ClusterStatus, ResourceStatus } from '../core/status/cluster-status.ts';
 import { idOf, type XmlElement } from '../core/xml/element.ts';
 
 /** The members of a deleted group or clone can stay. */
-const listStoppable = (cib: XmlElement) => listObjects(cib).filter(({ kind }) => kind === 'primitive' || kind === 'bundle');
+const listStoppable = (cib: XmlElement) =>
+  listObjects(cib).filter(({ kind }) => kind === 'primitive' || kind === 'bundle');
 
-export function listDeletedResources({ before, after }: Readonly<Record<'before' | 'after', XmlElement>>): readonly string[] {
+export function listDeletedResources({
+  before,
+  after,
+}: Readonly<Record<'before' | 'after', XmlElement>>): readonly string[] {
   const kept = new Set(listStoppable(after).map(({ id }) => id));
   return listStoppable(before).flatMap(({ id }) => (kept.has(id) ? [] : id));
 }
 
+/** The status has a resource as stopped from the begin of its stop. */
+const isActiveOrStopping = ({ activeOn, pendingNode }: ResourceStatus): boolean =>
+  [...activeOn, pendingNode].some(node => node?.online);
+
 const listActive = ({ resourceById }: ClusterStatus, ids: readonly string[]) =>
   [...resourceById.values()].filter(
-    resource => ids.includes(idOf(resource.xml) ?? '') && getActiveNodes(resource).some(({ online }) => online),
+    resource => ids.includes(idOf(resource.xml) ?? '') && hasPart(resource, isActiveOrStopping),
   );
 
 export const selectActive = (status: ClusterStatus, ids: readonly string[]): readonly string[] => [
@@ -38,6 +46,10 @@ export const assumeStops = (cib: XmlElement, ids: readonly string[]): XmlElement
     .filter(({ id }) => ids.includes(id))
     .reduce(
       (changed, { kind, id }) =>
-        setAttributeValue(changed, { kind, object: id, set: 'meta_attributes', name: 'target-role' }, 'Stopped'),
+        setAttributeValue(
+          changed,
+          { kind, object: id, set: 'meta_attributes', name: 'target-role' },
+          'Stopped',
+        ),
       cib,
     );

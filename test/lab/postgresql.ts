@@ -17,10 +17,13 @@ const WRITER = `while sleep 0.25; do
   echo 'INSERT INTO orders VALUES (gen_random_uuid()) RETURNING id \\watch 0.1' | ${PSQL} 2>/dev/null
 done | while read -r id; do echo "$id $EPOCHREALTIME"; done`;
 /** On a lab host, the service that does this at boot sometimes fails. */
-export const CREATE_RUN_FOLDER = 'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
+export const CREATE_RUN_FOLDER =
+  'systemctl show -P Version && systemd-tmpfiles --create postgresql-common.conf';
 
 export const findPrimary = async (cluster: Cluster, host?: string): Promise<string | undefined> =>
-  /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(await cluster.readStatus(host))?.[1];
+  /<resource id="postgres"[^>]* role="Promoted"[^>]*>\s*<node name="(\w+)"/.exec(
+    await cluster.readStatus(host),
+  )?.[1];
 
 interface Write {
   readonly id: string;
@@ -39,23 +42,35 @@ export class DatabaseClient {
   }
 
   async start(): Promise<void> {
-    const createTable = () => this.#hosts.succeeds(this.#host, `${PSQL} -c 'CREATE TABLE IF NOT EXISTS orders (id uuid)'`);
-    await waitUntil('the database accepts writes', async () => (await createTable()) || wait(1000, false), SLOW_MS);
+    const createTable = () =>
+      this.#hosts.succeeds(this.#host, `${PSQL} -c 'CREATE TABLE IF NOT EXISTS orders (id uuid)'`);
+    await waitUntil(
+      'the database accepts writes',
+      async () => (await createTable()) || wait(1000, false),
+      SLOW_MS,
+    );
     await this.#hosts.writeFile('/root/writer', WRITER);
-    await this.#hosts.execute(this.#host, `touch ${this.#file}; systemd-run -p StandardOutput=append:${this.#file} bash /root/writer`);
+    await this.#hosts.execute(
+      this.#host,
+      `touch ${this.#file}; systemd-run -p StandardOutput=append:${this.#file} bash /root/writer`,
+    );
   }
 
   /** The writes that the database has confirmed. */
   readWrites(): readonly Write[] {
-    return [...readFileSync(this.#file, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(([, id, time]) => ({
-      id,
-      time: Math.round(Number(time) * 1000),
-    }));
+    return [...readFileSync(this.#file, 'utf8').matchAll(/^([\w-]{36}) ([\d.]+)\n/gm)].map(
+      ([, id, time]) => ({
+        id,
+        time: Math.round(Number(time) * 1000),
+      }),
+    );
   }
 
   async listLostWrites(): Promise<readonly Write[]> {
     const confirmed = this.readWrites();
-    const stored = new Set((await this.#hosts.execute(this.#host, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'));
+    const stored = new Set(
+      (await this.#hosts.execute(this.#host, `${PSQL} -c 'SELECT id FROM orders'`)).split('\n'),
+    );
     return confirmed.filter(({ id }) => !stored.has(id));
   }
 }

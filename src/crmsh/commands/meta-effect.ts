@@ -17,9 +17,14 @@ interface Setting {
 const listLeaves = (resource: ResourceStatus): readonly ResourceStatus[] =>
   resource.kind === 'group' || resource.kind === 'clone' ? resource.children.flatMap(listLeaves) : [resource];
 
-const formatIds = (resources: readonly ResourceStatus[]): string => formatList([...new Set(resources.map(getDisplayId))]);
+const formatIds = (resources: readonly ResourceStatus[]): string =>
+  formatList([...new Set(resources.map(getDisplayId))]);
 
-export function checkMetaEffect(session: Session, cib: XmlElement, { ids, name, value }: Setting): ChangeResult {
+export function checkMetaEffect(
+  session: Session,
+  cib: XmlElement,
+  { ids, name, value }: Setting,
+): ChangeResult {
   const leaves = [...readClusterStatus({ cib, ...hostTime() }).resourceById.values()]
     .filter(({ xml }) => ids.includes(idOf(xml) ?? ''))
     .flatMap(listLeaves)
@@ -29,10 +34,14 @@ export function checkMetaEffect(session: Session, cib: XmlElement, { ids, name, 
     const text = `${name}=${value} has no effect on ${formatIds(overruled)}`;
     // With another setting, the administrator has chosen that members keep their values.
     if (session.options.manageChildren === 'always')
-      return { problem: `${text}: a template or a reference has another value that takes precedence; change it there` };
+      return {
+        problem: `${text}: a template or a reference has another value that takes precedence; change it there`,
+      };
     session.warn(`${text}: another value takes precedence`);
   }
-  const unmanaged = leaves.filter(leaf => !leaf.flags.managed && isActive(leaf, 'any') === (value === 'Stopped'));
+  const unmanaged = leaves.filter(
+    leaf => !leaf.flags.managed && isActive(leaf, 'any') === (value === 'Stopped'),
+  );
   if (name === 'target-role' && unmanaged.length > 0)
     session.warn(`${name}=${value} has no effect while the cluster does not manage ${formatIds(unmanaged)}`);
   return { cib };

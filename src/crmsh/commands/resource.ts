@@ -43,7 +43,11 @@ const createMetaCommand = (summary: string, metaAttribute: MetaAttribute): Comma
 });
 
 /** Sets a meta attribute, unless that would have no effect. */
-export const changeMetaAttribute = (session: Session, ids: readonly string[], metaAttribute: MetaAttribute): Promise<boolean> =>
+export const changeMetaAttribute = (
+  session: Session,
+  ids: readonly string[],
+  metaAttribute: MetaAttribute,
+): Promise<boolean> =>
   changeConfiguration(session, async cib => {
     const result = await chooseMetaChange(session, cib, ids, metaAttribute);
     if ('problem' in result) return result;
@@ -52,13 +56,21 @@ export const changeMetaAttribute = (session: Session, ids: readonly string[], me
   });
 
 /** The option `manage-children` decides about other values of members. */
-async function chooseMetaChange(session: Session, cib: XmlElement, ids: readonly string[], metaAttribute: MetaAttribute): Promise<ChangeResult> {
+async function chooseMetaChange(
+  session: Session,
+  cib: XmlElement,
+  ids: readonly string[],
+  metaAttribute: MetaAttribute,
+): Promise<ChangeResult> {
   const { manageChildren } = session.options;
   const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
   if (manageChildren === 'always' || 'problem' in withMembers) return withMembers;
   const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
-  if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib)) return alone;
-  return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`)) ? withMembers : alone;
+  if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib))
+    return alone;
+  return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
+    ? withMembers
+    : alone;
 }
 
 /** A resource is also in maintenance if its container is, or the cluster. Only its own maintenance and that of its members end. */

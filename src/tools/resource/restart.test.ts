@@ -213,16 +213,23 @@ acl_target otto operator no-secrets
 test('a restart ends for a user from whom an ACL hides a password, on the DC and on another node', async () => {
   const bench = new Bench(OPERATOR);
   const dc = Number(attribute(bench.cib, 'dc-uuid')) - 1;
-  for (const [id, node] of [['web', dc], ['db', (dc + 1) % 3]]) {
+  for (const [id, node] of [
+    ['web', dc],
+    ['db', (dc + 1) % 3],
+  ]) {
     const { exit, text } = await bench.run(`--restart -r ${id} --timeout 30s`, { user: 'otto', node });
     assert.equal(exit, 'ok', text);
     assert.ok(text.endsWith(`start again:\n * ${id}\n`), text);
   }
 });
 
-for (const [action, failure] of [['start', 'startFailureShare'], ['monitor', 'monitorFailureShare']]) {
+for (const [action, failure] of [
+  ['start', 'startFailureShare'],
+  ['monitor', 'monitorFailureShare'],
+]) {
   test(`a restart fails if the ${action} fails after a while`, async () => {
-    const bench = new Bench(`primitive shop ocf:pacemaker:Dummy op monitor interval=1h meta migration-threshold=1
+    const bench =
+      new Bench(`primitive shop ocf:pacemaker:Dummy op monitor interval=1h meta migration-threshold=1
 location only shop rule -inf: #uname ne n1\n`);
     const { world } = bench.cluster;
     world.agentBehaviour = run => ({

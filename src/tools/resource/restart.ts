@@ -83,7 +83,9 @@ function listAffectedResources(status: ClusterStatus, target: RestartTarget): re
   const [stopping, starting] = [new Set(listSubjects(due, 'stop')), new Set(listSubjects(due, 'start'))];
   const stops = listSubjects(listPendingActions(assumeRestart(status.cib, target)), 'stop');
   // A resource that was about to stop anyway does not start again.
-  const own = listActivePrimitives(status, target).map(getListedId).filter(id => !stopping.has(id) || starting.has(id));
+  const own = listActivePrimitives(status, target)
+    .map(getListedId)
+    .filter(id => !stopping.has(id) || starting.has(id));
   return [...new Set([...own, ...stops.filter(id => !stopping.has(id))])];
 }
 
@@ -121,7 +123,8 @@ function hasUntouchedInstance(before: ClusterStatus, after: ClusterStatus, targe
 /** The status has a resource as active, or as promoted, from the begin of that operation. */
 const listWorking = (status: ClusterStatus, resource: string): readonly ResourceStatus[] =>
   listActivePrimitives(status, { resource }).filter(
-    ({ flags, pendingAction = 'monitor' }) => (!flags.failed || flags.failureIgnored) && /^(?:monitor|notify)$/.test(pendingAction),
+    ({ flags, pendingAction = 'monitor' }) =>
+      (!flags.failed || flags.failureIgnored) && /^(?:monitor|notify)$/.test(pendingAction),
   );
 
 const isPrimary = ({ role }: ResourceStatus): boolean => role === 'Promoted';

@@ -1,9 +1,9 @@
 /** `--wait`: reads the CIB repeatedly until the cluster has no pending actions. */
 
 import { setTimeout as wait } from 'node:timers/promises';
-import { nodeName } from '../../core/model/names.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
 import { parseInterval } from '../../core/model/interval.ts';
+import { nodeName } from '../../core/model/names.ts';
 import { schedule } from '../../core/scheduler/schedule.ts';
 import type { GraphAction } from '../../core/transition/graph.ts';
 import { attribute, type XmlElement } from '../../core/xml/element.ts';

@@ -1,6 +1,7 @@
 /** Reads and changes single `nvpair` values in the attribute sets of an object. */
+
+import { type NvpairSetName, sortSets } from '../../cib/nvpairs.ts';
 import { appendChildren } from '../../xml/edit.ts';
-import { sortSets, type NvpairSetName } from '../../cib/nvpairs.ts';
 import { attribute, element, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
 import {
   getObjectKey,
@@ -73,20 +74,34 @@ function deleteNvpairs(object: XmlElement, { set: setName, name }: AttributeLoca
 /** A command that stops a resource, for example, must also overrule the sets with rules. */
 const SWITCHES: ReadonlySet<string> = new Set(['target-role', 'is-managed', 'maintenance', 'standby']);
 
-function setNvpair(cib: XmlElement, object: XmlElement, location: AttributeLocation, value: string): XmlElement {
+function setNvpair(
+  cib: XmlElement,
+  object: XmlElement,
+  location: AttributeLocation,
+  value: string,
+): XmlElement {
   const { kind, set: setName, name } = location;
   const sets = listSets(object, setName).filter(set => findNvpair(set, name) !== undefined);
   const update = (selected: readonly XmlElement[]): XmlElement =>
     selected.reduce((changed, set) => {
-      const children = set.children.map(pair => (pair === findNvpair(set, name) ? withAttribute(pair, 'value', value) : pair));
+      const children = set.children.map(pair =>
+        pair === findNvpair(set, name) ? withAttribute(pair, 'value', value) : pair,
+      );
       return replaceChild(changed, set, { ...set, children });
     }, object);
   const isSwitch = SWITCHES.has(name) && (kind === 'node' || setName === 'meta_attributes');
   if (sets.some(hasNoRule)) return update(isSwitch ? sets : sets.filter(hasNoRule));
-  return isSwitch || sets.length === 0 ? addNvpair(cib, update(sets), location, value) : update(sets.slice(0, 1));
+  return isSwitch || sets.length === 0
+    ? addNvpair(cib, update(sets), location, value)
+    : update(sets.slice(0, 1));
 }
 
-function addNvpair(cib: XmlElement, object: XmlElement, { set: setName, name }: AttributeLocation, value: string): XmlElement {
+function addNvpair(
+  cib: XmlElement,
+  object: XmlElement,
+  { set: setName, name }: AttributeLocation,
+  value: string,
+): XmlElement {
   const set = listSets(object, setName).find(hasNoRule);
   const usedIds = new Set(listEntries(cib).flatMap(entry => listIds(entry.element)));
   const createNvpair = (setId: string | undefined) =>
