@@ -80,21 +80,39 @@ test('a mail for an incident has its state in the subject, and its story in the 
   assert.ok(mail.endsWith(`\n\n${INCIDENT.story}\n`));
 });
 
-test('a webhook gets an incident as JSON, and its refusal is a failure of the agent', {
+for (const [title, story] of [
+  ['a line with only a dot', 'größe\n.\nrest'],
+  ['a long line', '€x'.repeat(2000)],
+]) {
+  test(`a mail with ${title} has only lines that every mail server accepts`, () => {
+    const client = join(folder, 'sendmail');
+    writeFileSync(client, '#!/bin/sh\ncat\n', { mode: 0o755 });
+    const mail = runAgent('smtp', { ...INCIDENT, desc: story, story }, { email_client: client });
+    for (const line of mail.split('\n')) assert.match(line, /^(?!\.$)[ -~]{0,76}$/);
+    const [header, body] = mail.split('\n\n');
+    assert.equal(Buffer.from(body, 'base64').toString(), `${story}\n`);
+    const words = [...header.matchAll(/=\?utf-8\?Q\?(.*)\?=/g)].map(([, word]) =>
+      decodeURIComponent(word.replaceAll('=', '%')),
+    );
+    assert.ok(words.join('').includes(`open: ${story.replaceAll('\n', ' ').slice(0, 100)}`));
+  });
+}
+
+test('a webhook gets an incident as JSON, and a refusal or a redirect is a failure of the agent', {
   skip: existsSync('/usr/bin/curl') ? false : 'curl is not installed',
 }, async context => {
   const requests: object[] = [];
   const server = createServer(async (request, response) => {
     requests.push({ key: request.headers['x-key'], ...JSON.parse(await text(request)) });
-    response.writeHead(request.url === '/hook' ? 200 : 404).end();
+    response.writeHead(Number(request.url.slice(1)) || 200, { location: '/hook' }).end();
   }).listen(0, '127.0.0.1');
   context.after(() => server.close());
   await once(server, 'listening');
-  const post = (path: string) => {
+  const post = (path: string, story = INCIDENT.story) => {
     const recipient = `http://127.0.0.1:${server.address().port}${path}`;
     return runAgent(
       'webhook',
-      { ...INCIDENT, recipient },
+      { ...INCIDENT, story, recipient },
       { webhook_header: 'X-Key: a "b"' },
       promisify(execFile),
     );
@@ -109,13 +127,21 @@ test('a webhook gets an incident as JSON, and its refusal is a failure of the ag
     state: 'open',
     story: INCIDENT.story,
   });
-  await assert.rejects(post('/other'), /404/);
+  for (const status of [301, 302, 308, 404])
+    await assert.rejects(post(`/${status}`), new RegExp(`(error:|status) ${status}`));
+  const long = '"\\$(ä)\n'.repeat(12_000);
+  await post('/hook?tags[]={a,b}', long);
+  assert.deepEqual(
+    requests.slice(5).map(({ story }) => story),
+    [long],
+  );
 });
 
 test('a trap is sent only for the selected events', () => {
   const isSent = (event: object, settings = {}) =>
     runAgent('snmp', { ...event, recipient: '127.0.0.1' }, { trap_binary: 'echo', ...settings }) !== '';
   assert.ok(isSent(FAILURE));
+  assert.ok(isSent(INCIDENT));
   assert.ok(isSent(FAILURE, { trap_resource_tasks: 'start,Monitor' }));
   assert.ok(!isSent(FAILURE, { trap_resource_tasks: 'start,stop' }));
   assert.ok(!isSent({ ...FAILURE, rc: '0' }));
