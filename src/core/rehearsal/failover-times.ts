@@ -13,7 +13,14 @@ import { type Schedule, schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
 import { applyAssumptions } from './node-loss.ts';
 import { getQueueTime } from './queue-time.ts';
-import { type Durations, getEnd, isChanging, listPlannedActions, type TimedAction } from './timeline.ts';
+import {
+  type Durations,
+  getEnd,
+  getOperationLimit,
+  isChanging,
+  listPlannedActions,
+  type TimedAction,
+} from './timeline.ts';
 
 export interface FailoverTime {
   readonly resource: string;
@@ -125,18 +132,6 @@ export function predictRestart(
   };
 }
 
-function addRepetitions(
-  { resourceById }: ClusterStatus,
-  id: string,
-  operation: string,
-  timeoutMs: number,
-): number {
-  const resource = resourceById.get(id) ?? resourceById.get(`${id}:0`);
-  return resource === undefined
-    ? timeoutMs
-    : extendTimeout(operation, timeoutMs, readExecutorOptions(resource.meta));
-}
-
 const listTimeouts = ({ graph, status }: Schedule): Durations =>
   Object.fromEntries(
     graph.synapses
@@ -144,15 +139,5 @@ const listTimeouts = ({ graph, status }: Schedule): Durations =>
       .filter(
         action => action.kind !== 'pseudo_event' && (isChanging(action) || action.operation === 'notify'),
       )
-      .flatMap(({ resource, operation, attributes }) => {
-        const timeout = attributes.find(([name]) => name === 'CRM_meta_timeout')?.[1];
-        return resource === undefined || timeout === undefined
-          ? []
-          : [
-              [
-                `${resource.id} ${operation}`,
-                addRepetitions(status, resource.id, operation, Number(timeout)),
-              ],
-            ];
-      }),
+      .map(action => [`${action.resource?.id ?? ''} ${action.operation}`, getOperationLimit(action, status)]),
   );

@@ -1,6 +1,9 @@
 /** The expected times of the actions of a transition. */
 
 import { lookUp } from '../base/table.ts';
+import { getFencingLimit } from '../health/timing.ts';
+import { extendTimeout, readExecutorOptions } from '../model/executor-options.ts';
+import { parseInterval } from '../model/interval.ts';
 import type { Schedule } from '../scheduler/schedule.ts';
 import type { ClusterStatus } from '../status/cluster-status.ts';
 import { getActionAttribute } from '../transition/active-transition.ts';
@@ -24,6 +27,8 @@ export interface TimedAction {
 export interface PlannedAction extends TimedAction {
   /** Positions of the actions that must end first. */
   readonly after: readonly number[];
+  /** The longest time in which the action can succeed, with its repetitions and delays. */
+  readonly limitMs: number;
 }
 
 /** Past durations in milliseconds, by `RESOURCE OPERATION`, or by the kind of a notification: `db post-promote`. */
@@ -50,7 +55,12 @@ export function listPlannedActions(
     for (const action of actions) {
       if (action.kind === 'pseudo_event') completions.set(action.id, { endMs: startMs, positions: after });
       else {
-        const timed = { ...describeAction(action, status, durations), startMs, after };
+        const timed = {
+          ...describeAction(action, status, durations),
+          startMs,
+          after,
+          limitMs: getLimit(action, status),
+        };
         completions.set(action.id, { endMs: getEnd(timed), positions: [planned.push(timed) - 1] });
       }
     }
@@ -91,6 +101,30 @@ function describeAction(
     durationMs,
     isMeasured: measured !== undefined,
   };
+}
+
+/** The timeout of an operation, for all its runs. */
+export function getOperationLimit(action: GraphAction, { resourceById }: ClusterStatus): number {
+  const id = action.resource?.id ?? '';
+  const resource = resourceById.get(id) ?? resourceById.get(`${id}:0`);
+  const timeoutMs = Number(getActionAttribute(action, 'CRM_meta_timeout') ?? 0);
+  return resource === undefined
+    ? timeoutMs
+    : extendTimeout(action.operation, timeoutMs, readExecutorOptions(resource.meta));
+}
+
+function getLimit(action: GraphAction, status: ClusterStatus): number {
+  const { fencingTimeout, values } = status.options;
+  if (action.operation === 'stonith')
+    return Math.max(fencingTimeout, getFencingLimit(status, action.node?.name ?? '', {}));
+  // These run no agent.
+  if (action.kind !== 'rsc_op' || /^(?:cancel|delete)$/.test(action.operation)) return 0;
+  // An agent that sets an attribute causes a new transition.
+  const delays = [getActionAttribute(action, 'CRM_meta_start_delay'), values.get('transition-delay')];
+  return delays.reduce(
+    (sum, text = '0') => sum + (parseInterval(text) ?? 0),
+    getOperationLimit(action, status),
+  );
 }
 
 /** The longest run of the operation that the CIB records for any node. */

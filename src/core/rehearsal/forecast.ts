@@ -1,0 +1,100 @@
+/** The expected length of each interruption of a plan, its bound, and their one wording for the shell, the roll and the page. */
+import { formatSpan } from '../base/duration-text.ts';
+import type { Interruption } from './interruptions.ts';
+import { getEnd, isChanging, type PlannedAction } from './timeline.ts';
+
+export interface Forecast extends Interruption {
+  /** Otherwise `durationMs` mixes past durations and timeouts: it is neither to be expected nor a bound. */
+  readonly isMeasured: boolean;
+  /** If all actions succeed. `null`: the resource does not return. */
+  readonly boundMs: number | null;
+}
+
+/** The positions that can be reached from the first one, without it. */
+function collect(first: number, links: readonly (readonly number[])[]): ReadonlySet<number> {
+  const reached = new Set(links[first]);
+  // The loop also visits the positions that it adds.
+  for (const position of reached) for (const next of links[position] ?? []) reached.add(next);
+  return reached;
+}
+
+const isDuring = ({ startMs, durationMs }: Interruption, action: PlannedAction): boolean =>
+  isChanging(action) && getEnd(action) >= startMs && action.startMs <= startMs + (durationMs ?? 0);
+
+/**
+ * A node under load runs one action at a time. So the bound is the sum of all timeouts, except for the actions that must end
+ * before the service does, and those that wait for its return.
+ */
+export function addForecasts(
+  interruptions: readonly Interruption[],
+  actions: readonly PlannedAction[],
+): readonly Forecast[] {
+  const inputs = actions.map(({ after }) => after);
+  const followers = actions.map((): number[] => []);
+  for (const [position, { after }] of actions.entries())
+    for (const input of after) followers[input]?.push(position);
+  const byResource = Map.groupBy(actions.entries(), ([, { resource }]) => resource);
+  const sum = (positions: Iterable<number>): number =>
+    [...positions].reduce((total, i) => total + (actions[i]?.limitMs ?? 0), 0);
+  const totalMs = sum(actions.keys());
+  return interruptions.map(interruption => {
+    const { resource, startMs, durationMs } = interruption;
+    if (durationMs === null) return { ...interruption, isMeasured: false, boundMs: null };
+    const own = byResource.get(resource) ?? [];
+    const [begin = -1] =
+      own.find(([, action]) => /^(?:stop|demote)$/.test(action.operation) && action.startMs === startMs) ??
+      [];
+    const [end = -1] =
+      own.findLast(
+        ([, action]) =>
+          /^(?:start|promote)$/.test(action.operation) && getEnd(action) === startMs + durationMs,
+      ) ?? [];
+    const [earlier, later] = [collect(begin, inputs), collect(end, followers)];
+    const awaited = [begin, end, ...collect(end, inputs)].flatMap(i =>
+      earlier.has(i) ? [] : (actions[i] ?? []),
+    );
+    const isMeasured = awaited.filter(isChanging).every(action => action.isMeasured);
+    return { ...interruption, isMeasured, boundMs: totalMs - sum(earlier) - sum(later) };
+  });
+}
+
+/** Never rounds down. */
+export const formatBound = (boundMs: number): string =>
+  boundMs < 1_000_000 ? `${Math.ceil(boundMs / 1000)} s` : `${Math.ceil(boundMs / 60_000)} min`;
+
+/** `about 3.0 s; at most 320 s`, or with the `actions` of the plan: `start about 2.0 s, stop not yet measured; at most 320 s`. */
+export function formatForecast(forecast: Forecast, actions: readonly PlannedAction[] = []): string {
+  const { resource, durationMs, boundMs, isMeasured } = forecast;
+  if (durationMs === null || boundMs === null) return 'does not return';
+  const bound = `at most ${formatBound(boundMs)}`;
+  if (isMeasured) return `about ${formatSpan(durationMs)}; ${bound}`;
+  const own = actions.filter(action => action.resource === resource && isDuring(forecast, action));
+  const { measured = [], others } = Object.groupBy(own, action =>
+    action.isMeasured ? 'measured' : 'others',
+  );
+  if (measured.length === 0) return bound;
+  const parts = [
+    ...measured.map(action => `${action.operation} about ${formatSpan(action.durationMs)}`),
+    ...(others?.map(({ operation }) => operation) ?? ['other actions']).map(
+      name => `${name} not yet measured`,
+    ),
+  ];
+  return `${[...new Set(parts)].join(', ')}; ${bound}`;
+}
+
+/** One forecast for all services that return. */
+export function formatLongest(forecasts: readonly Forecast[]): string | undefined {
+  const returning = forecasts.filter(({ boundMs }) => boundMs !== null);
+  const findMax = (key: 'durationMs' | 'boundMs'): number =>
+    Math.max(...returning.map(forecast => forecast[key] ?? 0));
+  const isMeasured = returning.every(forecast => forecast.isMeasured);
+  return (
+    returning[0] &&
+    formatForecast({
+      ...returning[0],
+      durationMs: findMax('durationMs'),
+      boundMs: findMax('boundMs'),
+      isMeasured,
+    })
+  );
+}
