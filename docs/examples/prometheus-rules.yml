@@ -19,3 +19,6 @@ groups:
       - alert: PacemakerSinglePointOfFailure
         expr: max without (instance) (pacemaker_single_point_of_failure) == 1
         for: 1h
+      - alert: PacemakerWeakness
+        expr: max without (instance) (pacemaker_problem{kind=~"replica-not-ready|missing-vote|unfinished-procedure"}) == 1
+        for: 5m

@@ -3,7 +3,7 @@ import type { Precision } from '../core/events/absences.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { listRecordedIncidents } from '../core/events/incidents.ts';
 import { describeIncident } from '../core/events/story.ts';
-import { describeCause, describeCost, findLosses, listTroubles } from '../core/events/trouble.ts';
+import { describeCause, describeCost, isResolved, listTroubles } from '../core/events/trouble.ts';
 
 /** `routine`: nothing has failed. `open`: the cluster is still at work, or a service or a node has not returned. */
 export const INCIDENT_STATES = ['routine', 'open', 'resolved'] as const;
@@ -37,13 +37,16 @@ export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly In
   listRecordedIncidents(events.filter(({ kind }) => kind !== 'output'))
     .slice(-MAX_INCIDENTS)
     .map((incident): IncidentSummary => {
-      const { causes, decisions, actions, absences, isComplete } = describeIncident(incident);
-      const isOver = (): boolean =>
-        isComplete && Object.values(findLosses(incident, events)).flat().length === 0;
+      const { causes, decisions, actions, absences } = describeIncident(incident);
       return {
         id: incident.events[0]?.id ?? '',
         time: formatTime(incident.begin),
-        state: listTroubles(incident).length === 0 ? 'routine' : isOver() ? 'resolved' : 'open',
+        state:
+          listTroubles(incident).length === 0
+            ? 'routine'
+            : isResolved(incident, events)
+              ? 'resolved'
+              : 'open',
         title: describeCause(incident),
         cost: describeCost(incident),
         causes,

@@ -68,6 +68,10 @@ export function listGauges(
     ownGauge('pacemaker_fail_count', listFailCounts(state.status)),
     ownGauge('pacemaker_healthy', [[{}, selectFailures(problems).length === 0]]),
     ownGauge('pacemaker_problems', counts),
+    ownGauge(
+      'pacemaker_problem',
+      problems.map(({ kind, severity, subject }): Sample => [{ kind, severity, subject }, 1]),
+    ),
     ownGauge('pacemaker_single_point_of_failure', weakPoints),
   ];
 }

@@ -149,7 +149,13 @@ const FACT = variants('kind', {
     hasQuorum: BOOLEAN,
     /** Services that run, although the record has them as away: the clocks of partitions can sort a stop after a later start. */
     running: optional(list(TEXT)),
+    /** No incident waits for these any more: lost nodes that are members or removed, and deleted services. */
+    closed: optional(NAMES),
   }),
+  /** See `weaknesses.ts`. */
+  weakness: open({ text: TEXT, subjects: NAMES, isOver: FLAG }),
+  /** The author has run the alert agents. `incident` is the id of an event of the incident. */
+  alert: open({ incident: TEXT, state: oneOf('open', 'resolved') }),
   /** The clock of the author was set. */
   clock: open({ stepMs: number() }),
 });
@@ -178,6 +184,7 @@ export function listSubjects(event: ClusterEvent): readonly string[] {
       return [...event.members, ...event.missing];
     case 'request':
     case 'configuration':
+    case 'weakness':
       return event.subjects;
     case 'attribute':
       return [event.node, ...(/^(?:fail-count|master)-([^#]+)/.exec(event.name)?.slice(1) ?? [])];

@@ -2,7 +2,9 @@
 import type { Instant } from '../base/time.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
 import type { ClusterEvent } from './event.ts';
+import { followLosses, type NodeLoss } from './node-losses.ts';
 import { describeEvent } from './sentences.ts';
+import { listWeaknessPeriods } from './weaknesses.ts';
 
 export interface RecordedIncident {
   readonly begin: Instant;
@@ -32,6 +34,8 @@ export function isCause(event: ClusterEvent): boolean {
       return !isScore(event);
     case 'lost':
       return event.isBeingFenced !== true;
+    case 'weakness':
+      return event.isOver !== true;
     case 'joined':
     case 'quorum':
     case 'request':
@@ -53,15 +57,18 @@ const MAX_REBOOT_MS = 10 * 60_000;
 
 interface Group {
   readonly events: ClusterEvent[];
-  readonly lostNodes: Set<string>;
+  losses: readonly NodeLoss[];
   phase: 'waiting' | 'acting' | 'settled';
 }
 
-function continues({ events, lostNodes, phase }: Group, event: ClusterEvent): boolean {
+const hasLost = ({ losses }: Group, name: string): boolean => losses.some(({ node }) => node === name);
+
+function continues(group: Group, event: ClusterEvent): boolean {
+  const { events, phase } = group;
   const pause = event.time - (events.at(-1)?.time ?? event.time);
-  if (event.kind === 'joined' && lostNodes.has(event.node)) return pause < MAX_REBOOT_MS;
+  if (event.kind === 'joined' && hasLost(group, event.node)) return pause < MAX_REBOOT_MS;
   // A fenced node starts, or reports how it saw the incident.
-  if (lostNodes.has(event.author) && (event.kind === 'quorum' || event.kind === 'lost'))
+  if (hasLost(group, event.author) && (event.kind === 'quorum' || event.kind === 'lost'))
     return pause < MAX_REBOOT_MS;
   if (isCause(event))
     return phase !== 'settled' && pause < (phase === 'acting' ? MAX_REBOOT_MS : MAX_PAUSE_MS);
@@ -83,25 +90,44 @@ function mayFollow(events: readonly ClusterEvent[], event: ClusterEvent): boolea
 
 function addEvent(group: Group, event: ClusterEvent): void {
   group.events.push(event);
-  if ((event.kind === 'lost' && event.hasQuorum) || event.kind === 'fencing') group.lostNodes.add(event.node);
-  if (event.kind === 'joined') group.lostNodes.delete(event.node);
+  group.losses = followLosses(group.losses, event);
   if (event.kind === 'decision') group.phase = 'acting';
   // The DC of a minority has nothing to do while the majority is still busy.
-  else if (event.kind === 'settled' && !group.lostNodes.has(event.author)) group.phase = 'settled';
+  else if (event.kind === 'settled' && !hasLost(group, event.author)) group.phase = 'settled';
   else if (group.phase === 'settled' && isCause(event)) group.phase = 'waiting';
 }
 
-export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly RecordedIncident[] {
+/** These events are no part of the work of the cluster, and can come at any time. */
+export const isAside = ({ kind }: ClusterEvent): boolean => kind === 'weakness' || kind === 'alert';
+
+function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
   const groups: Group[] = [];
   for (const event of events) {
     let group = groups.at(-1);
     if (group === undefined || !continues(group, event)) {
       if (event.kind === 'settled' || event.kind === 'input') continue;
-      group = { events: [], lostNodes: new Set(), phase: 'waiting' };
+      group = { events: [], losses: [], phase: 'waiting' };
       groups.push(group);
     }
     addEvent(group, event);
   }
+  // A later incident can begin before the work for an earlier one has ended.
+  for (const group of groups.slice(0, groups.findLastIndex(({ phase }) => phase === 'settled') + 1))
+    group.phase = 'settled';
+  return groups;
+}
+
+export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly RecordedIncident[] {
+  const weaknesses = listWeaknessPeriods(events).map(
+    ({ begin, end }): Group => ({
+      events: end === undefined ? [begin] : [begin, end],
+      losses: [],
+      phase: 'settled',
+    }),
+  );
+  const groups = [...groupEvents(events.filter(event => !isAside(event))), ...weaknesses].sort(
+    (left, right) => (left.events[0]?.order ?? 0) - (right.events[0]?.order ?? 0),
+  );
   const absences = Map.groupBy(listAbsences(events), ({ cause }) => cause);
   const isBackground = (event: ClusterEvent): boolean =>
     isScore(event) ||

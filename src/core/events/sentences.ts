@@ -56,6 +56,9 @@ export function describeEvent(event: ClusterEvent, absence?: Absence): readonly 
       return [
         `the clock of ${event.author} was set ${event.stepMs < 0 ? 'back' : 'forward'} by ${formatElapsed(Math.abs(event.stepMs))}`,
       ];
+    case 'weakness':
+      return [event.isOver ? `no longer true: ${event.text}` : event.text];
+    case 'alert':
     case 'input':
       return [];
     default:
@@ -71,6 +74,8 @@ export function isProblem(event: ClusterEvent): boolean {
     case 'near-miss':
     case 'output':
       return true;
+    case 'weakness':
+      return event.isOver !== true;
     case 'quorum':
       return !event.hasQuorum;
     case 'request':

@@ -4,13 +4,14 @@ import { formatList } from '../base/text.ts';
 import type { RecordedAbsence } from './absences.ts';
 import type { ClusterEvent } from './event.ts';
 import { isCause, isScore, type RecordedIncident } from './incidents.ts';
+import { endsLoss, isNodeLoss } from './node-losses.ts';
 import { describeEvent, formatPrecision, isProblem } from './sentences.ts';
 
 /** A cluster that starts has no quorum at first. If it loses the quorum by a fault, it also loses a node. */
 function isFault(event: ClusterEvent): boolean {
   if (event.kind === 'fencing') return event.action !== 'on' || isProblem(event);
   if (event.kind === 'configuration') return event.isDrop === true;
-  return (event.kind === 'lost' || event.kind === 'result') && isProblem(event);
+  return /^(?:lost|result|weakness)$/.test(event.kind) && isProblem(event);
 }
 
 /** An administrator has changed the configuration, given a command, or started or stopped a node. */
@@ -38,23 +39,40 @@ export function listTroubles(incident: RecordedIncident): readonly ClusterEvent[
 export interface Losses {
   readonly services: readonly string[];
   readonly nodes: readonly string[];
+  readonly weaknesses: readonly string[];
 }
 
 /** `events` is the whole record. */
 export function findLosses(incident: RecordedIncident, events: readonly ClusterEvent[]): Losses {
-  const hasReturned = (node: string, since: ClusterEvent): boolean =>
-    events.some(event => event.kind === 'joined' && event.node === node && event.order > since.order);
-  const nodes = incident.events.flatMap(event => {
-    // A partition without quorum may itself be the isolated side.
-    const isLoss =
-      event.kind === 'lost' ? event.hasQuorum : event.kind === 'fencing' && event.action !== 'on';
-    return isLoss && 'node' in event && !hasReturned(event.node, event) ? event.node : [];
-  });
+  const nodes = incident.events
+    .filter(isNodeLoss)
+    .filter(loss => !events.some(event => event.order > loss.order && endsLoss(event, loss)));
+  const last = incident.events.at(-1);
   return {
-    services: incident.absences.flatMap(({ resource, to }) => (to === undefined ? resource : [])),
-    nodes: [...new Set(nodes)],
+    services: listAwaitedServices(incident.absences, events),
+    nodes: [...new Set(nodes.map(({ node }) => node))],
+    weaknesses: last?.kind === 'weakness' && !last.isOver ? [last.text] : [],
   };
 }
+
+/** The services that have neither returned nor been deleted. */
+export function listAwaitedServices(
+  absences: readonly RecordedAbsence[],
+  events: readonly ClusterEvent[],
+): readonly string[] {
+  const open = absences.filter(({ to }) => to === undefined);
+  if (open.length === 0) return [];
+  const closings = new Map(
+    events.flatMap(event =>
+      event.kind === 'settled' ? (event.closed ?? []).map(name => [name, event.order] as const) : [],
+    ),
+  );
+  return open.flatMap(({ resource, cause }) => ((closings.get(resource) ?? 0) > cause.order ? [] : resource));
+}
+
+/** The cluster has nothing more to do for the incident, and all that it has taken away is back. */
+export const isResolved = (incident: RecordedIncident, events: readonly ClusterEvent[]): boolean =>
+  incident.isComplete && Object.values(findLosses(incident, events)).flat().length === 0;
 
 /** The first fault, or else the first cause. */
 export function describeCause({ events }: RecordedIncident): string {

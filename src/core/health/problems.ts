@@ -23,6 +23,7 @@ import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalls } from './stalls.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
+import { findWeaknesses } from './weaknesses.ts';
 
 export const PROBLEM_KINDS = [
   'no-quorum',
@@ -30,6 +31,10 @@ export const PROBLEM_KINDS = [
   'no-primary',
   'failed-operation',
   'lost-redundancy',
+  'replica-not-ready',
+  'missing-vote',
+  'running-procedure',
+  'unfinished-procedure',
   'lost-connection',
   'node-lost',
   'node-offline',
@@ -86,6 +91,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findFailures(input),
     ...findLostConnections(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
+    ...(input.isSimulated ? [] : findWeaknesses(input.status)),
     ...findFencingSettings(input),
     ...findForgottenSettings(input),
   ].map(problem => ({ subject: '', details: '', command: '', since: null, ...problem }));
@@ -95,6 +101,12 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
 /** The cluster is well if there is none. */
 export const selectFailures = (problems: readonly Problem[]): readonly Problem[] =>
   problems.filter(({ severity }) => severity === 'failed');
+
+const WEAKNESSES: readonly Problem['kind'][] = ['replica-not-ready', 'missing-vote', 'unfinished-procedure'];
+
+/** For `CLUSTER WARN`. */
+export const selectWarnings = (problems: readonly Problem[]): readonly Problem[] =>
+  problems.filter(({ severity, kind }) => severity === 'failed' || WEAKNESSES.includes(kind));
 
 export type Finding = Pick<Problem, 'kind' | 'severity' | 'text'> & Partial<Problem>;
 

@@ -47,7 +47,7 @@ function describeUnavailability({ online, pending, standby, failStandby }: NodeS
   return standby || failStandby ? 'in standby' : undefined;
 }
 
-const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): boolean =>
+export const hasFailedOn = ({ failures }: ClusterStatus, clone: ResourceStatus, node: NodeStatus): boolean =>
   failures.some(
     failure =>
       failure.node === node &&

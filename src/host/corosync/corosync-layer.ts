@@ -22,6 +22,7 @@ import type { ClusterLayer, NodeHandlers } from '../cluster-layer.ts';
 import type { Log } from '../log.ts';
 import { Loop } from '../loop.ts';
 import { CorosyncConnection } from './connection.ts';
+import { DeviceVoteWatch } from './device-vote.ts';
 import { encodeFrame, FrameAssembler } from './frame-codec.ts';
 import type { ProcessAddress } from './libraries.ts';
 import { type CorosyncConfiguration, readCorosyncConfiguration } from './node-list.ts';
@@ -47,6 +48,7 @@ function formatKey({ nodeid, pid }: Omit<ProcessAddress, 'reason'>): ProcessKey 
 export class CorosyncLayer implements ClusterLayer {
   readonly #options: CorosyncLayerOptions;
   readonly #loop: Loop<State<string>, Event<string>, Effect<string>, Env>;
+  readonly #deviceVote = new DeviceVoteWatch(isMissing => this.#options.handlers.deviceVote(isMissing));
   #configuration: CorosyncConfiguration;
   #connection: CorosyncConnection | undefined;
   #assembler = new FrameAssembler();
@@ -113,6 +115,7 @@ export class CorosyncLayer implements ClusterLayer {
     this.#flush();
     clearTimeout(this.#reconnectTimer);
     clearTimeout(this.#resendTimer);
+    this.#deviceVote.close();
     this.#loop.stop();
     this.#connection?.close();
     this.#connection = undefined;
@@ -201,6 +204,7 @@ export class CorosyncLayer implements ClusterLayer {
     const { configuration: initial, handlers, log } = this.#options;
     const previous = this.#configuration.self;
     this.#configuration = readCorosyncConfiguration();
+    this.#deviceVote.update(this.#configuration);
     const { id, name } = this.#configuration.self;
     if (id !== initial.self.id)
       handlers.replaced(`the id of this node has changed from ${initial.self.id} to ${id}`);

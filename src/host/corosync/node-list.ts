@@ -19,6 +19,7 @@ export interface CorosyncConfiguration {
   readonly nodes: readonly (Node & ConfiguredNode)[];
   /** Milliseconds until the other nodes have formed a ring without a node that has failed. */
   readonly detectionTime: number;
+  readonly hasQuorumDevice: boolean;
 }
 
 /** Longest key in bytes, with the terminating zero. */
@@ -48,7 +49,8 @@ export function readCorosyncConfiguration(): CorosyncConfiguration {
     const token = getNumber('runtime.config.totem.token') ?? DEFAULT_TOKEN_TIMEOUT_MS;
     const consensus = getNumber('runtime.config.totem.consensus') ?? token * CONSENSUS_FACTOR;
     const clusterName = readText(handle[0], 'totem.cluster_name');
-    return { self, clusterName, nodes, detectionTime: token + consensus };
+    const hasQuorumDevice = readText(handle[0], 'quorum.device.model') !== undefined;
+    return { self, clusterName, nodes, detectionTime: token + consensus, hasQuorumDevice };
   } finally {
     cmap().finalize(handle[0]);
   }

@@ -1,16 +1,15 @@
 /**
- * Events of the DC: the decisions of each transition that it starts, and the end of its work. A transition that replaces an
+ * Events of the DC: the decisions of each transition that it starts. A transition that replaces an
  * aborted one repeats most decisions, and each recheck repeats the blocked ones: only the changes are events.
  */
 
 import { updateState } from '../../base/turn.ts';
-import { listAbsences } from '../../events/absences.ts';
 import type { ClusterEvent, Decision } from '../../events/event.ts';
 import { isPending, readOperationRecords } from '../../operation-history/operation-record.ts';
 import type { ActiveTransition } from '../../transition/active-transition.ts';
-import { hasJoined } from './nodes.ts';
 import { createProvisionalTest, hasProbes, isConfirmed, listRunningChanges } from './provisional.ts';
-import { findHistory, isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
+import { findHistory, listNodeStates } from './services.ts';
+import { reportEnd } from './settling.ts';
 import {
   type OpenDecision,
   reportFact,
@@ -117,8 +116,10 @@ function reportDecisions(
     reportFact(turn, { kind: 'decision', transition, cibVersion: version, decisions });
     if (inputFile !== undefined && recordedTransition !== transition) noteInput(turn, transition, inputFile);
   }
-  if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event')))
+  if (graph.synapses.every(({ actions }) => actions.every(({ kind }) => kind === 'pseudo_event'))) {
+    updateState(turn, { isSettled: true });
     reportEnd(turn);
+  }
 }
 
 function selectNews(decision: Decision, decided: Turn['state']['decided']): readonly Decision[] {
@@ -165,51 +166,6 @@ function isUnused(
       readOperationRecords(history).some(record => isPending(record) && record.interval === 0)
     );
   });
-}
-
-function reportEnd(turn: Turn): void {
-  const { record, outbox, membership } = turn.state;
-  const last = [record.events.slice(-2), outbox?.events ?? [], turn.observed]
-    .flat()
-    .findLast(({ kind }) => kind !== 'input');
-  if (last === undefined || last.kind === 'settled') return;
-  const hasQuorum = membership?.quorate === true;
-  const running = hasQuorum ? listRunningAbsentees(turn) : [];
-  reportFact(
-    turn,
-    { kind: 'settled', hasQuorum, ...(running.length > 0 && { running }) },
-    { isUrgent: false },
-  );
-}
-
-/** The events of another partition can arrive after the last transition, and begin an absence that has ended. */
-export function repeatEnd(turn: Turn): void {
-  const { record, outbox, membership } = turn.state;
-  const last = [...record.events, ...(outbox?.events ?? [])].findLast(
-    ({ kind, author }) =>
-      (kind === 'settled' || kind === 'decision') && membership?.peers.some(peer => peer === author),
-  );
-  if (last?.kind !== 'settled' || last.author !== turn.env.node.name || !membership?.quorate) return;
-  const running = listRunningAbsentees(turn);
-  if (running.length > 0)
-    reportFact(turn, { kind: 'settled', hasQuorum: true, running }, { isUrgent: false });
-}
-
-function listRunningAbsentees({
-  state: { record, outbox, cib, goneNodes },
-  observed,
-}: Turn): readonly string[] {
-  if (cib === undefined) return [];
-  // The history of a node that has not joined yet is from before its absence.
-  const excluded = [
-    ...goneNodes,
-    ...listNodeStates(cib)
-      .filter(state => !hasJoined(state))
-      .map(nameOf),
-  ];
-  return listAbsences([...record.events, ...(outbox?.events ?? []), ...observed])
-    .filter(({ resource, to }) => to === undefined && isProvidedElsewhere(cib, resource, excluded))
-    .map(({ resource }) => resource);
 }
 
 /** Each node follows the decisions and their results, so that a new DC repeats none. After a failure, the same decision is a new attempt. */

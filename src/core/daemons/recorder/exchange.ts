@@ -23,9 +23,11 @@ import { describeEvent, isProblem } from '../../events/sentences.ts';
 import type { RecorderMessage } from '../../messages/recorder.ts';
 import { element } from '../../xml/element.ts';
 import type { LogLevel } from '../contract.ts';
-import { followDecisions, repeatEnd } from './decisions.ts';
+import { followDecisions } from './decisions.ts';
 import { followReturns } from './nodes.ts';
+import { repeatEnd } from './settling.ts';
 import type { Queue, State, Turn } from './state.ts';
+import { requestWeaknessCheck } from './weaknesses.ts';
 
 const BATCH_DELAY_MS = 500;
 const DELAY_PER_RANK_MS = 1000;
@@ -85,6 +87,7 @@ function receiveEvents(turn: Turn, { events, isLate }: Extract<RecorderMessage, 
     ({ id, kind }) => !observedIds.has(id) && !replacedIds.has(id) && kind !== 'quorum',
   );
   if (isLate && added.length > 0) repeatEnd(turn);
+  if (added.some(({ kind }) => kind === 'weakness')) requestWeaknessCheck(turn);
   if (isLate) return;
   logEvents(turn, record.events, { waiting: [], newest: news });
   followDecisions(turn, news);

@@ -1,24 +1,31 @@
 /**
  * One alert when the cluster has dealt with an incident, and one when the incident is resolved. Every node follows the incidents in its
  * own record, and only the first one in the rank runs the agents. So a new DC continues without a message, and repeats no alert.
+ * The record also has the alerts, so that those of another partition, or from before a restart, are resolved, too.
  */
 
 import { formatList } from '../../base/text.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { readAlerts } from '../../cib/alerts.ts';
-import { idIndexOf } from '../../cib/id-index.ts';
 import type { ClusterEvent } from '../../events/event.ts';
 import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
 import { describeIncident, formatIncident } from '../../events/story.ts';
 import { describeCause, describeCost, findLosses, type Losses, listTroubles } from '../../events/trouble.ts';
 import { formatTimestamp } from '../../model/iso8601.ts';
-import { stripInstanceNumber } from '../../model/names.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { createAlerts } from '../alerts.ts';
 import { hostNow, ruleTime } from '../host-clock.ts';
 import { isOnline, listNodeStates, nameOf } from './services.ts';
-import type { AlertedIncident, IncidentWatch, State, Turn } from './state.ts';
+import { isDeleted } from './settling.ts';
+import {
+  type AlertedIncident,
+  type IncidentWatch,
+  listKnownEvents,
+  reportFact,
+  type State,
+  type Turn,
+} from './state.ts';
 
 /** The record is read at most this often. An incident is complete after this time without an event. */
 const CHECK_INTERVAL_MS = 2000;
@@ -33,15 +40,17 @@ const MAX_STORY_LENGTH = 20_000;
 /** Ends each step. `before` is the state at its begin. */
 export function watchIncidents(turn: Turn, before: State): void {
   const { cib, record, incidents } = turn.state;
-  const isDue = incidents?.checkAt !== undefined && incidents.checkAt <= turn.env.now;
-  if (cib === undefined || (!isDue && record === before.record && before.cib !== undefined)) return;
+  if (cib === undefined || (record === before.record && before.cib !== undefined)) return;
   if (!readAlerts(cib, ruleTime(turn.env)).some(({ kinds }) => kinds.has('incident'))) {
     if (incidents !== undefined) updateState(turn, { incidents: undefined });
     return;
   }
-  const watch = incidents ?? { since: hostNow(turn.env), alerted: new Map(), checkAt: undefined };
-  if (isDue) checkIncidents(turn, cib, watch);
-  else if (watch.checkAt === undefined)
+  const watch = incidents ?? {
+    since: Math.max(hostNow(turn.env) * 1000, turn.state.lastOrder),
+    alerted: new Map(),
+    checkAt: undefined,
+  };
+  if (watch.checkAt === undefined)
     updateState(turn, { incidents: { ...watch, checkAt: findNextCheck(turn) } });
 }
 
@@ -54,38 +63,78 @@ interface Finding {
   readonly losses: Losses;
   /** The cluster has done what it can. */
   readonly isSettled: boolean;
+  readonly isWell: boolean;
 }
 
-function checkIncidents(turn: Turn, cib: XmlElement, watch: IncidentWatch): void {
-  const { events } = turn.state.record;
+export function sendDueAlerts(turn: Turn): void {
+  const { cib, record, incidents: watch } = turn.state;
+  if (cib === undefined || watch?.checkAt === undefined || watch.checkAt > turn.env.now) return;
   const now = hostNow(turn.env);
-  const lastEnd = events.findLast(({ kind }) => kind === 'settled')?.order ?? 0;
+  const incidents = listRecordedIncidents(record.events);
   const alerted = new Map<string, AlertedIncident>();
   let isWaiting = false;
-  for (const incident of listRecordedIncidents(events)) {
+  for (const incident of incidents) {
     const troubles = listTroubles(incident);
     const last = troubles.at(-1);
     if (last === undefined) continue;
     const known = troubles.map(({ id }) => watch.alerted.get(id)).findLast(Boolean);
-    const isSettled = lastEnd > last.order && incident.isComplete && now - incident.end >= CHECK_INTERVAL_MS;
     const isOver = known?.isResolved === true && watch.alerted.has(last.id);
-    const entry = isOver
-      ? known
-      : advance(
-          turn,
-          { incident, troubles, isSettled, losses: findPresentLosses(incident, events, cib) },
-          known,
-          watch,
-        );
+    const entry = isOver ? known : advance(turn, judgeIncident(turn, cib, incident), known, watch);
     isWaiting ||=
-      entry === undefined || (!entry.isResolved && now - Math.max(entry.time, incident.end) < MAX_DELAY_MS);
+      entry === undefined || (!entry.isResolved && isRecent(Math.max(entry.time, incident.end), now));
     const remembered = entry ?? known;
     if (remembered !== undefined)
       for (const { id } of troubles)
         if (entry !== undefined || watch.alerted.has(id)) alerted.set(id, remembered);
   }
-  const checkAt = isWaiting ? findNextCheck(turn) : undefined;
+  const followed = new Set([...alerted.values()].flatMap(({ id, isResolved }) => (isResolved ? [] : id)));
+  const hasOthers = resolveOtherAlerts(turn, cib, { incidents, followed });
+  const checkAt = isWaiting || hasOthers ? findNextCheck(turn) : undefined;
   updateState(turn, { incidents: { ...watch, alerted, checkAt } });
+}
+
+/** Whether the passing of time alone can still make an alert due. */
+const isRecent = (time: number, now: Instant): boolean => now - time < MAX_DELAY_MS;
+
+/** A time far in the future is from a clock that was wrong, and must not hold an alert back. */
+const hasPassed = (durationMs: number, since: Instant, { env }: Turn): boolean =>
+  Math.abs(hostNow(env) - since) >= durationMs;
+
+function judgeIncident(turn: Turn, cib: XmlElement, incident: RecordedIncident): Finding {
+  const { record, membership } = turn.state;
+  const troubles = listTroubles(incident);
+  const last = troubles.at(-1);
+  const lastEnd = record.events.findLast(({ kind }) => kind === 'settled')?.order ?? 0;
+  // Some faults start no transition, such as the failure of a fencing that an administrator has requested.
+  const awaitsScheduler = last !== undefined && last.kind !== 'weakness' && last.order > lastEnd;
+  const isSettled =
+    incident.isComplete && hasPassed(awaitsScheduler ? MAX_DELAY_MS : CHECK_INTERVAL_MS, incident.end, turn);
+  const losses = findPresentLosses(incident, record.events, cib);
+  const isWell = isSettled && Object.values(losses).flat().length === 0 && membership?.quorate === true;
+  return { incident, troubles, losses, isSettled, isWell };
+}
+
+/** Resolves the open alerts of the record that this node has not `followed`. Returns whether it must check again. */
+function resolveOtherAlerts(
+  turn: Turn,
+  cib: XmlElement,
+  {
+    incidents,
+    followed,
+  }: { readonly incidents: readonly RecordedIncident[]; readonly followed: ReadonlySet<string> },
+): boolean {
+  const alerts = listKnownEvents(turn).filter(event => event.kind === 'alert');
+  let isWaiting = false;
+  for (const [id, { state, time }] of new Map(alerts.map(alert => [alert.incident, alert]))) {
+    if (state === 'resolved' || followed.has(id)) continue;
+    const incident = incidents.find(({ events }) => events.some(event => event.id === id));
+    if (incident === undefined) continue;
+    const finding = judgeIncident(turn, cib, incident);
+    if (finding.isWell && hasPassed(MIN_GAP_MS, time, turn))
+      sendAlert(turn, finding, { id, state: 'resolved' });
+    else isWaiting ||= isRecent(Math.max(time, incident.end), hostNow(turn.env));
+  }
+  return isWaiting;
 }
 
 /** A deleted resource and a removed node never return. */
@@ -94,10 +143,11 @@ function findPresentLosses(
   events: readonly ClusterEvent[],
   cib: XmlElement,
 ): Losses {
-  const { services, nodes } = findLosses(incident, events);
+  const { services, nodes, weaknesses } = findLosses(incident, events);
   const offline = listNodeStates(cib).filter(state => !isOnline(state));
   return {
-    services: services.filter(id => idIndexOf(cib).get(stripInstanceNumber(id)) !== undefined),
+    services: services.filter(id => !isDeleted(cib, id)),
+    weaknesses,
     nodes: offline.map(nameOf).filter(name => nodes.includes(name)),
   };
 }
@@ -109,24 +159,25 @@ function advance(
   known: AlertedIncident | undefined,
   { since }: IncidentWatch,
 ): AlertedIncident | undefined {
-  const { troubles, losses, isSettled } = finding;
+  const { troubles, losses, isSettled, isWell } = finding;
   const now = hostNow(turn.env);
-  const lost = [...losses.services, ...losses.nodes];
-  const isWell = isSettled && lost.length === 0 && turn.state.membership?.quorate === true;
+  const lost = Object.values(losses).flat();
   const id = known?.id ?? troubles[0]?.id ?? '';
-  const fresh = troubles.find(({ time }) => time > (known?.time ?? since));
+  const fresh = troubles.find(({ order }) => order > (known?.order ?? since));
+  const order = Math.max(since, troubles.at(-1)?.order ?? 0);
   // The node that ran the agents then has reported this incident, unless no alert was configured.
   if (known === undefined && fresh === undefined)
-    return { id, time: since, lost, isResolved: lost.length === 0 };
+    return { id, time: now, order, lost, isResolved: lost.length === 0 };
   const isWorse = known === undefined || known.isResolved || lost.some(name => !known.lost.includes(name));
   if (fresh !== undefined && isWorse) {
-    if (!isSettled && now - fresh.time < MAX_DELAY_MS) return undefined;
+    if (!isSettled && !hasPassed(MAX_DELAY_MS, fresh.time, turn)) return undefined;
     sendAlert(turn, finding, { id, state: 'open' });
-    return { id, time: now, lost, isResolved: false };
+    return { id, time: now, order, lost, isResolved: false };
   }
-  if (known === undefined || known.isResolved || !isWell || now - known.time < MIN_GAP_MS) return known;
+  if (known === undefined || known.isResolved || !isWell || !hasPassed(MIN_GAP_MS, known.time, turn))
+    return known;
   sendAlert(turn, finding, { id, state: 'resolved' });
-  return { id, time: now, lost, isResolved: true };
+  return { id, time: now, order, lost, isResolved: true };
 }
 
 function sendAlert(
@@ -136,6 +187,7 @@ function sendAlert(
 ): void {
   const { cib, rank } = turn.state;
   if (rank > 0) return;
+  reportFact(turn, { kind: 'alert', incident: id, state });
   // An agent can print a secret, and an alert leaves the cluster.
   const story = describeIncident({
     ...incident,

@@ -28,7 +28,7 @@ import { listChangedChildren } from './changed-children.ts';
 import { observeConfiguration } from './configuration.ts';
 import { followDecisions, noteInput, noteTransition, reportConfirmedDecisions } from './decisions.ts';
 import { addToRecord, exchangeEvents, findExchangeDeadline, handleMessage, sendSummary } from './exchange.ts';
-import { watchIncidents } from './incident-alerts.ts';
+import { sendDueAlerts, watchIncidents } from './incident-alerts.ts';
 import {
   markAsPresent,
   noteFencingRequest,
@@ -48,6 +48,7 @@ import {
   reportFact,
   type Turn,
 } from './state.ts';
+import { requestWeaknessCheck, watchWeaknesses } from './weaknesses.ts';
 
 export type State = RecorderState;
 export type Effect = RecorderEffect;
@@ -81,13 +82,20 @@ export function step(state: State, event: Event, env: DaemonEnv): readonly [Stat
   if (event.dc !== state.dc || event.input.kind === 'membership') updateRank(turn, event.dc);
   followDecisions(turn, turn.observed);
   reportSlowActions(turn);
+  watchWeaknesses(turn);
+  sendDueAlerts(turn);
   exchangeEvents(turn);
   watchIncidents(turn, state);
   return [turn.state, turn.effects];
 }
 
 export const deadline = (state: State): Instant | undefined =>
-  earliest(findExchangeDeadline(state), findSlowDeadline(state), state.incidents?.checkAt);
+  earliest(
+    findExchangeDeadline(state),
+    findSlowDeadline(state),
+    state.incidents?.checkAt,
+    state.weaknesses?.checkAt,
+  );
 
 export const FAILURE_TEXT = 'the record may lack events after an error in this program';
 
@@ -99,6 +107,7 @@ export const dropPendingWork = (state: State): State => ({
   unreported: undefined,
   running: [],
   incidents: undefined,
+  weaknesses: undefined,
 });
 
 function handleInput(turn: Turn, event: Event): void {
@@ -130,6 +139,7 @@ function handleInput(turn: Turn, event: Event): void {
       updateState(turn, { running: [] });
       return;
     case 'transition-computed':
+      requestWeaknessCheck(turn, input.result.assessment);
       if (computation !== undefined)
         updateState(turn, { computation: { ...computation, result: input.result } });
       return;
@@ -164,7 +174,7 @@ function observeEffect(turn: Turn, effect: Event['effects'][number]): void {
       if (effect.request.kind === 'execute') noteActionStart(turn, effect.request.action);
       return;
     case 'compute-transition':
-      updateState(turn, { computation: { version: formatVersion(effect.cib) } });
+      updateState(turn, { computation: { version: formatVersion(effect.cib) }, isSettled: false });
       reportReturns(turn);
       return;
     case 'publish':
@@ -201,6 +211,7 @@ function observeAnnouncement(turn: Turn, announcement: Announcement): void {
 function observeStatus(turn: Turn, before: XmlElement, after: XmlElement): void {
   for (const [old, current] of listChangedChildren(sectionOf(before, 'status'), sectionOf(after, 'status'))) {
     if ((current ?? old)?.name === 'tickets') observeTickets(turn, before, after);
+    if ((current ?? old)?.name === 'procedure') requestWeaknessCheck(turn);
     if (current?.name !== 'node_state') continue;
     observeResults(turn, after, old, current);
     observeNodeState(turn, after, old, current);

@@ -4,6 +4,7 @@ import type { Instant } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { ClusterEvent, Decision, Fact } from '../../events/event.ts';
 import { EMPTY_RECORD, type EventRecord, hashText } from '../../events/record.ts';
+import type { Assessment } from '../../events/weaknesses.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import type { ComputedTransition } from '../contract.ts';
@@ -51,16 +52,26 @@ export interface AlertedIncident {
   readonly id: string;
   /** By the clock of the host. */
   readonly time: Instant;
+  /** Troubles with a higher order are new. Unlike the time, it does not go back with a clock. */
+  readonly order: number;
   /** The services and nodes that were missing then. */
   readonly lost: readonly string[];
   readonly isResolved: boolean;
 }
 
 export interface IncidentWatch {
-  /** By the clock of the host. Earlier troubles get no alert, but their resolution does. */
-  readonly since: Instant;
+  /** An order of the record. Earlier troubles get no alert, but their resolution does. */
+  readonly since: number;
   /** By the ids of the troubles, since late events can regroup the incidents. */
   readonly alerted: ReadonlyMap<string, AlertedIncident>;
+  readonly checkAt: Instant | undefined;
+}
+
+interface WeaknessWatch {
+  /** Of the last scheduler run. */
+  readonly assessment: Assessment;
+  /** By their texts: when the weaknesses that are not recorded yet were first seen. */
+  readonly seenAt: ReadonlyMap<string, Instant>;
   readonly checkAt: Instant | undefined;
 }
 
@@ -98,6 +109,10 @@ export interface State {
   readonly outputs: readonly { readonly transitionKey: string; readonly lines: readonly string[] }[];
   /** Only while an alert selects incidents. */
   readonly incidents: IncidentWatch | undefined;
+  /** Only on the DC. */
+  readonly weaknesses: WeaknessWatch | undefined;
+  /** The last scheduler run of this node has found nothing to do. */
+  readonly isSettled: boolean;
 }
 
 export const INITIAL_STATE: State = {
@@ -122,6 +137,8 @@ export const INITIAL_STATE: State = {
   running: [],
   outputs: [],
   incidents: undefined,
+  weaknesses: undefined,
+  isSettled: false,
 };
 
 export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
@@ -130,6 +147,10 @@ export interface Turn extends MachineTurn<State, Effect, DaemonEnv> {
   /** One of them is known to this node alone, which may be fenced in a moment. */
   isUrgent: boolean;
 }
+
+/** The record, and the events that are about to enter it. */
+export const listKnownEvents = ({ state: { record, outbox }, observed }: Turn): readonly ClusterEvent[] =>
+  record.events.concat(outbox?.events ?? [], observed);
 
 /** Records a fact that all peers observe. `key` is the same on all of them, and differs from that of any other fact. */
 export function observeFact(

@@ -1,0 +1,59 @@
+/** The event of the DC for the end of its work. It corrects what the record has as down or lost, so that each incident ends. */
+import { listClusterNodes } from '../../cib/cluster-nodes.ts';
+import { idIndexOf } from '../../cib/id-index.ts';
+import { findNodeState } from '../../cib/node-state.ts';
+import { listAbsences } from '../../events/absences.ts';
+import type { ClusterEvent } from '../../events/event.ts';
+import { isAside } from '../../events/incidents.ts';
+import { followLosses } from '../../events/node-losses.ts';
+import { listAwaitedServices } from '../../events/trouble.ts';
+import { stripInstanceNumber } from '../../model/names.ts';
+import type { XmlElement } from '../../xml/element.ts';
+import { hasJoined } from './nodes.ts';
+import { isProvidedElsewhere, listNodeStates, nameOf } from './services.ts';
+import { listKnownEvents, reportFact, type Turn } from './state.ts';
+
+export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false }): void {
+  const { membership, cib } = turn.state;
+  const events = listKnownEvents(turn);
+  const last = events.findLast(event => event.kind !== 'input' && !isAside(event));
+  const isRecorded = last === undefined || (last.kind === 'settled' && last.author === turn.env.node.name);
+  if (isRecorded && !hasLateEvents) return;
+  const hasQuorum = membership?.quorate === true;
+  const corrections = hasQuorum && cib !== undefined ? findCorrections(turn, cib, events) : {};
+  if (!isRecorded || Object.keys(corrections).length > 0)
+    reportFact(turn, { kind: 'settled', hasQuorum, ...corrections }, { isUrgent: false });
+}
+
+/** The events of another partition can arrive after the last transition, and begin what has ended. */
+export function repeatEnd(turn: Turn): void {
+  if (turn.state.isSettled && turn.state.dc === turn.env.node.name) reportEnd(turn, { hasLateEvents: true });
+}
+
+function findCorrections({ state: { goneNodes } }: Turn, cib: XmlElement, events: readonly ClusterEvent[]) {
+  // The history of a node that has not joined yet is from before its absence.
+  const absent = [
+    ...goneNodes,
+    ...listNodeStates(cib)
+      .filter(state => !hasJoined(state))
+      .map(nameOf),
+  ];
+  const absences = listAbsences(events).filter(({ to }) => to === undefined);
+  const running = absences.map(({ resource }) => resource).filter(id => isProvidedElsewhere(cib, id, absent));
+  const isAwaited = (node: string): boolean =>
+    findNodeState(cib, node) === undefined
+      ? listClusterNodes(cib).some(({ name }) => name === node)
+      : absent.includes(node);
+  const closed = [
+    ...new Set(events.reduce(followLosses, []).flatMap(({ node }) => (isAwaited(node) ? [] : node))),
+    ...listAwaitedServices(absences, events).filter(id => isDeleted(cib, id)),
+  ];
+  return { ...(running.length > 0 && { running }), ...(closed.length > 0 && { closed }) };
+}
+
+/** The parts of a bundle have no elements of their own: their ids begin with that of the bundle. */
+export function isDeleted(cib: XmlElement, resource: string): boolean {
+  const ids = idIndexOf(cib);
+  const bundle = resource.replace(/-(?:ip-.+|(?:docker-|podman-|rkt-)?\d+)$/, '');
+  return ids.get(stripInstanceNumber(resource)) === undefined && ids.get(bundle)?.name !== 'bundle';
+}

@@ -1,0 +1,55 @@
+/** The DC records the begin and the end of each weakness. It compares with the record, so a new DC continues without a message. */
+import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
+import { updateState } from '../../base/turn.ts';
+import { listProcedures } from '../../cib/procedure-records.ts';
+import { type Assessment, listWeaknessPeriods } from '../../events/weaknesses.ts';
+import { hostNow } from '../host-clock.ts';
+import { listKnownEvents, reportFact, type Turn, toPrintableLine } from './state.ts';
+
+/** After a switchover, an agent sets the score of the new replica only with its next monitor. */
+const PATIENCE_MS = 30_000;
+/** A roll has no mark while another host takes it over. */
+const PROCEDURE_PATIENCE_MS = 60_000;
+const CHECK_INTERVAL = milliseconds(5000);
+
+/** Without an assessment, the last one still counts. */
+export function requestWeaknessCheck(
+  turn: Turn,
+  assessment: Assessment | undefined = turn.state.weaknesses?.assessment,
+): void {
+  const seenAt = turn.state.weaknesses?.seenAt ?? new Map();
+  if (assessment !== undefined)
+    updateState(turn, { weaknesses: { assessment, seenAt, checkAt: turn.env.now } });
+}
+
+export function watchWeaknesses(turn: Turn): void {
+  const { weaknesses: watch, cib, dc } = turn.state;
+  const { now, node } = turn.env;
+  if (watch !== undefined && (dc !== node.name || cib === undefined))
+    updateState(turn, { weaknesses: undefined });
+  if (watch?.checkAt === undefined || watch.checkAt > now || dc !== node.name || cib === undefined) return;
+  const procedures = listProcedures(cib, hostNow(turn.env));
+  const present = [
+    ...watch.assessment.weaknesses.map(weakness => ({ ...weakness, patienceMs: PATIENCE_MS })),
+    ...procedures
+      .filter(({ state }) => state !== 'running')
+      .map(({ text }) => ({ text: toPrintableLine(text), subjects: [], patienceMs: PROCEDURE_PATIENCE_MS })),
+  ];
+  const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) => (end ? [] : begin));
+  for (const { text, subjects } of recorded) {
+    const isHidden = subjects.some(subject => watch.assessment.unjudged.includes(subject));
+    if (!isHidden && !present.some(weakness => weakness.text === text))
+      reportFact(turn, { kind: 'weakness', text, subjects, isOver: true });
+  }
+  const seenAt = new Map<string, Instant>();
+  for (const { text, subjects, patienceMs } of present) {
+    if (recorded.some(event => event.text === text)) continue;
+    const since = watch.seenAt.get(text) ?? now;
+    if (now - since < patienceMs) seenAt.set(text, since);
+    else reportFact(turn, { kind: 'weakness', text, subjects });
+  }
+  const isWaiting = seenAt.size > 0 || procedures.some(({ state }) => state === 'running');
+  updateState(turn, {
+    weaknesses: { ...watch, seenAt, checkAt: isWaiting ? addDuration(now, CHECK_INTERVAL) : undefined },
+  });
+}

@@ -1,0 +1,148 @@
+/** Faults that no operation reports, and that turn the next failure into an outage: see `events/weaknesses.ts`. */
+import { listProcedures } from '../cib/procedure-records.ts';
+import { sectionOf } from '../cib/sections.ts';
+import type { Assessment, Weakness } from '../events/weaknesses.ts';
+import { MISSING_VOTE } from '../model/quorum-device-attribute.ts';
+import { parseRole } from '../model/role.ts';
+import { parseScore } from '../model/score.ts';
+import { getActiveNodes, getDisplayId, hasPart } from '../report/status/resource-properties.ts';
+import { PROMOTION_SCORE_PREFIX } from '../scheduler/model/node.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { attribute, childrenNamed } from '../xml/element.ts';
+import { lacksPrimary } from './expectations.ts';
+import type { Finding } from './problems.ts';
+import { hasFailedOn } from './redundancy.ts';
+
+/** An active instance of a promotable clone or bundle. */
+interface Instance {
+  /** In a bundle, the host of the container. */
+  readonly node: string;
+  readonly isPrimary: boolean;
+  /** The lowest promotion score of its primitives, if their agents have set any. */
+  readonly score: number | undefined;
+}
+
+const listPromotables = ({ resources }: ClusterStatus): readonly ResourceStatus[] =>
+  resources.filter(({ clone, bundle }) => ((clone ?? bundle)?.promotedMax ?? 0) > 0);
+
+const listInstances = ({ bundle, children }: ResourceStatus): readonly Instance[] =>
+  (bundle?.replicas.flatMap(({ child }) => child ?? []) ?? children).flatMap(instance =>
+    getActiveNodes(instance)
+      .filter(isServing)
+      .map(node => readInstance(instance, node)),
+  );
+
+function isServing({ online, standby, shutdown }: NodeStatus): boolean {
+  return online && !standby && !shutdown;
+}
+
+function readInstance(instance: ResourceStatus, node: NodeStatus): Instance {
+  const host = (node.connection?.flags.bundled && node.connection.launcher?.activeOn[0]) || node;
+  const scores = [instance, ...instance.children].flatMap(part => {
+    const name = `${PROMOTION_SCORE_PREFIX}${getDisplayId(part)}`;
+    const text = node.attributes.get(name) ?? host.attributes.get(name);
+    return text === undefined ? [] : (parseScore(text) ?? 0);
+  });
+  const isPrimary = hasPart(instance, ({ role }) => role === 'Promoted');
+  return { node: host.name, isPrimary, score: scores.length === 0 ? undefined : Math.min(...scores) };
+}
+
+/** By a location constraint without a rule. */
+const isNeverPromoted = ({ cib }: ClusterStatus, { id }: ResourceStatus, node: string): boolean =>
+  childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_location').some(
+    location =>
+      attribute(location, 'rsc') === id &&
+      attribute(location, 'node') === node &&
+      parseRole(attribute(location, 'role') ?? '') === 'Promoted' &&
+      attribute(location, 'score') === '-INFINITY',
+  );
+
+function listUnreadyReplicas(status: ClusterStatus, clone: ResourceStatus) {
+  const instances = listInstances(clone).filter(
+    ({ node, isPrimary }) => isPrimary || !isNeverPromoted(status, clone, node),
+  );
+  // Without a primary, nothing replicates.
+  if (!instances.some(({ isPrimary }) => isPrimary)) return [];
+  // Some agents set no scores at all, and leave the choice to constraints.
+  if (instances.every(({ score }) => score === undefined)) return [];
+  const unready = instances.filter(({ isPrimary, score = 0 }) => !isPrimary && score <= 0);
+  return unready.map(replica => ({ ...replica, isLastReserve: instances.length - unready.length === 1 }));
+}
+
+const describeReplica = (id: string, node: string): Weakness => ({
+  text: `${id} on ${node} is not ready to take over`,
+  subjects: [id, node],
+});
+
+const findUnreadyReplicas = (status: ClusterStatus): readonly Finding[] =>
+  listPromotables(status).flatMap(clone =>
+    listUnreadyReplicas(status, clone).map(({ node, score, isLastReserve }): Finding => {
+      const cause = score === undefined ? 'no promotion score' : `the promotion score ${score}`;
+      const risk = isLastReserve ? ' No replica can replace the primary.' : '';
+      return {
+        kind: 'replica-not-ready',
+        severity: isLastReserve ? 'failed' : 'attention',
+        subject: clone.id,
+        text: describeReplica(clone.id, node).text,
+        details: `Its agent has set ${cause}: check the replication.${risk}`,
+      };
+    }),
+  );
+
+function findMissingVotes({ nodes }: ClusterStatus): readonly (Finding & { readonly subject: string })[] {
+  const voters = nodes.filter(({ kind }) => kind === 'cluster');
+  const online = voters.filter(node => node.online);
+  const isNeeded = 2 * (online.length - 1) <= voters.length;
+  return online
+    .filter(({ attributes }) => attributes.has(MISSING_VOTE))
+    .map(({ name }) => ({
+      kind: 'missing-vote',
+      severity: isNeeded ? 'failed' : 'attention',
+      subject: name,
+      text: `${name} has no vote from the quorum device`,
+      details: `${isNeeded ? 'It loses the quorum if another node fails. ' : ''}Check corosync-qdevice on ${name}, and corosync-qnetd on the host of the device.`,
+    }));
+}
+
+const findProcedures = ({ cib, now }: ClusterStatus): readonly Finding[] =>
+  listProcedures(cib, now).map(({ state, text, details }) =>
+    state === 'running'
+      ? { kind: 'running-procedure', severity: 'note', text, details }
+      : { kind: 'unfinished-procedure', severity: 'attention', text, details },
+  );
+
+export const findWeaknesses = (status: ClusterStatus): readonly Finding[] => [
+  ...findUnreadyReplicas(status),
+  ...findMissingVotes(status),
+  ...findProcedures(status),
+];
+
+/** For the recorder, with each transition. It reads the procedures itself, because their marks expire without one. */
+export function assessWeaknesses(status: ClusterStatus): Assessment {
+  const clones = listPromotables(status);
+  const replicas = clones.flatMap(clone =>
+    [...listUnreadyReplicas(status, clone).map(({ node }) => node), ...listFailedReplicas(status, clone)].map(
+      node => describeReplica(clone.id, node),
+    ),
+  );
+  return {
+    weaknesses: [
+      ...replicas,
+      ...findMissingVotes(status).map(({ text, subject }) => ({ text, subjects: [subject] })),
+    ],
+    unjudged: [
+      ...status.nodes.flatMap(node => (isServing(node) ? [] : node.name)),
+      ...clones.flatMap(clone => (lacksPrimary(status, clone) ? clone.id : [])),
+    ],
+  };
+}
+
+/** The nodes whose replica has not returned after a failure. The health has them as lost redundancy. */
+function listFailedReplicas(status: ClusterStatus, clone: ResourceStatus): readonly string[] {
+  const instances = listInstances(clone);
+  if (instances.length >= (clone.clone?.max ?? 0) || !instances.some(({ isPrimary }) => isPrimary)) return [];
+  return status.nodes
+    .filter(node => isServing(node) && hasFailedOn(status, clone, node))
+    .map(({ name }) => name)
+    .filter(name => !instances.some(({ node }) => node === name));
+}
