@@ -178,6 +178,7 @@ export class Pacemakerd {
     const { cluster } = this.#options;
     this.#clusterLayer = cluster.join({
       membership: membership => this.#loop.post({ kind: 'membership', ...membership }),
+      deviceVote: isMissing => this.#loop.post({ kind: 'device-vote', isMissing }),
       ringChange: isPending => this.#loop.post({ kind: 'ring-change', isPending }),
       message: (from, payload) => this.#handleMessage(from, payload),
       listKnownNames: () =>

@@ -58,7 +58,9 @@ interface Group {
 const MAX_PAUSE_MS = 15_000;
 
 const hasOwnEntry = (event: ClusterEvent): boolean =>
-  event.kind === 'result' ? event.outcome !== 'ok' : !/^(?:decision|settled|output|input)$/.test(event.kind);
+  event.kind === 'result'
+    ? event.outcome !== 'ok'
+    : !/^(?:decision|settled|output|input|alert)$/.test(event.kind);
 
 const isLate = ({ first, events }: Group, { time, durationMs }: Result): boolean =>
   first.kind === 'result' && time - durationMs - (events.at(-1)?.time ?? 0) > MAX_PAUSE_MS;
@@ -164,6 +166,8 @@ function describeSingle(event: ClusterEvent): Description {
         text: `${event.resource} failed on ${event.node}`,
         details: `The ${event.operation} ${describeResult(event)}`,
       };
+    case 'weakness':
+      return { kind: event.isOver ? 'node' : 'failure', text };
     case 'fencing':
       return describeFencing(event);
     default:

@@ -151,8 +151,8 @@ test('an interruption lasts from the stop to the start, including the resources 
     durations,
   });
   assert.deepEqual(interruptions, [
-    { resource: 'res-Apache', startMs: 0, durationMs: 4321 },
-    { resource: 'res-Www-IP', startMs: 1, durationMs: 320 },
+    { resource: 'res-Apache', startMs: 0, durationMs: 4321, isMeasured: true, boundMs: 100_000 },
+    { resource: 'res-Www-IP', startMs: 1, durationMs: 320, isMeasured: true, boundMs: 40_000 },
   ]);
 });
 

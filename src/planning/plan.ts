@@ -8,7 +8,8 @@ import { formatConfiguration } from '../core/crm-language/format/format-configur
 import { getObjectKey, listObjects } from '../core/crm-language/objects.ts';
 import { NO_INJECTIONS } from '../core/injection/inject.ts';
 import type { Effect } from '../core/rehearsal/effects.ts';
-import { type Interruption, listInterruptions } from '../core/rehearsal/interruptions.ts';
+import { addForecasts, type Forecast } from '../core/rehearsal/forecast.ts';
+import { listInterruptions } from '../core/rehearsal/interruptions.ts';
 import { type Assumptions, applyAssumptions, checkAssumptions } from '../core/rehearsal/node-loss.ts';
 import { editOnPaper } from '../core/rehearsal/paper-edit.ts';
 import { executePossible } from '../core/rehearsal/paper-transition.ts';
@@ -44,7 +45,7 @@ export interface Plan {
   readonly effects: readonly Effect[];
   readonly actions: readonly PlannedAction[];
   /** Only those that the change causes or alters. */
-  readonly interruptions: readonly Interruption[];
+  readonly interruptions: readonly Forecast[];
   readonly uncertainties: readonly Uncertainty[];
   readonly token: string;
 }
@@ -96,7 +97,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     differences,
     effects,
     actions,
-    interruptions: listInterruptions(actions, first[0].cluster).filter(
+    interruptions: addForecasts(listInterruptions(actions, first[0].cluster), actions).filter(
       ({ resource }) => changes.get(resource) !== due.changes.get(resource),
     ),
     uncertainties: listUncertainties(first[0], { effects, differences }),

@@ -28,6 +28,7 @@ import { copyLimitsOf } from './configuration.ts';
 import { runDrill } from './drills.ts';
 import { addExecutorOptions } from './executor-options.ts';
 import { endLastingFault, injectFaults, repairAll, repairPeriodically } from './faults.ts';
+import { findIncidentProblems } from './incident-ends.ts';
 import { RemoteScenario } from './remote/scenario.ts';
 import { addRemotes } from './remote/settings.ts';
 import { describeSettings, drawSettings, primitivesOf, type Settings } from './settings.ts';
@@ -190,6 +191,7 @@ class Simulation {
     });
     this.#waitUntilSettled(world.now + MAX_SETTLE_MS);
     this.#expectNone('history', this.#historyChecker.findProblems());
+    this.#expectNone('history', findIncidentProblems(world));
     // These two check statements about a resource, and a renamed service is two resources.
     if (this.#settings.drill === 'renamed-service')
       for (const checker of [this.#historyChecker, this.#explanationChecker]) world.removeChecker(checker);

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { type Duration, seconds } from '../core/base/time.ts';
 import { createOverview } from '../core/health/overview.ts';
-import { selectFailures } from '../core/health/problems.ts';
+import { selectWarnings } from '../core/health/problems.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 import { parseInterval } from '../core/model/interval.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
@@ -54,7 +54,7 @@ export const tool: Tool<typeof definition.options> = {
     if (values['simple-status']) {
       const { cib, isLive } = await readSnapshot(values['xml-file'], report, invocation);
       const status = readClusterStatus({ cib, ...hostTime() });
-      const problems = isLive ? selectFailures(createOverview(status).problems) : [];
+      const problems = isLive ? selectWarnings(createOverview(status).problems) : [];
       report.line(
         simpleStatus(
           status,

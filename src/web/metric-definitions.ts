@@ -11,6 +11,11 @@ export const METRICS = {
   pacemaker_quorate: { type: 'gauge', labels: [], help: 'Whether the partition has quorum' },
   pacemaker_healthy: { type: 'gauge', labels: [], help: 'Whether no problem has the severity failed' },
   pacemaker_problems: { type: 'gauge', labels: ['severity'], help: 'Problems by severity' },
+  pacemaker_problem: {
+    type: 'gauge',
+    labels: ['kind', 'severity', 'subject'],
+    help: 'Each present problem, with its resource or node',
+  },
   pacemaker_node_state: { type: 'gauge', labels: ['node', 'state'], help: 'State of each node' },
   pacemaker_node_attribute: {
     type: 'gauge',

@@ -14,6 +14,7 @@ import type { HostLoad } from '../cluster/load.ts';
 import type { PeerProtocols } from '../cluster/protocol.ts';
 import type { ConfiguredNode } from '../cluster/votes.ts';
 import type { ClusterEvent, Decision } from '../events/event.ts';
+import type { Assessment } from '../events/weaknesses.ts';
 import type { AttributeState } from '../messages/attributes.ts';
 import type { ClientIdentity, ClientReply, ClientRequest, Notification } from '../messages/client.ts';
 import type { ExecutorAction, ExecutorReply, ExecutorRequest } from '../messages/executor.ts';
@@ -104,6 +105,8 @@ export type SupervisorEvent =
     }
   /** While `isPending`, the last membership may be wrong: nodes have left or joined, and the next one is not complete yet. */
   | { readonly kind: 'ring-change'; readonly isPending: boolean }
+  /** Repeated every few seconds while a quorum device is configured. */
+  | { readonly kind: 'device-vote'; readonly isMissing: boolean }
   /** A message from a peer, or a multicast of this node, which arrives at its place in the total order, too. */
   | { readonly kind: 'message'; readonly from: NodeName; readonly message: PeerMessage }
   | { readonly kind: 'executor-connected' }
@@ -141,6 +144,7 @@ export interface CibBackup {
 export interface ComputedTransition {
   readonly graph: TransitionGraph;
   readonly decisions?: readonly Decision[];
+  readonly assessment?: Assessment;
   readonly problems: readonly string[];
 }
 

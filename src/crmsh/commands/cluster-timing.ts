@@ -12,6 +12,7 @@ import { checkTiming, type HostTimes } from '../../core/health/timing.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { isAnyOptionOn, readExecutorOptions } from '../../core/model/executor-options.ts';
 import { type FailoverInput, predictFailovers, predictRestart } from '../../core/rehearsal/failover-times.ts';
+import { formatBound } from '../../core/rehearsal/forecast.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
@@ -64,7 +65,7 @@ function describeRestarts(status: ClusterStatus, durations: Durations): readonly
       const times = hasOption ? predictRestart(status, resource, durations) : undefined;
       if (times === undefined) return [];
       const expected = `${formatSpan(times.noticeMs + times.restartMs)}${times.noticeMs === 0 ? ' after a hint' : ''}`;
-      const slowest = formatSpan(times.slowestNoticeMs + times.slowestRestartMs);
+      const slowest = formatBound(times.slowestNoticeMs + times.slowestRestartMs);
       return `${getDisplayId(resource)} on ${name}: ${expected}; ${slowest} if each step and each repetition needs its whole timeout`;
     }),
   );
@@ -81,7 +82,7 @@ function reportFailovers(session: Session, status: ClusterStatus, times: Failove
     const text =
       times === undefined
         ? 'no other node would take it over at once'
-        : `${formatSpan(times.expectedMs)}${fencing}; ${formatSpan(times.slowestMs)} if each step needs its whole timeout`;
+        : `${formatSpan(times.expectedMs)}${fencing}; ${formatBound(times.slowestMs)} if each step needs its whole timeout`;
     session.writeLine(`  ${resource} on ${node}: ${text}`);
   }
 }

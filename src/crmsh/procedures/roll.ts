@@ -2,11 +2,9 @@
 
 import { queryEvents, writeWithRetries } from '../../client/procedure.ts';
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
-import { expectDefined } from '../../core/base/assert.ts';
-import { formatSpan } from '../../core/base/duration-text.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
-import { isChanging } from '../../core/rehearsal/timeline.ts';
+import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { createWrite } from '../../planning/change.ts';
@@ -196,18 +194,10 @@ function printRollPlan({ session, options }: RollContext, { turns, returns, plan
     ]);
   if (returns.length > 0) print('At the end, by the preferences and the present promotion scores', returns);
   const interruptions = plans.flatMap(({ actions, interruptions }) =>
-    interruptions.map(({ resource, startMs, durationMs }) => {
-      if (durationMs === null) return { resource, text: 'until its node returns' };
-      // The loop also visits the actions that it adds.
-      const chain = new Set(actions.filter(action => action.resource === resource));
-      for (const { after } of chain) for (const i of after) chain.add(expectDefined(actions[i], 'an action'));
-      const isMeasured = [...chain]
-        .filter(
-          action => isChanging(action) && action.startMs >= startMs && action.startMs < startMs + durationMs,
-        )
-        .every(action => action.isMeasured);
-      return { resource, text: `${isMeasured ? 'about' : 'at most'} ${formatSpan(durationMs)}` };
-    }),
+    interruptions.map(forecast => ({
+      resource: forecast.resource,
+      text: forecast.durationMs === null ? 'until its node returns' : formatForecast(forecast, actions),
+    })),
   );
   const lines = [...Map.groupBy(interruptions, ({ resource }) => resource)].map(
     ([resource, parts]) => `${resource}: ${parts.map(({ text }) => text).join(', and ')}`,

@@ -6,12 +6,12 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { diffLines } from 'diff';
-import { formatSpan } from '../../core/base/duration-text.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { listDurations } from '../../core/events/durations.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
+import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
 import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
@@ -116,7 +116,6 @@ export function printPlan(
     if (lines.length > 0) session.writeLine([`${title}:`, ...lines].join('\n  '));
   };
   const changing = actions.filter(isChanging).toSorted((left, right) => left.startMs - right.startMs);
-  const estimate = changing.every(({ isMeasured }) => isMeasured) ? 'about' : 'at most';
   printSection('Difference', differences.flatMap(formatDifference));
   const { caused = [], due = [] } = Object.groupBy(effects, ({ isDueAnyway }) =>
     isDueAnyway ? 'due' : 'caused',
@@ -129,10 +128,7 @@ export function printPlan(
   );
   printSection(
     'Interrupted',
-    interruptions.map(
-      ({ resource, durationMs }) =>
-        `${resource}: ${durationMs === null ? 'does not return' : `${estimate} ${formatSpan(durationMs)}`}`,
-    ),
+    interruptions.map(forecast => `${forecast.resource}: ${formatForecast(forecast, actions)}`),
   );
   if (caused.length === 0)
     session.writeLine(

@@ -1,6 +1,7 @@
 /** The worker thread of `scheduler-thread.ts`. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
+import { assessWeaknesses } from '../../core/health/weaknesses.ts';
 import { describeDecisions } from '../../core/report/simulation/decisions.ts';
 import { placeDevices } from '../../core/scheduler/device-placement.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
@@ -76,6 +77,7 @@ function computeTransition({
     result: {
       graph: parts.length === 0 ? graph : { ...graph, synapses: [] },
       decisions: describeDecisions(plan),
+      assessment: assessWeaknesses(plan.status),
       problems,
     },
     parts,

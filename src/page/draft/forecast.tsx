@@ -3,6 +3,7 @@
 import { type ReactNode, useState } from 'react';
 import type { Trial } from '../../core/api/inventory.ts';
 import { formatSpan } from '../../core/base/duration-text.ts';
+import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import { isChanging, type PlannedAction, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import type { Change, ChangeProblem } from '../../planning/change.ts';
 import { formatNames } from '../../planning/names.ts';
@@ -17,15 +18,11 @@ import { count } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
 
-export function Figures({ interruptions, effects, actions, uncertainties }: Plan): ReactNode {
+export function Figures({ interruptions, effects, uncertainties }: Plan): ReactNode {
   const starts = effects
     .filter(({ kind, isDueAnyway }) => kind === 'Start' && !isDueAnyway)
     .map(({ subject }) => subject);
-  const durations = interruptions.flatMap(({ durationMs }) => durationMs ?? []);
-  const isMeasured = actions.filter(isChanging).every(action => action.isMeasured);
-  const basis = isMeasured
-    ? 'longest interruption, from past durations'
-    : 'longest interruption at most: timeouts stand in for unknown durations';
+  const [longest, ...bound] = formatLongest(interruptions)?.split('; ') ?? [];
   return (
     <section className="sheet figures" aria-label="Cost">
       <p>
@@ -44,8 +41,10 @@ export function Figures({ interruptions, effects, actions, uncertainties }: Plan
         {starts.length === 0 ? 'nothing else starts' : `start of ${formatNames(starts)}`}
       </p>
       <p>
-        <strong>{durations.length === 0 ? '–' : formatSpan(Math.max(...durations))}</strong>
-        {durations.length === 0 ? 'no service restarts or moves' : basis}
+        <strong>{longest ?? '–'}</strong>
+        {longest === undefined
+          ? 'no service restarts or moves'
+          : ['longest interruption', ...bound].join('; ')}
       </p>
     </section>
   );
@@ -99,7 +98,7 @@ export const ActionTable = ({
         </th>
         <td>{formatSpan(startMs)}</td>
         <td>
-          {isMeasured ? '' : 'at most '}
+          {isMeasured ? '' : 'timeout '}
           {formatSpan(durationMs)}
         </td>
       </tr>

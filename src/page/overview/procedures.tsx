@@ -1,7 +1,7 @@
 /** Switchover and drain: their plan, and then their progress. The server carries them out. */
 import { type ReactNode, useEffect, useState } from 'react';
 import { formatSpan } from '../../core/base/duration-text.ts';
-import { isChanging } from '../../core/rehearsal/timeline.ts';
+import { formatLongest } from '../../core/rehearsal/forecast.ts';
 import type { Result } from '../../planning/planner.ts';
 import { formatProcedure, type ProcedureRun } from '../../planning/procedure-run.ts';
 import type { ProcedureRequest } from '../../planning/procedures/stage.ts';
@@ -84,18 +84,13 @@ function Outlook({ refusals, notes, plan }: Planned): ReactNode {
         <State name="failed">{toSentence(text)}</State>
       </p>
     ));
-  const durations = plan.interruptions.flatMap(({ durationMs }) => durationMs ?? []);
-  const estimate = plan.actions.filter(isChanging).every(({ isMeasured }) => isMeasured)
-    ? 'about'
-    : 'at most';
+  const longest = formatLongest(plan.interruptions);
   return (
     <>
       <Effects effects={plan.effects} />
-      {durations.length > 0 && (
+      {longest !== undefined && (
         <p>
-          <strong>
-            Longest interruption: {estimate} {formatSpan(Math.max(...durations))}.
-          </strong>
+          <strong>Longest interruption: {longest}.</strong>
         </p>
       )}
       <p className="hint">Afterwards: {notes.map(toSentence).join(' ')}</p>

@@ -67,7 +67,7 @@ export function Waterfall({ actions, planned, onSelect }: WaterfallProps): React
         {changing.some(({ isMeasured }) => !isMeasured) && (
           <span>
             <i className="stops unmeasured" />
-            at most: no past duration
+            timeout: no past duration
           </span>
         )}
         {rows.length > MAX_ROWS && <span>{rows.length - MAX_ROWS} more resources are in the list</span>}

@@ -4,6 +4,7 @@ import { Random } from '../../core/base/random.ts';
 import type { Instant } from '../../core/base/time.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import type { ComputedTransition, DevicePlacement, Member } from '../../core/daemons/contract.ts';
+import { assessWeaknesses } from '../../core/health/weaknesses.ts';
 import type { PeerMessage } from '../../core/messages/peer.ts';
 import { decodePeerMessage, encodePeerMessage } from '../../core/messages/peer-codec.ts';
 import { type NodeName, nodeId, nodeName, stripInstanceNumber } from '../../core/model/names.ts';
@@ -234,7 +235,7 @@ export class World {
     });
     const { graph, problems, status } = plan;
     this.#previousHistories = status.nodeHistories;
-    return { graph, problems, decisions: describeDecisions(plan) };
+    return { graph, problems, decisions: describeDecisions(plan), assessment: assessWeaknesses(plan.status) };
   }
 
   /** Cached by configuration: the simulated configurations have no rules that depend on time. */

@@ -122,10 +122,19 @@ export const PLAN = z.strictObject({
     .array(z.strictObject({ resource: z.string(), followers: NAMES, text: z.string() }))
     .describe('Promotable clones whose agents can choose another primary, and the services that follow it'),
   actions: z.array(
-    ACTION.extend({ after: z.array(z.int()).describe('Positions of the actions that must end first') }),
+    ACTION.extend({
+      after: z.array(z.int()).describe('Positions of the actions that must end first'),
+      limitMs: z.number().describe('The longest time in which it can succeed'),
+    }),
   ),
   interruptions: z.array(
-    z.strictObject({ resource: z.string(), startMs: z.number(), durationMs: z.number().nullable() }),
+    z.strictObject({
+      resource: z.string(),
+      startMs: z.number(),
+      durationMs: z.number().nullable(),
+      isMeasured: z.boolean().describe('Otherwise timeouts stand in for a part of the duration'),
+      boundMs: z.number().nullable().describe('The longest interruption if all actions succeed'),
+    }),
   ),
   token: z.string(),
 });

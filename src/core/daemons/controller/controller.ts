@@ -53,6 +53,7 @@ import {
 import { handleMembership } from './membership.ts';
 import { trackIncomingMigrations } from './migration/target.ts';
 import { endBurstIfDue } from './node/burst.ts';
+import { recordDeviceVote } from './node/device-vote.ts';
 import { checkExecutor, handleAnswer } from './node/executor-check.ts';
 import { updateExecutorOptions } from './node/executor-options.ts';
 import { executeHistoryRequests } from './node/history-requests.ts';
@@ -98,6 +99,7 @@ export type Event =
       | 'started'
       | 'membership'
       | 'ring-change'
+      | 'device-vote'
       | 'executor-connected'
       | 'executor-disconnected'
       | 'executor-reply'
@@ -170,6 +172,9 @@ function handleEvent(turn: Turn, event: Event): void {
       return;
     case 'membership':
       handleMembership(turn, event);
+      return;
+    case 'device-vote':
+      recordDeviceVote(turn, event);
       return;
     case 'ring-change':
       updateState(turn, { isRingChanging: event.isPending });

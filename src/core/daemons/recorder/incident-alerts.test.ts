@@ -1,24 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Checker } from '../../../sim/world/checker.ts';
+import { ALERT, collectAlerts } from '../../../testing/incident-alerts.ts';
 import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
+import { formatMark } from '../../cib/procedure-records.ts';
+import { listRecordedIncidents } from '../../events/incidents.ts';
+import { isResolved } from '../../events/trouble.ts';
 
-const ALERT = 'alert pager /usr/bin/pager meta incidents=true to ops\n';
-
-/** `take` returns the variables of the alerts since its last call. */
 function startCluster(text = '') {
   const cluster = new RecordedCluster(`${ALERT}${text}`);
-  const alerts = [];
-  const collector = new Checker();
-  collector.executorRequested = (_node, { alert }) => alert && alerts.push(alert.environment);
-  cluster.world.addChecker(collector);
-  const take = durationMs => {
-    cluster.run(durationMs);
-    return alerts.splice(0);
-  };
-  return { cluster, take };
+  return { cluster, take: collectAlerts(cluster) };
 }
 
+const listTexts = alerts => alerts.map(alert => `${alert.CRM_alert_incident_state}: ${alert.CRM_alert_desc}`);
 const listStates = alerts => alerts.map(alert => `${alert.CRM_alert_kind} ${alert.CRM_alert_incident_state}`);
 const BOTH = ['incident open', 'incident resolved'];
 
@@ -63,4 +56,85 @@ test('a service that a lost gateway has stopped gives an alert, which is resolve
   assert.match(alerts[0].CRM_alert_desc, /mail is down$/);
   setConnection('1');
   assert.deepEqual(listStates(take(15_000)), ['incident resolved']);
+});
+
+const UNREADY = 'db-clone on node2 is not ready to take over';
+
+test('a replica that stays unready is an incident of its own, which a standby does not resolve', () => {
+  const { cluster, take } = startCluster();
+  const setAttributes = (text, durationMs) => {
+    cluster.change(`node 2: node2 attributes ${text}`);
+    return listTexts(take(durationMs));
+  };
+  assert.deepEqual(setAttributes('master-db=-1000', 20_000), []);
+  assert.deepEqual(setAttributes('master-db=90', 20_000), []);
+  assert.deepEqual(setAttributes('master-db=-1000', 20_000), []);
+  assert.deepEqual(listTexts(take(20_000)), [`open: ${UNREADY}`]);
+  cluster.kill('mail');
+  assert.deepEqual(listStates(take(25_000)), BOTH);
+  assert.deepEqual(setAttributes('master-db=-1000 standby=on', 40_000), []);
+  assert.deepEqual(setAttributes('master-db=-1000 standby=off', 50_000), []);
+  assert.deepEqual(setAttributes('master-db=90', 20_000), [`resolved: ${UNREADY}`]);
+});
+
+test('a replica that cannot start again is an incident until its cleanup', () => {
+  const { cluster, take } = startCluster();
+  cluster.misbehave('db', 'start', 'node2', { startFailureShare: 1 });
+  cluster.kill('db', 'node2');
+  assert.equal(listTexts(take(70_000)).at(-1), `open: ${UNREADY}`);
+  cluster.send({ kind: 'controller', operation: 'refresh', failuresOnly: true }, 'crm');
+  assert.deepEqual(listTexts(take(30_000)), [`resolved: ${UNREADY}`]);
+});
+
+test('a missing vote of the quorum device gives one alert, also across a restart of each pacemakerd', () => {
+  const { cluster, take } = startCluster();
+  const report = isMissing => cluster.node('node3').supervisor.handle({ kind: 'device-vote', isMissing });
+  const text = 'node3 has no vote from the quorum device';
+  report(true);
+  assert.deepEqual(listTexts(take(45_000)), [`open: ${text}`]);
+  for (const node of cluster.world.nodes) {
+    node.endSupervisor(false);
+    assert.deepEqual(listTexts(take(40_000)), []);
+  }
+  report(false);
+  assert.deepEqual(listTexts(take(20_000)), [`resolved: ${text}`]);
+});
+
+test('a procedure gives an alert a minute after its mark has expired', () => {
+  const { cluster, take } = startCluster();
+  const input = formatMark('crm cluster drill', cluster.node('node2').clock() + 45_000);
+  cluster.send({ kind: 'cib', operation: 'create', section: 'status', input }, 'crm');
+  assert.deepEqual(take(95_000), []);
+  assert.deepEqual(listTexts(take(30_000)), ['open: "crm cluster drill" is unfinished']);
+  cluster.send({ kind: 'cib', operation: 'delete', xpath: '//procedure' }, 'crm');
+  assert.deepEqual(listStates(take(15_000)), ['incident resolved']);
+});
+
+test('the failure of a further service gives an alert while a long start keeps the incident open', () => {
+  const { cluster, take } = startCluster('op_defaults timeout=600s\n');
+  cluster.misbehave('web', 'start', 'node1', { duration: 300_000 });
+  cluster.kill('web');
+  assert.deepEqual(listStates(take(50_000)), ['incident open']);
+  cluster.kill('mail');
+  assert.match(listTexts(take(50_000)).join(), /^open: .*mail was away/);
+});
+
+test('an incident ends with the deletion of its service', () => {
+  const { cluster, take } = startCluster(
+    'primitive old ocf:heartbeat:Dummy op monitor interval=5s on-fail=stop\n',
+  );
+  cluster.kill('old');
+  assert.deepEqual(listStates(take(45_000)), ['incident open']);
+  cluster.send({ kind: 'cib', operation: 'delete', xpath: "//primitive[@id='old']" }, 'crm');
+  assert.deepEqual(listStates(take(15_000)), ['incident resolved']);
+  const events = cluster.readEvents('node2');
+  assert.ok(listRecordedIncidents(events).every(incident => isResolved(incident, events)));
+});
+
+test('a fault gives its alerts after the clocks were set back', () => {
+  const { cluster, take } = startCluster();
+  for (const node of cluster.world.nodes) node.setClock(-3_600_000);
+  take(40_000);
+  cluster.kill('web');
+  assert.deepEqual(listStates(take(25_000)), BOTH);
 });

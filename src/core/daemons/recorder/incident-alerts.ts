@@ -8,7 +8,7 @@ import { formatList } from '../../base/text.ts';
 import { addDuration, type Instant, milliseconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { readAlerts } from '../../cib/alerts.ts';
-import type { ClusterEvent } from '../../events/event.ts';
+import { type ClusterEvent, type EventOfKind, listSubjects } from '../../events/event.ts';
 import { listRecordedIncidents, type RecordedIncident } from '../../events/incidents.ts';
 import { describeIncident, formatIncident } from '../../events/story.ts';
 import { describeCause, describeCost, findLosses, type Losses, listTroubles } from '../../events/trouble.ts';
@@ -123,9 +123,8 @@ function resolveOtherAlerts(
     followed,
   }: { readonly incidents: readonly RecordedIncident[]; readonly followed: ReadonlySet<string> },
 ): boolean {
-  const alerts = listKnownEvents(turn).filter(event => event.kind === 'alert');
   let isWaiting = false;
-  for (const [id, { state, time }] of new Map(alerts.map(alert => [alert.incident, alert]))) {
+  for (const [id, { state, time }] of indexLastAlerts(turn)) {
     if (state === 'resolved' || followed.has(id)) continue;
     const incident = incidents.find(({ events }) => events.some(event => event.id === id));
     if (incident === undefined) continue;
@@ -161,16 +160,21 @@ function advance(
 ): AlertedIncident | undefined {
   const { troubles, losses, isSettled, isWell } = finding;
   const now = hostNow(turn.env);
-  const lost = Object.values(losses).flat();
+  const missing = Object.values(losses).flat();
+  // A service that fails during a long incident counts, even if it is back at once.
+  const lost = [...new Set([...missing, ...troubles.flatMap(trouble => listSubjects(trouble).slice(0, 1))])];
   const id = known?.id ?? troubles[0]?.id ?? '';
   const fresh = troubles.find(({ order }) => order > (known?.order ?? since));
   const order = Math.max(since, troubles.at(-1)?.order ?? 0);
   // The node that ran the agents then has reported this incident, unless no alert was configured.
   if (known === undefined && fresh === undefined)
-    return { id, time: now, order, lost, isResolved: lost.length === 0 };
+    return { id, time: now, order, lost, isResolved: missing.length === 0 };
   const isWorse = known === undefined || known.isResolved || lost.some(name => !known.lost.includes(name));
   if (fresh !== undefined && isWorse) {
     if (!isSettled && !hasPassed(MAX_DELAY_MS, fresh.time, turn)) return undefined;
+    // The other side of a split may fence this node in a moment. An alert that is not on the disk by then would stay open.
+    const mayBeFenced = !isSettled || turn.state.membership?.quorate !== true;
+    if (mayBeFenced && recordAlert(turn, id, 'open')) return undefined;
     sendAlert(turn, finding, { id, state: 'open' });
     return { id, time: now, order, lost, isResolved: false };
   }
@@ -180,6 +184,20 @@ function advance(
   return { id, time: now, order, lost, isResolved: true };
 }
 
+/** Returns whether that has added an event. */
+function recordAlert(turn: Turn, incident: string, state: 'open' | 'resolved'): boolean {
+  const isNew = turn.state.rank === 0 && indexLastAlerts(turn).get(incident)?.state !== state;
+  if (isNew) reportFact(turn, { kind: 'alert', incident, state });
+  return isNew;
+}
+
+const indexLastAlerts = (turn: Turn): ReadonlyMap<string, EventOfKind<'alert'>> =>
+  new Map(
+    listKnownEvents(turn)
+      .filter(event => event.kind === 'alert')
+      .map(alert => [alert.incident, alert]),
+  );
+
 function sendAlert(
   turn: Turn,
   { incident, losses }: Finding,
@@ -187,7 +205,7 @@ function sendAlert(
 ): void {
   const { cib, rank } = turn.state;
   if (rank > 0) return;
-  reportFact(turn, { kind: 'alert', incident: id, state });
+  recordAlert(turn, id, state);
   // An agent can print a secret, and an alert leaves the cluster.
   const story = describeIncident({
     ...incident,

@@ -54,7 +54,7 @@ export interface AlertedIncident {
   readonly time: Instant;
   /** Troubles with a higher order are new. Unlike the time, it does not go back with a clock. */
   readonly order: number;
-  /** The services and nodes that were missing then. */
+  /** The services and nodes that had failed or were missing then. */
   readonly lost: readonly string[];
   readonly isResolved: boolean;
 }

@@ -37,7 +37,10 @@ export function watchWeaknesses(turn: Turn): void {
   ];
   const recorded = listWeaknessPeriods(listKnownEvents(turn)).flatMap(({ begin, end }) => (end ? [] : begin));
   for (const { text, subjects } of recorded) {
-    const isHidden = subjects.some(subject => watch.assessment.unjudged.includes(subject));
+    // A replica that is about to start has no finding either.
+    const isHidden = subjects.some(
+      subject => !turn.state.isSettled || watch.assessment.unjudged.includes(subject),
+    );
     if (!isHidden && !present.some(weakness => weakness.text === text))
       reportFact(turn, { kind: 'weakness', text, subjects, isOver: true });
   }

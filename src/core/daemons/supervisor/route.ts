@@ -40,6 +40,8 @@ export function routeEvent(event: SupervisorEvent, { clients }: Clients): readon
     case 'cib-stored':
     case 'cib-not-stored':
       return [{ to: 'cib', event }];
+    case 'device-vote':
+      return [{ to: 'controller', event }];
     case 'ring-change':
       return [
         { to: 'cib', event },

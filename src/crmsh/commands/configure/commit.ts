@@ -5,6 +5,7 @@ import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.t
 import type { XmlElement } from '../../../core/xml/element.ts';
 import type { Session } from '../../shell/session.ts';
 import { checkSideEffects, confirmDespiteWarning } from '../../shell/side-effects.ts';
+import { stopBeforeDelete } from '../stop-before-delete.ts';
 import { waitIfRequested } from '../tool.ts';
 
 /** Returns the session's draft and creates it from the current CIB if necessary. Prints an error if this fails. */
@@ -61,6 +62,7 @@ export async function commitDraft(
     session.info('committing the configuration despite its errors');
   }
   if (!(await confirmChange(session, draft, isForced))) return false;
+  if (!(await stopBeforeDelete(session, draft))) return false;
   if (!(await sendPatchset(session, patchset, isForced))) return false;
   session.draft = undefined;
   return waitIfRequested(session);
