@@ -4,7 +4,7 @@ import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { readInputFile, unpackInput, writeCibFile } from './input-file.ts';
+import { readInputFile, unpackInBackground, unpackInput, writeCibFile } from './input-file.ts';
 import { withTemporaryFolder } from './temporary-folder.ts';
 
 const TEXT = '<cib>\n<a value="Größe"/>\n</cib>\n';
@@ -87,3 +87,8 @@ test('a file above the limit, an endless device and a folder are refused', () =>
       code: 'EISDIR',
     });
   }));
+
+test('a daemon gets the same results from bzip2 as a tool', needsBzip2, async () => {
+  for (const bytes of [bzip2(TEXT), bzip2(TEXT).subarray(0, 20), bzip2(' '.repeat(2 ** 21))])
+    assert.deepEqual(await unpackInBackground(bytes, 2 ** 20), unpackInput(bytes, 2 ** 20));
+});

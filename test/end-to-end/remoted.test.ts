@@ -24,6 +24,7 @@ import { decodeRemoteMessage } from '../../src/core/messages/remote-message-code
 import { encodeRequest } from '../../src/core/messages/remote-request-codec.ts';
 import { FrameLink } from '../../src/host/tls/frame-link.ts';
 import type { TlsSettings } from '../../src/host/tls/tls-settings.ts';
+import { readTlsSettings } from '../../src/host/tls/tls-settings.ts';
 import { mutateXml } from '../fuzz/mutation.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/pacemaker-remoted');
