@@ -126,7 +126,7 @@ function ReportDialog(event: EventTime): ReactNode {
       />
       <p>
         The archive has the logs, the configuration, the status and the scheduler’s inputs of this node.
-        Values named “passw…” are masked; it can contain other secrets.
+        Passwords, tokens and keys are masked; it can contain other secrets.
       </p>
       <p className="hint">For all nodes and the system’s journal, run as root:</p>
       <Command text={`crm_report --from ${begin} --to ${end}`} />

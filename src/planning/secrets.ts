@@ -1,6 +1,8 @@
 /** The CIB as it leaves the server: nothing in it depends on the value of a password. */
+
 import { memoize } from '../core/base/memoize.ts';
-import { HIDDEN_VALUE, hideValues, SECRECY } from '../core/crm-language/format/hidden-values.ts';
+import { hideValues, SECRECY } from '../core/crm-language/format/hidden-values.ts';
+import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { OperationRecord } from '../core/operation-history/operation-record.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readParameters } from '../core/status/configuration/attribute-sets.ts';

@@ -14,7 +14,7 @@ export function createNodeFiles(paths: NodePaths): NodeFiles {
     collectReport: async (node, span) => {
       if (isCollecting) throw new Error('another report is being collected');
       isCollecting = true;
-      const options = { node, ...span, paths, logFiles: [], maskedNames: ['passw.*'], logPatterns: [] };
+      const options = { node, ...span, paths, logFiles: [], maskedNames: [], logPatterns: [] };
       const result = await runCommand({
         script: `PATH=${quoteForShell(findCommandFolder())}:$PATH\n${createCollectScript(options)}`,
       });

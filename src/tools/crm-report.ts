@@ -43,7 +43,7 @@ export const tool: Tool<typeof definition.options> = {
       from,
       to,
       logFiles: values.logfile,
-      maskedNames: ['passw.*', ...values.mask],
+      maskedNames: values.mask,
       logPatterns: values.pattern,
       ...(values.rsh === undefined ? {} : { rsh: values.rsh }),
     });

@@ -1,6 +1,8 @@
 /** Messages between the recorders of the nodes, and their XML form. */
+
 import { BOOLEAN, COUNT, list, pair, record, type TypeOf, variants } from '../base/shape.ts';
 import { CLUSTER_EVENT, type ClusterEvent, formatEventLines, parseEventLines } from '../events/event.ts';
+import { hideInText } from '../model/secrets.ts';
 import { attribute, element, type XmlElement } from '../xml/element.ts';
 
 export const RECORDER_MESSAGE = variants('kind', {
@@ -17,8 +19,17 @@ export const encodeEvents = (events: readonly ClusterEvent[]): XmlElement => ({
   ...(events.length > 0 && { text: formatEventLines(events) }),
 });
 
+/** For a client. Releases up to 0.3.0 have hidden fewer secrets when they recorded a change. */
 export const decodeEvents = (xml: XmlElement | undefined): readonly ClusterEvent[] =>
-  parseEventLines(xml?.text ?? '');
+  parseEventLines(xml?.text ?? '').map(event => {
+    if (event.kind !== 'configuration') return event;
+    const differences = event.differences.map(({ id, before, after }) => ({
+      id,
+      before: hideInText(before),
+      after: hideInText(after),
+    }));
+    return { ...event, differences, summaries: event.summaries.map(summary => hideInText(summary)) };
+  });
 
 export function encodeRecorderMessage(message: RecorderMessage): XmlElement {
   return message.kind === 'summary'
@@ -29,7 +40,11 @@ export function encodeRecorderMessage(message: RecorderMessage): XmlElement {
 export function decodeRecorderMessage(xml: XmlElement): RecorderMessage | undefined {
   const kind = attribute(xml, 'kind');
   if (kind === 'events')
-    return { kind, events: decodeEvents(xml.children[0]), isLate: attribute(xml, 'late') === 'true' };
+    return {
+      kind,
+      events: parseEventLines(xml.children[0]?.text ?? ''),
+      isLate: attribute(xml, 'late') === 'true',
+    };
   if (kind !== 'summary') return undefined;
   const parts = (attribute(xml, 'parts') ?? '').split(' ').map(part => part.split(':').map(Number));
   return { kind, parts: parts.map(([order = -1, checksum = -1]) => [order, checksum]) };

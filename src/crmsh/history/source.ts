@@ -43,7 +43,7 @@ export async function collectHistory(
       from: period.from,
       to: period.to ?? instant(Date.now()),
       logFiles: [],
-      maskedNames: ['passw.*'],
+      maskedNames: [],
       logPatterns: [],
       isHistory: true,
       omitsInputs,

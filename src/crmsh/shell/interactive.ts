@@ -9,6 +9,7 @@ import {
   MAX_INPUT_BYTES,
 } from '../../core/base/encoding.ts';
 import { type JoinedLine, LineJoiner, splitLines } from '../../core/crm-language/parse/continued-lines.ts';
+import { hideInText, isSecret } from '../../core/model/secrets.ts';
 import { type InputText, readInputFile, readInputStream } from '../../system/input-file.ts';
 import { isProcedureRunning } from '../procedures/interruption.ts';
 import { completeLine } from './completion.ts';
@@ -107,6 +108,10 @@ async function runLines(
 }
 
 /** A reader with completion, and with the lines of earlier sessions. */
+/** A name and its value can also be separate words, as in `resource param db set api_key X`. */
+const hasSecret = (line: string): boolean =>
+  hideInText(line) !== line || line.split(/[\s=."']/).some(isSecret);
+
 function createTerminalReader(shell: Shell, input: NodeJS.ReadableStream): Interface {
   const historyPath = getUserPath(shell.session.environment, 'history');
   const reader = createInterface({
@@ -123,7 +128,7 @@ function createTerminalReader(shell: Shell, input: NodeJS.ReadableStream): Inter
     },
   });
   return reader.on('history', lines =>
-    writeUserFile(historyPath, lines.filter(line => !/passw|secret/.test(line)).join('\n')),
+    writeUserFile(historyPath, lines.filter(line => !hasSecret(line)).join('\n')),
   );
 }
 

@@ -1,7 +1,8 @@
 /** The form for the fence device of a node. */
+
 import { type ReactNode, useState } from 'react';
 import type { Agent } from '../../core/api/inventory.ts';
-import { HIDDEN_VALUE } from '../../core/crm-language/format/hidden-values.ts';
+import { HIDDEN_VALUE, isSecret } from '../../core/model/secrets.ts';
 import { useLive } from '../data/live.ts';
 import { Button, Choice, Field, Pending } from '../parts/controls.tsx';
 import { Dialog } from '../parts/dialog.tsx';
@@ -29,7 +30,7 @@ export function FenceDeviceDialog({ node: first }: { readonly node: string }): R
     );
   const hidden = Object.entries(values).map(([key, value]) => [
     key,
-    value && /^passw(?:or)?d$/.test(key) ? HIDDEN_VALUE : value,
+    value && isSecret(key) ? HIDDEN_VALUE : value,
   ]);
   const choose = (chosen: string): void => {
     setName(chosen);

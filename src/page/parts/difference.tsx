@@ -1,13 +1,13 @@
 /** The lines of a changed object, with its changed words underlined. */
+
 import { diffArrays } from 'diff';
 import type { ReactNode } from 'react';
+import { hideInText } from '../../core/model/secrets.ts';
 import type { Difference } from '../../planning/statements.ts';
 
-/** A password that the user has just entered. The view Text of the draft has it. */
-const NEW_PASSWORD = /(\bpassw(?:or)?d=)(?!"\*{6}")("(?:[^"\\]|\\.)*"|\S+)/g;
-
+/** Hides a password that the user has just entered. The view Text of the draft has it. */
 const toLines = (text: string): string[] =>
-  text === '' ? [] : text.replace(NEW_PASSWORD, '$1••••••').trimEnd().split('\n');
+  text === '' ? [] : hideInText(text, '••••••').trimEnd().split('\n');
 const comparator = (left: string, right: string): boolean =>
   left.replace(/ \\$/, '') === right.replace(/ \\$/, '');
 

@@ -35,7 +35,7 @@ test('the report of a stopped node has its configuration without passwords, and 
     to: atTime('13:05:00'),
     paths,
     logFiles: [],
-    maskedNames: ['passw.*'],
+    maskedNames: [],
     logPatterns: [],
   });
   // No cluster answers in a folder without nodes.

@@ -2,9 +2,11 @@
  * The shell script that collects the files of one node. It runs on the node itself, and needs none of this project's
  * programs there: a node can run Pacemaker, or nothing at all. Its output is an archive as base64 text.
  */
+
 import type { Instant } from '../../core/base/time.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { createMask } from './mask.ts';
 
 export interface CollectOptions {
   readonly node: string;
@@ -13,7 +15,7 @@ export interface CollectOptions {
   readonly paths: NodePaths;
   /** Log files besides those of the cluster. */
   readonly logFiles: readonly string[];
-  /** POSIX expressions for names whose values are masked. */
+  /** POSIX expressions for names whose values are masked, besides the secrets. */
   readonly maskedNames: readonly string[];
   /** POSIX expressions for lines of the analysis. */
   readonly logPatterns: readonly string[];
@@ -37,24 +39,11 @@ export function createCollectScript(options: CollectOptions): string {
     cib_folder: paths.cibFolder,
     event_folder: paths.eventFolder,
     input_folder: paths.schedulerInputFolder,
-    mask: maskedNames.map(createMask).join(';'),
+    mask: createMask(maskedNames),
     analysis: ['[^a-z](crit|error|emerg|alert): ', ...logPatterns].join('|'),
   };
   const assignments = Object.entries(variables).map(([name, value]) => `${name}=${quoteForShell(value)}`);
   return `${assignments.join('\n')}\nlogs="${logs.join(' ')} ${logFiles.map(quoteForShell).join(' ')}"\n${SCRIPT}`;
-}
-
-/** A command for `sed` that masks the values of XML attributes and of settings such as \`password: x\`. */
-function createMask(pattern: string): string {
-  const name = pattern.replaceAll('.', '[^" ]').replaceAll('/', '\\/');
-  const end = '[^">]*"';
-  return [
-    `s/(name="[^"]*(${name})${end}[^>]* value=")[^"]*/\\1****/gI`,
-    `s/( value=")[^"]*("[^>]* name="[^"]*(${name})${end})/\\1****\\2/gI`,
-    `s/^([[:blank:]]*(${name})[[:blank:]]*[:=]).*/\\1 ****/I`,
-    // A parameter in crm syntax, inside a JSON text.
-    `s/((${name})[^ ="]*=)(\\\\"[^"]*"|[^ ,;"\\\\]+)/\\1****/gI`,
-  ].join(';');
 }
 
 const SCRIPT = `
@@ -62,11 +51,11 @@ umask 077
 folder=$(mktemp -d) || exit 1
 trap 'rm -rf "$folder"' EXIT
 mkdir "$folder/$node" && cd "$folder/$node" || exit 1
-mask() { if [ -n "$mask" ]; then sed -E "$mask"; else cat; fi; }
+mask() { LC_ALL=C sed -E "$mask"; }
 # save FILE COMMAND...: the output of a command, if the host has it
 save() {
   file=$1; shift
-  if command -v "$1" >/dev/null 2>&1; then timeout 30 "$@" >"$file" 2>&1; fi
+  if command -v "$1" >/dev/null 2>&1; then timeout 30 "$@" 2>&1 | mask >"$file"; fi
 }
 
 collect_status() {
@@ -117,7 +106,7 @@ collect_host() {
   { date; uname -a; cat /etc/os-release; pacemakerd --features; corosync -v; } >sysinfo.txt 2>&1
   if command -v dpkg-query >/dev/null; then dpkg-query -W; else rpm -qa 2>/dev/null; fi |
     grep -E 'pacemaker|corosync|crmsh|pcs|agents|sbd|booth|dlm|drbd|kronosnet|libqb' >>sysinfo.txt
-  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } >sysstats.txt 2>&1
+  { uptime; free -m; df -h; ip address; ps axo pid,ppid,user,stat,start,time,rss,args; } 2>&1 | mask >sysstats.txt
   ls -ld "$cib_folder" "$input_folder" "$cib_folder"/cib.xml /etc/corosync/* >permissions.txt 2>&1
 }
 
@@ -139,7 +128,7 @@ collect_logs() {
     if [ ! -f "$log" ] || [ "$(stat -c %Y "$log")" -lt "$from" ]; then continue; fi
     if [ -h "$log" ] && [ "$(stat -c %u "$log")" != 0 ] && [ "$(stat -c %u "$log")" != "$(stat -L -c %u "$log")" ]; then continue; fi
     name=$(basename "$log" .gz).extract.txt
-    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines >"$name"
+    case $log in *.gz) gzip -dc "$log" ;; *.xz) xz -dc "$log" ;; *.bz2) bzip2 -dc "$log" ;; *.zst) zstd -dc "$log" ;; *) cat "$log" ;; esac | select_lines | mask >"$name"
     if [ ! -s "$name" ]; then rm "$name"; continue; fi
     if [ ! -e cluster-log.txt ]; then
       case $name in pacemaker.log* | pacemakerd.log*) ln -s "$name" cluster-log.txt ;; esac
@@ -147,7 +136,7 @@ collect_logs() {
   done
   units=; if [ -n "$is_history" ]; then units='-u pacemaker -u corosync'; fi
   if command -v journalctl >/dev/null; then
-    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 >journal.log
+    timeout 60 journalctl --quiet $units --since "@$from" --until "@$to" 2>/dev/null | tail -n 200000 | mask >journal.log
   fi
   cat ./*.extract.txt 2>/dev/null | grep -E '(notice|warning|error|crit): ' | sort -k1,1M -k2,2n -k3,3 >events.txt
   cat ./*.extract.txt 2>/dev/null | grep -E "$analysis" >analysis.txt

@@ -39,7 +39,7 @@ export const definition = defineCommand({
       short: 'p',
       takes: 'values',
       valueName: 'PATTERN',
-      help: 'Also mask the values of variables with such a name (default: passw.*; can be repeated)',
+      help: 'Also mask the values of variables with such a name (default: passwords, tokens and keys; can be repeated)',
     },
     pattern: {
       short: 'L',

@@ -1,7 +1,9 @@
 /** Resource agents and alert agents. */
+
 import { z } from 'zod';
 import { AGENT_KINDS } from '../../core/api/inventory.ts';
 import { readAlerts } from '../../core/cib/alerts.ts';
+import { hideInText } from '../../core/model/secrets.ts';
 import type { Change } from '../../planning/change.ts';
 import { type Caller, readState, requireWriteAccess } from '../access.ts';
 import { AgentCatalogue } from '../agent-catalogue.ts';
@@ -53,7 +55,7 @@ export const AGENT_ROUTES = [
       listAlerts(caller).map(({ id, path, recipient = '', kinds }) => ({
         id,
         path,
-        recipient,
+        recipient: hideInText(recipient),
         kinds: [...kinds],
       })),
   }),
@@ -66,7 +68,9 @@ export const AGENT_ROUTES = [
     handle: async (caller, { id, recipient }) => {
       requireWriteAccess(caller, 'alerts');
       const alert = listAlerts(caller).find(
-        other => other.id === id && (!recipient || other.recipient === recipient),
+        other =>
+          other.id === id &&
+          (!recipient || [other.recipient, hideInText(other.recipient ?? '')].includes(recipient)),
       );
       return caller.agents.sendAlert(
         alert ?? reportMissing(`alert ${id}`),

@@ -1,26 +1,7 @@
 /** Hides secret values in the printed configuration and restores them when the text is loaded. */
+
+import { HIDDEN_VALUE, hideEmbedded, isSecret, listSecrets, replaceEmbedded } from '../../model/secrets.ts';
 import { attribute, attributePairs, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
-
-export const HIDDEN_VALUE = '******';
-
-/** `hexadecimal_kg` is the key of IPMI. */
-export const isSecret = (name: string): boolean =>
-  /passw|passphrase|secret|token|community|(?:api|access|private|auth|shared)[_-]?key|(?:^|[_-])(?:pass|pwd|psk|kg)$/i.test(
-    name,
-  );
-
-/** A password inside a value: after a key or an option, as in mount options and connection strings, or in a URL. */
-const EMBEDDED_SECRET =
-  /((?:pass(?:word|wd|phrase)?|pwd|secret|token)=|--pass(?:word|wd|phrase)? +)("[^"]*"|'[^']*'|[^\s,;&]+)|(:\/\/[^\s:/@]*:)([^\s/]+)(?=@)/gi;
-
-const replaceEmbedded = (value: string, replace: (secret: string) => string): string =>
-  value.replace(
-    EMBEDDED_SECRET,
-    (_, key?: string, secret?: string, user?: string, password?: string) =>
-      `${key ?? user}${replace(secret ?? password ?? '')}`,
-  );
-
-export const hideEmbedded = (value: string): string => replaceEmbedded(value, () => HIDDEN_VALUE);
 
 const hasValue = ({ name }: XmlElement): boolean => name === 'nvpair' || name === 'recipient';
 
@@ -102,10 +83,6 @@ export function restoreHiddenValues(
   };
   return { element: restore(element), unrestored };
 }
-
-/** The passwords inside a value. */
-export const listSecrets = (value: string): readonly string[] =>
-  [...value.matchAll(EMBEDDED_SECRET)].map(match => match[2] ?? match[4] ?? '');
 
 const isHidden = (value: string): boolean =>
   value === HIDDEN_VALUE || listSecrets(value).includes(HIDDEN_VALUE);

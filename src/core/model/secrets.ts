@@ -1,0 +1,84 @@
+/** The one definition of a secret. The exported patterns are also POSIX expressions, for the report of a host that has only `sed`. */
+
+export const HIDDEN_VALUE = '******';
+
+/** A value is secret if its name contains one of these. */
+export const SECRET_WORDS =
+  'passw|passphrase|secret|token|community|authorization|webhook_header|(api|access|private|auth|shared)[_-]?key';
+/** Or if its last word is one of these. `hexadecimal_kg` is the key of IPMI. */
+export const SECRET_ENDINGS = 'pass|pwd|psk|kg';
+
+const KEY =
+  '(pass|password|passwd|passphrase|pwd|psk|secret|token|(api|access|private|auth|shared|secret)[_-]?key)';
+
+/** What precedes a password inside another value: in mount options, connection strings, arguments and HTTP headers. */
+export const SECRET_PREFIXES = [
+  `${KEY}=`,
+  `--${KEY} +`,
+  'authorization: *((bearer|basic|token|apikey|splunk|geniekey|digest|negotiate|oauth) +(token=)?)?',
+  '(-token|-secret|api-?key): +',
+].join('|');
+/** What precedes the password of a user in a URL, and the random part at the end of a webhook's URL. */
+export const URL_USER = '://[^ :/@"]*:';
+export const WEBHOOK_PATH = '://[^ "]*hook[^ "]*/';
+export const WEBHOOK_KEY = '[A-Za-z0-9_-]{20,}';
+
+const SECRET_NAME = new RegExp(`${SECRET_WORDS}|(^|[_-])(${SECRET_ENDINGS})$`, 'i');
+
+export const isSecret = (name: string): boolean => SECRET_NAME.test(name);
+
+/** One group. The limits bound the backtracking. */
+const toGroup = (pattern: string): string =>
+  `(${pattern.replaceAll('(', '(?:').replaceAll(']*', ']{0,200}')})`;
+
+const EMBEDDED_SECRET = new RegExp(
+  [
+    String.raw`${toGroup(SECRET_PREFIXES)}("[^"]*"|'[^']*'|[^\s,;&]*[^\s,;&"'])`,
+    String.raw`${toGroup(URL_USER)}([^\s/]+)(?=@)`,
+    String.raw`(/)(?<=${toGroup(WEBHOOK_PATH).slice(1, -1)})(${WEBHOOK_KEY}|\*{6})`,
+  ].join('|'),
+  'gi',
+);
+
+export const replaceEmbedded = (value: string, replace: (secret: string) => string): string =>
+  value.replace(EMBEDDED_SECRET, (_, ...groups: readonly (string | undefined)[]) => {
+    const [prefix, secret = ''] = groups.filter(group => group !== undefined);
+    return `${prefix}${replace(secret)}`;
+  });
+
+export const hideEmbedded = (value: string): string => replaceEmbedded(value, () => HIDDEN_VALUE);
+
+const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
+
+/** For crm syntax, commands and lines of a log. A text whose secrets are hidden stays the same. */
+export function hideInText(text: string, mark = HIDDEN_VALUE): string {
+  const hide = (secret: string): string => (/^"?\*{6}/.test(secret) ? secret : mark);
+  return replaceEmbedded(text, hide).replace(ASSIGNMENT, (whole, name: string, value: string) =>
+    isSecret(name) && !value.startsWith(mark) ? `${name}=${hide(value)}` : whole,
+  );
+}
+
+/** A shorter value is hidden only as a whole word. */
+const MIN_DISTINCT_LENGTH = 6;
+
+/** For the output of an agent with these parameters. The prefix of an exit reason stays, whatever the password is. */
+export function hideInOutput(
+  output: string,
+  parameters: Iterable<readonly [name: string, value: string | undefined]>,
+  isSecretName = isSecret,
+): string {
+  const patterns = [...parameters]
+    .flatMap(([name, value = '']) => [...(isSecretName(name) ? [value] : []), ...listSecrets(value)])
+    .filter(value => value.trim() !== '')
+    .sort((left, right) => right.length - left.length)
+    .map(value => {
+      const escaped = value.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      return value.length < MIN_DISTINCT_LENGTH ? `(?<!\\w)${escaped}(?!\\w)` : escaped;
+    });
+  const pattern = new RegExp(['(ocf-exit-reason:)', ...patterns].join('|'), 'g');
+  return hideInText(output.replace(pattern, (_, prefix?: string) => prefix ?? HIDDEN_VALUE));
+}
+
+/** The passwords inside a value. */
+export const listSecrets = (value: string): readonly string[] =>
+  [...value.matchAll(EMBEDDED_SECRET)].map(match => match[2] ?? match[4] ?? match[6] ?? '');
