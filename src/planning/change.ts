@@ -38,6 +38,8 @@ export interface ChangedCib {
   /** With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
+  /** What an undo leaves as it is. */
+  readonly warnings: readonly ChangeProblem[];
 }
 
 export const getConfiguration = (cib: XmlElement): XmlElement =>
@@ -73,8 +75,13 @@ export function applyChange(
     if ('problem' in result) problems.push({ object: step.subject, message: result.problem });
     else draft.cib = result.cib;
   }
+  const warnings = (undone && 'cib' in undone && undone.warnings) || [];
   // The caches of the scheduler recognize an unchanged object by its identity.
-  return { cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib), problems };
+  return {
+    cib: problems.length > 0 ? cib : reuseEqualBranches(cib, draft.cib),
+    problems,
+    warnings: warnings.map(message => ({ message })),
+  };
 }
 
 /** Parses only the changed statements if none is deleted. After an error, the whole text gives the right line numbers. */

@@ -1,10 +1,12 @@
 /** Facts about single resources, nodes and objects of the configuration, as plain data. */
 
 import { type CrmObject, getMemberIds, listObjects, type ObjectKind } from '../core/crm-language/objects.ts';
+import { judgeTicket } from '../core/health/tickets.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
 import { isPending, isProbe, type OperationRecord } from '../core/operation-history/operation-record.ts';
 import { formatOutcome, getChangeTime } from '../core/report/status/operation-text.ts';
+import { findBooth, formatBoothCommands } from '../core/status/booth.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, attributePairs, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
@@ -90,14 +92,18 @@ export const readOptions = (cib: XmlElement, kind: OptionKind): Readonly<Record<
   readPairs(listOptionSets(cib, kind).map(({ element }) => element));
 
 /** Each ticket with the resources that need it. */
-export function describeTickets(cib: XmlElement) {
-  const constraints = listObjects(cib).filter(({ kind }) => kind === 'rsc_ticket');
-  return findTickets(cib).map(({ id, granted, standby }) => ({
-    id,
-    isGranted: granted,
-    isStandby: standby,
+export function describeTickets(status: ClusterStatus) {
+  const constraints = listObjects(status.cib).filter(({ kind }) => kind === 'rsc_ticket');
+  return findTickets(status.cib).map(ticket => ({
+    id: ticket.id,
+    isGranted: ticket.granted,
+    isStandby: ticket.standby,
+    ...(findBooth(status, ticket.id) && {
+      boothCommands: formatBoothCommands(status, ticket.id),
+      problem: judgeTicket(status, ticket),
+    }),
     resources: constraints
-      .filter(({ element }) => attribute(element, 'ticket') === id)
+      .filter(({ element }) => attribute(element, 'ticket') === ticket.id)
       .flatMap(listReferences),
   }));
 }

@@ -1,4 +1,5 @@
 /** The plan of a change: its difference, its actions, its interruptions, and a token that identifies all of them. */
+
 import { memoize } from '../core/base/memoize.ts';
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
@@ -30,6 +31,8 @@ import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
 import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
+import { listRisks } from './risks/check.ts';
+import type { Risk } from './risks/risk.ts';
 import { hideSecrets } from './secrets.ts';
 import { type Difference, splitStatements } from './statements.ts';
 import { formatStep, isRequest, isTicketVerb, type Step } from './steps.ts';
@@ -40,6 +43,7 @@ export interface Plan {
   /** Errors of the change. With any of them, the plan is empty. */
   readonly problems: readonly ChangeProblem[];
   readonly warnings: readonly ChangeProblem[];
+  readonly risks: readonly Risk[];
   readonly differences: readonly Difference[];
   /** Including those that are due without the change. */
   readonly effects: readonly Effect[];
@@ -65,6 +69,7 @@ export const createFailedPlan = (cib: XmlElement, problems: readonly ChangeProbl
   version: formatConfigurationVersion(cib),
   problems,
   warnings: [],
+  risks: [],
   differences: [],
   effects: [],
   actions: [],
@@ -102,7 +107,8 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     ),
     uncertainties: listUncertainties(first[0], { effects, differences }),
   };
-  return { ...plan, token: createToken(plan, options) };
+  const risks = listRisks(input, changed, { steps: options.steps, interruptions: plan.interruptions });
+  return { ...plan, risks, token: createToken(plan, options) };
 }
 
 /** What the cluster does without a change: the texts of the effects, and the actions of each resource. */
@@ -240,7 +246,7 @@ const TOKEN_LENGTH = 16;
 
 /** The end of a move depends on the time of the request, so it is not part of the token. */
 function createToken(
-  { version, differences, actions }: Omit<Plan, 'token'>,
+  { version, differences, actions }: Omit<Plan, 'token' | 'risks'>,
   { steps = [] }: PlanOptions,
 ): string {
   const texts = differences.map(({ id, after }) => [

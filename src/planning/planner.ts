@@ -137,7 +137,7 @@ export class Planner {
 
   /** The text of the configuration before and after a change. */
   edit(change: Change & FormEdit) {
-    const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
+    const { cib, problems, warnings } = applyChange(this.#input.cib, change, this.#input.now);
     const edited = problems.length > 0 ? { cib } : applyFormEdit(cib, change);
     const allProblems: readonly ChangeProblem[] =
       'problem' in edited ? [{ message: edited.problem }] : problems;
@@ -146,6 +146,7 @@ export class Planner {
       base: this.text('crm'),
       text: formatText('cib' in edited ? edited.cib : cib),
       problems: allProblems,
+      warnings,
     };
   }
 
@@ -155,7 +156,7 @@ export class Planner {
   }
 
   tickets(_: null) {
-    return describeTickets(this.#input.cib);
+    return describeTickets(this.#status);
   }
 
   intents(change: Change) {
@@ -172,9 +173,13 @@ export class Planner {
 
   /** The plan, the request that commits its change of the configuration, and the checks for the agents. */
   prepare(change: Change & PlanOptions) {
-    const { cib, problems } = applyChange(this.#input.cib, change, this.#input.now);
+    const { cib, problems, warnings } = applyChange(this.#input.cib, change, this.#input.now);
     const plan = problems.length > 0 ? createFailedPlan(cib, problems) : createPlan(this.#input, cib, change);
-    return { plan, write: createWrite(this.#input.cib, cib), agents: listAgentChanges(this.#input, cib) };
+    return {
+      plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
+      write: createWrite(this.#input.cib, cib),
+      agents: listAgentChanges(this.#input, cib),
+    };
   }
 
   /** The cluster after its recovery from assumed events. */

@@ -1,12 +1,16 @@
-/** The interruptions of services that a change does not name. */
+/** For a command that shows no plan: its risks, and the interruptions of services that it does not name. */
+
 import { listObjects } from '../core/crm-language/objects.ts';
 import { stripInstanceNumber } from '../core/model/names.ts';
-import type { Interruption } from '../core/rehearsal/interruptions.ts';
+import type { ScheduleInput } from '../core/scheduler/schedule.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers } from './apply-step.ts';
 import { listReferences } from './details.ts';
 import { listChangedObjects } from './intents.ts';
 import type { Plan } from './plan.ts';
+import { createPlan } from './plan.ts';
+import { listRisks } from './risks/check.ts';
+import { hasHistory } from './risks/comparison.ts';
 import type { Step } from './steps.ts';
 
 interface PlannedChange {
@@ -15,11 +19,26 @@ interface PlannedChange {
   readonly steps: readonly Step[];
 }
 
+export function findSideEffects(
+  input: ScheduleInput,
+  after: XmlElement,
+  steps: readonly Step[],
+): Pick<Plan, 'risks' | 'interruptions'> {
+  const plan = hasHistory(input.cib) ? createPlan(input, after, { steps }) : undefined;
+  // A change with errors has no plan, but the shell can commit it by force.
+  if (plan === undefined || plan.problems.length > 0)
+    return { risks: listRisks(input, after, { steps, interruptions: [] }), interruptions: [] };
+  return {
+    risks: plan.risks,
+    interruptions: listUnnamedInterruptions(plan.interruptions, { before: input.cib, after, steps }),
+  };
+}
+
 /** A change names the objects that it alters, the resources in its constraints, and the members of all these. */
-export function listUnnamedInterruptions(
-  { interruptions }: Plan,
+function listUnnamedInterruptions(
+  interruptions: Plan['interruptions'],
   { before, after, steps }: PlannedChange,
-): readonly Interruption[] {
+): Plan['interruptions'] {
   const changed = listChangedObjects(before, after).flatMap(change =>
     [change.before ?? [], change.after ?? []].flat(),
   );

@@ -6,6 +6,7 @@ import type { Environment } from '../client/open.ts';
 import type { Trial } from '../core/api/inventory.ts';
 import type { Alert } from '../core/cib/alerts.ts';
 import { OCF } from '../core/model/operation-status.ts';
+import { hideInOutput } from '../core/model/secrets.ts';
 import { PACEMAKER_VERSION } from '../core/model/version.ts';
 import { formatTime } from '../host/agents/time-format.ts';
 import { now, systemTime } from '../system/clock.ts';
@@ -27,6 +28,7 @@ export const createAgents = (environment: Environment): Agents => ({
   },
   validate: primitive => validateParameters(primitive, environment),
   isProgram: searchProgram,
+  runBooth: args => runBooth(args, environment),
   sendAlert: (alert, node) => sendAlert(alert, node, environment),
 });
 
@@ -60,8 +62,26 @@ async function validateParameters(
     };
   const message =
     /^ocf-exit-reason:(.*)/m.exec(outcome.stderr)?.[1] ?? `the agent exited with status ${outcome.status}`;
-  return { ok: outcome.status === OCF.ok || outcome.status === OCF.unimplemented, message };
+  return {
+    ok: outcome.status === OCF.ok || outcome.status === OCF.unimplemented,
+    message: hideInOutput(message, Object.entries(parameters)),
+  };
 }
+
+const BOOTH_TIMEOUT_MS = 60_000;
+
+const runBooth = (args: readonly string[], { PATH }: Environment): Promise<Trial> =>
+  promisify(execFile)('booth', args, {
+    env: { PATH },
+    timeout: BOOTH_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  }).then(
+    () => ({ ok: true, message: '' }),
+    ({ stderr, message }: Error & { readonly stderr?: string }) => ({
+      ok: false,
+      message: stderr?.trim() || message,
+    }),
+  );
 
 const TEST_INCIDENT = {
   CRM_alert_kind: 'incident',
@@ -85,6 +105,6 @@ function sendAlert(alert: Alert, node: string, { PATH }: Environment): Promise<T
   };
   return promisify(execFile)(alert.path, { env, timeout: alert.timeout, killSignal: 'SIGKILL' }).then(
     () => ({ ok: true, message: `The agent succeeded on ${node}` }),
-    (error: Error) => ({ ok: false, message: error.message.trim() }),
+    (error: Error) => ({ ok: false, message: hideInOutput(error.message.trim(), Object.entries(env)) }),
   );
 }

@@ -36,6 +36,7 @@ const AGENTS: Agents = {
     <actions><action name="monitor" interval="5s" timeout="9s"/><action name="meta-data"/></actions></resource-agent>`,
   validate: async ({ parameters }) => ({ ok: 'word' in parameters, message: 'no word' }),
   isProgram: async path => path.startsWith('/bin/'),
+  runBooth: async () => ({ ok: false, message: 'booth is not installed' }),
   sendAlert: async ({ recipient = '' }) => ({ ok: true, message: recipient }),
 };
 

@@ -1,22 +1,25 @@
 /** The checks of the shell's `configure primitive` for a change of the page or the API, with the agents on this host. */
+
 import { parseXml } from '../core/xml/parse.ts';
 import {
   type AgentChanges,
   type ChangedPrimitive,
+  createRejection,
   describeMissingAlertAgent,
   MAX_VALIDATIONS,
-  REJECTION,
 } from '../planning/agents/changed-agents.ts';
 import { findMetadataProblems, formatAgent, suggestName } from '../planning/agents/metadata-checks.ts';
 import type { Primitive } from '../planning/agents/primitives.ts';
 import type { ChangeProblem } from '../planning/change.ts';
+import type { Plan } from '../planning/plan.ts';
+import type { Risk } from '../planning/risks/risk.ts';
 import type { Agents } from './services.ts';
 
 /** An agent can execute its parameters, so the user needs the permission to configure any resource. */
 export async function checkAgents(
   agents: Agents,
   { primitives, alerts }: AgentChanges,
-): Promise<readonly ChangeProblem[]> {
+): Promise<Pick<Plan, 'risks' | 'warnings'>> {
   const arePrograms = await Promise.all(alerts.map(({ path }) => agents.isProgram(path)));
   const problems: ChangeProblem[] = alerts
     .filter((_, i) => !arePrograms[i])
@@ -40,7 +43,7 @@ export async function checkAgents(
   const rejections = await Promise.all(
     restarted.slice(0, MAX_VALIDATIONS).map(part => validate(agents, part)),
   );
-  return [...rejections.flat(), ...problems];
+  return { risks: rejections.flat(), warnings: problems };
 }
 
 type Check = (primitive: Primitive) => readonly string[];
@@ -64,15 +67,12 @@ async function createCheck(agents: Agents, name: string): Promise<Check> {
   return primitive => findMetadataProblems(primitive, metadata.root).map(({ message }) => message);
 }
 
-async function validate(
-  agents: Agents,
-  { primitive, old }: ChangedPrimitive,
-): Promise<readonly ChangeProblem[]> {
+async function validate(agents: Agents, { primitive, old }: ChangedPrimitive): Promise<readonly Risk[]> {
   // The values of the primitive itself come last.
   const run = ({ id, agent, values }: Primitive) =>
     agents.validate({ id, agent: formatAgent(agent), parameters: Object.fromEntries(values) });
   const { ok, message } = await run(primitive);
   // An agent can reject all parameters on this host, or without root.
   const isRejected = !ok && old !== undefined && (await run(old)).ok;
-  return isRejected ? [{ object: primitive.id, message: `it ${REJECTION}: ${message}` }] : [];
+  return isRejected ? [createRejection(primitive, message)] : [];
 }

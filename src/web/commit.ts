@@ -3,14 +3,17 @@
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
-import { HIDDEN_VALUE } from '../core/crm-language/format/hidden-values.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
+import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
+import { findBooth, listBoothWords } from '../core/status/booth.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
+import type { AgentChanges } from '../planning/agents/changed-agents.ts';
 import { type Change, createRequest } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
+import { repeatAsWarnings } from '../planning/risks/risk.ts';
 import { formatStep, type Step } from '../planning/steps.ts';
 import {
   type Caller,
@@ -19,6 +22,7 @@ import {
   readPlanningCib,
   requireAnyWriteAccess,
   requireCib,
+  requireWriteAccess,
 } from './access.ts';
 import { checkAgents } from './agent-checks.ts';
 import { ApiError, expectSuccess } from './errors.ts';
@@ -33,10 +37,20 @@ export interface CommitOptions {
 export async function prepareChange(caller: Caller, change: Change & PlanOptions) {
   const { durations } = caller.history.journal;
   const prepared = await caller.queryPlanner(readPlanningCib(caller), 'prepare', { ...change, durations });
-  if (prepared.plan.problems.length > 0)
-    throw new ApiError(422, 'invalid', 'The change has errors', prepared.plan.problems);
-  const objections = mayUseSecrets(caller) ? await checkAgents(caller.agents, prepared.agents) : [];
-  return { ...prepared, plan: { ...prepared.plan, warnings: [...objections, ...prepared.plan.warnings] } };
+  return { ...prepared, plan: await completePlan(caller, prepared) };
+}
+
+/** Adds the findings of the agents. Throws the errors of the change. */
+async function completePlan(
+  caller: Caller,
+  { plan, agents }: { readonly plan: Plan; readonly agents: AgentChanges },
+): Promise<Plan> {
+  if (plan.problems.length > 0) throw new ApiError(422, 'invalid', 'The change has errors', plan.problems);
+  const found = mayUseSecrets(caller)
+    ? await checkAgents(caller.agents, agents)
+    : { risks: [], warnings: [] };
+  const risks = [...found.risks, ...plan.risks];
+  return { ...plan, risks, warnings: [...repeatAsWarnings(risks), ...found.warnings, ...plan.warnings] };
 }
 
 export async function commitChange(caller: Caller, change: Change, options: CommitOptions) {
@@ -59,8 +73,10 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   await recordCommit(caller, { plan, steps, reason: options.reason });
   const warnings: (string | undefined)[] = [];
   try {
-    for (const request of [write, ...steps.map(step => createRequest(step, caller.cluster.clock().now))])
-      warnings.push(await send(caller, request));
+    warnings.push(await send(caller, write));
+    for (const step of steps)
+      if (!(await sendToBooth(caller, step)))
+        warnings.push(await send(caller, createRequest(step, caller.cluster.clock().now)));
     for (const step of steps) if (step.verb === 'restart') warnings.push(await restart(caller, step, plan));
   } catch (error) {
     await caller.history.addRequest(caller.user, {
@@ -102,19 +118,36 @@ async function send(
   return reply.ok ? reply.provisional : undefined;
 }
 
+/** Returns false unless booth manages the step's ticket. If booth fails, the ticket stays as it is. */
+async function sendToBooth(caller: Caller, step: Step): Promise<boolean> {
+  const words = findBoothWords(caller, step);
+  if (words === undefined) return false;
+  requireWriteAccess(caller, 'status');
+  const { ok, message } = await caller.agents.runBooth(words.slice(1));
+  if (!ok) throw new ApiError(409, 'booth', `"${words.join(' ')}" failed: ${message}`);
+  return true;
+}
+
+function findBoothWords(caller: Caller, { verb, subject }: Step): readonly string[] | undefined {
+  if (verb !== 'grant' && verb !== 'revoke') return undefined;
+  const booth = findBooth(readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() }), subject);
+  return booth && listBoothWords(booth, verb, subject);
+}
+
 interface CommitRecord {
   readonly plan: Plan;
   readonly steps: readonly Step[];
   readonly reason: string | undefined;
 }
 
-async function recordCommit(
-  { history, user, context }: Caller,
-  { plan, steps, reason }: CommitRecord,
-): Promise<void> {
+async function recordCommit(caller: Caller, { plan, steps, reason }: CommitRecord): Promise<void> {
+  const { history, user, context } = caller;
   const ids = plan.differences.map(({ id }) => id);
   if (ids.length + steps.length === 0) return;
-  const parts = steps.length > 0 ? steps.map(formatStep).join('; ') : `a change of ${formatNames(ids)}`;
+  const parts =
+    steps.length > 0
+      ? steps.map(step => findBoothWords(caller, step)?.join(' ') ?? formatStep(step)).join('; ')
+      : `a change of ${formatNames(ids)}`;
   const effects =
     formatNames(plan.effects.flatMap(({ text, isDueAnyway }) => (isDueAnyway ? [] : text))) || 'no actions';
   await history.addRequest(user, {

@@ -1,9 +1,9 @@
 /** The metrics that follow from the present state. */
 
-import { isSecret } from '../core/crm-language/format/hidden-values.ts';
 import { NODE_STATES } from '../core/health/overview.ts';
 import { selectFailures } from '../core/health/problems.ts';
 import { INFINITY } from '../core/model/score.ts';
+import { isSecret } from '../core/model/secrets.ts';
 import type { NodeLoss } from '../core/rehearsal/node-loss.ts';
 import { findLocationScores } from '../core/report/simulation/location-scores.ts';
 import { formatAgent, getDisplayId, getDisplayRole } from '../core/report/status/resource-properties.ts';

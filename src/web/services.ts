@@ -24,6 +24,8 @@ export interface Agents {
   /** Runs the action `validate-all`. */
   readonly validate: (primitive: Pick<ObjectSummary, 'id' | 'agent' | 'parameters'>) => Promise<Trial>;
   readonly isProgram: (path: string) => Promise<boolean>;
+  /** Runs the client of booth, which manages the tickets of several sites. */
+  readonly runBooth: (args: readonly string[]) => Promise<Trial>;
   readonly sendAlert: (alert: Alert, node: string) => Promise<Trial>;
 }
 

@@ -124,8 +124,18 @@ const runtimeImportsOf = ({ path, text }: { readonly path: string; readonly text
     .filter(([, names = '']) => !ONLY_TYPES.test(names))
     .map(([, , target = '']) => join(dirname(path), target));
 
-test('no import cycle exists at run time', () => {
-  const imports = new Map(files.map(file => [file.path, runtimeImportsOf(file)]));
+/** The shell loads its commands, and some commands start a shell. */
+const COMMAND_LOADER = 'crmsh/shell/levels.ts';
+
+const lazyImportsOf = ({ path, text }: { readonly path: string; readonly text: string }): string[] =>
+  path === COMMAND_LOADER
+    ? []
+    : [...text.matchAll(/\bimport\('(\.[^']+)'\)/g)].map(([, target = '']) => join(dirname(path), target));
+
+test('no import cycle exists at run time, not even through `await import()`', () => {
+  const imports = new Map(
+    files.map(file => [file.path, [...runtimeImportsOf(file), ...lazyImportsOf(file)]]),
+  );
   const cycles: string[] = [];
   const done = new Set<string>();
   const visit = (path: string, importers: readonly string[]): void => {

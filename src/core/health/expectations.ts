@@ -1,6 +1,5 @@
 /** The state that the configuration requires of a resource, and the parts that are missing from it. */
-import { sectionOf } from '../cib/sections.ts';
-import { parseRole } from '../model/role.ts';
+
 import {
   getActiveNodes,
   getDisplayId,
@@ -11,7 +10,7 @@ import {
   isDisabled,
 } from '../report/status/resource-properties.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
-import { attribute, childrenNamed, walk } from '../xml/element.ts';
+import { findAwaitedTicket } from './tickets.ts';
 
 /**
  * An inactive resource that is only in a history. A clone has such an instance beyond `clone-max` for each further node
@@ -44,11 +43,17 @@ export interface MissingMember {
 }
 
 /** Members that should run and do not, of an active group or of the active instances of a cloned group. */
-export function listMissingMembers(resource: ResourceStatus): readonly MissingMember[] {
-  if (resource.kind === 'clone') return resource.children.flatMap(listMissingMembers);
+export function listMissingMembers(
+  status: ClusterStatus,
+  resource: ResourceStatus,
+): readonly MissingMember[] {
+  if (resource.kind === 'clone')
+    return resource.children.flatMap(instance => listMissingMembers(status, instance));
   if (resource.kind !== 'group' || resource.flags.removed || !isActive(resource, 'any')) return [];
   return resource.children
-    .filter(member => !isActive(member, 'any') && !isStoppedOnPurpose(member))
+    .filter(
+      member => !isActive(member, 'any') && !isStoppedOnPurpose(member) && !findAwaitedTicket(status, member),
+    )
     .map(member => ({ member, nodes: getActiveNodes(resource) }));
 }
 
@@ -57,7 +62,7 @@ export const isIncompleteOn = (status: ClusterStatus, id: string, node: string):
   status.resources
     .flatMap(resource => (resource.kind === 'clone' ? [resource, ...resource.children] : resource))
     .filter(resource => getDisplayId(resource) === id)
-    .flatMap(listMissingMembers)
+    .flatMap(resource => listMissingMembers(status, resource))
     .some(({ nodes }) => nodes.some(({ name }) => name === node));
 
 /** Whether a clone or bundle is active and should have a promoted instance, but has none that works. */
@@ -72,20 +77,6 @@ export function lacksPrimary(status: ClusterStatus, resource: ResourceStatus): b
     !isDisabled(resource) &&
     instances.some(instance => hasPart(instance, mayBePromoted)) &&
     !instances.some(instance => hasPart(instance, isPrimary)) &&
-    !isPromotedAtOtherSite(status, resource)
+    findAwaitedTicket(status, resource, 'Promoted') === undefined
   );
-}
-
-/** The promoted role depends on a ticket that this cluster does not have. */
-function isPromotedAtOtherSite({ cib, tickets }: ClusterStatus, { id }: ResourceStatus): boolean {
-  const isHeld = (name: string | undefined): boolean =>
-    tickets.some(ticket => ticket.id === name && ticket.granted && !ticket.standby);
-  return childrenNamed(sectionOf(cib, 'constraints') ?? cib, 'rsc_ticket')
-    .filter(constraint => !isHeld(attribute(constraint, 'ticket')))
-    .flatMap(constraint => [...walk(constraint)])
-    .some(
-      part =>
-        parseRole(attribute(part, 'rsc-role') ?? attribute(part, 'role') ?? '') === 'Promoted' &&
-        (attribute(part, 'rsc') === id || part.children.some(member => attribute(member, 'id') === id)),
-    );
 }

@@ -22,6 +22,7 @@ import { findIgnoredOptions } from './ignored-options.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalls } from './stalls.ts';
+import { findTicketProblems } from './tickets.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
 import { findWeaknesses } from './weaknesses.ts';
 
@@ -48,6 +49,10 @@ export const PROBLEM_KINDS = [
   'node-unfenceable',
   'no-fence-device',
   'fencing-disabled',
+  'ticket-expired',
+  'ticket-nowhere',
+  'ticket-standby',
+  'ticket-elsewhere',
   'maintenance',
   'move-constraint',
 ] as const;
@@ -81,6 +86,7 @@ const SEVERITIES: readonly Problem['severity'][] = ['failed', 'attention', 'note
 export function findProblems(input: ProblemInput): readonly Problem[] {
   const problems = [
     ...findQuorumProblem(input),
+    ...findTicketProblems(input.status),
     ...findInactiveResources(input),
     ...findIncompleteClones(input),
     ...findNodeProblems(input),
@@ -149,7 +155,9 @@ function findIncompleteClones(input: ProblemInput): readonly Finding[] {
           'No instance works in the promoted role. A promotion needs a score from the agent; crm_mon -A shows the scores.',
       }),
     );
-  const missing = status.resources.filter(({ kind }) => kind === 'clone').flatMap(listMissingMembers);
+  const missing = status.resources
+    .filter(({ kind }) => kind === 'clone')
+    .flatMap(clone => listMissingMembers(status, clone));
   const partlyActive = [...Map.groupBy(missing, ({ member }) => getDisplayId(member))]
     .filter(([id]) => rows.some(row => row.id === id && Object.keys(row.cells).length > 0))
     .map(([id, members]): Finding => {

@@ -17,6 +17,7 @@ import {
   lacksPrimary,
   listMissingMembers,
 } from './expectations.ts';
+import { findAwaitedTicket } from './tickets.ts';
 
 /** State of a resource on a node. `unknown`: the node is lost or has not probed the resource, so it may be active. */
 export type CellState = 'running' | 'unpromoted' | 'promoted' | 'busy' | 'unknown' | 'failed';
@@ -139,7 +140,9 @@ function judgeRow(input: RowInput, cellsByNode: ResourceRow['cells']): Judgement
   }
   if (cells.includes('busy')) return { state: 'busy', remark: getPendingState(instances) };
   if (cells.length === 0) return judgeInactiveRow(input);
-  const missing = status.options.stopAll ? 0 : instances.flatMap(listMissingMembers).length;
+  const missing = status.options.stopAll
+    ? 0
+    : instances.flatMap(instance => listMissingMembers(status, instance)).length;
   if (missing > 0)
     return isMinority ? UNKNOWN_FROM_HERE : { state: 'failed', remark: `${missing} not running` };
   if (instances.some(instance => lacksPrimary(status, instance)))
@@ -151,6 +154,8 @@ function judgeInactiveRow({ instances, status, isMinority }: RowInput): Judgemen
   if (status.options.stopAll || instances.every(isStoppedOnPurpose))
     return { state: 'off', remark: 'stopped' };
   if (isMinority) return UNKNOWN_FROM_HERE;
+  const ticket = instances[0] && findAwaitedTicket(status, instances[0]);
+  if (ticket !== undefined) return { state: 'off', remark: `waits for ticket ${ticket}` };
   return instances.every(isInSpareReplica)
     ? { state: 'off', remark: 'stopped replica' }
     : { state: 'failed', remark: 'not running' };

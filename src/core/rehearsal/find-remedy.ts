@@ -1,4 +1,5 @@
 /** Finds the change for "To change this". Each candidate is rehearsed until the cluster has nothing more to do. */
+
 import { findDataRisk, isRemovalOfProtection } from '../scheduler/explain/data-risks.ts';
 import type { Edit } from '../scheduler/explain/edit.ts';
 import { collectChanges, type Explanation } from '../scheduler/explain/explain.ts';
@@ -14,6 +15,7 @@ import { isFencing, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
+import { formatBoothCommands } from '../status/booth.ts';
 import { editOnPaper } from './paper-edit.ts';
 import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
 import { type SettledCluster, settle } from './settle.ts';
@@ -83,8 +85,18 @@ export class RemedySearch {
       this.#runsLeft -= new Set([...settled.transitions, settled.scheduleEnd()]).size;
     }
     const risks = listRisks(this.#present.cluster, changes);
-    return { changes, outcome: readOutcome(settled, explanation), risks };
+    return {
+      changes: changes.map(edit => addBoothCommand(this.#present, edit)),
+      outcome: readOutcome(settled, explanation),
+      risks,
+    };
   }
+}
+
+function addBoothCommand({ status }: Schedule, edit: Edit): Edit {
+  if (edit.kind !== 'grant-ticket') return edit;
+  const booth = formatBoothCommands(status, edit.ticket);
+  return booth ? { ...edit, boothCommand: booth.grant } : edit;
 }
 
 const listRisks = (cluster: Cluster, changes: Candidate) =>

@@ -12,7 +12,7 @@ import { readXmlFile } from '../../system/input-file.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import type { Level } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
-import { confirmChange } from './configure/commit.ts';
+import { confirmChange } from '../shell/side-effects.ts';
 
 const getShadowFolder = (session: Session): string => findShadowFolder(session.environment);
 
@@ -103,7 +103,8 @@ async function commitShadow(session: Session, operand: string | undefined): Prom
     const original = await session.queryCib();
     if (original === undefined) return false;
     const cib = reuseEqualBranches(original, withConfiguration(original, configuration));
-    if (!(await confirmChange(session, { original, cib }, session.options.force))) return false;
+    session.hasLoadedText = true;
+    if (!(await confirmChange(session, { before: original, after: cib, isFromText: true }))) return false;
     const reply = await session.request({
       kind: 'cib',
       operation: 'replace',

@@ -96,8 +96,9 @@ export const ROOT_LEVEL: Level = {
         'simulate the loss of each node or pair of nodes, and show which resources are down afterwards',
       hasPlan: true,
       run: async (session, { words }) => {
-        const { printNodeLosses } = await import('../shell/plan.ts');
-        return printNodeLosses(session, words.includes('pairs') ? 'pair' : 'node');
+        const { sweepNodes } = await import('./sweep.ts');
+        const cib = await session.queryCib();
+        return cib !== undefined && sweepNodes(session, cib, words.includes('pairs') ? 'pair' : 'node');
       },
     },
     verify: {

@@ -22,6 +22,7 @@ import { type ClusterHost, COROSYNC_CONF, selectHosts } from '../hosts/cluster-h
 import { parseOptions, runWithAnswers } from '../setup/arguments.ts';
 import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
+import { warnOfRisks } from '../shell/side-effects.ts';
 import { type Backup, parseBackup, readContent, type SavedFile, selectHost } from './backup-file.ts';
 import { readTimeout, reportResult, requireLiveCluster, WAIT_OPTIONS, withClient } from './client.ts';
 import { isSecretFile, nameSecrets, readFiles, writeFiles } from './host-files.ts';
@@ -126,6 +127,7 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
   const comparisons = await compareFiles(restore);
   if (comparisons === undefined) return false;
   printPlan(session, plan);
+  warnOfRisks(session, plan.risks);
   const print = (title: string, lines: readonly string[]) =>
     lines.length > 0 && session.writeLine([`${title}:`, ...lines].join('\n  '));
   const updates = comparisons.filter(({ secrets }) => secrets.length > 0);

@@ -10,13 +10,14 @@ import {
   type RecordedChange,
   undoDifferences,
 } from '../../planning/procedures/undo.ts';
-import { checkBeforeWrite } from '../agents/before-write.ts';
+import { listRejections } from '../agents/before-write.ts';
 import { waitIfRequested } from '../commands/tool.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { queryRecord } from '../history/record.ts';
 import { parseOptions } from '../setup/arguments.ts';
 import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
+import { warnOfRisks } from '../shell/side-effects.ts';
 import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from './client.ts';
 import { findSavedDifferences } from './saved-cibs.ts';
 
@@ -97,7 +98,10 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
     for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
     if (plan.problems.length > 0) return false;
     printPlan(session, plan);
-    await checkBeforeWrite(session, { before: input.cib, after: result.cib });
+    warnOfRisks(session, [
+      ...(await listRejections(session, { before: input.cib, after: result.cib })),
+      ...plan.risks,
+    ]);
     if (!(await isApproved(session, plan.token, options))) return options.plan === true;
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
     const reply = await client.request(write);

@@ -4,7 +4,6 @@ import { test } from 'node:test';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { tool as simulate } from '../../tools/crm-simulate.ts';
 import { executeTool } from '../../tools/shared/tool.ts';
-import { printNodeLosses } from './plan.ts';
 
 async function createCluster(context: Parameters<typeof createBench>[0]) {
   const bench = createBench(context);
@@ -84,12 +83,12 @@ test('the plan of a file has the token for its load', async context => {
 });
 
 test('the loss of each node or pair of nodes is simulated', async context => {
-  const { crm, createShell, takeOutput, takeErrors } = await createCluster(context);
+  const { crm, takeOutput, takeErrors } = await createCluster(context);
   assert.ok(await crm('configure', 'location', 'only-n1', 'web', '-inf:', 'n2'), takeErrors());
   takeOutput();
-  assert.ok(await printNodeLosses(createShell().session, 'node'));
+  assert.ok(await crm('sweep'));
   assert.equal(takeOutput(), 'without n1: web down\nwithout n2: all run\n');
-  assert.ok(await printNodeLosses(createShell().session, 'pair'));
+  assert.ok(await crm('sweep', 'pairs'));
   assert.match(takeOutput(), /^without n1 and n2: .*web.* down\n$/);
 });
 

@@ -3,41 +3,22 @@
  * these changes if the plan is still the same.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { diffLines } from 'diff';
-import { Draft } from '../../core/crm-language/draft.ts';
 import { listDurations } from '../../core/events/durations.ts';
 import { decodeEvents } from '../../core/messages/recorder.ts';
-import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
 import type { Effect } from '../../core/rehearsal/effects.ts';
 import { formatForecast } from '../../core/rehearsal/forecast.ts';
-import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
 import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
-import { reuseEqualBranches } from '../../core/xml/edit.ts';
-import { child, type XmlElement } from '../../core/xml/element.ts';
-import { formatXml } from '../../core/xml/format.ts';
-import { parseXml } from '../../core/xml/parse.ts';
+import { child } from '../../core/xml/element.ts';
 import { createWrite } from '../../planning/change.ts';
 import { createPlan, type Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
-import type { CommandRunner } from '../../system/ssh/host-command.ts';
-import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { checkBeforeWrite } from '../agents/before-write.ts';
+import { listRejections } from '../agents/before-write.ts';
 import { waitIfRequested } from '../commands/tool.ts';
-import { Session } from './session.ts';
-
-/** No command is executed on a host: it could change more than the CIB. */
-const refuseCommand: CommandRunner = async () => ({
-  status: 1,
-  output: '',
-  errors: 'not possible with --plan, which only shows changes of the configuration',
-});
-
-const SILENCE = { writeOutput: () => undefined, writeError: () => undefined };
-
-type RunCommand = (copy: Session) => Promise<boolean>;
+import { type RunCommand, runOnCopy } from './copy.ts';
+import type { Session } from './session.ts';
+import { warnOfRisks } from './side-effects.ts';
 
 export async function planCommand(
   session: Session,
@@ -45,12 +26,18 @@ export async function planCommand(
   token?: string,
 ): Promise<boolean> {
   const cib = await session.queryCib();
-  const changed = cib && (await runOnCopy(session, cib, runCommand));
+  let isFromText = false;
+  const run: RunCommand = copy =>
+    runCommand(copy).finally(() => {
+      isFromText = copy.hasLoadedText;
+    });
+  const changed = cib && (await runOnCopy(session, cib, run));
   if (cib === undefined || !changed) return false;
   const plan = createPlan({ cib, ...hostTime() }, changed, { durations: await queryDurations(session) });
   for (const { object, message } of plan.problems) session.error(`${object}: ${message}`);
   if (plan.problems.length > 0) return false;
-  await checkBeforeWrite(session, { before: cib, after: changed });
+  const rejections = await listRejections(session, { before: cib, after: changed });
+  warnOfRisks(session, [...rejections, ...plan.risks], { isFromText });
   const write = child(cib, 'status') === child(changed, 'status') ? createWrite(cib, changed) : undefined;
   if (token !== plan.token) {
     printPlan(session, plan);
@@ -73,40 +60,6 @@ export async function queryDurations(session: Session): Promise<Durations> {
   const reply = await session.request({ kind: 'events', operation: 'query' });
   return reply.ok ? listDurations(decodeEvents(reply.output)) : {};
 }
-
-/** Returns the changed CIB, or false after an error. */
-export const runOnCopy = (
-  session: Session,
-  cib: XmlElement,
-  runCommand: RunCommand,
-  { isSilent = false } = {},
-): Promise<XmlElement | false> =>
-  withTemporaryFolder(async folder => {
-    const file = join(folder, 'cib.xml');
-    writeFileSync(file, formatXml(cib));
-    // The folder has no socket, so neither the shell nor a tool in it can connect to a daemon.
-    const environment = {
-      ...session.environment,
-      CIB_file: file,
-      CIB_shadow: undefined,
-      [NODE_FOLDER_VARIABLE]: folder,
-    };
-    const copy = new Session(
-      { ...session.io, environment, runCommand: refuseCommand, ...(isSilent && SILENCE) },
-      { ...session.options, plan: true },
-    );
-    copy.draft =
-      session.draft && Object.assign(new Draft(session.draft.original), { cib: session.draft.cib });
-    copy.localNode = await session.findLocalNode();
-    copy.plannedShadow = session.shadow;
-    const ok = await runCommand(copy);
-    await copy.close();
-    if (!ok) return false;
-    const changed = parseXml(readFileSync(file, 'utf8'));
-    return changed.ok
-      ? reuseEqualBranches(cib, changed.root)
-      : session.error(`the command left an invalid CIB: ${changed.message}`);
-  });
 
 export function printPlan(
   session: Session,
@@ -149,16 +102,3 @@ const formatDifference = ({ before, after }: Difference): readonly string[] =>
       .split('\n')
       .map(line => `${added ? '+' : removed ? '-' : ' '} ${line}`),
   );
-
-/** Prints the inactive resources after the loss of each node, or of each pair of nodes. */
-export async function printNodeLosses(session: Session, lost: 'node' | 'pair'): Promise<boolean> {
-  const cib = await session.queryCib();
-  if (cib === undefined) return false;
-  for (const { nodes, inactive, obstacles = [] } of simulateNodeLosses({ cib, ...hostTime() }, lost)) {
-    session.writeLine(
-      `without ${nodes.join(' and ')}: ${inactive.length === 0 ? 'all run' : `${inactive.join(', ')} down`}`,
-    );
-    for (const obstacle of obstacles) session.writeLine(`  * ${obstacle}`);
-  }
-  return true;
-}

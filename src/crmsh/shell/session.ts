@@ -70,6 +70,8 @@ export class Session {
   readonly options: ShellOptions;
   /** The configuration with uncommitted changes. Read from the cluster when a command first needs it. */
   draft: Draft | undefined;
+  /** A whole text has replaced objects of the draft, so its changes include some that no command names. */
+  hasLoadedText = false;
   /** Name of the shadow CIB in use; absent for the live cluster. */
   shadow: string | undefined;
   /** The `promptUser` of `io`, or that of the line reader while the shell is interactive. */

@@ -1,9 +1,11 @@
 /** Runs alert agents for the executor, as the user of the cluster. */
+
 import { getSystemErrorMessage } from 'node:util';
 import type { EffectId, ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
 import { prepareProgram } from './agent-files.ts';
 import { AgentProcess, type Spawner } from './agent-process.ts';
 import { commonEnvironment, type EnvironmentSettings } from './environment.ts';
+import { createSecretFilter } from './secret-filter.ts';
 import { formatTime } from './time-format.ts';
 
 type AlertEffect = Extract<ExecutorEffect, { readonly kind: 'spawn-alert' }>;
@@ -53,12 +55,19 @@ export class AlertRunner {
       environment: this.#createEnvironment(alert),
       ...(account === undefined ? {} : { account }),
     };
+    const hide = createSecretFilter(alert.environment);
     const agent = new AgentProcess(
       program,
       {
         exited: result => {
           this.#running.delete(effect);
-          this.#post({ kind: 'exited', effect, ...result });
+          this.#post({
+            kind: 'exited',
+            effect,
+            ...result,
+            stdout: hide(result.stdout),
+            stderr: hide(result.stderr),
+          });
         },
         failed: ({ errno, message }) => {
           this.#running.delete(effect);

@@ -1,7 +1,7 @@
 /** The whole configuration. A change of it is a draft. */
 
 import type { DragEvent, ReactNode } from 'react';
-import { HIDDEN_VALUE } from '../../core/crm-language/format/hidden-values.ts';
+import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import { type Draft, draftStore } from '../data/draft.ts';
 import { backend, showFailure, useLive } from '../data/live.ts';
 import { usePlanner, useSettled } from '../data/queries.ts';

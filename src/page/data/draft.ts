@@ -24,6 +24,8 @@ export interface Draft extends DraftText {
   readonly conflicts: readonly Difference[];
   /** Changes that return to the draft after the commit of the others. */
   readonly postponed: readonly Difference[];
+  /** What the text does not show: the steps that have changed it, and the warnings of an undo. Absent in a draft of 0.3.0. */
+  readonly origin?: { readonly steps: readonly Step[]; readonly warnings: readonly string[] };
 }
 
 export const draftStore = new Store<Draft | null>(null);
@@ -105,6 +107,7 @@ async function applyEdit(change: Argument<'edit'>): Promise<void> {
     text,
     version,
     problems: [problem],
+    warnings,
   } = await backend.query('edit', { text: draft.text, ...change });
   if (version !== draft.version) return applyEdit(change);
   if (problem !== undefined)
@@ -114,7 +117,12 @@ async function applyEdit(change: Argument<'edit'>): Promise<void> {
   const steps = new Map(
     [...draft.steps, ...(change.steps ?? []).filter(isRequest)].map(step => [formatStep(step), step]),
   );
-  draftStore.set({ ...draft, text, steps: [...steps.values()] });
+  const earlier = draft.text === draft.base ? undefined : draft.origin;
+  const origin = {
+    steps: [...(earlier?.steps ?? []), ...(change.steps ?? [])],
+    warnings: [...(earlier?.warnings ?? []), ...warnings.map(({ message }) => message)],
+  };
+  draftStore.set({ ...draft, text, steps: [...steps.values()], origin });
 }
 
 /** Adds a change to the draft, and shows the plan. Rejects if the change is not possible. */

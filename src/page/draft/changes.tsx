@@ -14,9 +14,10 @@ import { DifferenceView } from '../parts/difference.tsx';
 import { Editor } from '../parts/lazy.tsx';
 import { useAbility } from '../parts/permitted.tsx';
 import { count } from '../parts/text.tsx';
+import { listDangers } from './risks.tsx';
 
 const VIEWS = { '': 'Difference', text: 'Text', form: 'Form' };
-/** The cost of each change is a plan of its own. */
+/** The cost of each change is a plan of its own. A larger draft, or one with a danger, shows none. */
 const MAX_COSTS = 20;
 
 interface ChangesProps {
@@ -57,7 +58,9 @@ const without = (draft: Draft, differences: readonly Difference[]): Draft => ({
 
 function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
   const mayConfigure = useAbility('configure');
-  const planned = plan === undefined ? [] : differences.slice(0, MAX_COSTS);
+  const hasCosts =
+    plan !== undefined && differences.length <= MAX_COSTS && listDangers(draft, plan).length === 0;
+  const planned = hasCosts ? differences : [];
   const costs = useSeries('plan', JSON.stringify(planned), () =>
     planned.map(part => ({ text: applyDifferences(draft.base, [part]) })),
   );

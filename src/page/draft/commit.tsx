@@ -1,4 +1,5 @@
 /** The commit of the draft, and its progress. */
+
 import { type ReactNode, useState } from 'react';
 import { isChanging } from '../../core/rehearsal/timeline.ts';
 import { formatNames } from '../../planning/names.ts';
@@ -16,6 +17,7 @@ import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
+import { listOtherWarnings } from './risks.tsx';
 import { UndoButton } from './undo.tsx';
 
 interface FooterProps extends PageProps, DraftPlan {
@@ -24,11 +26,12 @@ interface FooterProps extends PageProps, DraftPlan {
 }
 
 export function Footer(props: FooterProps): ReactNode {
-  const { draft, plan, isChecked, overview, planAgain } = props;
+  const { draft, plan, dangers, isChecked, overview, planAgain } = props;
   const [reason, setReason] = useState('');
   const [isBusy, setBusy] = useState(false);
   const obstacle = findObstacle(props);
-  const warnings = plan?.warnings.length ?? 0;
+  const warnings = listOtherWarnings(plan).length;
+  const needsAttention = warnings + (plan?.interruptions.length ?? 0) > 0;
   const commit = (checked: Plan): void => {
     setBusy(true);
     showFailure(
@@ -41,7 +44,11 @@ export function Footer(props: FooterProps): ReactNode {
   return (
     <div className="commit">
       <p>
-        <StateSymbol name={obstacle !== undefined ? 'failed' : warnings > 0 ? 'attention' : 'running'} />
+        <StateSymbol
+          name={
+            obstacle !== undefined || dangers.length > 0 ? 'failed' : needsAttention ? 'attention' : 'running'
+          }
+        />
         <span>
           {obstacle ?? (
             <>
@@ -73,7 +80,7 @@ export function Footer(props: FooterProps): ReactNode {
           disabled={!isChecked || isBusy || obstacle !== undefined}
           onClick={() => plan && confirmDeletions({ overview }, plan, () => commit(plan))}
         >
-          {isBusy ? 'Committing …' : describeCommit(plan)}
+          {isBusy ? 'Committing …' : describeCommit(plan, dangers)}
         </Button>
       </Permitted>
     </div>
@@ -86,13 +93,18 @@ function findObstacle({ draft, plan, error }: FooterProps): string | undefined {
 }
 
 /** The button names its effect. */
-function describeCommit(plan: Plan | undefined): string {
+function describeCommit(plan: Plan | undefined, dangers: readonly string[]): string {
   if (plan === undefined || plan.problems.length > 0) return 'Commit';
+  const parts = [describeCost(plan), dangers.length > 0 && `despite ${count(dangers.length, 'risk')}`];
+  return `Commit, ${parts.filter(Boolean).join(', ') || 'interrupting nothing'}`;
+}
+
+function describeCost(plan: Plan): string | undefined {
   const fenced = plan.effects
     .filter(({ kind, isInterruption }) => kind === 'Fence' && isInterruption)
     .map(({ subject }) => subject);
-  if (fenced.length > 0) return `Commit, fencing ${formatNames(fenced)}`;
-  if (plan.interruptions.length === 0) return 'Commit, interrupting nothing';
+  if (fenced.length > 0) return `fencing ${formatNames(fenced)}`;
+  if (plan.interruptions.length === 0) return undefined;
   const kinds = [
     ...new Set(
       plan.effects
@@ -102,7 +114,7 @@ function describeCommit(plan: Plan | undefined): string {
   ];
   const verb = { Restart: 'restarting', Move: 'moving', Stop: 'stopping' }[kinds.join()];
   const returns = plan.interruptions.every(({ durationMs }) => durationMs !== null);
-  return `Commit, ${verb === 'stopping' && returns ? 'restarting' : (verb ?? 'interrupting')} ${count(plan.interruptions.length, 'resource')}`;
+  return `${verb === 'stopping' && returns ? 'restarting' : (verb ?? 'interrupting')} ${count(plan.interruptions.length, 'resource')}`;
 }
 
 /** The deletion of an active resource needs its typed name. */

@@ -1,4 +1,5 @@
 /** A changed configuration, with everything that it causes, before it is committed. */
+
 import { type ReactNode, useMemo, useState } from 'react';
 import type { Change } from '../../planning/change.ts';
 import type { Plan } from '../../planning/plan.ts';
@@ -12,6 +13,7 @@ import { count } from '../parts/text.tsx';
 import { Changes, Meanwhile } from './changes.tsx';
 import { Committed, Footer } from './commit.tsx';
 import { Checks, Figures, Forecast } from './forecast.tsx';
+import { listDangers, Risks } from './risks.tsx';
 import { Returns } from './undo.tsx';
 
 /** The draft, or an empty one for the present configuration. */
@@ -39,9 +41,11 @@ function usePlan(draft: Draft) {
     `${local.answer?.token} ${attempt}`,
     options,
   );
+  const plan = isChanged(draft) ? (checked.answer?.plan ?? local.answer) : undefined;
   return {
     change,
-    plan: isChanged(draft) ? (checked.answer?.plan ?? local.answer) : undefined,
+    plan,
+    dangers: listDangers(draft, plan),
     isChecked: settled === draft && checked.answer !== undefined,
     error: local.error ?? checked.error,
     planAgain: () => setAttempt(attempt + 1),
@@ -57,27 +61,31 @@ export function DraftPage({ overview }: PageProps): ReactNode {
 
 function DraftView({ overview, draft }: PageProps & { readonly draft: Draft }): ReactNode {
   const planned = usePlan(draft);
-  const { plan, change } = planned;
+  const { plan, change, dangers } = planned;
   const differences = useMemo(() => compareTexts(draft), [draft]);
   const size = differences.length + draft.steps.length;
   const isValid = plan?.problems.length === 0;
+  const isRisky = isValid && dangers.length + plan.interruptions.length > 0;
+  // Beside a danger, “0 interrupted” and “all run” would reassure.
+  const showsFigures = isValid && dangers.length === 0;
   return (
     <>
-      <div className="page">
+      <div className={isRisky ? 'page risky' : 'page'}>
         <Title
           text="Draft"
           hint={size === 0 ? 'no changes' : `${count(size, 'change')}, nothing is committed yet`}
         />
+        {isRisky && <Risks plan={plan} dangers={dangers} />}
         <div className="columns">
           <div>
             <Meanwhile draft={draft} />
             <Changes draft={draft} differences={differences} plan={plan} />
             {isValid && <Returns differences={differences} change={change} />}
-            {isValid && <Losses overview={overview} change={change} />}
+            {showsFigures && <Losses overview={overview} change={change} />}
           </div>
           <div>
-            {isValid && <Figures {...plan} />}
-            {isValid && <Forecast plan={plan} change={change} />}
+            {showsFigures && <Figures {...plan} />}
+            {isValid && (showsFigures || plan.effects.length > 0) && <Forecast plan={plan} change={change} />}
             {isChanged(draft) ? <Checks {...planned} /> : <NoPlan />}
           </div>
         </div>

@@ -17,6 +17,7 @@ import { StateSymbol } from '../parts/symbols.tsx';
 import { count } from '../parts/text.tsx';
 import { Waterfall } from '../parts/waterfall.tsx';
 import type { DraftPlan } from './draft.tsx';
+import { listOtherWarnings } from './risks.tsx';
 
 export function Figures({ interruptions, effects, uncertainties }: Plan): ReactNode {
   const starts = effects
@@ -147,7 +148,7 @@ async function validate(body: Change): Promise<Trial> {
   };
 }
 
-export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode {
+export function Checks({ plan, change, dangers, isChecked, error }: DraftPlan): ReactNode {
   const { login, abilities } = useLive();
   const hasAgents =
     login !== undefined &&
@@ -155,9 +156,11 @@ export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode
     plan?.differences.some(({ after }) => after.startsWith('primitive'));
   const errors = [...(plan?.problems.map(formatProblem) ?? []), ...(error === undefined ? [] : [error])];
   const warnings = [
-    ...(plan?.warnings.map(formatProblem) ?? []),
+    ...listOtherWarnings(plan).map(formatProblem),
     ...(plan?.uncertainties.map(({ text }) => text) ?? []),
   ];
+  const showsState = errors.length === 0 && !(isChecked && dangers.length > 0);
+  if (!showsState && !hasAgents && errors.length + warnings.length === 0) return null;
   return (
     <section className="sheet" aria-label="Checks">
       <ul className="lines">
@@ -166,7 +169,7 @@ export function Checks({ plan, change, isChecked, error }: DraftPlan): ReactNode
             <State name="failed">{text}</State>
           </li>
         ))}
-        {errors.length === 0 && (
+        {showsState && (
           <li aria-busy={!isChecked}>
             <StateSymbol name={isChecked ? 'running' : 'busy'} />
             {isChecked ? 'The cluster would accept this configuration' : 'Checking …'}

@@ -47,9 +47,16 @@ const DANGERS: Readonly<Partial<Record<Verb, (subject: string) => string>>> = {
   fence: node => `${node} is reset at once, without a stop of its services.`,
   confirm: node => `If ${node} still runs, its services will run twice and can destroy their data.`,
   grant: ticket =>
-    `If another site has ${ticket}, its services will run at both sites. Nothing here can check that; with booth, use its command.`,
+    `If another site has ${ticket}, its services will run at both sites. Nothing here can check that.`,
   revoke: ticket =>
     `Without ${ticket}, its services are stopped, demoted or frozen, or their nodes are fenced. Its standby stops them in order.`,
+};
+
+const BOOTH_DANGERS = {
+  grant:
+    'booth refuses if another site has the ticket. If it cannot reach a site, it first waits for the end of the lease.',
+  revoke:
+    'booth takes the ticket from the site that has it. Its services are then stopped, or their nodes fenced, and run at no site until you grant it again.',
 };
 
 export function selectSubject(subject: string): void {
@@ -117,6 +124,11 @@ function MoveDialog({ verb, subject }: Step): ReactNode {
 function DangerDialog(step: Step): ReactNode {
   const { verb, subject } = step;
   const { answer: plan, error } = usePlanner('plan', { steps: [step] });
+  const booth = usePlanner('tickets', null).answer?.find(({ id }) => id === subject)?.boothCommands;
+  const [danger, command] =
+    booth && (verb === 'grant' || verb === 'revoke')
+      ? [BOOTH_DANGERS[verb], booth[verb]]
+      : [DANGERS[verb]?.(subject), formatStep(step)];
   return (
     <Dialog
       title={`${TITLES[verb]}: ${subject}`}
@@ -129,9 +141,19 @@ function DangerDialog(step: Step): ReactNode {
         notice.set(provisional);
       }}
     >
-      <p>{DANGERS[verb]?.(subject)}</p>
-      {plan === undefined ? <Pending error={error} /> : <Effects effects={plan.effects} />}
-      <Command text={formatStep(step)} />
+      <p>
+        <strong>{danger}</strong>
+      </p>
+      {plan === undefined ? (
+        <Pending error={error} />
+      ) : (
+        plan.effects.length > 0 && (
+          <div className="risky">
+            <Effects effects={plan.effects} />
+          </div>
+        )
+      )}
+      <Command text={command} />
     </Dialog>
   );
 }

@@ -72,10 +72,16 @@ function Cause({ resource }: { readonly resource: string }): ReactNode {
   return shown && `${shown}${reasons.length > MAX_REASONS ? ' …' : '.'}`;
 }
 
-function Remedy({ command, subject, text }: Problem): ReactNode {
+function Remedy({ kind, command, subject, text }: Problem): ReactNode {
+  const { abilities } = useLive();
+  if (kind.startsWith('ticket-'))
+    return (
+      <Link className="button" to={{ page: 'configuration', view: 'tickets' }}>
+        Tickets
+      </Link>
+    );
   const step = parseStep(command);
   const update = /^crm configure (.*)/.exec(command)?.[1];
-  const { abilities } = useLive();
   const mayConfigure = abilities.includes('configure');
   if (step !== undefined && abilities.includes(getStepAbility(step))) return <StepButton {...step} />;
   if (update !== undefined && mayConfigure)

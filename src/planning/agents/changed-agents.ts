@@ -1,9 +1,12 @@
 /** The parts of a change that only the agents on a host can check. */
+
 import { sectionOf } from '../../core/cib/sections.ts';
 import { stripInstanceNumber } from '../../core/model/names.ts';
+import { hideInOutput } from '../../core/model/secrets.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, childrenNamed, idOf, type XmlElement } from '../../core/xml/element.ts';
+import type { Risk } from '../risks/risk.ts';
 import { listPrimitives, type Primitive } from './primitives.ts';
 
 export interface ChangedPrimitive {
@@ -60,4 +63,8 @@ function listNewAlertAgents(before: XmlElement, after: XmlElement): AgentChanges
 export const describeMissingAlertAgent = (path: string): string =>
   `the alert agent ${path} is not an executable file on this host`;
 
-export const REJECTION = 'is running, and may not start again: its agent rejects the new parameters';
+export const createRejection = ({ id, values }: Primitive, output: string): Risk => ({
+  kind: 'rejection',
+  object: id,
+  message: `${id} is running, and may not start again: its agent rejects the new parameters:\n${hideInOutput(output, values)}`,
+});

@@ -173,6 +173,7 @@ function appendPlan(first: Plan, second: Plan): Plan {
   }));
   return {
     ...first,
+    risks: [...first.risks, ...second.risks.filter(({ kind }) => kind === 'interruption')],
     effects: [...first.effects, ...second.effects],
     actions: [...first.actions, ...actions],
     interruptions: [...first.interruptions, ...second.interruptions.map(delay)],

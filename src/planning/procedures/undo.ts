@@ -1,14 +1,15 @@
 /** The changes of the configuration in the record of events, and their reversal. */
+
 import type { Instant } from '../../core/base/time.ts';
 import { checkReferences } from '../../core/crm-language/check-references.ts';
 import { applyToTable } from '../../core/crm-language/edit/apply-statements.ts';
 import { formatConfiguration } from '../../core/crm-language/format/format-configuration.ts';
-import { HIDDEN_VALUE } from '../../core/crm-language/format/hidden-values.ts';
 import { ObjectTable } from '../../core/crm-language/object-table.ts';
 import { type ChangeResult, getObjectKey } from '../../core/crm-language/objects.ts';
 import { hasModernSchema } from '../../core/crm-language/parse/modernize.ts';
 import { parseConfiguration } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import {
   attribute,
@@ -20,6 +21,7 @@ import {
   type XmlElement,
 } from '../../core/xml/element.ts';
 import { listChangedObjects } from '../intents.ts';
+import { formatNames } from '../names.ts';
 import { hideSecrets } from '../secrets.ts';
 import type { Difference } from '../statements.ts';
 import { isAgentConstraint, isAgentNote } from './agent-notes.ts';
@@ -126,9 +128,11 @@ export function undoDifferences(
   if (conflicts.length > 0) return { problem: `a later change has changed ${conflicts.join(', ')}, too` };
   const result = applyReversal(cib, statements, deleted);
   if ('problem' in result || areExact || !hasHiddenValues(differences)) return result;
+  const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
+  const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)
     ? { problem: 'the change has set a password, and the record of events has no passwords' }
-    : { ...result, warnings: ['the record of events has no passwords, so they stay as they are'] };
+    : { ...result, warnings: ids.length === 0 ? [] : [warning] };
 }
 
 function applyReversal(

@@ -84,7 +84,8 @@ export const CHANGE_ROUTES = [
   defineRoute({
     method: 'post',
     path: '/tickets/:id/:verb',
-    summary: 'A command on a ticket. Nothing checks whether another site has it',
+    summary:
+      'A command on a ticket. If booth manages it, booth grants and revokes it; otherwise nothing checks whether another site has it',
     parameters: COMMIT_OPTIONS.extend({ id: NAME, verb: z.enum(TICKET_VERBS) }),
     reply: COMMIT,
     handle: (caller, { id, verb, ...options }) =>

@@ -36,7 +36,12 @@ function describeApi(routes: readonly Route[]): object {
   };
 }
 
-const describeRoute = ({ summary, path, access, parameters, body, reply }: Route): object => ({
+/** `getResourcesByIdWhy` for `GET /resources/:id/why`. */
+const nameOperation = ({ method, path }: Pick<Route, 'method' | 'path'>): string =>
+  method + path.replaceAll(':', 'by-').replace(/\W+(\w?)/g, (_, letter: string) => letter.toUpperCase());
+
+const describeRoute = ({ method, summary, path, access, parameters, body, reply }: Route): object => ({
+  operationId: nameOperation({ method, path }),
   summary,
   ...(access === 'anybody' && { security: [] }),
   parameters: Object.entries(parameters?.shape ?? {}).map(([name, schema]) => ({

@@ -1,9 +1,11 @@
 /** The schemas that several routes share. */
+
 import { z } from 'zod';
 import { NODE_STATES } from '../../core/health/overview.ts';
 import { PROBLEM_KINDS } from '../../core/health/problems.ts';
 import { ENTRY_KINDS } from '../../planning/history-entries.ts';
 import { INCIDENT_STATES } from '../../planning/incident-summaries.ts';
+import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import { VERBS } from '../../planning/steps.ts';
 
 export const NAME = z.string().min(1).max(256);
@@ -103,10 +105,13 @@ const ACTION = z.strictObject({
   isMeasured: z.boolean().describe('Otherwise the duration is the timeout'),
 });
 
+const RISKS = z.array(z.strictObject({ kind: z.enum(RISK_KINDS), object: z.string(), message: z.string() }));
+
 export const PLAN = z.strictObject({
   version: z.string().describe('Of the configuration before the change'),
   problems: z.array(PROBLEM),
-  warnings: z.array(PROBLEM),
+  warnings: z.array(PROBLEM).describe('They repeat the risks, except for the interruptions'),
+  risks: RISKS,
   differences: DIFFERENCES,
   effects: z.array(
     z.strictObject({

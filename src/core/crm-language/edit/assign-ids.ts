@@ -158,7 +158,7 @@ const getIdKey = (element: XmlElement): string | undefined => {
 };
 
 /** The whole element without its ids. */
-function getContentKey(element: XmlElement): string {
+export function getContentKey(element: XmlElement): string {
   const attributes: string[] = [];
   for (let i = 0; i < element.attributes.length; i += 2) {
     if (element.attributes[i] === 'id' && !isReference(element)) continue;

@@ -2,8 +2,10 @@
  * Runs alert agents. They never delay an action of a resource, and nobody gets their results: failures are logged.
  * Agents start in the order of the events and run in parallel, up to a limit.
  */
+
 import { addDuration } from '../../base/time.ts';
 import type { AlertCall } from '../../messages/executor.ts';
+import { hideInText } from '../../model/secrets.ts';
 import type { ExecutorEvent } from '../contract.ts';
 import { logRun } from './run-log.ts';
 import { deleteRun, type Run, setRun, type Turn } from './state.ts';
@@ -71,7 +73,7 @@ export function reportAlert(turn: Turn, run: AlertRun, report: AlertReport): voi
   const { succeeded, outcome, errorOutput = '' } = report;
   deleteRun(turn, run.effect);
   const { id, environment } = run.alert;
-  const recipient = environment.CRM_alert_recipient ?? '';
+  const recipient = hideInText(environment.CRM_alert_recipient ?? '');
   const subject = recipient === '' ? `alert ${id}` : `alert ${id} to ${recipient}`;
   const level = succeeded ? (errorOutput === '' ? 'debug' : 'info') : 'warning';
   logRun(turn, run, { level, subject, outcome, errorOutput });

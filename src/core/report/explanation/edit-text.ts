@@ -43,7 +43,9 @@ export function formatEdit(edit: Edit): string {
     case 'clear-history':
       return `refresh ${edit.resource} on ${edit.node}`;
     case 'grant-ticket':
-      return `grant ticket ${edit.ticket}`;
+      return edit.boothCommand === undefined
+        ? `grant ticket ${edit.ticket}`
+        : `grant ticket ${edit.ticket} with "${edit.boothCommand}"; if another site has it, revoke it with booth first`;
     case 'add-fence-device':
       return 'configure a fence device ("crm ra list stonith" lists the agents)';
     case 'gain-quorum':

@@ -1,4 +1,7 @@
 /** Finds the changes that remove a protection of data. The scheduler's plan does not show this danger. */
+
+import { findBooth } from '../../status/booth.ts';
+import type { ResourceStatus } from '../../status/cluster-status.ts';
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import type { Cluster } from '../model/cluster.ts';
 import type { Resource } from '../model/resource.ts';
@@ -21,7 +24,9 @@ export const isRemovalOfProtection = (risk: DataRisk | undefined): boolean =>
   risk !== undefined && risk.kind !== 'ticket' && risk.kind !== 'confirmation';
 
 export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined {
-  if (edit.kind === 'grant-ticket') return { kind: 'ticket', ticket: edit.ticket };
+  // booth refuses a ticket that another site has.
+  if (edit.kind === 'grant-ticket')
+    return findBooth(cluster.status, edit.ticket) ? undefined : { kind: 'ticket', ticket: edit.ticket };
   if (edit.kind === 'confirm-fencing') return { kind: 'confirmation', node: edit.node };
   if (edit.kind === 'set-option') return edit.name === 'fencing-enabled' ? { kind: 'fencing' } : undefined;
   if (edit.kind !== 'delete-constraint') return undefined;
@@ -31,7 +36,7 @@ export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined
   if (xml.name === 'rsc_ticket') return { kind: 'ticket-constraint', constraint };
   if (xml.name === 'rsc_location') return findLocationRisk(cluster, constraint, xml);
   const primitives = listReferenced(cluster, xml).flatMap(getPrimitives);
-  const storage = primitives.find(isStorage);
+  const storage = primitives.find(({ status }) => isStorage(status));
   if (storage !== undefined) return { kind: 'storage', constraint, resource: getXmlId(storage) };
   const replica = primitives.find(primitive => getTopResource(primitive).flags.promotable);
   return replica && { kind: 'primary', constraint, resource: getRootResource(replica).id };
@@ -40,7 +45,7 @@ export function findDataRisk(cluster: Cluster, edit: Edit): DataRisk | undefined
 const STORAGE_AGENT =
   /filesystem|lvm|drbd|iscsi|raid|zfs|sfex|persist|crypt|nfs|exportfs|nvmet|controld|o2cb|rbd|ceph|gluster|disk|volume|^ebs|-pd-|\.mount$/i;
 
-const isStorage = ({ status: { agent }, flags }: Resource): boolean =>
+export const isStorage = ({ agent, flags }: ResourceStatus): boolean =>
   !flags.fenceDevice && STORAGE_AGENT.test(agent?.type ?? '');
 
 /** The resources that a colocation or an order names: directly, in sets, or by a tag or template. */

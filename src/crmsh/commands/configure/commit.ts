@@ -1,10 +1,9 @@
-import { sectionOf } from '../../../core/cib/sections.ts';
 import { Draft } from '../../../core/crm-language/draft.ts';
 import type { ChangeResult } from '../../../core/crm-language/objects.ts';
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
 import type { Session } from '../../shell/session.ts';
-import { checkSideEffects, confirmDespiteWarning } from '../../shell/side-effects.ts';
+import { confirmChange } from '../../shell/side-effects.ts';
 import { stopBeforeDelete } from '../stop-before-delete.ts';
 import { waitIfRequested } from '../tool.ts';
 
@@ -14,6 +13,8 @@ export async function openDraft(session: Session): Promise<Draft | undefined> {
   const cib = await session.queryCib();
   if (cib === undefined) return undefined;
   session.draft = new Draft(cib);
+  // A plan covers all commits of its script.
+  if (!session.options.plan) session.hasLoadedText = false;
   return session.draft;
 }
 
@@ -61,7 +62,8 @@ export async function commitDraft(
     }
     session.info('committing the configuration despite its errors');
   }
-  if (!(await confirmChange(session, draft, isForced))) return false;
+  const change = { before: draft.original, after: draft.cib, isFromText: session.hasLoadedText };
+  if (!(await confirmChange(session, change, isForced))) return false;
   if (!(await stopBeforeDelete(session, draft))) return false;
   if (!(await sendPatchset(session, patchset, isForced))) return false;
   session.draft = undefined;
@@ -82,23 +84,8 @@ export async function changeConfiguration(
   draft.cib = result.cib;
   const patchset = draft.createPatchset();
   if (patchset === undefined) return true;
-  if (!(await confirmChange(session, draft, isConfirmed))) return false;
+  if (!(await confirmChange(session, { before: cib, after: result.cib }, isConfirmed))) return false;
   return (await sendPatchset(session, patchset, false)) && waitIfRequested(session);
-}
-
-/** Warns of rejected parameters, and of interrupted services that the change does not name. On a terminal, it asks. */
-export async function confirmChange(
-  session: Session,
-  { original: before, cib: after }: Pick<Draft, 'original' | 'cib'>,
-  isForced: boolean,
-): Promise<boolean> {
-  const isSame = (name: 'resources' | 'alerts') => sectionOf(before, name) === sectionOf(after, name);
-  const isValid =
-    (isSame('resources') && isSame('alerts')) ||
-    (await (await import('../../agents/before-write.ts')).checkBeforeWrite(session, { before, after }));
-  const isHarmless = await checkSideEffects(session, { before, after });
-  if (isForced || (isValid && isHarmless)) return true;
-  return confirmDespiteWarning(session, isValid ? 'Continue' : 'Change the parameters anyway');
 }
 
 async function sendPatchset(session: Session, patchset: XmlElement, isForced: boolean): Promise<boolean> {

@@ -48,7 +48,10 @@ An active resource is deleted only with --force. The commit then stops it first,
     summary: 'delete the whole configuration except the nodes; with "nodes", delete them, too',
     hasPlan: true,
     run: (session, { words }) =>
-      editDraft(session, draft => ({ cib: eraseObjects(draft.cib, { nodes: words[1] === 'nodes' }) })),
+      editDraft(session, draft => {
+        session.hasLoadedText = true;
+        return { cib: eraseObjects(draft.cib, { nodes: words[1] === 'nodes' }) };
+      }),
   },
   refresh: {
     usage: '',

@@ -11,6 +11,7 @@ import type { ParsedStatement } from '../../../core/crm-language/parse/parse-con
 import type { SyntaxProblem } from '../../../core/crm-language/parse/statement.ts';
 import { COMMENT, type XmlElement } from '../../../core/xml/element.ts';
 import { parseXml } from '../../../core/xml/parse.ts';
+import { keepAgentNotes } from '../../../planning/risks/keep-notes.ts';
 import { type InputText, readInputFile, readInputStream } from '../../../system/input-file.ts';
 import { withTemporaryFolder } from '../../../system/temporary-folder.ts';
 import { checkChangedAgents } from '../../agents/check.ts';
@@ -34,7 +35,7 @@ export const LOAD_COMMANDS: Readonly<Record<string, Command>> = {
     help: `replace  replace the whole configuration except the nodes
 update   add new objects, replace objects with the same id, keep all others
 push     like replace, but keep properties and defaults that the text does not set
-If the text has an error, nothing is loaded.`,
+If the text has an error, nothing is loaded. The present notes of agents stay, such as the name of the last primary.`,
     run: (session, { words }) => loadSource(session, words.slice(1)),
     complete: (_, words) =>
       words.length === 1 ? ['xml', ...LOAD_METHODS] : words.at(-1) === 'xml' ? LOAD_METHODS : [],
@@ -77,6 +78,14 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   if (deletesAll && !(await session.confirm(`${name} is empty. Delete all objects`)))
     return session.error(`${name} is empty; "configure erase" deletes the configuration`);
   const problems = await loadText(session, draft, { text, isXml, method: method ?? 'update' });
+  if (problems.length === 0) {
+    const { cib, kept } = keepAgentNotes(draft.original, draft.cib);
+    draft.cib = cib;
+    if (kept.length > 0)
+      session.warn(
+        `these notes of agents differ from ${name}, and stay: ${kept.join(', ')}; "configure edit" changes them`,
+      );
+  }
   return reportProblems(session, problems, name);
 }
 
@@ -105,6 +114,7 @@ async function loadText(
   { text, isXml, method }: { readonly text: string; readonly isXml: boolean; readonly method: LoadMethod },
 ): Promise<readonly SyntaxProblem[]> {
   const before = draft.cib;
+  session.hasLoadedText = true;
   const problems =
     isXml || text.trimStart().startsWith('<')
       ? loadXml(draft, text, method)

@@ -1,47 +1,23 @@
 /** `rsctest` and `validate-all`: run the agents of resources in the draft, without the cluster. */
-import { join } from 'node:path';
+
 import { getMemberIds, isResource, listObjects } from '../../../core/crm-language/objects.ts';
-import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { NODE_FOLDER_VARIABLE } from '../../../core/model/node-paths.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
 import type { ClusterStatus, ResourceStatus } from '../../../core/status/cluster-status.ts';
 import { readParameters } from '../../../core/status/configuration/attribute-sets.ts';
 import { readClusterStatus } from '../../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../../core/xml/element.ts';
-import { formatXml } from '../../../core/xml/format.ts';
-import { getName, getTimeout, listPrimitives, type Primitive } from '../../../planning/agents/primitives.ts';
+import { listPrimitives, type Primitive } from '../../../planning/agents/primitives.ts';
 import { hostTime } from '../../../system/clock.ts';
-import { findCommandFolder } from '../../../system/project-folder.ts';
-import { type HostResult, quoteForShell } from '../../../system/ssh/host-command.ts';
 import { getConfiguredId, getPrimitives } from '../../../tools/resource/context.ts';
-import { type ClusterHost, selectHosts } from '../../hosts/cluster-hosts.ts';
-import { runOnHost } from '../../hosts/run-on-hosts.ts';
+import { type Action, formatOutput, runAction, THIS_HOST, type Trial } from '../../agents/run-action.ts';
+import { selectHosts } from '../../hosts/cluster-hosts.ts';
 import type { Session } from '../../shell/session.ts';
 import { validateParameters } from '../agents.ts';
 import { openDraft } from './commit.ts';
 
-interface Trial {
-  readonly session: Session;
-  readonly cib: XmlElement;
-  readonly host: ClusterHost;
-}
-
-const THIS_HOST: ClusterHost = { name: 'this host' };
-const ACTION_OPTIONS = {
-  start: '--force-start',
-  monitor: '--force-check',
-  stop: '--force-stop',
-  'validate-all': '--validate',
-};
-type Action = keyof typeof ACTION_OPTIONS;
-/** Time for ssh and `crm_resource`, in addition to the timeout of the action. */
-const MARGIN_SECONDS = 30;
-
 const listInstances = (status: ClusterStatus, id: string): readonly ResourceStatus[] =>
   status.resources.flatMap(getPrimitives).filter(instance => getConfiguredId(instance) === id);
-
-export const runValidation = (session: Session, cib: XmlElement, primitive: Primitive): Promise<HostResult> =>
-  runAction({ session, cib, host: THIS_HOST }, primitive, 'validate-all');
 
 export function validateResource(session: Session, cib: XmlElement, primitive: Primitive): Promise<boolean> {
   if (primitive.agent.standard !== 'stonith')
@@ -128,21 +104,4 @@ async function reportAction(trial: Trial, primitive: Primitive, action: Action):
   if (result.status !== OCF.ok) return trial.session.error(`${subject} failed:\n${formatOutput(result)}`);
   trial.session.writeLine(`${subject}: ok`);
   return true;
-}
-
-export const formatOutput = ({ output, errors }: HostResult): string => `${output}${errors}`.trim();
-
-/** The draft is the standard input, so that no password appears in a list of processes. */
-function runAction({ session, cib, host }: Trial, primitive: Primitive, action: Action): Promise<HostResult> {
-  const program = host.host === undefined ? join(findCommandFolder(), 'crm_resource') : 'crm_resource';
-  const timeout = getTimeout(
-    primitive,
-    primitive.operations.find(operation => getName(operation) === action),
-  );
-  const words = [program, ACTION_OPTIONS[action], `--resource=${primitive.id}`, `--timeout=${timeout}`];
-  return runOnHost(session, host, {
-    script: `CIB_shadow= CIB_file=- ${words.map(quoteForShell).join(' ')}`,
-    input: formatXml(cib),
-    timeoutSeconds: parseIntervalOrZero(timeout) / 1000 + MARGIN_SECONDS,
-  });
 }

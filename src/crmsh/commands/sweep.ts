@@ -1,0 +1,32 @@
+/** `sweep`: the inactive resources after the loss of each node, or of each pair of nodes. */
+
+import { formatList } from '../../core/base/text.ts';
+import { simulateNodeLosses } from '../../core/rehearsal/node-loss.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import { assumeStarted, hasNodeStates, simulateServiceLosses } from '../../planning/paper-start.ts';
+import { hostTime } from '../../system/clock.ts';
+import type { Session } from '../shell/session.ts';
+
+/** A configuration without a status is that of a pipeline, which reads the exit status. */
+export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pair'): boolean {
+  const input = { cib, ...hostTime() };
+  const losses = hasNodeStates(cib)
+    ? simulateNodeLosses(input, lost)
+    : simulateServiceLosses(assumeStarted(input), lost);
+  for (const { nodes, inactive, obstacles = [] } of losses) {
+    session.writeLine(
+      `without ${nodes.join(' and ')}: ${inactive.length === 0 ? 'all run' : `${inactive.join(', ')} down`}`,
+    );
+    for (const obstacle of obstacles) session.writeLine(`  * ${obstacle}`);
+  }
+  if (losses.length === 0)
+    return session.error(
+      `nothing was simulated: too few nodes are ${hasNodeStates(cib) ? 'online' : 'configured; add a line "node NAME" for each'}`,
+    );
+  const down = [...new Set(losses.flatMap(({ inactive }) => inactive))];
+  return (
+    hasNodeStates(cib) ||
+    down.length === 0 ||
+    session.error(`${formatList(down)} would not survive each loss`)
+  );
+}

@@ -1,0 +1,63 @@
+/** The risks of the draft. They stand above everything else. */
+
+import type { ReactNode } from 'react';
+import { formatNames } from '../../planning/names.ts';
+import type { Plan } from '../../planning/plan.ts';
+import { dropIntended, repeatAsWarnings } from '../../planning/risks/risk.ts';
+import type { Draft } from '../data/draft.ts';
+import { Sheet } from '../parts/controls.tsx';
+import { StateSymbol } from '../parts/symbols.tsx';
+import { count } from '../parts/text.tsx';
+
+const MAX_SHOWN = 20;
+
+/** The risks other than interruptions, which the forecast does not show. */
+export function listDangers({ origin }: Draft, plan: Plan | undefined): readonly string[] {
+  if (plan === undefined) return [];
+  const risks = dropIntended(plan.risks, origin?.steps ?? []).filter(({ kind }) => kind !== 'interruption');
+  return [...new Set([...(origin?.warnings ?? []), ...risks.map(({ message }) => message)])];
+}
+
+/** The server repeats the risks among the warnings. */
+export const listOtherWarnings = (plan: Plan | undefined): Plan['warnings'] =>
+  plan?.warnings.filter(
+    ({ message }) => !repeatAsWarnings(plan.risks).some(risk => risk.message === message),
+  ) ?? [];
+
+/** An id at the beginning keeps its spelling. */
+const toSentence = (text: string): string =>
+  text
+    .replace(
+      /^(?:this|the|constraint|with|without|if) /,
+      word => word.charAt(0).toUpperCase() + word.slice(1),
+    )
+    .replace(/\.?$/, '.');
+
+export function Risks({
+  plan,
+  dangers,
+}: {
+  readonly plan: Plan;
+  readonly dangers: readonly string[];
+}): ReactNode {
+  const interrupted = formatNames(plan.interruptions.map(({ resource }) => resource));
+  return (
+    <Sheet title="Risks">
+      <ul className="problems">
+        {dangers.slice(0, MAX_SHOWN).map(text => (
+          <li key={text} className="failed">
+            <StateSymbol name="failed" />
+            <strong>{toSentence(text)}</strong>
+          </li>
+        ))}
+        {dangers.length > MAX_SHOWN && <li>And {count(dangers.length - MAX_SHOWN, 'further risk')}.</li>}
+        {interrupted !== '' && (
+          <li>
+            <StateSymbol name="attention" />
+            <strong>This interrupts {interrupted}.</strong>
+          </li>
+        )}
+      </ul>
+    </Sheet>
+  );
+}

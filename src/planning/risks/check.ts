@@ -1,0 +1,64 @@
+/** The one check that each change of the shell, the page and the API passes. Only a host can add the rejections of its agents. */
+
+import type { Interruption } from '../../core/rehearsal/interruptions.ts';
+import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { formatBoothCommands } from '../../core/status/booth.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { findTickets } from '../../core/status/tickets.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import { getConfiguration } from '../change.ts';
+import type { Step, Verb } from '../steps.ts';
+import { compareConfigurations } from './comparison.ts';
+import { listLostProtections } from './protections.ts';
+import { dropIntended, type Risk } from './risk.ts';
+import { listEndedStates, listRewoundNotes } from './state.ts';
+
+interface Circumstances {
+  readonly steps?: readonly Step[] | undefined;
+  readonly interruptions: readonly Interruption[];
+}
+
+/** Those that endanger data come first. */
+export function listRisks(
+  input: ScheduleInput,
+  changed: XmlElement,
+  { steps = [], interruptions }: Circumstances,
+): readonly Risk[] {
+  const risks = [...listGrants(input, changed, steps)];
+  if (getConfiguration(input.cib) !== getConfiguration(changed)) {
+    const comparison = compareConfigurations(input, changed);
+    risks.push(
+      ...listLostProtections(comparison),
+      ...listRewoundNotes(comparison),
+      ...listEndedStates(comparison),
+    );
+  }
+  for (const { resource, durationMs } of interruptions)
+    risks.push({
+      kind: 'interruption',
+      object: resource,
+      message: `this ${durationMs === null ? 'stops' : 'interrupts'} ${resource}`,
+    });
+  return dropIntended([...new Map(risks.map(risk => [risk.message, risk])).values()], steps);
+}
+
+/** Tickets and confirmations for which the cluster has only the word of the administrator. A step goes through booth, if there is one. */
+function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly Step[]): readonly Risk[] {
+  const listGranted = (cib: XmlElement) => findTickets(cib).flatMap(({ id, granted }) => (granted ? id : []));
+  const listSubjects = (verb: Verb) => steps.flatMap(step => (step.verb === verb ? step.subject : []));
+  const findBoothOf = (ticket: string) => formatBoothCommands(readClusterStatus(input), ticket);
+  const tickets = [...listGranted(changed), ...listSubjects('grant').filter(ticket => !findBoothOf(ticket))];
+  const grants = tickets
+    .filter(ticket => !listGranted(input.cib).includes(ticket))
+    .map(ticket => {
+      const booth = findBoothOf(ticket);
+      const advice = booth ? `; "${booth.grant}" checks that` : '';
+      return { object: ticket, message: `${formatDataRisk({ kind: 'ticket', ticket })}${advice}` };
+    });
+  const confirmations = listSubjects('confirm').map(node => ({
+    object: node,
+    message: formatDataRisk({ kind: 'confirmation', node }),
+  }));
+  return [...grants, ...confirmations].map(risk => ({ kind: 'protection', ...risk }));
+}

@@ -1,0 +1,38 @@
+/** Two configurations, as the checks of a change read them. */
+
+import { indexResources, listPrimitiveIds } from '../../core/health/ties.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { child, element, walk, withChildren, type XmlElement } from '../../core/xml/element.ts';
+import { getConfiguration } from '../change.ts';
+import { type ChangedObject, listChangedObjects } from '../intents.ts';
+
+export interface Comparison {
+  /** Without nodes' states and operation histories, which take most of the time to read. */
+  readonly before: ClusterStatus;
+  readonly after: ClusterStatus;
+  readonly objects: readonly ChangedObject[];
+  /** Whether an agent has ever run. */
+  readonly isInUse: boolean;
+  /** Whether a resource, or one of its members, is still configured. */
+  readonly remains: (resource: string) => boolean;
+}
+
+export function hasHistory(cib: XmlElement): boolean {
+  for (const { name } of walk(child(cib, 'status') ?? cib)) if (name === 'lrm_rsc_op') return true;
+  return false;
+}
+
+export function compareConfigurations({ cib, now }: ScheduleInput, changed: XmlElement): Comparison {
+  const read = (document: XmlElement) =>
+    readClusterStatus({ cib: withChildren(document, [getConfiguration(document), element('status')]), now });
+  const [before, after] = [read(cib), read(changed)];
+  return {
+    before,
+    after,
+    objects: listChangedObjects(cib, changed),
+    isInUse: hasHistory(cib),
+    remains: resource => listPrimitiveIds(before, resource).some(id => indexResources(after).has(id)),
+  };
+}

@@ -1,0 +1,130 @@
+/** The protections of data that a change removes. A protection that only changes its form, from a constraint to a group, stays. */
+
+import { getContentKey } from '../../core/crm-language/edit/assign-ids.ts';
+import type { CrmObject } from '../../core/crm-language/objects.ts';
+import type { Part } from '../../core/health/ties.ts';
+import {
+  findTicketDependents,
+  getPrimitiveId,
+  indexResources,
+  listTies,
+  type Tie,
+  traceDependents,
+} from '../../core/health/ties.ts';
+import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
+import { findDataRisk, isStorage } from '../../core/scheduler/explain/data-risks.ts';
+import { schedule } from '../../core/scheduler/schedule.ts';
+import type { ClusterOptions, ClusterStatus } from '../../core/status/cluster-status.ts';
+import { attribute, idOf } from '../../core/xml/element.ts';
+import { listReferences } from '../details.ts';
+import { formatNames } from '../names.ts';
+import type { Comparison } from './comparison.ts';
+import type { Risk } from './risk.ts';
+
+type Loss = Omit<Risk, 'kind'>;
+
+export const listLostProtections = (comparison: Comparison): readonly Risk[] =>
+  [
+    ...listLostTickets(comparison),
+    ...listLostTies(comparison, 'colocation'),
+    ...listLostTies(comparison, 'order'),
+    ...listLostLocations(comparison),
+    ...listUnsafeOptions(comparison),
+  ].map(loss => ({ kind: 'protection', ...loss }));
+
+function listLostTickets({ before, after, objects, remains }: Comparison): readonly Loss[] {
+  const freed = [...findTicketDependents(before)].flatMap(([ticket, parts]) => {
+    const lost = [...parts].filter(part => !findTicketDependents(after).get(ticket)?.has(part));
+    const ids = [...new Set(lost.map(getPrimitiveId))].filter(remains);
+    const sources = listTies(before).flatMap(({ kind, required, source }) =>
+      kind === 'ticket' && required === ticket ? (idOf(source) ?? []) : [],
+    );
+    const message = `${formatNames(ids)} would no longer need ticket ${ticket} (constraint ${formatNames([...new Set(sources)])}), and can then run at two sites`;
+    return ids.length === 0 ? [] : { object: sources[0] ?? ticket, message };
+  });
+  const isFreezing = ({ element }: CrmObject) => attribute(element, 'loss-policy') === 'freeze';
+  const frozen = objects
+    .filter(change => change.before && change.after && !isFreezing(change.before) && isFreezing(change.after))
+    .map(({ id }) => ({
+      object: id,
+      message: `with loss-policy=freeze, the services of ${id} continue without the ticket, and can run at two sites`,
+    }));
+  return [...freed, ...frozen];
+}
+
+/** A colocation keeps two resources together, whichever of them depends on the other. */
+function selectTies(status: ClusterStatus, kind: Tie['kind']): readonly Tie[] {
+  const ties = listTies(status).filter(tie => tie.kind === kind);
+  return kind === 'order'
+    ? ties
+    : ties.flatMap(tie => [tie, { ...tie, dependent: tie.required, required: tie.dependent }]);
+}
+
+/** Resources that a group or a constraint has tied to a storage or a primary, and that nothing ties to it afterwards. */
+function listLostTies({ before, after, remains }: Comparison, kind: Tie['kind']): readonly Loss[] {
+  const newTies = selectTies(after, kind);
+  const getKey = ({ dependent, required }: Tie): string => `${dependent} ${required}`;
+  const keys = new Set(newTies.map(getKey));
+  const traceAfter = traceDependents(newTies);
+  const hasData = (part: Part): boolean => {
+    const resource = indexResources(before).get(part);
+    return resource === undefined ? part !== getPrimitiveId(part) : isStorage(resource);
+  };
+  return [...Map.groupBy(selectTies(before, kind), ({ source }) => source)]
+    .filter(([, ties]) => !ties.every(tie => keys.has(getKey(tie))))
+    .flatMap(([source, ties]) =>
+      [...new Set(ties.map(({ required }) => required))].filter(hasData).flatMap(data => {
+        const [object, id, kept] = [idOf(source) ?? '', getPrimitiveId(data), traceAfter([data])];
+        const lost = [...traceDependents(ties)([data])].filter(part => !kept.has(part));
+        const ids = [...new Set(lost.map(getPrimitiveId))].filter(remains);
+        const danger =
+          id === data
+            ? `the storage ${id}; without that, a service can run without its data, or damage it`
+            : `the primary of ${id}; without that, a service can use a replica instead`;
+        return ids.length === 0
+          ? []
+          : { object, message: `${object} would no longer tie ${formatNames(ids)} to ${danger}` };
+      }),
+    );
+}
+
+/** Rules on the connectivity, and the constraint of DRBD. */
+function listLostLocations({ before, objects, remains }: Comparison): readonly Loss[] {
+  const added = new Set(
+    objects.flatMap(({ after }) => (after?.kind === 'location' ? getContentKey(after.element) : [])),
+  );
+  const lost = objects
+    .flatMap(change => (change.before?.kind === 'location' ? change.before : []))
+    .filter(({ id, element }) => !id.startsWith('cli-') && !added.has(getContentKey(element)))
+    .filter(location => listReferences(location).length === 0 || listReferences(location).some(remains));
+  if (lost.length === 0) return [];
+  const { cluster } = schedule({ cib: before.cib, now: before.now });
+  return lost.flatMap(({ id }) => {
+    const risk = findDataRisk(cluster, { kind: 'delete-constraint', constraint: id });
+    return risk === undefined ? [] : { object: id, message: formatDataRisk(risk) };
+  });
+}
+
+const SAFE_OPTIONS: readonly (Loss & { readonly isSafe: (options: ClusterOptions) => boolean })[] = [
+  {
+    object: 'fencing-enabled',
+    isSafe: options => options.fencingEnabled,
+    message: formatDataRisk({ kind: 'fencing' }),
+  },
+  {
+    object: 'startup-fencing',
+    isSafe: options => options.startupFencing || !options.fencingEnabled,
+    message: 'without startup-fencing, the services of a node that does not answer can run twice',
+  },
+  {
+    object: 'no-quorum-policy',
+    isSafe: options => options.noQuorumPolicy !== 'ignore',
+    message: 'with no-quorum-policy=ignore, both sides of a broken network can run the services',
+  },
+];
+
+/** The defaults of a new cluster protect nothing yet. */
+const listUnsafeOptions = ({ before, after, isInUse }: Comparison): readonly Loss[] =>
+  SAFE_OPTIONS.flatMap(({ isSafe, ...loss }) =>
+    (isInUse || before.options.haveFencing) && isSafe(before.options) && !isSafe(after.options) ? loss : [],
+  );
