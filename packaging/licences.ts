@@ -29,12 +29,24 @@ export function formatOtherLicences(folders: readonly string[]): string {
   return [nodeFolder, ...[...new Set(folders)].sort()].map(formatLicence).join('\n');
 }
 
+interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly license?: string;
+  readonly author?: string | { readonly name: string };
+}
+
+/** Some packages only name the MIT licence, which requires its text in each copy. */
 function formatLicence(folder: string): string {
   const read = (name: string): string => readFileSync(join(ROOT, folder, name), 'utf8');
-  const { name, version, license } = JSON.parse(read('package.json')) as Readonly<Record<string, string>>;
+  const { name, version, license, author } = JSON.parse(read('package.json')) as Manifest;
   const texts = readdirSync(join(ROOT, folder))
     .filter(file => LICENCE_FILE.test(file))
     .map(file => `${read(file).replaceAll('\r\n', '\n').trim()}\n`);
-  if (texts.length === 0 && license === undefined) throw new Error(`${folder} has no licence`);
+  if (texts.length === 0) {
+    if (license !== 'MIT' || author === undefined) throw new Error(`${folder} has no licence text`);
+    const terms = readFileSync(join(import.meta.dirname, 'mit-licence.txt'), 'utf8');
+    texts.push(`Copyright (c) ${typeof author === 'string' ? author : author.name}\n\n${terms}`);
+  }
   return [`==== ${name} ${version} (${license ?? 'see the text'}) ====\n`, ...texts].join('\n');
 }
