@@ -30,6 +30,13 @@ export function parsePattern(source: string): Pattern | undefined {
   return cache.get(source);
 }
 
+/** Completes a sentence about an expression that `parsePattern` refuses. */
+export function findPatternProblem(source: string): string | undefined {
+  if (source.length > MAX_LENGTH) return `has ${source.length} characters; the limit is ${MAX_LENGTH}`;
+  if (parsePattern(source) !== undefined) return undefined;
+  return 'is no valid regular expression, has a back-reference, or repeats a group too often';
+}
+
 function compile(source: string): Pattern | undefined {
   const translated = new Translator(source).translate();
   if (translated === undefined) return undefined;

@@ -96,3 +96,29 @@ test('a statement does not read the objects that it is not connected with', () =
   }
   assert.equal(reads, 0);
 });
+
+test('a pattern that the cluster would ignore is an error', () => {
+  assert.match(
+    listMessages(`location ban /${'a'.repeat(1001)}/ rule -inf: defined x`),
+    /has 1001 characters; the limit is 1000/,
+  );
+  assert.match(listMessages('location ban /!(a/ rule -inf: defined x'), /no valid regular expression/);
+  assert.match(listMessages('fencing_topology pattern:(n a'), /no valid regular expression/);
+  assert.equal(listMessages(`location ban /!${'a'.repeat(1000)}/ rule -inf: defined x`), '');
+});
+
+test('a stored invalid pattern fails verify, and blocks no other commit', () => {
+  const stored = new Draft(emptyCib());
+  stored.load('location ban /(a/ rule -inf: defined x', 'update');
+  const draft = new Draft(stored.cib);
+  draft.load('primitive a Dummy', 'update');
+  assert.deepEqual(draft.check({ isCommit: true }), []);
+  assert.partialDeepStrictEqual(draft.check({ isCommit: false }), [{ severity: 'error', object: 'ban' }]);
+});
+
+test('a log gets 50 errors and a hint', () => {
+  const problems = new Draft(emptyCib()).load('Dec 28 node1 started\n'.repeat(5000), 'update');
+  assert.equal(problems.length, 51);
+  assert.equal(problems.at(-1).line, 51);
+  assert.match(problems.at(-1).message, /more than 50 errors/);
+});

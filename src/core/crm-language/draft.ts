@@ -2,6 +2,7 @@ import { createPatchset } from '../cib/patchset/create.ts';
 import { isEqualTree } from '../xml/edit.ts';
 import type { XmlElement } from '../xml/element.ts';
 import { checkOptions } from './check-options.ts';
+import { checkPatterns } from './check-patterns.ts';
 import { checkReferences, type Finding } from './check-references.ts';
 import { findContradictions } from './contradictions.ts';
 import { applyToTable, type LoadMethod } from './edit/apply-statements.ts';
@@ -103,9 +104,14 @@ export class Draft {
   check({ isCommit }: { readonly isCommit: boolean }): readonly Finding[] {
     const objects = listObjects(this.cib);
     const findings = [...checkReferences(this.cib), ...checkOptions(objects), ...findContradictions(objects)];
-    if (!isCommit) return findings;
-    const changedIds = new Set(this.listChangedObjects().map(object => object.id));
-    return findings.filter(finding => finding.severity === 'error' || changedIds.has(finding.object));
+    if (!isCommit) return [...findings, ...checkPatterns(objects)];
+    const changed = this.listChangedObjects();
+    const changedIds = new Set(changed.map(object => object.id));
+    return [
+      ...findings.filter(finding => finding.severity === 'error' || changedIds.has(finding.object)),
+      // An earlier release has accepted such a pattern, which must not block other changes.
+      ...checkPatterns(changed),
+    ];
   }
 
   /** New and changed objects. */

@@ -67,6 +67,9 @@ const PARSERS: Readonly<Record<string, StatementParser>> = {
 
 export const STATEMENT_KEYWORDS: readonly string[] = Object.keys(PARSERS);
 
+/** A text with more is most likely no configuration, but a log for example. */
+const MAX_PROBLEMS = 50;
+
 /** Parses a text in crm syntax. An invalid statement becomes a problem and does not affect the others. */
 export function parseConfiguration(text: string, context: ParseContext): ParseResult {
   const split = splitStatements(text);
@@ -76,8 +79,12 @@ export function parseConfiguration(text: string, context: ParseContext): ParseRe
     const result = parseStatement(statement, context);
     if ('problem' in result) problems.push(result.problem);
     else parsedStatements.push(result);
+    if (problems.length - split.problems.length > MAX_PROBLEMS) break;
   }
   problems.sort((left, right) => left.line - right.line);
+  const [omitted] = problems.splice(MAX_PROBLEMS);
+  const message = `more than ${MAX_PROBLEMS} errors, so the rest is not checked; is this text in crm syntax?`;
+  if (omitted !== undefined) problems.push({ line: omitted.line, message });
   return { statements: parsedStatements, problems };
 }
 
