@@ -56,3 +56,25 @@ test('a damaged file is refused with the line of the error', async context => {
   assert.ok(!opened.ok);
   assert.match(opened.message, /cib\.xml is not a CIB: line \d/);
 });
+
+test('a file has the limits of a cluster, and stays unchanged beyond them', async context => {
+  const path = join(createFolder(context), 'cib.xml');
+  const text = CIB.replace('<resources/>', '<nodes/><resources/>');
+  writeFileSync(path, text);
+  const { connection } = await openConnection({
+    environment: { CIB_file: path },
+    name: 'test',
+    loadWriteContext: async () => ({ validate: () => [] }),
+  });
+  const addNode = attributes =>
+    connection.request({
+      kind: 'cib',
+      operation: 'create',
+      section: 'nodes',
+      input: element('node', { id: '1', ...attributes }),
+    });
+  assert.match((await addNode({ uname: 'n'.repeat(256) })).message, /has 256 characters; the limit is 255/);
+  assert.match((await addNode({ description: 'x'.repeat(32 * 2 ** 20) })).message, /the limit is 33554432/);
+  assert.equal(readFileSync(path, 'utf8'), text);
+  assert.deepEqual(await addNode({ uname: 'n'.repeat(255) }), { ok: true });
+});

@@ -6,11 +6,12 @@ import { statSync } from 'node:fs';
 import { type Instant, instant } from '../core/base/time.ts';
 import type { CibUser } from '../core/cib/access/permissions.ts';
 import type { WriteContext } from '../core/cib/finalize-change.ts';
+import { findExceededLimit } from '../core/cib/limits.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import type { CibRequest, ClientReply } from '../core/messages/client.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
-import { findDepthProblem, findUnprintable } from '../core/xml/printable.ts';
+import { findUnprintable } from '../core/xml/printable.ts';
 import { readXmlFile, writeCibFile } from '../system/input-file.ts';
 import type { Connection } from './connection.ts';
 
@@ -82,7 +83,7 @@ export class FileConnection implements Connection {
     const outcome = performCall(this.#cib, request, writeContext, caller);
     if (!outcome.ok) return outcome;
     if (outcome.cib !== this.#cib) {
-      const message = findDepthProblem(this.#cib, outcome.cib);
+      const message = findExceededLimit(this.#cib, outcome.cib);
       if (message !== undefined) return { ok: false, refusal: 'invalid', message };
       this.#write(outcome.cib);
     }

@@ -4,7 +4,7 @@ import { PAGES, readFile } from './pages.ts';
 
 /** The file in `src` and the constant for each row of the table. */
 const CONSTANTS = {
-  'characters of the CIB, with the status': 'core/daemons/cib-manager/writes/check-write.ts MAX_CIB_LENGTH',
+  'characters of the CIB, with the status': 'core/cib/limits.ts MAX_CIB_LENGTH',
   'characters of one request': 'core/messages/client.ts MAX_REQUEST_LENGTH',
   'bytes of an input file, also after decompression': 'core/base/encoding.ts MAX_INPUT_BYTES',
   'levels of nested elements in the CIB': 'core/xml/printable.ts MAX_LEVELS',

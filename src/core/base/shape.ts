@@ -170,7 +170,7 @@ const TEXT_CHECK = (value: unknown): string | undefined => {
 export const text = <T extends string>(): Shape<T> => ({ check: TEXT_CHECK });
 export const TEXT = text();
 
-const MAX_NAME_LENGTH = 255;
+export const MAX_NAME_LENGTH = 255;
 
 /** The name of a node: a text without white space. */
 export const name = <T extends string>(): Shape<T> => ({

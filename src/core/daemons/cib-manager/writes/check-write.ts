@@ -3,12 +3,8 @@
  * stop all of them at once.
  */
 import type { CibFailure, CibOutcome } from '../../../cib/call.ts';
+import { findExceededLimit } from '../../../cib/limits.ts';
 import type { XmlElement } from '../../../xml/element.ts';
-import { estimateLength } from '../../../xml/length.ts';
-import { findDepthProblem } from '../../../xml/printable.ts';
-
-/** Each node needs some seconds to process a CIB of this length: to validate, send, save and schedule it. */
-const MAX_CIB_LENGTH = 32 * 1024 * 1024;
 
 type CheckedWrite = { readonly ok: true; readonly outcome: CibOutcome } | CibFailure;
 
@@ -21,12 +17,8 @@ export function checkWrite(before: XmlElement, perform: () => CibOutcome): Check
     return { ok: false, refusal: 'failed', message: `The change was not made: ${describeError(error)}` };
   }
   if (!outcome.ok || outcome.cib === before) return { ok: true, outcome };
-  const problem = findDepthProblem(before, outcome.cib);
-  if (problem !== undefined) return { ok: false, refusal: 'invalid', message: problem };
-  const length = estimateLength(outcome.cib);
-  if (length <= MAX_CIB_LENGTH || length <= estimateLength(before)) return { ok: true, outcome };
-  const message = `The CIB would have ${length} characters; the limit is ${MAX_CIB_LENGTH}`;
-  return { ok: false, refusal: 'invalid', message };
+  const message = findExceededLimit(before, outcome.cib);
+  return message === undefined ? { ok: true, outcome } : { ok: false, refusal: 'invalid', message };
 }
 
 /** The message of an exception and the place of its cause, in one line. */
