@@ -15,18 +15,29 @@ export type XmlParse =
 /**
  * Parses a document. Comments inside the root are kept; processing instructions, the document type and text of only
  * white space are dropped. The `line` of an element is the one in which its start tag ends.
+ *
+ * `keepsSource` is faster, for a process that reads few documents: each value may keep the whole source in memory.
  */
-export function parseXml(source: string): XmlParse {
+export function parseXml(source: string, { keepsSource = false } = {}): XmlParse {
   try {
-    return { ok: true, root: readDocument(new Reader(source)) };
+    return { ok: true, root: readDocument(new Reader(source), keepsSource ? keepText : copyText) };
   } catch (problem) {
     if (!(problem instanceof XmlSyntaxError)) throw problem;
     return { ok: false, line: problem.line, message: problem.message };
   }
 }
 
+/** In V8, a part of a string with this length is only a reference to the whole string. */
+const MIN_SLICE_LENGTH = 13;
+
+const keepText = (text: string): string => text;
+const copyText = (text: string): string =>
+  text.length < MIN_SLICE_LENGTH ? text : [text.slice(0, 1), text.slice(1)].join('');
+
 interface ParseState {
   readonly reader: Reader;
+  /** Applied to each text that enters the tree. */
+  readonly detach: (text: string) => string;
   /** Stack of complete elements whose parents are still open; the children of the innermost parent are on top. */
   readonly elements: XmlElement[];
   /** Attribute values of the current tag. */
@@ -47,12 +58,13 @@ const EXCLAMATION = 33;
 const QUESTION = 63;
 const NO_CHILDREN: readonly XmlElement[] = [];
 
-function readDocument(reader: Reader): XmlElement {
+function readDocument(reader: Reader, detach: ParseState['detach']): XmlElement {
   skipMisc(reader, 'before');
   if (reader.source.charCodeAt(reader.position) !== LESS) reader.fail('no element found');
   limitTagCache();
   const root = readElement({
     reader,
+    detach,
     elements: [],
     values: [],
     predictor: { predictedTag: undefined },
@@ -92,7 +104,7 @@ function readElement(state: ParseState): XmlElement {
   const children = elements.splice(firstChildIndex);
   return text === '' || text.trim() === ''
     ? { name, attributes, children, line }
-    : { name, attributes, children, text, line };
+    : { name, attributes, children, text: state.detach(text), line };
 }
 
 /** Reads `<` and the tag name. */
@@ -135,7 +147,7 @@ function readAttributes(state: ParseState, initialShape: AttributeShape): readon
     }
   }
   const attributes = shape.template.slice();
-  for (let i = 0; i < count; i += 1) attributes[i * 2 + 1] = values[i] as string;
+  for (let i = 0; i < count; i += 1) attributes[i * 2 + 1] = state.detach(values[i] as string);
   return attributes;
 }
 
@@ -195,7 +207,13 @@ function readSpecial(state: ParseState): string {
   const { reader, elements } = state;
   if (reader.startsWith('<!--')) {
     const line = reader.line();
-    elements.push({ name: COMMENT, attributes: [], children: [], text: readComment(reader), line });
+    elements.push({
+      name: COMMENT,
+      attributes: [],
+      children: [],
+      text: state.detach(readComment(reader)),
+      line,
+    });
   } else if (reader.startsWith('<![CDATA[')) {
     reader.position += 9;
     const text = reader.readUntil(']]>', 'a CDATA section');
