@@ -100,12 +100,24 @@ test('a command for another CIB does not reach pacemakerd', { skip }, () =>
   ),
 );
 
-test('a command is not repeated if pacemakerd ends while it runs', { skip }, async () => {
+async function runWithCutReply(reply: string): Promise<Run> {
   const server = createServer({ allowHalfOpen: true }, socket =>
-    socket.resume().on('end', () => socket.end('started\noutput 10\nhalf')),
+    socket.resume().on('end', () => socket.end(reply)),
   );
   await once(server.listen(path), 'listening');
-  const result = await runClient(['-B']).finally(() => server.close());
-  const error = 'cibadmin: Error performing operation: Transport endpoint is not connected\n';
-  assert.deepEqual(result, { output: 'half', error, status: 102 });
+  return runClient(['-x', 'file']).finally(() => server.close());
+}
+
+test('a command that has begun a write is not repeated if pacemakerd ends', { skip }, async () => {
+  for (const reply of ['started\n', 'started\noutput 10\nhalf', 'started\nexit 1']) {
+    const { error, ...result } = await runWithCutReply(reply);
+    assert.deepEqual(result, { output: '', status: 102 });
+    assert.match(error, /^cibadmin: Error performing operation: Transport .* may have been applied/);
+  }
+});
+
+test('a repeatable command runs again if pacemakerd ends, and its first output is dropped', {
+  skip,
+}, async () => {
+  assert.deepEqual(await runWithCutReply('started\nrepeat 0\noutput 2\nokoutput 10\nhalf'), LAUNCHED);
 });

@@ -2,7 +2,7 @@
  * Runs a command in pacemakerd, because most commands take less time than the start of any interpreter. In a package, the
  * commands that agents call often are links to this program. If pacemakerd does not run the command, `launch` in the same
  * folder starts Node.js for it. src/host/ipc/command-listener.ts describes the protocol. command-client.ts compiles
- * this file, and defines SOCKET_PATH and PROTOCOL_VERSION.
+ * this file, and defines SOCKET_PATH, PROTOCOL_VERSION and UNKNOWN_OUTCOME.
  */
 #include <errno.h>
 #include <fcntl.h>
@@ -27,6 +27,8 @@ static const char *const CIB_VARIABLES[] = {
 static const char *const AGENT_VARIABLES[] = {
     "OCF_RESKEY_CRM_meta_on_node", "OCF_RESKEY_CRM_meta_container_attribute_target",
     "OCF_RESKEY_CRM_meta_physical_host", "OCF_RESOURCE_INSTANCE", "OCF_ROOT", NULL};
+
+static const char REPEATABLE[] = "started\nrepeat ";
 
 static const char *command;
 
@@ -54,15 +56,14 @@ static bool uses_other_cib(void) {
   return false;
 }
 
-/* Returns NULL if pacemakerd does not run. */
-static FILE *connect_to_daemon(void) {
+/* Returns -1 if pacemakerd does not run. */
+static int connect_to_daemon(void) {
   const struct sockaddr_un address = {AF_UNIX, SOCKET_PATH};
   int first = socket(AF_UNIX, SOCK_STREAM, 0);
   /* The socket must not take the place of a standard stream that the caller has closed. */
   int connection = fcntl(first, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
   close(first);
-  if (connect(connection, (const struct sockaddr *)&address, sizeof address) != 0) return NULL;
-  return fdopen(connection, "r");
+  return connect(connection, (const struct sockaddr *)&address, sizeof address) == 0 ? connection : -1;
 }
 
 static bool send_request(int connection, int count, char **arguments) {
@@ -85,26 +86,29 @@ static bool send_request(int connection, int count, char **arguments) {
   return shutdown(connection, SHUT_WR) == 0;
 }
 
-static bool has_started(FILE *reply) {
-  char line[16];
-  return fgets(line, sizeof line, reply) && strcmp(line, "started\n") == 0;
-}
-
-static void copy_text(FILE *reply, int file, size_t length) {
-  char buffer[65536];
-  for (size_t count; (count = fread(buffer, 1, length < sizeof buffer ? length : sizeof buffer, reply)); length -= count)
-    write_all(file, buffer, count);
-}
-
-/* Returns the exit status of the command. */
-static int print_output(FILE *reply) {
-  char line[64], kind[8];
-  size_t number;
-  while (fgets(line, sizeof line, reply) && sscanf(line, "%7s %zu", kind, &number) == 2) {
-    if (strcmp(kind, "exit") == 0) return (int)number;
-    copy_text(reply, strcmp(kind, "error") == 0 ? STDERR_FILENO : STDOUT_FILENO, number);
+/* Walks over the parts of the reply. Returns the exit status of the command, or -1 if the reply ends before it. */
+static int read_parts(const char *part, const char *end, bool is_printing) {
+  for (const char *text; (text = memchr(part, '\n', end - part));) {
+    const char *space = memchr(part, ' ', text++ - part);
+    size_t number = space ? strtoul(space, NULL, 10) : 0;
+    if (strncmp(part, "exit ", 5) == 0) return (int)number;
+    if (number > (size_t)(end - text)) break;
+    if (is_printing) write_all(strncmp(part, "error ", 6) == 0 ? STDERR_FILENO : STDOUT_FILENO, text, number);
+    part = text + number;
   }
-  fail("Transport endpoint is not connected", EXIT_DISCONNECTED);
+  return -1;
+}
+
+/* Prints nothing before the reply is whole. Returns the exit status, or -1 if the command has to run in a process of its own. */
+static int print_reply(int connection) {
+  char *reply, buffer[65536];
+  size_t length;
+  FILE *text = open_memstream(&reply, &length);
+  for (ssize_t count; text && (count = read(connection, buffer, sizeof buffer)) > 0;) fwrite(buffer, 1, count, text);
+  if (!text || ferror(text) || fclose(text) != 0) fail(strerror(ENOMEM), EXIT_FAILURE);
+  if (read_parts(reply, reply + length, false) >= 0) return read_parts(reply, reply + length, true);
+  if (length == 0 || strncmp(reply, REPEATABLE, strlen(REPEATABLE)) == 0) return -1;
+  fail("Transport endpoint is not connected (" UNKNOWN_OUTCOME ")", EXIT_DISCONNECTED);
 }
 
 /* Replaces this process by `launch COMMAND ARGUMENT...`. */
@@ -129,8 +133,9 @@ int main(int argc, char **argv) {
   command = slash ? slash + 1 : program;
   signal(SIGALRM, handle_timeout);
   alarm(TIMEOUT_SECONDS);
-  FILE *reply = uses_other_cib() ? NULL : connect_to_daemon();
-  if (reply && send_request(fileno(reply), argc - 1, argv + 1) && has_started(reply)) return print_output(reply);
+  int connection = uses_other_cib() ? -1 : connect_to_daemon();
+  int status = connection >= 0 && send_request(connection, argc - 1, argv + 1) ? print_reply(connection) : -1;
+  if (status >= 0) return status;
   alarm(0);
   start_launcher(program, argc - 1, argv + 1);
 }

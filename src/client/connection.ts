@@ -6,7 +6,7 @@ export interface Connection {
   readonly request: (request: ClientRequest) => Promise<ClientReply>;
   /** Registers a listener for the notifications that a request `subscribe` has subscribed to. */
   readonly onNotification: (listener: (notification: Notification) => void) => void;
-  /** Registers a listener that is called once, when the connection is closed. */
+  /** Registers a listener that is called once, when the connection is closed. The end of `pacemakerd` closes only one with a subscription. */
   readonly onClose: (listener: () => void) => void;
   readonly close: () => void;
 }

@@ -4,10 +4,11 @@ import { basename, dirname, join } from 'node:path';
 import type { Duration } from '../core/base/time.ts';
 import type { User } from '../core/messages/client.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
+import { isRestarting } from '../system/restart-mark.ts';
 import type { Connection } from './connection.ts';
 import { FileConnection, readCibFile, type WriteContextLoader } from './file-connection.ts';
+import { LastingConnection, RESTART_TIMEOUT_MS } from './lasting-connection.ts';
 import { findOtherUser, lookUpUser } from './other-user.ts';
-import { connectSocket } from './socket-connection.ts';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -17,6 +18,8 @@ export interface OpenOptions {
   readonly name: string;
   readonly user?: User;
   readonly timeout?: Duration;
+  /** For a client that shows the absence of `pacemakerd`, and connects again by itself. */
+  readonly failsDuringRestart?: boolean;
   /** Needed for changes to a CIB file. In a cluster, `pacemakerd` validates changes. */
   readonly loadWriteContext: WriteContextLoader;
 }
@@ -78,10 +81,14 @@ async function connectAsCibUser(options: OpenOptions): Promise<OpenResult> {
 /** Connects to the first reachable node on this host. Ignores `CIB_file` and `CIB_shadow`. */
 export async function connectToCluster(options: Omit<OpenOptions, 'loadWriteContext'>): Promise<OpenResult> {
   let error = 'ENOENT';
-  for (const path of clientSocketPaths(options.environment[NODE_FOLDER_VARIABLE])) {
-    const opened = await connectSocket({ ...options, path: shortenSocketPath(path) });
-    if (opened.ok) return { ok: true, connection: opened.connection, target: 'cluster' };
-    error = opened.error;
+  for (const folder of listNodeFolders(options.environment[NODE_FOLDER_VARIABLE])) {
+    const opened = await LastingConnection.open({
+      ...options,
+      path: shortenSocketPath(pathsOf(folder).clientSocket),
+      isRestarting: async () => options.failsDuringRestart !== true && isRestarting(folder),
+    });
+    if (typeof opened !== 'string') return { ok: true, connection: opened, target: 'cluster' };
+    error = opened;
   }
   return { ok: false, error, target: 'cluster', message: explainError(error, options.environment) };
 }
@@ -89,6 +96,8 @@ export async function connectToCluster(options: Omit<OpenOptions, 'loadWriteCont
 /** Names the place where no node answers, and the remedy. */
 function explainError(error: string, environment: Environment): string {
   const folder = environment[NODE_FOLDER_VARIABLE];
+  if (error === 'ETIMEDOUT')
+    return `pacemakerd has not restarted within ${RESTART_TIMEOUT_MS / 1000} s; its log has the reason`;
   if (error === 'EACCES') return 'only root and members of the group haclient can connect to pacemakerd';
   return folder === undefined
     ? `no cluster runs on this host; start it with "crm cluster start", or set ${NODE_FOLDER_VARIABLE} to the folder of a node`
@@ -108,12 +117,9 @@ function shortenSocketPath(path: string): string {
   }
 }
 
-/** Sockets to try. `folder` is the folder of one node, or a folder with subfolders for several nodes. */
-function clientSocketPaths(folder: string | undefined): readonly string[] {
-  const path = pathsOf(folder).clientSocket;
-  if (folder === undefined) return [path];
-  return [path, ...listSubfolders(folder).map(name => pathsOf(join(folder, name)).clientSocket)];
-}
+/** `folder` is the folder of one node, or a folder with subfolders for several nodes. */
+const listNodeFolders = (folder: string | undefined): readonly (string | undefined)[] =>
+  folder === undefined ? [undefined] : [folder, ...listSubfolders(folder).map(name => join(folder, name))];
 
 function listSubfolders(folder: string): readonly string[] {
   try {

@@ -1,4 +1,5 @@
 import type { Refusal } from '../core/messages/client.ts';
+import { UNKNOWN_OUTCOME } from '../core/messages/repeatable.ts';
 import type { ExitCode } from '../core/model/exit-code.ts';
 
 const REFUSALS: Readonly<Record<Refusal, readonly [ExitCode, string]>> = {
@@ -24,14 +25,14 @@ export const refusalExitCode = (refusal: Refusal): ExitCode => REFUSALS[refusal]
 
 /**
  * Pacemaker's error message for a refusal, printed after `Error performing operation:`. Pacemaker has none that fits
- * `failed`: the message of the reply, if it has one, is printed instead. For an invalid request or a timeout it is added.
+ * `failed`: the message of the reply, if it has one, is printed instead. For an invalid request, a timeout or an unknown outcome it is added.
  */
 export function refusalMessage(refusal: Refusal, message = ''): string {
   const [, text] = REFUSALS[refusal];
   if (message === '' || message === text) return text;
   return refusal === 'failed'
     ? message
-    : refusal === 'invalid' || refusal === 'timeout'
+    : refusal === 'invalid' || refusal === 'timeout' || message === UNKNOWN_OUTCOME
       ? `${text} (${message})`
       : text;
 }

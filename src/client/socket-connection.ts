@@ -1,7 +1,8 @@
-/** Connection to `pacemakerd` through its client socket. `host/ipc/client-listener.ts` describes the protocol. */
+/** Connection to one process of `pacemakerd` through its client socket. `host/ipc/client-listener.ts` describes the protocol. */
 import type { Duration } from '../core/base/time.ts';
 import {
   type ClientReply,
+  type ClientRequest,
   findLengthProblem,
   type Notification,
   type User,
@@ -9,11 +10,9 @@ import {
 import { decodeMessage, encodeMessage } from '../core/messages/json.ts';
 import { encodeVersioned } from '../core/messages/versioned.ts';
 import { findUnprintable } from '../core/xml/printable.ts';
-import type { Connection } from './connection.ts';
-import { UnixStream } from './unix-stream.ts';
+import type { UnixStream } from './unix-stream.ts';
 
 export interface SocketConnectionOptions {
-  readonly path: string;
   /** Name of the command-line tool, for logs and for the CIB attribute `update-client`. */
   readonly name: string;
   /** The user of the requests. Only root, hacluster and the account of the daemon can name another user. */
@@ -22,34 +21,27 @@ export interface SocketConnectionOptions {
   readonly timeout?: Duration;
 }
 
-const NOT_CONNECTED: ClientReply = {
-  ok: false,
-  refusal: 'not-connected',
-  message: 'Transport endpoint is not connected',
-};
 const TIMED_OUT: ClientReply = { ok: false, refusal: 'timeout', message: 'Timer expired' };
 
-/** Opens a connection. `error` is a system error code, such as ENOENT or ECONNREFUSED. */
-export async function connectSocket(
-  options: SocketConnectionOptions,
-): Promise<
-  { readonly ok: true; readonly connection: Connection } | { readonly ok: false; readonly error: string }
-> {
-  const stream = await UnixStream.connect(options.path);
-  return typeof stream === 'string'
-    ? { ok: false, error: stream }
-    : { ok: true, connection: new SocketConnection(stream, options) };
+/** A reply, or how far the request had come when the connection was closed. */
+type Outcome = ClientReply | 'unread' | 'unanswered';
+
+interface Handlers {
+  readonly notify: (notification: Notification) => void;
+  readonly closed: () => void;
 }
 
-class SocketConnection implements Connection {
+export class SocketConnection {
   readonly #stream: UnixStream;
   readonly #timeout: Duration | undefined;
-  readonly #pendingRequests = new Map<number, (reply: ClientReply) => void>();
-  readonly #notificationListeners: ((notification: Notification) => void)[] = [];
-  readonly #closeListeners: (() => void)[] = [];
+  readonly #handlers: Handlers;
+  readonly #pendingRequests = new Map<number, (outcome: Outcome) => void>();
+  /** Those that a `pacemakerd` has returned just before its end. */
+  readonly #unreadRequests = new Set<number>();
   #lastRequest = 0;
 
-  constructor(stream: UnixStream, { name, user, timeout }: SocketConnectionOptions) {
+  constructor(stream: UnixStream, { name, user, timeout }: SocketConnectionOptions, handlers: Handlers) {
+    this.#handlers = handlers;
     this.#stream = stream;
     this.#timeout = timeout;
     stream.open({ line: line => this.#handleLine(line), closed: () => this.#handleClose() });
@@ -58,14 +50,14 @@ class SocketConnection implements Connection {
     );
   }
 
-  request: Connection['request'] = request => {
-    if (this.#stream.isClosed) return Promise.resolve(NOT_CONNECTED);
-    this.#lastRequest += 1;
-    const number = this.#lastRequest;
+  request(request: ClientRequest): Promise<Outcome> {
+    if (this.#stream.isClosed) return Promise.resolve('unread');
+    const number = this.#lastRequest + 1;
     const line = encodeMessage({ request: number, body: request });
     const input = request.kind === 'cib' ? request.input : undefined;
     const problem = findLengthProblem(line) ?? (input && findUnprintable(input));
     if (problem !== undefined) return Promise.resolve({ ok: false, refusal: 'invalid', message: problem });
+    this.#lastRequest = number;
     return new Promise(resolve => {
       const timer =
         this.#timeout === undefined
@@ -77,11 +69,11 @@ class SocketConnection implements Connection {
       });
       this.#stream.send(line);
     });
-  };
+  }
 
-  onNotification: Connection['onNotification'] = listener => void this.#notificationListeners.push(listener);
-  onClose: Connection['onClose'] = listener => void this.#closeListeners.push(listener);
-  close = (): void => this.#stream.close();
+  close(): void {
+    this.#stream.close();
+  }
 
   #handleLine(line: string): void {
     const decoded = decodeMessage(line);
@@ -90,22 +82,24 @@ class SocketConnection implements Connection {
       return;
     }
     const message = decoded.value as ServerMessage;
-    if ('notification' in message)
-      for (const listener of this.#notificationListeners) listener(message.notification);
+    if ('notification' in message) this.#handlers.notify(message.notification);
+    else if (message.isUnread) this.#unreadRequests.add(message.request);
     else this.#resolveRequest(message.request, message.reply);
   }
 
-  #resolveRequest(number: number, reply: ClientReply): void {
-    this.#pendingRequests.get(number)?.(reply);
+  #resolveRequest(number: number, outcome: Outcome): void {
+    this.#pendingRequests.get(number)?.(outcome);
     this.#pendingRequests.delete(number);
   }
 
   #handleClose(): void {
-    for (const number of [...this.#pendingRequests.keys()]) this.#resolveRequest(number, NOT_CONNECTED);
-    for (const listener of this.#closeListeners) listener();
+    if (this.#stream.isLastLineUnread) this.#unreadRequests.add(this.#lastRequest);
+    for (const number of [...this.#pendingRequests.keys()])
+      this.#resolveRequest(number, this.#unreadRequests.has(number) ? 'unread' : 'unanswered');
+    this.#handlers.closed();
   }
 }
 
 type ServerMessage =
-  | { readonly request: number; readonly reply: ClientReply }
+  | { readonly request: number; readonly reply: ClientReply; readonly isUnread?: true }
   | { readonly notification: Notification };

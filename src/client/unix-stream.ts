@@ -10,6 +10,7 @@ export interface LineHandlers {
 export class UnixStream {
   readonly #socket: Socket;
   #partialLine = '';
+  #isLastLineUnread = false;
   #handlers: LineHandlers | undefined;
 
   private constructor(socket: Socket) {
@@ -30,17 +31,26 @@ export class UnixStream {
     return this.#handlers === undefined;
   }
 
+  /** Linux reports an error instead of the end of the stream if the peer has closed it before it had read everything. */
+  get isLastLineUnread(): boolean {
+    return this.#isLastLineUnread;
+  }
+
   /** Starts to receive. Must be called once, before anything is sent. */
   open(handlers: LineHandlers): void {
     this.#handlers = handlers;
     this.#socket.setEncoding('utf8');
     this.#socket.on('data', (text: string) => this.#receive(text));
+    this.#socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      this.#isLastLineUnread ||= code === 'EPIPE' || code === 'ECONNRESET';
+    });
     this.#socket.on('close', () => this.close());
   }
 
   /** Sends a line, which must not contain a line break. Does nothing if the connection is closed. */
   send(line: string): void {
-    if (!this.isClosed) this.#socket.write(`${line}\n`);
+    if (this.#socket.writable) this.#socket.write(`${line}\n`);
+    else this.#isLastLineUnread = true;
   }
 
   close(): void {

@@ -47,7 +47,8 @@ export async function findCluster(
 /** Creates the file at the first start after a boot. The kernel's boot id is shared by all containers of a machine. */
 function readBootId(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    // A full disk leaves the file empty.
+    return readFileSync(file, 'utf8') || deriveBootId();
   } catch {
     const id = randomUUID();
     try {
@@ -55,8 +56,11 @@ function readBootId(file: string): string {
       writeFileSync(file, id);
       return id;
     } catch {
-      // The disk is full. Later starts must have the same id: the first process is the same until the next boot.
-      return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}-${readStartTime(1)}`;
+      return deriveBootId();
     }
   }
 }
+
+/** Later starts must have the same id: the first process is the same until the next boot. */
+const deriveBootId = (): string =>
+  `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()}-${readStartTime(1)}`;

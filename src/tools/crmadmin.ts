@@ -8,6 +8,7 @@ import { DAEMON_STATES, readDaemonState } from '../core/report/status/daemon-sta
 import { formatDateTime } from '../core/report/status/operation-text.ts';
 import { attribute, childrenNamed, element, idOf, walk, type XmlElement } from '../core/xml/element.ts';
 import { hostTime } from '../system/clock.ts';
+import { limitDelay } from '../system/timers.ts';
 import { defineCommand, findLastOption, type OptionValues } from './shared/command-line.ts';
 import { type Session, withCib, withCluster } from './shared/session.ts';
 import {
@@ -184,7 +185,7 @@ async function printControllerState(session: Session, report: Report, values: Va
   const timeout = timeoutText === undefined ? undefined : parseInterval(timeoutText);
   const reply = await Promise.race([
     session.request({ kind: 'controller', operation: 'ping', node: nodeName(node) }),
-    wait(timeout || DEFAULT_TIMEOUT, undefined, { ref: false }),
+    wait(limitDelay(timeout || DEFAULT_TIMEOUT), undefined, { ref: false }),
   ]);
   const state = reply?.ok && reply.output !== undefined ? attribute(reply.output, 'state') : undefined;
   if (state === undefined) {

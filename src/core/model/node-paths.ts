@@ -30,6 +30,8 @@ export interface NodePaths {
   readonly statusFolder: string;
   /** Id of the current run of the operating system; deleted when the host restarts. */
   readonly bootIdFile: string;
+  /** Exists while tools should wait for a `pacemakerd`: see `system/restart-mark.ts`. */
+  readonly restartMark: string;
 }
 
 /** Environment variable with the folder of the node, for hosts with several nodes. */
@@ -59,6 +61,7 @@ const SYSTEM_PATHS: NodePaths = {
   attributeFolder: '/run/crm/attributes',
   statusFolder: '/run/crm/status',
   bootIdFile: '/run/crm/boot-id',
+  restartMark: '/run/crm/started',
 };
 
 /** Without a folder, returns the standard paths of Pacemaker. */
@@ -82,5 +85,6 @@ export function pathsOf(folder: string | undefined): NodePaths {
     attributeFolder: `${folder}/run/attributes`,
     statusFolder: `${folder}/run/status`,
     bootIdFile: `${folder}/run/boot-id`,
+    restartMark: `${folder}/run/started`,
   };
 }

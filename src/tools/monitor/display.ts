@@ -1,6 +1,7 @@
 /** Shows the cluster status until the user ends `crm_mon`. Updates the display at intervals and when something changes. */
 import type { Duration } from '../../core/base/time.ts';
 import type { ExitCode } from '../../core/model/exit-code.ts';
+import { limitDelay } from '../../system/timers.ts';
 import type { Screen } from './screen.ts';
 import type { Snapshot, SnapshotSource } from './snapshot.ts';
 
@@ -69,7 +70,9 @@ class Display {
     if (this.#hasEnded) return;
     this.#draw();
     const delay = this.#source === undefined ? RECONNECT_DELAY_MS : this.#options.interval;
-    this.#intervalTimer = setTimeout(() => void this.#update(), delay);
+    // Another update can have ended meanwhile.
+    clearTimeout(this.#intervalTimer);
+    this.#intervalTimer = setTimeout(() => void this.#update(), limitDelay(delay));
   }
 
   async #connect(): Promise<SnapshotSource | undefined> {

@@ -25,12 +25,16 @@ export interface SnapshotSource {
 }
 
 /** Connects to the cluster, or opens the file in `CIB_file`. Returns an error message on failure. */
-export async function openSnapshotSource(invocation: Invocation): Promise<SnapshotSource | string> {
+export async function openSnapshotSource(
+  invocation: Invocation,
+  { failsDuringRestart = false } = {},
+): Promise<SnapshotSource | string> {
   const opened: OpenResult =
     invocation.connection === undefined
       ? await openConnection({
           environment: invocation.environment,
           name: 'crm_mon',
+          failsDuringRestart,
           loadWriteContext: async () => ({ validate: () => [] }),
         })
       : { ok: true, connection: invocation.connection, target: 'cluster' };

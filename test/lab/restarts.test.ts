@@ -1,0 +1,103 @@
+/** Clients during restarts of `pacemakerd`. */
+import assert from 'node:assert/strict';
+import { Cluster, formatCorosyncConfiguration, formatCrash } from './cluster.ts';
+import { type Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+
+const INCREMENT = `'<nvpair id="piped" value="value++"/>'`;
+
+/** Each runs without a pause, with a new number in $i. Those that count must not be repeated. */
+const CLIENTS = {
+  ticket: 'crm_ticket -t east -S serial --attr-value $i && [ $(crm_ticket -t east -G serial) = $i ]',
+  transient: 'crm_attribute -l reboot -n serial -v $i',
+  permanent: 'crm_attribute -l forever -n serial -v $i && [ $(crm_attribute -l forever -n serial -Gq) = $i ]',
+  query: `cibadmin -Q | grep -c '</cib>'`,
+  status: `crm_mon -1 >/tmp/status && grep 'web.*Started' /tmp/status || ! cat /tmp/status >&2`,
+  'count-direct': 'crm_attribute -t rsc_defaults -n direct -v value++',
+  'count-piped': `echo ${INCREMENT} | cibadmin -M -p`,
+};
+
+interface Tally {
+  readonly name: string;
+  readonly successes: number;
+  readonly errors: readonly string[];
+}
+
+async function runClients(hosts: Hosts, count: number, restart: string): Promise<readonly Tally[]> {
+  const run = (command: string) => hosts.execute('node1', command);
+  await run(
+    'rm -f /tmp/end; for name in direct piped; do crm_attribute -t rsc_defaults -n $name -i $name -v 0; done',
+  );
+  const tallies = Object.entries(CLIENTS).map(async ([name, command]) => {
+    const output = await run(`i=0; until [ -e /tmp/end ]; do i=$((i + 1))
+      if error=$({ ${command}; } 2>&1 >/dev/null); then echo ok; else echo "$i: $error" | tr '\\n' ' '; echo; fi; done`);
+    const lines = output.trim().split('\n');
+    const errors = lines.filter(line => line !== 'ok');
+    return { name, successes: lines.length - errors.length, errors };
+  });
+  try {
+    for (let i = 0; i < count; i += 1) await run(`sleep 0.${i % 10}; ${restart} && crm_node -n`);
+  } finally {
+    await run('touch /tmp/end');
+  }
+  return Promise.all(tallies);
+}
+
+async function assertCount(hosts: Hosts, { name, successes, errors }: Tally): Promise<void> {
+  const value = Number(
+    await hosts.execute('node1', `crm_attribute -t rsc_defaults -Gq -n ${name.slice('count-'.length)}`),
+  );
+  assert.ok(
+    value >= successes && value <= successes + errors.length,
+    `${name}: ${value} after ${successes} calls`,
+  );
+}
+
+async function startCluster(hosts: Hosts): Promise<void> {
+  const cluster = new Cluster(hosts);
+  const configuration = formatCorosyncConfiguration(hosts.names).replace('token: 1000', 'token: 10000');
+  await cluster.start(buildPresentPackage(hosts), { configuration });
+  await cluster.enableFencing();
+  await hosts.execute(
+    'node1',
+    `cibadmin -o resources -C -X '<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"/>'`,
+  );
+  await waitUntil('the service runs', async () => (await cluster.findNodeOf('web')) !== undefined);
+}
+
+testOnHosts('clients get no error in 50 reloads', 2, async (hosts, context) => {
+  await startCluster(hosts);
+  for (const tally of await runClients(hosts, 50, 'systemctl reload pacemaker')) {
+    context.diagnostic(`${tally.name}: ${tally.successes} calls`);
+    assert.deepEqual(tally.errors, [], tally.name);
+    assert.ok(tally.successes >= 10);
+    if (tally.name.startsWith('count-')) await assertCount(hosts, tally);
+  }
+  assert.deepEqual(hosts.readFencedHosts(), []);
+});
+
+testOnHosts(
+  'in 20 kills, only increments in flight fail; a stopped node is not awaited',
+  2,
+  async (hosts, context) => {
+    await startCluster(hosts);
+    for (const tally of await runClients(hosts, 20, formatCrash(['pacemaker']))) {
+      const { name, successes, errors } = tally;
+      context.diagnostic(`${name}: ${successes} calls, ${errors.length} errors`);
+      if (name.startsWith('count-')) await assertCount(hosts, tally);
+      else assert.deepEqual(errors, [], name);
+      for (const error of errors) assert.match(error, /may have been applied and cannot safely be repeated/);
+      assert.ok(errors.length <= 20);
+    }
+    assert.deepEqual(hosts.readFencedHosts(), []);
+
+    const query = 'timeout 20 cibadmin -Q 2>&1; echo $?';
+    assert.match(
+      await hosts.execute('node2', `systemctl stop pacemaker; ${query}`),
+      /no cluster runs.*\n102/,
+    );
+    const killForGood = `mkdir -p /run/systemd/system/pacemaker.service.d; cd /run/systemd/system/pacemaker.service.d
+    printf '[Service]\\nRestart=no\\n' >once.conf; systemctl daemon-reload; kill -9 $(systemctl show -P MainPID pacemaker)`;
+    assert.match(await hosts.execute('node1', `${killForGood}; ${query}`), /\n102/);
+  },
+);
