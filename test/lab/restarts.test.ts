@@ -94,10 +94,70 @@ testOnHosts(
     const query = 'timeout 20 cibadmin -Q 2>&1; echo $?';
     assert.match(
       await hosts.execute('node2', `systemctl stop pacemaker; ${query}`),
-      /no cluster runs.*\n102/,
+      /no cluster runs.*\n102/s,
     );
     const killForGood = `mkdir -p /run/systemd/system/pacemaker.service.d; cd /run/systemd/system/pacemaker.service.d
     printf '[Service]\\nRestart=no\\n' >once.conf; systemctl daemon-reload; kill -9 $(systemctl show -P MainPID pacemaker)`;
     assert.match(await hosts.execute('node1', `${killForGood}; ${query}`), /\n102/);
   },
 );
+
+testOnHosts(
+  'with a full /run, a revoked ticket stays revoked after a crash; the daemons are locked',
+  1,
+  async hosts => {
+    await startCluster(hosts);
+    const run = (command: string) => hosts.execute('node1', command);
+    for (const unit of ['pacemaker', 'pacemaker-execd']) {
+      const locked = await run(
+        `awk '/^VmLck/ { print $2 }' /proc/$(systemctl show -P MainPID ${unit})/status`,
+      );
+      assert.ok(Number(locked) > 30_000, `${unit} has locked ${locked} KiB`);
+    }
+    await run(
+      `crm_ticket -t east -g --force && mount -o remount,size=$(($(df -k --output=used /run | tail -n 1) + 64))k /run`,
+    );
+    // The second record needs more space than the one before it.
+    for (const note of ['short', 'long'.repeat(2000)]) {
+      await run(
+        `crm_ticket -t east -g --force; cat /dev/zero >>/run/flood; crm_ticket -t east -r --force -S note --attr-value ${note}`,
+      );
+      await run(formatCrash(['pacemaker']));
+      assert.equal(
+        await run('crm_ticket -t east -G granted -d absent'),
+        note === 'short' ? 'false\n' : 'absent\n',
+      );
+    }
+  },
+);
+
+/** Loaded into `pacemakerd`: fails when a configuration with the word is sent to the scheduler for a transition. */
+const BUG = `const { Worker } = require('node:worker_threads');
+const { postMessage } = Worker.prototype;
+Worker.prototype.postMessage = function (request) {
+  if (request.kind === 'transition' && JSON.stringify(request).includes('poison')) throw new Error('a planted bug');
+  postMessage.call(this, request);
+};`;
+
+testOnHosts('a change that crashes each DC fences nobody, and can be undone', 2, async hosts => {
+  await hosts.writeFile('/etc/bug.cjs', BUG);
+  await hosts.executeOnAll(`mkdir -p /etc/systemd/system/pacemaker.service.d; chmod 644 /etc/bug.cjs
+    printf '[Service]\\nEnvironment=NODE_OPTIONS=--require=/etc/bug.cjs\\n' >/etc/systemd/system/pacemaker.service.d/bug.conf`);
+  await startCluster(hosts);
+  const readHealth = () => hosts.execute('node1', 'crm_mon -1 --include=health');
+  await hosts.execute('node1', 'crm_attribute -t rsc_defaults -n poison -v 1');
+  await waitUntil(
+    'both nodes decline',
+    async () =>
+      /Current DC: NONE/.test(await readHealth()) &&
+      /node1 declines.*node2 declines/s.test(await readHealth()),
+    180_000,
+  );
+  await hosts.execute('node1', 'crm_attribute -t rsc_defaults -n poison -D');
+  await waitUntil('there is a DC', async () => !/declines|Current DC: NONE/.test(await readHealth()));
+  await hosts.execute('node1', 'crm_resource --wait');
+  for (const restarts of await hosts.executeOnAll('systemctl show -P NRestarts pacemaker'))
+    assert.equal(Number(restarts), 3);
+  assert.deepEqual(hosts.readFencedHosts(), []);
+  assert.doesNotMatch((await hosts.executeOnAll('journalctl -u pacemaker-execd')).join(), /stop of web/);
+});

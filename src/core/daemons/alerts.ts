@@ -25,7 +25,12 @@ export type AlertEvent =
       readonly kind: 'node';
       readonly node: NodeName;
       readonly nodeId: NodeId;
-      readonly state: 'member' | 'lost' | `unable to save the CIB: ${string}` | 'able to save the CIB again';
+      readonly state:
+        | 'member'
+        | 'lost'
+        | `unable to save the CIB: ${string}`
+        | 'able to save the CIB again'
+        | `unable to be the DC after internal errors: ${string}`;
     }
   | {
       readonly kind: 'incident';

@@ -24,6 +24,7 @@ export interface SbdLinkOptions {
   readonly ended: () => void;
   /** Called at intervals while the node waits for `sbd`. */
   readonly overdue: () => void;
+  readonly adaptCib?: (cib: XmlElement) => XmlElement;
   readonly connect: (name: string, notify: (notification: Notification) => void) => LocalClient;
 }
 
@@ -133,7 +134,7 @@ export class SbdLink {
       if (this.#cib === undefined)
         await this.#client.request({ kind: 'subscribe', topics: ['cib', 'membership'] });
       const reply = await this.#client.request({ kind: 'cib', operation: 'query' });
-      if (reply.ok) this.#cib = reply.output;
+      if (reply.ok) this.#cib = reply.output && (this.#options.adaptCib?.(reply.output) ?? reply.output);
     }
     if (this.#cib === undefined || this.#isQuorate === undefined) return this.#cib;
     return withAttribute(this.#cib, 'have-quorum', this.#isQuorate ? '1' : '0');

@@ -9,6 +9,7 @@
  *    nodes that have conceded would wait for this candidate until the election times out.
  * 4. A node without an executor votes as if it had just started. A DC that is recorded as down starts an election when
  *    another node has joined.
+ * 5. A node that declines to be the DC (`crash-loop.ts`) wins only if all peers decline. Then there is no DC.
  */
 
 import { addDuration, milliseconds } from '../../base/time.ts';
@@ -17,12 +18,16 @@ import * as election from '../../cluster/election.ts';
 import type { ControllerMessage } from '../../messages/controller.ts';
 import type { NodeName } from '../../model/names.ts';
 import { FEATURE_SET } from '../../model/version.ts';
+import { element } from '../../xml/element.ts';
 import { isOverdue, offerJoin } from './dc/joins.ts';
 import { readNodeField } from './node/history.ts';
 import { dropWaitingOrders } from './node/waiting-orders.ts';
 import { onAllNodes } from './remote/served-node.ts';
 import { createDcState } from './state.ts';
-import { log, multicast, send, type Turn } from './turn.ts';
+import { log, multicast, send, type Turn, writeCib } from './turn.ts';
+
+/** The oldest feature set wins, so this one loses also against the nodes of earlier releases. */
+const DECLINING_FEATURE_SET = '999.0.0';
 
 /** Announces to all peers that this node has no DC. */
 export function announceNode(turn: Turn): void {
@@ -78,13 +83,13 @@ export function handleVote(turn: Turn, from: NodeName, vote: Vote): void {
 }
 
 export function stepElection(turn: Turn, event: election.Event): void {
-  const { view, options, local } = turn.state;
+  const { view, options, local, crashLoop } = turn.state;
   const startedAt = local.executor === 'ready' ? turn.state.startedAt : undefined;
   const [state, effects] = election.step(turn.state.election, event, {
     now: turn.env.now,
     self: turn.env.node.name,
     credentials: {
-      featureSet: FEATURE_SET,
+      featureSet: crashLoop === undefined ? FEATURE_SET : DECLINING_FEATURE_SET,
       uptime: milliseconds(turn.env.now - (startedAt ?? turn.env.now)),
     },
     peers: view.peers,
@@ -100,10 +105,27 @@ export function stepElection(turn: Turn, event: election.Event): void {
         send(turn, effect.to, { kind: 'no-vote', owner: effect.to, round: effect.round });
         break;
       case 'won':
-        becomeDc(turn);
+        if (crashLoop === undefined) becomeDc(turn);
+        else stayWithoutDc(turn);
         break;
     }
   }
+}
+
+function stayWithoutDc(turn: Turn): void {
+  log(turn, 'crit', 'all nodes decline to be the DC: nothing is recovered or fenced');
+  clearDc(turn);
+  const input = element('cib', { 'dc-uuid': '0', 'have-quorum': turn.state.view.quorate ? '1' : '0' });
+  writeCib(turn, { operation: 'modify', input }, { kind: 'other' });
+}
+
+/** For a node that no longer declines. One that has not voted yet still waits for a DC's offer. */
+export function renewCandidacy(turn: Turn): void {
+  const { dc, dcDeadline, election } = turn.state;
+  if (dc !== undefined || (dcDeadline !== undefined && election.kind === 'none')) return;
+  // A running election would keep the previous credentials.
+  stepElection(turn, { kind: 'settled' });
+  startElection(turn);
 }
 
 function becomeDc(turn: Turn): void {

@@ -45,6 +45,7 @@ export interface ControllerState {
   readonly isRingChanging: boolean;
   /** Why the disk of this node cannot store the CIB. */
   readonly storageProblem: string | undefined;
+  readonly crashLoop: CrashLoop | undefined;
   readonly election: election.State;
   /** While no DC is known: when this node starts an election. */
   readonly dcDeadline: Instant | undefined;
@@ -428,6 +429,7 @@ export const INITIAL_STATE: ControllerState = {
   lastStepAt: undefined,
   cib: undefined,
   storageProblem: undefined,
+  crashLoop: undefined,
   dcDeadline: undefined,
   dc: undefined,
   join: undefined,
@@ -469,3 +471,13 @@ export const createDcState = (run: string, now: Instant): DcState => ({
   recheckAt: undefined,
   lastInputs: [],
 });
+
+/** Only while the node declines to be the DC: see `crash-loop.ts`. */
+interface CrashLoop {
+  readonly until: Instant;
+  /** The last error, and the version of the configuration at its time. */
+  readonly text: string;
+  readonly epochs: string | undefined;
+  readonly refusesJoin: boolean;
+  readonly isReported: boolean;
+}

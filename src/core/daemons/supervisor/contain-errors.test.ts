@@ -62,3 +62,9 @@ test('an exception after another event is not contained', () => {
   const event = { kind: 'x' } as unknown as SupervisorEvent;
   assert.throws(() => stepContainingErrors(initial, event, env));
 });
+
+test('a DC ends on an exception after a message, but not after a request', () => {
+  const state = { ...initial, controller: { ...initial.controller, dcState: {} } };
+  assert.throws(() => stepContainingErrors(state, MESSAGE, env));
+  assert.equal(stepContainingErrors(state, REQUEST, env)[0], state);
+});

@@ -16,6 +16,9 @@ const RESTART = {
  *
  * After a dropped message the daemon's state may differ from that of its peers. CIB managers compare theirs. For the other
  * daemons the process restarts, which touches no service; a young process does not, because the message may come again.
+ *
+ * A DC drops no message. The error may be in the work of a DC, which would then never get past that message. Its end is
+ * counted, and so it gives up the role: see `controller/crash-loop.ts`.
  */
 export function stepContainingErrors(
   state: supervisor.State,
@@ -26,6 +29,7 @@ export function stepContainingErrors(
     return supervisor.step(state, event, env);
   } catch (error) {
     if (event.kind !== 'client-request' && event.kind !== 'message') throw error;
+    if (event.kind === 'message' && state.controller.dcState !== undefined) throw error;
     const description = error instanceof Error ? (error.stack ?? error.message) : String(error);
     const effects = dropEvent(event, description.replace(/\n\s*/g, ' '));
     const uptime = env.now - (state.controller.startedAt ?? env.now);

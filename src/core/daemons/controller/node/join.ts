@@ -3,6 +3,7 @@ import { versionOf } from '../../../cib/version.ts';
 import type { ControllerMessage, ResourceOrder } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { FEATURE_SET } from '../../../model/version.ts';
+import { deleteOldErrorAttribute } from '../crash-loop.ts';
 import { areServedNodesWritten } from '../remote/holder.ts';
 import { onAllNodes } from '../remote/served-node.ts';
 import type { ControllerState } from '../state.ts';
@@ -15,6 +16,7 @@ import { updateStorageAttributes } from './storage.ts';
 export function continueJoin(turn: Turn): void {
   const { join, dc, cib, local } = turn.state;
   if (join === undefined || dc === undefined || cib === undefined) return;
+  if (turn.state.crashLoop?.refusesJoin) return;
   if (join.phase === 'offered') {
     updateState(turn, { join: { id: join.id, phase: 'requested' } });
     send(turn, dc, { kind: 'join_request', join: join.id, featureSet: FEATURE_SET, cib: versionOf(cib) });
@@ -63,6 +65,7 @@ export function handleJoinAnswer(turn: Turn, from: NodeName, answer: JoinAnswer)
   onAllNodes(turn, scheduleRewrite);
   writeNodeAttribute(turn, turn.env.node.name, '#feature-set', FEATURE_SET);
   updateStorageAttributes(turn);
+  deleteOldErrorAttribute(turn);
 }
 
 const isHistoryWritten = (state: ControllerState): boolean =>
