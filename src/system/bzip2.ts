@@ -28,15 +28,6 @@ export async function compress(data: Buffer, maxSize: number): Promise<Buffer | 
   return status === BZ_OK ? output.subarray(0, size[0]) : undefined;
 }
 
-export function compressSync(data: Buffer): Buffer | undefined {
-  library ??= load();
-  // The documented maximum for data that cannot be compressed.
-  const output = Buffer.alloc(Math.ceil(data.length * 1.01) + 600);
-  const size = [output.length];
-  const status: number = library.compress(output, size, data, data.length, BLOCK_SIZE, 0, 0);
-  return status === BZ_OK ? output.subarray(0, size[0]) : undefined;
-}
-
 export function decompress(data: Buffer, length: number): Buffer | undefined {
   library ??= load();
   const output = Buffer.alloc(length);

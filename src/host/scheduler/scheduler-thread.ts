@@ -9,8 +9,8 @@ import type { ComputedTransition, DevicePlacement, EffectId } from '../../core/d
 import type { NodeName } from '../../core/model/names.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import { withChildren, type XmlElement } from '../../core/xml/element.ts';
-import { type LargeInput, writeLargeInput } from './input-series.ts';
-import { createTerminationLock, prepareTermination, type TerminationLock } from './termination-lock.ts';
+import { InputSeries } from './input-series.ts';
+import type { InputText } from './input-text.ts';
 import { findTreeChanges, type TreeChanges } from './tree-changes.ts';
 
 type SchedulerRequest =
@@ -33,11 +33,6 @@ export type SchedulerReply =
   | { readonly kind: 'transition'; readonly effect: EffectId; readonly result: ComputedTransition }
   | { readonly kind: 'device-placement'; readonly effect: EffectId; readonly placement: DevicePlacement };
 
-/** Follows the reply to a transition request: whether the CIB was saved for `crm_simulate`. */
-type InputReport =
-  | { readonly kind: 'input-saved'; readonly transition: number; readonly path: string }
-  | { readonly kind: 'input-not-saved'; readonly transition: number; readonly error: string };
-
 export type WorkerRequest =
   | (Omit<Extract<SchedulerRequest, { readonly kind: 'transition' }>, 'cib'> & {
       readonly changes: TreeChanges;
@@ -47,22 +42,21 @@ export type WorkerRequest =
 /** `parts`: the synapses of a large graph, as lists in JSON. */
 type WorkerReply = SchedulerReply & { readonly parts?: readonly string[] };
 
-export type WorkerMessage =
-  | WorkerReply
-  | InputReport
-  | { readonly kind: 'large-input'; readonly input: LargeInput };
-
-export interface WorkerData {
-  readonly inputFolder: string;
-  readonly lock: TerminationLock;
+/** Follows the reply to a transition request. */
+interface InputMessage {
+  readonly kind: 'input';
+  readonly transition: number;
+  readonly text: InputText;
 }
+
+export type WorkerMessage = WorkerReply | InputMessage;
 
 interface SchedulerThreadOptions {
   /** Folder for the saved inputs: see `input-series.ts`. */
   readonly inputFolder: string;
   readonly computed: (reply: SchedulerReply) => void;
-  readonly inputSaved: (report: Extract<InputReport, { readonly kind: 'input-saved' }>) => void;
-  readonly inputNotSaved: (report: Extract<InputReport, { readonly kind: 'input-not-saved' }>) => void;
+  readonly inputSaved: (report: { readonly transition: number; readonly path: string }) => void;
+  readonly inputNotSaved: (report: { readonly transition: number; readonly error: string }) => void;
   readonly crashed: (error: string) => void;
   /** In milliseconds, for tests. */
   readonly timeout?: number;
@@ -77,29 +71,20 @@ const TIMEOUT_MS = 120_000;
  */
 const MIN_PLACEMENT_INTERVAL_MS = 100;
 
-/** Longest wait for a worker that is starting, or saving an input. */
-const TERMINATION_TIMEOUT_MS = 2000;
-
-/** Large inputs that wait for their compression. */
-const MAX_UNWRITTEN_INPUTS = 8;
-
 export class SchedulerThread {
   readonly #options: SchedulerThreadOptions;
   #timer: NodeJS.Timeout | undefined;
   readonly #pendingRequests = new Map<EffectId, SchedulerRequest>();
   #worker: Worker | undefined;
-  /** Of the last worker. */
-  #lock = createTerminationLock();
+  readonly #inputs: InputSeries;
   /** The CIB of the last transition that the worker has got. */
   #sentCib: XmlElement | undefined;
-  #writtenInputs = Promise.resolve();
-  #unwrittenInputs = 0;
-  #largeInput: LargeInput | undefined;
   #nextPlacementAt = 0;
   #placementTimer: NodeJS.Timeout | undefined;
 
   constructor(options: SchedulerThreadOptions) {
     this.#options = options;
+    this.#inputs = new InputSeries(options.inputFolder);
     this.#worker = this.#start();
   }
 
@@ -136,9 +121,7 @@ export class SchedulerThread {
   }
 
   #handleMessage(message: WorkerMessage): void {
-    if (message.kind === 'large-input') this.#largeInput = message.input;
-    else if (message.kind === 'input-saved') this.#reportInput(message);
-    else if (message.kind === 'input-not-saved') this.#options.inputNotSaved(message);
+    if (message.kind === 'input') this.#saveInput(message);
     else if (message.kind === 'transition' && message.parts?.length)
       void this.#readParts(message, message.parts);
     else this.#reply(message);
@@ -163,25 +146,11 @@ export class SchedulerThread {
     this.#options.computed(reply);
   }
 
-  /** A large input has arrived just before its report, and is still to be written. */
-  #reportInput(report: Extract<InputReport, { readonly kind: 'input-saved' }>): void {
-    const input = this.#largeInput;
-    this.#largeInput = undefined;
-    const fail = (error: string) =>
-      this.#options.inputNotSaved({ kind: 'input-not-saved', transition: report.transition, error });
-    if (input === undefined) this.#options.inputSaved(report);
-    else if (this.#unwrittenInputs >= MAX_UNWRITTEN_INPUTS)
-      fail('too many earlier inputs are waiting for their compression');
-    else {
-      this.#unwrittenInputs += 1;
-      this.#writtenInputs = this.#writtenInputs
-        .then(() => writeLargeInput(input))
-        .then(
-          () => this.#options.inputSaved(report),
-          (error: Error) => fail(error.message),
-        )
-        .finally(() => (this.#unwrittenInputs -= 1));
-    }
+  #saveInput({ transition, text }: InputMessage): void {
+    void this.#inputs.save(text).then(
+      path => this.#options.inputSaved({ transition, path }),
+      (error: Error) => this.#options.inputNotSaved({ transition, error: error.message }),
+    );
   }
 
   stop(): void {
@@ -190,22 +159,15 @@ export class SchedulerThread {
     clearTimeout(this.#timer);
     clearTimeout(this.#placementTimer);
     this.#worker = undefined;
-    if (worker !== undefined) this.#terminate(worker);
-  }
-
-  #terminate(worker: Worker): void {
-    prepareTermination(this.#lock, TERMINATION_TIMEOUT_MS);
-    void worker.terminate();
+    void worker?.terminate();
   }
 
   #start(): Worker {
     // `npm run build` makes a bundle of the worker, too, with the extension cjs.
     const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'cjs';
-    this.#lock = createTerminationLock();
     this.#sentCib = undefined;
     const worker = new Worker(new URL(`./scheduler-worker.${extension}`, import.meta.url), {
       resourceLimits: { maxOldGenerationSizeMb: 2048 },
-      workerData: { inputFolder: this.#options.inputFolder, lock: this.#lock } satisfies WorkerData,
     });
     worker.on('message', (message: WorkerMessage) => this.#handleMessage(message));
     worker.on('error', error => this.#handleCrash(worker, error as Error));
@@ -220,7 +182,7 @@ export class SchedulerThread {
     this.#timer = setTimeout(() => {
       const worker = this.#worker;
       if (worker === undefined) return;
-      this.#terminate(worker);
+      void worker.terminate();
       this.#handleCrash(worker, new Error(`no result within ${timeout / 1000} s`));
     }, timeout);
   }

@@ -1,5 +1,5 @@
-/** The worker thread of `scheduler-thread.ts`. */
-import { parentPort, workerData } from 'node:worker_threads';
+/** The worker thread of `scheduler-thread.ts`. It uses no file, so that no disk can delay a transition. */
+import { parentPort } from 'node:worker_threads';
 import { expectDefined } from '../../core/base/assert.ts';
 import { assessWeaknesses } from '../../core/health/weaknesses.ts';
 import { describeDecisions } from '../../core/report/simulation/decisions.ts';
@@ -8,17 +8,14 @@ import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { Synapse } from '../../core/transition/graph.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { localTimeZone } from '../../system/clock.ts';
-import { InputSeries, type SchedulerInput } from './input-series.ts';
-import type { WorkerData, WorkerMessage, WorkerRequest } from './scheduler-thread.ts';
-import { releaseLock, runWithLock } from './termination-lock.ts';
+import { collectGarbageWhenIdle } from '../../system/idle-collection.ts';
+import { InputFormatter, type SchedulerInput } from './input-text.ts';
+import type { WorkerMessage, WorkerRequest } from './scheduler-thread.ts';
 import { applyTreeChanges, type TreeChanges } from './tree-changes.ts';
 
 const port = expectDefined(parentPort, 'port of the worker thread');
-const { inputFolder, lock } = workerData as WorkerData;
-const series = new InputSeries(inputFolder, input =>
-  port.postMessage({ kind: 'large-input', input }, [input.data.buffer]),
-);
-releaseLock(lock);
+const formatter = new InputFormatter();
+collectGarbageWhenIdle();
 
 port.on('message', (request: WorkerRequest) => {
   if (request.kind === 'transition') computeTransition(request);
@@ -49,7 +46,7 @@ const IDLE_SAVE_DELAY_MS = 1000;
 let idleSave: NodeJS.Timeout | undefined;
 
 /**
- * Replies first, then saves the input, so that the controller does not wait for the disk. Of successive transitions
+ * Replies first, then formats the input, so that the controller does not wait for that. Of successive transitions
  * without actions, only the last input is saved: compressing each of them would take longer than the changes of the CIB
  * that cause them.
  */
@@ -83,7 +80,7 @@ function computeTransition({
     parts,
   });
   const input = { cib, now, problems, options: status.options.values };
-  const save = () => runWithLock(lock, () => saveInput(transition, input));
+  const save = () => sendInput(transition, input);
   if (graph.synapses.length > 0) save();
   else idleSave = setTimeout(save, IDLE_SAVE_DELAY_MS);
 }
@@ -98,15 +95,11 @@ function splitSynapses(synapses: readonly Synapse[]): readonly string[] {
   );
 }
 
-function saveInput(transition: number, input: SchedulerInput): void {
-  try {
-    const path = series.save(input);
-    if (path !== undefined) post({ kind: 'input-saved', transition, path });
-  } catch (error) {
-    post({
-      kind: 'input-not-saved',
-      transition,
-      error: error instanceof Error ? error.message : String(error),
-    });
-  }
+function sendInput(transition: number, input: SchedulerInput): void {
+  const text = formatter.format(input);
+  if (text !== undefined)
+    port.postMessage(
+      { kind: 'input', transition, text } satisfies WorkerMessage,
+      text.data && [text.data.buffer],
+    );
 }

@@ -5,13 +5,15 @@
 import { readFileSync } from 'node:fs';
 import { getSystemErrorMessage } from 'node:util';
 import koffi from 'koffi';
+import { collectGarbageWhenIdle } from '../../system/idle-collection.ts';
 import { libc } from './libc.ts';
 import { linuxNumbers } from './linux-numbers.ts';
 
-const TRIM_INTERVAL_MS = 30_000;
+const TRIM_INTERVAL_MS = 10_000;
 
-/** The C library keeps the memory that the start or a busy time has used. */
+/** V8 and the C library keep the memory that the start or a busy time has used. */
 export function trimHeapRegularly(): void {
+  collectGarbageWhenIdle();
   setInterval(() => libc().malloc_trim(0), TRIM_INTERVAL_MS).unref();
 }
 
