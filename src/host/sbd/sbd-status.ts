@@ -4,35 +4,45 @@ import type { Duration } from '../../core/base/time.ts';
 import { readSbdSettings, type SbdSettings } from '../../core/model/sbd-settings.ts';
 
 const PID_FILE = '/run/sbd.pid';
-/** Without `sbd`, all processes are searched again after this time. */
-const SEARCH_INTERVAL_MS = 10_000;
+const CHECK_INTERVAL_MS = 10_000;
 
 export class SbdStatus {
   readonly settings: SbdSettings;
   #process: number | undefined;
-  #searchedAt = Number.NEGATIVE_INFINITY;
+  #checkedAt: number | undefined;
 
   constructor(environment: Readonly<Record<string, string | undefined>>) {
     this.settings = readSbdSettings(environment);
   }
 
+  /** Searches all processes if necessary. */
   isRunning(): boolean {
-    this.#searchedAt = performance.now();
-    if (this.#process === undefined || !isSbd(this.#process)) this.#process = findSbdProcess();
+    this.#checkedAt = performance.now();
+    if (this.#process === undefined || !isSbd(this.#process))
+      this.#process = readPidFile() ?? findSbdProcess();
     return this.#process !== undefined;
   }
 
   /** `undefined` if `sbd` does not run, or does not watch `pacemakerd`: then nothing resets a node that is lost. */
   readWatchdogTimeout(): Duration | undefined {
-    if (performance.now() - this.#searchedAt > SEARCH_INTERVAL_MS) this.isRunning();
+    if (this.#checkedAt === undefined) this.isRunning();
+    else if (performance.now() - this.#checkedAt > CHECK_INTERVAL_MS) {
+      this.#checkedAt = performance.now();
+      // Most hosts have no `sbd`, and some have thousands of processes. Its unit always writes the file.
+      if (this.#process === undefined) this.#process = readPidFile();
+      else this.isRunning();
+    }
     const { watchesPacemaker, watchdogTimeout } = this.settings;
     return this.#process !== undefined && watchesPacemaker ? watchdogTimeout : undefined;
   }
 }
 
+function readPidFile(): number | undefined {
+  const pid = Number(readText(PID_FILE));
+  return pid > 0 && isSbd(pid) ? pid : undefined;
+}
+
 function findSbdProcess(): number | undefined {
-  const fromFile = Number(readText(PID_FILE));
-  if (fromFile > 0 && isSbd(fromFile)) return fromFile;
   // The main process starts first, and its children have the same name.
   return readdirSync('/proc')
     .map(Number)

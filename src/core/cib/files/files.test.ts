@@ -205,3 +205,19 @@ test('the status section of a cib.xml is not loaded, and the repaired signature 
   const again = loadCibFolder(performAll(disk, repairs).files);
   assert.deepEqual([again.cib, again.problems], [cib, []]);
 });
+
+test('a configuration that is stored again for its lineage takes no further backup', () => {
+  let [disk, folder] = [EMPTY, { hasLive: false, nextBackup: 98 }];
+  for (const cib of [1, 2, 3].map(document)) {
+    for (const writes of [1, 2, 3]) {
+      const { steps, folderAfter } = planStore(cib, { term: 1, writes }, folder);
+      [disk, folder] = [performAll(disk, steps), folderAfter];
+    }
+  }
+  const backups = [...disk.files].filter(([name]) => name.endsWith('.raw'));
+  assert.deepEqual(
+    backups.map(([name, text]) => `${name} ${/ epoch="(\d+)"/.exec(text)?.[1]}`),
+    ['cib-98.raw 1', 'cib-99.raw 2', 'cib-0.raw 3'],
+  );
+  assert.equal(disk.files.get('cib.last'), '1');
+});

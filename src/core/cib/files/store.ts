@@ -1,4 +1,4 @@
-import type { XmlElement } from '../../xml/element.ts';
+import { child, type XmlElement } from '../../xml/element.ts';
 import { formatXml } from '../../xml/format.ts';
 import { digestOnDisk } from '../digest.ts';
 import type { Lineage } from '../lineage.ts';
@@ -37,6 +37,10 @@ export interface FolderState {
   readonly hasLive: boolean;
   /** Number of the next backup. */
   readonly nextBackup: number;
+  /** The element `configuration` of `cib.xml`, if this process has written it. */
+  readonly live?: XmlElement | undefined;
+  /** Whether the newest backup has the same one. */
+  readonly isLiveBackedUp?: boolean;
 }
 
 export interface StorePlan {
@@ -51,14 +55,17 @@ const NEW_FILE = 'cib.xml.new';
  * Plans the steps that replace the live CIB. After the last step, the new CIB is durable. Until then, the old or the new
  * one is loaded, whichever of the file names are on disk: each CIB file contains its own digest, and is durable before it
  * gets its name. So a store waits for the disk only twice.
+ *
+ * A configuration is stored again with each change of its lineage, as after its confirmation. All these share one backup.
  */
 export function planStore(
   cib: XmlElement,
   lineage: Lineage,
-  { hasLive, nextBackup }: FolderState,
+  { hasLive, nextBackup, live, isLiveBackedUp }: FolderState,
 ): StorePlan {
-  const backup = backupFile(nextBackup);
-  const backupAfterNext = (nextBackup + 1) % MAX_BACKUPS;
+  const number = isLiveBackedUp ? (nextBackup + MAX_BACKUPS - 1) % MAX_BACKUPS : nextBackup;
+  const backup = backupFile(number);
+  const backupAfterNext = (number + 1) % MAX_BACKUPS;
   const backupSteps: readonly FileStep[] = [
     { kind: 'link', from: signatureFile(LIVE_FILE), to: signatureFile(backup) },
     { kind: 'link', from: LIVE_FILE, to: backup },
@@ -74,7 +81,16 @@ export function planStore(
     { kind: 'rename', from: signatureFile(NEW_FILE), to: signatureFile(LIVE_FILE) },
     { kind: 'sync-folder' },
   ];
-  return { steps, folderAfter: { hasLive: true, nextBackup: hasLive ? backupAfterNext : nextBackup } };
+  const configuration = child(cib, 'configuration');
+  return {
+    steps,
+    folderAfter: {
+      hasLive: true,
+      nextBackup: hasLive ? backupAfterNext : nextBackup,
+      live: configuration,
+      isLiveBackedUp: live !== undefined && live === configuration,
+    },
+  };
 }
 
 /** Plans the steps that keep a replaced CIB. Its file can be used as `cib.xml` again. */
