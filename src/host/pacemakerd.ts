@@ -10,14 +10,18 @@ import type {
   SupervisorEnv,
   SupervisorEvent,
 } from '../core/daemons/contract.ts';
+import { hideMissingDc } from '../core/daemons/controller/crash-loop.ts';
+import { hasCurrentStatus } from '../core/daemons/controller/current-status.ts';
 import { formatIncarnation } from '../core/daemons/incarnations.ts';
 import { stepContainingErrors } from '../core/daemons/supervisor/contain-errors.ts';
 import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
+import { isRepeatable } from '../core/messages/repeatable.ts';
 import type { NodeName } from '../core/model/names.ts';
 import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
+import { recordInternalErrors } from './error-record.ts';
 import { EventStore } from './event-store.ts';
 import { ExecutorConnection } from './executor/executor-connection.ts';
 import { readHostProperties } from './host-properties.ts';
@@ -39,6 +43,8 @@ export interface PacemakerdOptions {
   readonly cluster: Cluster;
   readonly log: Log;
   readonly disk: CibDisk;
+  /** Whether another `pacemakerd` has served this node until a moment ago. */
+  readonly isRestart: boolean;
   readonly validate: SupervisorEnv['validate'];
   /** Runs a command-line tool. Returns `undefined` if it has to run in a process of its own. */
   readonly runCommand: (command: Command, client: LocalClient) => Promise<CommandResult> | undefined;
@@ -89,6 +95,7 @@ export class Pacemakerd {
   #isSbdOverdue = false;
   #isShuttingDown = false;
   #isStoring = false;
+  #isHandOverWaitingForDisk = false;
   #handOverRequestedAt: number | undefined;
 
   constructor(options: PacemakerdOptions) {
@@ -125,7 +132,7 @@ export class Pacemakerd {
     this.#status = new StatusStore(describeFolder(statusFolder, 'the parts of the status', log));
     this.#events = new EventStore(configuration.paths.eventFolder, (level, text) => log.write(level, text));
     this.#clients = new ClientListener(event => this.#loop.post(event));
-    this.#commands = new CommandListener(command => this.#runCommand(command));
+    this.#commands = new CommandListener((...call) => this.#runCommand(...call), this.#clients.gate);
     this.#scheduler = new SchedulerThread({
       inputFolder: configuration.paths.schedulerInputFolder,
       computed: reply => {
@@ -148,14 +155,18 @@ export class Pacemakerd {
     const { paths } = configuration;
     const loaded = loadCib(disk);
     const isNewNode = loaded.cib === undefined && loaded.problems.length === 0;
+    const status = this.#status.read();
+    recordInternalErrors(this.#status, status, () => this.#loop.state.controller);
     this.#loop.post({
       kind: 'started',
       ...loaded,
       attributes: this.#attributes.read(),
-      status: this.#status.read(),
+      status,
       events: isNewNode ? this.#events.beginAgain() : this.#events.read(),
     });
     this.#watchClock();
+    if (this.#options.isRestart)
+      this.#clients.gate.holdUntil(() => hasCurrentStatus(this.#loop.state.controller, cluster.node.name));
     await this.#clients.listen(paths.clientSocket);
     await this.#commands.listen(paths.commandSocket);
     // The names of libqb's services belong to the host, like Corosync.
@@ -202,6 +213,7 @@ export class Pacemakerd {
       status: this.#sbdStatus,
       log: this.#options.log,
       ended: () => this.shutDown(),
+      adaptCib: cib => hideMissingDc(this.#loop.state.controller, cib, this.#options.cluster.node.id),
       overdue: () => {
         this.#isSbdOverdue = true;
         reportOverdue();
@@ -228,16 +240,30 @@ export class Pacemakerd {
   handOver(): void {
     this.#executor?.keepExecutor();
     this.#handOverRequestedAt ??= performance.now();
-    if (this.#isStoring || this.#isShuttingDown || this.#loop.state.controller.shutdown !== undefined) return;
+    this.#isHandOverWaitingForDisk = false;
+    const isShuttingDown = () => this.#isShuttingDown || this.#loop.state.controller.shutdown !== undefined;
+    if (isShuttingDown()) return;
     const isOverdue = performance.now() - this.#handOverRequestedAt > TAKEOVER_TIMEOUT_MS;
     if (this.#executor?.isTakeoverPending() && !isOverdue)
       setTimeout(() => this.handOver(), TAKEOVER_POLL_MS);
-    else this.#exit('restart', 'another pacemakerd process takes over');
+    else
+      this.#clients.gate.holdUntil(
+        () => isShuttingDown() || (this.#clients.gate.isIdle && !this.#isStoring),
+        () => {
+          this.#isHandOverWaitingForDisk = this.#isStoring;
+          if (!isShuttingDown() && !this.#isStoring)
+            this.#exit('restart', 'another pacemakerd process takes over');
+        },
+      );
   }
 
-  #runCommand(command: Command): Promise<CommandResult> | undefined {
+  #runCommand(command: Command, forbidRepetition: () => void): Promise<CommandResult> | undefined {
     const client = this.#clients.connectLocally(command.identity);
-    const result = this.#options.runCommand(command, client);
+    const request: LocalClient['request'] = body => {
+      if (!isRepeatable(body)) forbidRepetition();
+      return client.request(body);
+    };
+    const result = this.#options.runCommand(command, { ...client, request });
     if (result === undefined) client.close();
     return result?.finally(() => client.close());
   }
@@ -297,7 +323,7 @@ export class Pacemakerd {
       }
     }
     this.#isStoring = false;
-    if (this.#handOverRequestedAt !== undefined) this.handOver();
+    if (this.#isHandOverWaitingForDisk) this.handOver();
   }
 
   #exit(outcome: ExitOutcome, reason: string): void {
@@ -310,7 +336,8 @@ export class Pacemakerd {
     this.#scheduler.stop();
     this.#commands.close();
     this.#fencerService?.close();
-    this.#clients.close();
+    if (outcome === 'restart') this.#clients.closeForRestart();
+    else this.#clients.close();
     this.#executor?.close();
     if (outcome === 'stopped') this.#clusterLayer?.leave?.();
     this.#clusterLayer?.close();

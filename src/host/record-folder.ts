@@ -1,8 +1,17 @@
 /**
  * A folder of small JSON files with a version, which a daemon saves for its successor. A daemon that ends because of a
  * full or broken disk would leave the services without monitors, so a change that fails is kept and repeated later.
+ * Meanwhile the record is absent, never outdated: an old status would grant a ticket that was revoked.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import type { Shape } from '../core/base/shape.ts';
 import { checkShape, decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
@@ -75,7 +84,9 @@ export class RecordFolder<T extends object> {
   /** Replaces a record, or deletes it if `value` is undefined. */
   save(name: string, value: T | undefined): void {
     this.#unsaved.set(name, value === undefined ? undefined : encodeVersioned(this.#options.format, value));
-    this.#saveAll();
+    this.#saveRecords([name]);
+    // After a failure, the other changes would fail again, too.
+    if (!this.#unsaved.has(name)) this.#saveRecords([...this.#unsaved.keys()]);
   }
 
   /** Keeps the file from being replaced by the next change. Returns the outcome, for a message. */
@@ -90,18 +101,23 @@ export class RecordFolder<T extends object> {
     }
   }
 
-  #saveAll(): void {
-    clearTimeout(this.#retryTimer);
+  #saveRecords(names: readonly string[]): void {
     let problem: string | undefined;
-    for (const [name, text] of this.#unsaved) {
+    for (const name of names) {
       try {
-        this.#perform(name, text);
+        this.#perform(name, this.#unsaved.get(name));
         this.#unsaved.delete(name);
       } catch (error) {
         problem ??= describe(error);
       }
     }
-    if (problem !== undefined) this.#retryTimer = setTimeout(() => this.#saveAll(), RETRY_MS).unref();
+    if (this.#unsaved.size > 0) {
+      problem ??= this.#problem;
+      this.#retryTimer ??= setTimeout(() => {
+        this.#retryTimer = undefined;
+        this.#saveRecords([...this.#unsaved.keys()]);
+      }, RETRY_MS).unref();
+    }
     const hasChanged = (problem === undefined) !== (this.#problem === undefined);
     this.#problem = problem;
     if (hasChanged) this.#options.reportProblem(problem);
@@ -114,8 +130,27 @@ export class RecordFolder<T extends object> {
       return;
     }
     mkdirSync(this.#options.path, { recursive: true, mode: 0o700 });
-    writeFileSync(`${file}${TEMPORARY_SUFFIX}`, text, { mode: 0o600 });
-    renameSync(`${file}${TEMPORARY_SUFFIX}`, file);
+    const temporary = `${file}${TEMPORARY_SUFFIX}`;
+    try {
+      writeFileSync(temporary, text, { mode: 0o600 });
+      renameSync(temporary, file);
+    } catch (error) {
+      if (!reuseSpace({ file, temporary }, text)) throw error;
+    }
+  }
+}
+
+/** On a full file system, the blocks of the old record often suffice for the new one. Otherwise the record is deleted. */
+function reuseSpace({ file, temporary }: Record<'file' | 'temporary', string>, text: string): boolean {
+  try {
+    renameSync(file, temporary);
+    writeFileSync(temporary, text, { flag: 'r+' });
+    truncateSync(temporary, Buffer.byteLength(text));
+    renameSync(temporary, file);
+    return true;
+  } catch {
+    for (const path of [file, temporary]) rmSync(path, { force: true });
+    return false;
   }
 }
 

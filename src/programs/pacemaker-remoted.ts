@@ -10,7 +10,6 @@ import type { NodeConfiguration } from '../host/node-configuration.ts';
 import { readRemotePort } from '../host/remote-port.ts';
 import { PacemakerRemoted } from '../host/remoted/pacemaker-remoted.ts';
 import { startService } from '../host/service/daemon-service.ts';
-import { releaseMemory } from '../host/service/release-memory.ts';
 import { createRunners } from '../host/service/runners.ts';
 import { gnutls } from '../host/tls/gnutls.ts';
 import { readTlsSettings } from '../host/tls/tls-settings.ts';
@@ -98,7 +97,6 @@ async function runRemoted(): Promise<never> {
   }
   await checkKey(log);
   system?.ready();
-  if (system !== undefined) releaseMemory();
   log.write('notice', `ready on port ${port}`);
   if (system !== undefined) startLoopReports('pacemaker-remoted', configuration.paths, log);
   return new Promise<never>(() => {});

@@ -9,6 +9,7 @@ import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
 import { waitForDisks } from '../system/blocking-queue.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
+import { createRestartMark, deleteRestartMark } from '../system/restart-mark.ts';
 import { loadSchemaFiles } from '../system/schema/read-grammar.ts';
 import { SchemaValidator } from '../system/schema/schema-validator.ts';
 import { defineCommand } from '../tools/shared/command-line.ts';
@@ -78,12 +79,14 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
   loadSchemaFiles();
   const validator = new SchemaValidator();
   const cluster = await findCluster(configuration, log, () => keeper?.request('corosync'));
+  const isRestart = createRestartMark(configuration.paths);
   // The files and the sockets of the node belong to the previous pacemakerd until it has ended.
   if ((await system?.waitForPredecessor()) === false) process.exit(exitNumber('ok'));
   const daemon = new Pacemakerd({
     configuration,
     cluster,
     log,
+    isRestart,
     disk: new CibFolder(configuration.paths.cibFolder),
     validate: cib => validator.check(cib),
     runCommand: runTool,
@@ -91,6 +94,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     requestExecutor: () => keeper?.request('executor'),
     exit: async outcome => {
       process.exitCode = exitNumber(EXIT_CODES[outcome]);
+      if (outcome !== 'restart') deleteRestartMark(configuration.paths);
       await keeper?.close();
       // Gives pending replies one turn of the event loop to be sent.
       setImmediate(() => {

@@ -1,7 +1,7 @@
 /** Whole clusters in which `pacemakerd` fails on an internal error again and again. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addError, ERRORS_PART, listErrors } from '../core/daemons/controller/crash-loop.ts';
+import { addError, ERRORS_PART, hideMissingDc, listErrors } from '../core/daemons/controller/crash-loop.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
@@ -66,6 +66,11 @@ for (const names of [['a'], ['a', 'b', 'c']])
       listProblems(),
       names.map(name => `${name} failed`),
     );
+    const forSbd = readClusterStatus({
+      cib: hideMissingDc(controllerOf('a'), controllerOf('a').cib, '1'),
+      now: cluster.now,
+    });
+    assert.partialDeepStrictEqual(forSbd.dc, { name: 'a', online: true, pending: false });
     const alerts = cluster
       .node('a')
       .alerts.filter(({ CRM_alert_desc: text }) => /internal errors: Error: bug/.test(text));

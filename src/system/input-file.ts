@@ -39,11 +39,11 @@ export function readInputFile(source: Source): InputText {
 
 export function readXmlFile(source: Source): InputXml {
   const input = readInputFile(source);
-  return input.ok ? parseInputText(input.text) : input;
+  return input.ok ? parseInputText(input.text, { keepsSource: true }) : input;
 }
 
-export function parseInputText(text: string): InputXml {
-  const parsed = parseXml(text);
+export function parseInputText(text: string, options?: Parameters<typeof parseXml>[1]): InputXml {
+  const parsed = parseXml(text, options);
   return parsed.ok ? { ...parsed, text } : parsed;
 }
 

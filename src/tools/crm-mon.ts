@@ -190,7 +190,7 @@ function showDisplay(
     interval,
     screen,
     connect: async () => {
-      const source = await openSnapshotSource(invocation);
+      const source = await openSnapshotSource(invocation, { failsDuringRestart: true });
       connectionProblem = typeof source === 'string' ? `${source}\n` : '';
       return typeof source === 'string' ? undefined : source;
     },

@@ -1,11 +1,13 @@
 /**
  * The record: the newest events, sorted by `order`. Merging is a union, so nodes that have received the same events have the
  * same record, whatever their sequence was. Of two events with one id, the earlier one stays.
+ * A full record first drops the routine of agents, and then its oldest events.
  */
 
 import { memoize } from '../base/memoize.ts';
 import { compareText } from '../base/text.ts';
 import type { ClusterEvent } from './event.ts';
+import { findRoutineSeries } from './routine.ts';
 
 export const MAX_EVENTS = 10_000;
 /** Characters of JSON. */
@@ -54,11 +56,12 @@ export function mergeEvents(record: EventRecord, events: readonly ClusterEvent[]
   const [first] = added;
   if (first === undefined) return { record, added, replacedIds };
   const isAppended = compareEvents(kept.at(-1) ?? first, first) <= 0;
-  const merged = isAppended ? kept.concat(added) : kept.concat(added).sort(compareEvents);
+  let merged = isAppended ? kept.concat(added) : kept.concat(added).sort(compareEvents);
   for (const event of added) size += measureEvent(event);
+  if (!isWithinLimits(merged.length, size)) [merged, size] = dropRoutine(merged, size);
   let dropped = 0;
   for (const event of merged) {
-    if (merged.length - dropped <= MAX_EVENTS && size <= MAX_RECORD_SIZE && event.order > droppedUpTo) break;
+    if (isWithinLimits(merged.length - dropped, size) && event.order > droppedUpTo) break;
     size -= measureEvent(event);
     droppedUpTo = event.order;
     dropped += 1;
@@ -68,6 +71,22 @@ export function mergeEvents(record: EventRecord, events: readonly ClusterEvent[]
     added,
     replacedIds,
   };
+}
+
+const isWithinLimits = (count: number, size: number): boolean =>
+  count <= MAX_EVENTS && size <= MAX_RECORD_SIZE;
+
+function dropRoutine(events: readonly ClusterEvent[], size: number): [events: ClusterEvent[], size: number] {
+  const dropped = new Set<ClusterEvent>();
+  let remainingSize = size;
+  for (const series of findRoutineSeries(events)) {
+    if (isWithinLimits(events.length - dropped.size, remainingSize)) break;
+    for (const event of series) {
+      dropped.add(event);
+      remainingSize -= measureEvent(event);
+    }
+  }
+  return [events.filter(event => !dropped.has(event)), remainingSize];
 }
 
 /** 53 bits of a text, for ids and comparisons. Not for secrets. */

@@ -19,6 +19,7 @@ import { listUnreachableNodes } from '../status/unreachable-nodes.ts';
 import { attribute, childrenNamed } from '../xml/element.ts';
 import { lacksPrimary, listMissingMembers } from './expectations.ts';
 import { findIgnoredOptions } from './ignored-options.ts';
+import { findInternalErrors } from './internal-errors.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalls } from './stalls.ts';
@@ -44,6 +45,7 @@ export const PROBLEM_KINDS = [
   'node-storage',
   'node-stalled',
   'dropped-changes',
+  'internal-error',
   'node-certificate',
   'node-ignores-options',
   'node-unfenceable',
@@ -94,6 +96,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findExpiringCertificates(input),
     ...findIgnoredOptions(input.status),
     ...findDroppedChanges(input),
+    ...findInternalErrors(input.status),
     ...findFailures(input),
     ...findLostConnections(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),

@@ -4,6 +4,7 @@
  */
 import { libc } from '../service/libc.ts';
 import { linuxNumbers } from '../service/linux-numbers.ts';
+import { withInitialOomScore } from '../service/oom-score.ts';
 
 const USUAL_LIMIT = 1024n;
 
@@ -13,9 +14,9 @@ function readInitialLimit(): bigint {
   return /^\d+$/.test(text) ? BigInt(text) : USUAL_LIMIT;
 }
 
-/** Processes that `start` creates inherit the initial limit. This process keeps the higher one for its pipes. */
+/** Processes that `start` creates inherit the initial limit and OOM score. This process keeps the higher limit for its pipes. */
 export const withInitialFileLimit = <Result>(start: () => Result): Result =>
-  withSoftLimit(linuxNumbers().RLIMIT_NOFILE, readInitialLimit(), start);
+  withSoftLimit(linuxNumbers().RLIMIT_NOFILE, readInitialLimit(), () => withInitialOomScore(start));
 
 /** `kind`: a number `RLIMIT_…`. */
 export function withSoftLimit<Result>(kind: number, limit: bigint, start: () => Result): Result {

@@ -2,6 +2,7 @@
  * Socket on which `pacemakerd` serves clients, such as the command-line tools. Each line is a JSON object. A client
  * sends `{"hello": NAME, "version": N}` first, then requests `{"request": N, "body": …}`. It receives `{"request": N, "reply": …}`
  * and, after subscribing, `{"notification": …}`. Each request of a client with a newer version is refused.
+ * A refusal with `"isUnread": true` beside it returns a request, for the next `pacemakerd`: see `client-gate.ts`.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { TEXT } from '../../core/base/shape.ts';
@@ -21,6 +22,7 @@ import {
 
 import { decodeMessage, encodeMessage } from '../../core/messages/json.ts';
 import { decodeVersioned } from '../../core/messages/versioned.ts';
+import { ClientGate } from './client-gate.ts';
 import { LineChannel } from './line-channel.ts';
 import { authenticate, readOwnUser } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
@@ -47,6 +49,7 @@ interface Receiver {
 }
 
 export class ClientListener {
+  readonly gate = new ClientGate();
   readonly #post: (event: ClientEvent) => void;
   readonly #receivers = new Map<ClientId, Receiver>();
   readonly #server: Server;
@@ -63,8 +66,14 @@ export class ClientListener {
     return listenAt(this.#server, path, FOR_ALL_ACCOUNTS);
   }
 
-  close(): void {
+  /** Leaves the connections open until the process ends, so that each request that was read gets an answer. */
+  closeForRestart(): void {
+    this.gate.close();
     this.#server.close();
+  }
+
+  close(): void {
+    this.closeForRestart();
     for (const receiver of this.#receivers.values()) receiver.end();
   }
 
@@ -133,7 +142,11 @@ export class ClientListener {
         if (hasName) {
           openRequests += 1;
           if (openRequests === MAX_OPEN_REQUESTS) channel.setPaused(true);
-          this.#handleRequest(client, channel, line, versionProblem);
+          this.gate.enter({
+            owner: socket,
+            run: () => this.#handleRequest(client, channel, line, versionProblem),
+            giveBack: () => channel.send(formatUnread(line)),
+          });
           return;
         }
         const clientIdentity = identifyClient(line, identity, this.#ownUser);
@@ -146,6 +159,7 @@ export class ClientListener {
         this.#post({ kind: 'client-connected', client, identity: clientIdentity });
       },
       closed: () => {
+        this.gate.drop(socket);
         this.#receivers.delete(client);
         if (hasName) this.#post({ kind: 'client-disconnected', client });
       },
@@ -155,6 +169,7 @@ export class ClientListener {
         channel.send(encodeMessage({ request, reply }));
         if (openRequests === MAX_OPEN_REQUESTS) channel.setPaused(false);
         openRequests -= 1;
+        this.gate.leave(socket);
       },
       notify: notification => channel.send(encodeMessage({ notification })),
       end: () => channel.end(),
@@ -177,6 +192,13 @@ export class ClientListener {
 
 /** The form that `encodeMessage` gives to a request. The number is read first, so that every request gets an answer. */
 const REQUEST_START = /^\{"request":(\d{1,15}),/;
+
+const formatUnread = (line: string): string =>
+  encodeMessage({
+    request: Number(REQUEST_START.exec(line)?.[1]),
+    reply: { ok: false, refusal: 'not-connected', message: 'pacemakerd is ending' },
+    isUnread: true,
+  });
 
 /** Reads a line of a client. */
 export function parseRequest(line: string): ReturnType<typeof parseClientRequest> {

@@ -4,12 +4,16 @@
  * its side of the connection. The reply is `started`, then each output as `output LENGTH` or `error LENGTH` and the text,
  * then `exit STATUS`. If `pacemakerd` does not run the command, it closes the connection without a reply. It does so for a
  * client whose variable `version` is newer; the command then uses the client socket.
+ *
+ * `started` precedes the first request that must not be repeated. A command without one adds `repeat 0`. So if `pacemakerd` ends
+ * before `exit`, the client runs the command again unless it has got `started` without `repeat`.
  */
 import { isUtf8 } from 'node:buffer';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hasForbiddenCharacter } from '../../core/base/text.ts';
 import { addSudoUser, type ClientIdentity } from '../../core/messages/client.ts';
 import { findVersionProblem } from '../../core/model/formats.ts';
+import { ClientGate } from './client-gate.ts';
 import { authenticate } from './peer-credentials.ts';
 import { FOR_ALL_ACCOUNTS, listenAt } from './socket-path.ts';
 
@@ -36,13 +40,18 @@ export interface CommandResult {
 }
 
 /** Returns `undefined` for a command that has to run in a process of its own. */
-export type RunCommand = (command: Command) => Promise<CommandResult> | undefined;
+export type RunCommand = (
+  command: Command,
+  forbidRepetition: () => void,
+) => Promise<CommandResult> | undefined;
 
 export class CommandListener {
   readonly #run: RunCommand;
+  readonly #gate: ClientGate;
   readonly #server: Server;
 
-  constructor(run: RunCommand) {
+  constructor(run: RunCommand, gate = new ClientGate()) {
+    this.#gate = gate;
     this.#run = run;
     this.#server = createServer(
       { pauseOnConnect: true, allowHalfOpen: true },
@@ -75,16 +84,25 @@ export class CommandListener {
       size += data.length;
       if (size > MAX_REQUEST_BYTES) socket.destroy();
     });
-    socket.on('end', () => this.#handleRequest(socket, Buffer.concat(pieces), identity));
+    const run = () => this.#handleRequest(socket, Buffer.concat(pieces), identity);
+    socket.on('end', () => this.#gate.enter({ owner: socket, run, giveBack: () => socket.end() }));
+    socket.on('close', () => this.#gate.drop(socket));
     socket.resume();
   }
 
   #handleRequest(socket: Socket, request: Buffer, identity: ClientIdentity): void {
     let result: ReturnType<RunCommand>;
+    let head = 'started\nrepeat 0\n';
+    const forbidRepetition = (): void => {
+      // The buffer of the socket is empty, so the kernel has the line when `write` returns.
+      if (head !== '') socket.write('started\n');
+      head = '';
+    };
     try {
       const command = parseCommand(request.toString(), identity);
       // A process of its own refuses the characters that the CIB cannot store.
-      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter)) result = this.#run(command);
+      if (isUtf8(request) && !command.args.some(hasForbiddenCharacter))
+        result = this.#run(command, forbidRepetition);
     } catch {
       // The client runs the command itself, and shows the error.
     }
@@ -92,10 +110,9 @@ export class CommandListener {
       socket.end();
       return;
     }
-    socket.write('started\n');
     void result.then(({ output, exitStatus }) => {
       const texts = output.map(({ stream, text }) => `${stream} ${Buffer.byteLength(text)}\n${text}`);
-      socket.end(`${texts.join('')}exit ${exitStatus}\n`);
+      socket.end(`${head}${texts.join('')}exit ${exitStatus}\n`);
     });
   }
 }

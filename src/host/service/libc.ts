@@ -23,7 +23,7 @@ function load() {
     getrlimit: library.func('int getrlimit(int resource, void *limits)'),
     setrlimit: library.func('int setrlimit(int resource, const void *limits)'),
     sync: library.func('void sync()'),
-    madvise: library.func('int madvise(uintptr_t address, size_t length, int advice)'),
+    mlock2: library.func('int mlock2(uintptr_t address, size_t length, unsigned int flags)'),
     malloc_trim: library.func('int malloc_trim(size_t padding)'),
     reboot: library.func('int reboot(int command)'),
     localtime: library.func('void *localtime(int64_t *time)'),

@@ -11,8 +11,9 @@ import { parseResetOptions, prepareHostReset } from './host-reset.ts';
 import { InitNotifier } from './init-notifier.ts';
 import { Keeper } from './keeper.ts';
 import { libc } from './libc.ts';
+import { lockPrograms, trimHeapRegularly } from './memory.ts';
+import { protectFromOomKiller } from './oom-score.ts';
 import { type ClusterAccount, dropPrivileges, findClusterAccount, prepareFolder } from './privileges.ts';
-import { releaseMemoryWhenGrown } from './release-memory.ts';
 import { openSystemLog } from './system-log.ts';
 
 export class SystemService {
@@ -59,7 +60,23 @@ export class SystemService {
 
   ready(): void {
     this.#notifier.ready();
-    releaseMemoryWhenGrown();
+    if (process.getuid?.() === 0) this.#protectMemory();
+    trimHeapRegularly();
+  }
+
+  /** As late as root's permissions allow, so that the libraries are loaded. */
+  #protectMemory(): void {
+    const [lockProblem, scoreProblem] = [lockPrograms(), protectFromOomKiller()];
+    if (lockProblem !== undefined)
+      this.log.write(
+        'notice',
+        `cannot lock the program in memory (${lockProblem}): without CAP_IPC_LOCK, a lack of memory slows a recovery`,
+      );
+    if (scoreProblem !== undefined)
+      this.log.write(
+        'notice',
+        `cannot lower the OOM score (${scoreProblem}): without CAP_SYS_RESOURCE, a lack of memory can end this daemon`,
+      );
   }
 
   /** Gives up root's permissions. Returns a function that resets the host. */
@@ -70,6 +87,7 @@ export class SystemService {
     for (const folder of [cibFolder, eventFolder, schedulerInputFolder])
       this.#prepareDataFolder(folder, this.account);
     allowGroup(this.account.gid);
+    this.#protectMemory();
     await dropPrivileges(this.account);
     return resetHost;
   }

@@ -32,6 +32,7 @@ import type {
 import { ruleTime } from '../host-clock.ts';
 import { assertState } from './assertions.ts';
 import { formatState, handleClientRequest, handlePingReply } from './client-requests.ts';
+import { continueCrashLoop, loadCrashLoop } from './crash-loop.ts';
 import { findCibChanges } from './dc/cib-changes.ts';
 import { handleReturnedOrders } from './dc/dispatch.ts';
 import { dropSettledFencings, handleFencingEvent, handleFencingOutcome } from './dc/fencing.ts';
@@ -46,6 +47,7 @@ import {
   handleJoinOffer,
   handleVote,
   recordPeerWithoutDc,
+  renewCandidacy,
   resignIfDown,
   startElectionIfDue,
   stepElection,
@@ -147,6 +149,7 @@ export function deadline(state: State): Instant | undefined {
   const deadlines = [
     election.deadline(state.election),
     dcDeadline,
+    state.crashLoop?.until,
     shutdown?.deadline,
     shutdown === undefined ? undefined : executorStartDeadline(state),
     local.orderQueue.period?.returnAt,
@@ -167,8 +170,8 @@ export function deadline(state: State): Instant | undefined {
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
-      loadSavedHistory(turn, event.status ?? []);
-      loadServedHistories(turn, event.status ?? []);
+      for (const load of [loadCrashLoop, loadSavedHistory, loadServedHistories])
+        load(turn, event.status ?? []);
       return;
     case 'membership':
       handleMembership(turn, event);
@@ -238,6 +241,7 @@ function handleEvent(turn: Turn, event: Event): void {
 /** Takes all further steps that the new state allows. Runs after each event and message. */
 function continueWork(turn: Turn): void {
   if (turn.state.stopped) return;
+  if (continueCrashLoop(turn)) renewCandidacy(turn);
   resignIfDown(turn);
   startElectionIfDue(turn);
   updateExecutorOptions(turn);
