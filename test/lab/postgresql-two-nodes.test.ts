@@ -71,6 +71,7 @@ testOnHosts(
       assert.equal(await findPrimary(cluster), node);
       assert.deepEqual(await client.listLostWrites(), lostByDrill);
       assert.doesNotMatch(await cluster.readStatus(), /<failure /);
+      assert.match(await hosts.execute(node, 'crm_mon -s'), /^CLUSTER OK/);
     };
 
     await setUp(hosts.selectFirst(2), cluster);
@@ -85,6 +86,14 @@ testOnHosts(
     await run('node1', 'crm node online node2');
     await expectPrimary('node1');
     await follow('cluster health');
+
+    await run('node1', formatQuery('ALTER ROLE replicator NOLOGIN'));
+    await run('node1', formatQuery('SELECT pg_terminate_backend(pid) FROM pg_stat_replication'));
+    await poll('node1', "crm_mon -s | grep 'WARN: database on node2 is not ready to take over'");
+    await run('node1', 'crm cluster health', 1);
+    await run('node1', 'crm resource switchover database node2', 1);
+    await run('node1', formatQuery('ALTER ROLE replicator LOGIN'));
+    await expectPrimary('node1');
 
     await follow('switchover');
     await expectPrimary('node2');

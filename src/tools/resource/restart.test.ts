@@ -241,3 +241,25 @@ location only shop rule -inf: #uname ne n1\n`);
     assert.equal(exit, 'timeout', text);
   });
 }
+
+test('a restart fails if the clone returns without its primary', async () => {
+  const bench = new Bench(`primitive db ocf:pacemaker:Stateful
+clone dbs db meta promotable=true
+location first dbs role=Promoted 100: n1
+`);
+  assert.match(formatXml(bench.cib), /db_promote_0/);
+  const ban = { id: 'never', rsc: 'dbs', role: 'Promoted', score: '-INFINITY', node: 'n1' };
+  const { cluster } = bench;
+  const forbid = () => {
+    if (bench.actions.length === 0) return;
+    cluster.observers.delete(forbid);
+    cluster.request(cluster.world.node(0), {
+      kind: 'cib',
+      operation: 'create',
+      section: 'constraints',
+      input: element('rsc_location', ban),
+    });
+  };
+  cluster.observers.add(forbid);
+  assert.equal((await bench.run('--restart -r dbs --timeout 2s')).exit, 'timeout');
+});

@@ -117,6 +117,22 @@ test('the failure of a further service gives an alert while a long start keeps t
   assert.deepEqual(listStates(take(50_000)), ['incident open']);
   cluster.kill('mail');
   assert.match(listTexts(take(50_000)).join(), /^open: .*mail was away/);
+  assert.deepEqual(listStates(take(300_000)), ['incident resolved']);
+});
+
+test('a failure just after the resolution opens the incident again', () => {
+  const { cluster, take } = startCluster();
+  cluster.kill('web');
+  assert.deepEqual(listStates(take(25_000)), BOTH);
+  cluster.breakFencing();
+  // The recorder has no event for a request of the web server, and this failure starts no transition.
+  cluster.request(cluster.node('node2'), {
+    kind: 'fencer',
+    operation: 'fence',
+    target: 'node3',
+    action: 'reboot',
+  });
+  assert.deepEqual(listStates(take(200_000)), BOTH);
 });
 
 test('an incident ends with the deletion of its service', () => {
@@ -137,4 +153,17 @@ test('a fault gives its alerts after the clocks were set back', () => {
   take(40_000);
   cluster.kill('web');
   assert.deepEqual(listStates(take(25_000)), BOTH);
+});
+
+test('the alerts of both sides of a split are resolved, once each', () => {
+  const { cluster, take } = startCluster('property stonith-enabled=false\n');
+  const listIds = (alerts, state) =>
+    alerts
+      .flatMap(alert => (alert.CRM_alert_incident_state === state ? alert.CRM_alert_incident : []))
+      .sort();
+  cluster.world.network.partition([0, 0, 1]);
+  const open = listIds(take(50_000), 'open');
+  assert.equal(new Set(open).size, 2);
+  cluster.world.network.partition([0, 0, 0]);
+  assert.deepEqual(listIds(take(90_000), 'resolved'), open);
 });
