@@ -16,6 +16,13 @@ interface MarkOptions {
   readonly now: () => number;
 }
 
+export const createMarkDeletion = (command: string): ClientRequest => ({
+  kind: 'cib',
+  operation: 'delete',
+  section: 'status',
+  input: formatMark(command),
+});
+
 export async function withMark<Context extends RunContext, Result>(
   context: Context,
   { command, request, now }: MarkOptions,
@@ -37,6 +44,6 @@ export async function withMark<Context extends RunContext, Result>(
   const sleep = (time: number): Promise<void> => renew().then(() => context.sleep(time));
   const result = await run({ ...context, sleep }).finally(() => clearInterval(timer));
   await pending;
-  await request({ kind: 'cib', operation: 'delete', section: 'status', input: formatMark(command) });
+  await request(createMarkDeletion(command));
   return result;
 }

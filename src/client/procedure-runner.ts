@@ -70,7 +70,7 @@ export async function runSteps<Facts, Action>(
     (await runPhase(
       { ...context, isInterrupted: () => false },
       { ...steps, decide: steps.giveBack },
-      { attempts, timeoutMs: Math.max(timeoutMs, MIN_GIVE_BACK_MS) },
+      { attempts, timeoutMs: Math.max(timeoutMs, MIN_GIVE_BACK_MS), trouble: result.lines },
     ));
   const advice = rest?.outcome === 'done' || steps.advice === undefined ? [] : [steps.advice];
   return { ...result, lines: [...new Set([...result.lines, ...(rest?.lines ?? []), ...advice])] };
@@ -81,6 +81,7 @@ const fail = (...lines: readonly string[]): RunResult => ({ outcome: 'failed', l
 interface Phase<Action> {
   readonly attempts: Attempt<Action>[];
   readonly timeoutMs: number;
+  readonly trouble?: readonly string[];
 }
 
 async function runPhase<Facts, Action>(
@@ -105,10 +106,10 @@ async function runPhase<Facts, Action>(
 async function takeStep<Facts, Action>(
   context: RunContext,
   { observe, decide, perform }: Steps<Facts, Action>,
-  { attempts, timeoutMs }: Phase<Action>,
+  { attempts, timeoutMs, trouble }: Phase<Action>,
 ): Promise<RunResult | undefined> {
   const waiter = new Waiter(context, timeoutMs);
-  const past = { attempts, waitedMs: waiter.waitedMs };
+  const past = { attempts, trouble, waitedMs: waiter.waitedMs };
   for (;;) {
     let decision = await decide(await observe(past), past);
     if (decision.kind === 'done') return { outcome: 'done', lines: decision.lines };

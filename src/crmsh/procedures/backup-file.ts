@@ -16,6 +16,12 @@ const OPEN = { isOpen: true };
 const SAVED_FILE = record({ path: TEXT, mode: TEXT, user: TEXT, group: TEXT, content: optional(TEXT) }, OPEN);
 export type SavedFile = TypeOf<typeof SAVED_FILE>;
 
+/** `enabledUnits`: those that start at boot. 0.3.0 has not saved them. */
+const SAVED_HOST = record(
+  { name: TEXT, usesSbd: BOOLEAN, enabledUnits: optional(list(TEXT)), files: list(SAVED_FILE) },
+  OPEN,
+);
+
 const BACKUP = record(
   {
     /** ISO 8601. */
@@ -25,7 +31,7 @@ const BACKUP = record(
     cib: TEXT,
     census: CENSUS,
     /** The first is the host of the command. */
-    hosts: list(record({ name: TEXT, usesSbd: BOOLEAN, files: list(SAVED_FILE) }, OPEN)),
+    hosts: list(SAVED_HOST),
     sbdDisks: list(
       record({ path: TEXT, watchdog: COUNT, allocate: COUNT, loop: COUNT, msgwait: COUNT }, OPEN),
     ),

@@ -1,4 +1,5 @@
 /** `cluster backup`. */
+
 import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
@@ -8,6 +9,7 @@ import { attribute, element, walk, withChildren, type XmlElement } from '../../c
 import { formatXml } from '../../core/xml/format.ts';
 import { getConfiguration } from '../../planning/change.ts';
 import { takeCensus } from '../../planning/procedures/census.ts';
+import { listServices } from '../../planning/procedures/copies.ts';
 import { describeFileError } from '../../system/input-file.ts';
 import { SECRET_MARK } from '../../system/secrets/secret-store.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
@@ -38,7 +40,7 @@ export async function saveBackup(session: Session, words: readonly string[]): Pr
       created: new Date(input.now).toISOString(),
       release: BUILD,
       cib: formatXml(withChildren(input.cib, [getConfiguration(input.cib), element('status')])),
-      census: takeCensus(readClusterStatus(input)),
+      census: takeCensus(listServices(readClusterStatus(input))),
       ...parts,
     };
     describeContent(session, input.cib, backup);
@@ -81,6 +83,7 @@ async function readHosts(
   const saved = sbdHosts.map(({ name, isActive }, i) => ({
     name,
     usesSbd: isActive,
+    enabledUnits: results[hosts.findIndex(host => host.name === name)]?.enabledUnits ?? [],
     files: [...new Map([...secrets, ...(lists[i] ?? [])].map(file => [file.path, file])).values()],
   }));
   return { hosts: saved, sbdDisks };

@@ -85,7 +85,9 @@ export const withClient = (
         hasConnected ||= reply.ok;
         if (reply.ok || reply.refusal !== 'not-connected') return reply;
         await session.close();
-        if (!hasConnected || context.isInterrupted() || clock.elapsedMs() > end) return reply;
+        // Any other request may have been carried out.
+        const isQuery = 'operation' in message && message.operation === 'query';
+        if (!isQuery || !hasConnected || context.isInterrupted() || clock.elapsedMs() > end) return reply;
       }
     };
     const readInput = async () => {

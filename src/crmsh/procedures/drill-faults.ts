@@ -52,9 +52,3 @@ export function formatFault({ kind, subject = '', repeats }: Drill, timeoutMs: n
   };
   return `set -e\n${scripts[kind]}\ndate +%s%3N`;
 }
-
-export function describeFault({ kind, subject, node, repeats }: Drill): string {
-  if (kind === 'service') return `kill ${subject} on ${node}`;
-  if (kind === 'daemon') return `kill ${subject} on ${node}${repeats ? ', each second for two minutes' : ''}`;
-  return kind === 'cut' ? `cut the Corosync of ${node} off from the other nodes` : `fence ${node}`;
-}

@@ -1,10 +1,13 @@
 /** Reads the files of the cluster from a host, and writes them to one. */
+
 import { pathsOf } from '../../core/model/node-paths.ts';
+import type { ActionResult } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHost } from '../hosts/run-on-hosts.ts';
+import { runOnHost } from '../hosts/run-on-hosts.ts';
 import { FIND_KEY } from '../setup/remote-key.ts';
 import type { Session } from '../shell/session.ts';
 import type { SavedFile } from './backup-file.ts';
+import { toActionResult } from './client.ts';
 
 const { secretFolder } = pathsOf(undefined);
 
@@ -18,10 +21,17 @@ export const nameSecrets = (files: readonly SavedFile[]): readonly string[] =>
 
 const SETTINGS = ['pacemaker', 'pacemaker-web', 'corosync', 'corosync-qdevice', 'sbd'];
 
+export const PRINT_ENABLED_UNITS =
+  'for unit in corosync pacemaker corosync-qdevice; do ! systemctl --quiet is-enabled $unit 2>/dev/null || echo "enabled $unit"; done';
+
+export const parseEnabledUnits = (output: string): readonly string[] =>
+  output.match(/(?<=^enabled )\S+$/gm) ?? [];
+
 /** Prints a line for each file and folder. The certificates of a quorum server belong to another cluster. */
 const READ_SCRIPT = `# read the files of the cluster
 ${FIND_KEY}
 [ -r ${COROSYNC_CONF} ] && [ "$(id -u)" = 0 ] || { echo 'only root on a node can read the files of the cluster' >&2; exit 1; }
+${PRINT_ENABLED_UNITS}
 for path in /etc/corosync /etc/pacemaker ${secretFolder} "$key" "$certificate" \\
   "$(setting PCMK_key_file)" "$(setting PCMK_ca_file)" "$(setting PCMK_crl_file)" \\
   "$(sed -n 's/^[[:space:]]*keyfile:[[:space:]]*//p' ${COROSYNC_CONF})" \\
@@ -44,7 +54,7 @@ export async function readFiles(session: Session, host: ClusterHost) {
       ...(content === '-' ? {} : { content: content.slice(1) }),
     }),
   );
-  return { files };
+  return { files, enabledUnits: parseEnabledUnits(result.output) };
 }
 
 /** A file has its permissions before its name. The settings go to the folder in which this distribution has Pacemaker's. */
@@ -61,22 +71,19 @@ while read -r mode user group content path; do
   chown "$user:$group" "$path.new"; chmod "$mode" "$path.new"; sync "$path.new"; mv "$path.new" "$path"
 done`;
 
-/** Prints the error. */
 export async function writeFiles(
   session: Session,
   host: ClusterHost,
   files: readonly SavedFile[],
-): Promise<boolean> {
+): Promise<ActionResult> {
   const input = files
     .map(
       ({ mode, user, group, content, path }) =>
         `${mode} ${user} ${group} ${content === undefined ? '-' : `:${content}`} ${path}\n`,
     )
     .join('');
-  return reportFailures(
-    session,
-    [host],
-    [await runOnHost(session, host, { script: WRITE_SCRIPT, input })],
-    'write the files',
+  return toActionResult(
+    await runOnHost(session, host, { script: WRITE_SCRIPT, input }),
+    `write the files on ${host.name}`,
   );
 }

@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { createConfiguration } from '../../core/corosync/configuration.ts';
 import { formatDocument } from '../../core/corosync/document.ts';
+import { ScriptedCluster } from '../../testing/scripted-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
-import { describeInstallation, installHosts, prepareHosts } from './restore-hosts.ts';
+import { describeInstallation, prepareHosts } from './restore-hosts.ts';
+import { installHosts } from './restore-install.ts';
 
 const NAMES = ['a', 'b'];
 const corosync = createConfiguration({
@@ -21,7 +23,6 @@ const backup = {
   hosts: NAMES.map(name => ({ name, usesSbd: true, files: [SBD] })),
   sbdDisks: [{ path: '/dev/shared', watchdog: 15, allocate: 2, loop: 1, msgwait: 30 }],
 };
-const STATUS = `<r><current_dc present="true" with_quorum="true"/><nodes>${NAMES.map(name => `<node name="${name}" online="true"/>`).join('')}</nodes></r>`;
 
 /** New hosts in another network, with an empty disk for sbd. */
 function createHosts(context: TestContext) {
@@ -44,12 +45,11 @@ function createHosts(context: TestContext) {
       );
     }
     if (script.startsWith('# inspect the cluster')) return answer(host === 'b' ? hosts.state : '');
-    if (script.startsWith('crm_mon')) return answer(STATUS);
     if (script.endsWith(' dump')) return answer('UUID : 1', Number(!hosts.hasHeader));
     hosts.hasHeader ||= script.endsWith(' create');
     if (script.endsWith(' create')) hosts.log.push(script);
     if (script.endsWith('enable sbd')) hosts.log.push(`enable sbd on ${host}`);
-    if (script.startsWith('read -r configuration')) {
+    if (script.includes('read -r configuration')) {
       hosts.log.push(`start ${host}`);
       hosts.configurations.set(host, atob(input.split('\n')[0]));
     }
@@ -57,24 +57,32 @@ function createHosts(context: TestContext) {
   };
   const { createShell, takeErrors } = createBench(context, { runCommand });
   const { session } = createShell();
+  const cluster = new ScriptedCluster(2);
+  session.request = async request => cluster.request(cluster.node('a'), request);
+  const clock = {
+    sleep: async time => cluster.run(time),
+    elapsedMs: () => cluster.world.now,
+    report: () => undefined,
+  };
   return {
     hosts,
-    session,
+    install: async (installation, { isInterrupted = false } = {}) =>
+      (await installHosts(session, { ...clock, isInterrupted: () => isInterrupted }, installation)).outcome,
     takeErrors,
     prepare: () => prepareHosts(session, { backup, corosync, isPlan: false }),
   };
 }
 
 test('new hosts get their own addresses and a disk for sbd, and a repetition starts only the missing host', async context => {
-  const { hosts, session, takeErrors, prepare } = createHosts(context);
+  const { hosts, install, takeErrors, prepare } = createHosts(context);
   const installation = await prepare();
   assert.match(
     describeInstallation(installation).join('\n'),
     /192.0.2.2 becomes 198.51.100.2\n.*\ninitialize \/dev\/shared/,
   );
-  assert.equal(await installHosts(session, installation, () => true), false);
+  assert.equal(await install(installation, { isInterrupted: true }), 'interrupted');
   assert.deepEqual(hosts.log, []);
-  assert.ok(await installHosts(session, installation, () => false), takeErrors());
+  assert.equal(await install(installation), 'done', takeErrors());
   const enable = ['enable sbd on a', 'enable sbd on b'];
   assert.deepEqual(hosts.log.splice(0), [
     "sbd -d '/dev/shared' -1 15 -2 2 -3 1 -4 30 create",
@@ -84,7 +92,7 @@ test('new hosts get their own addresses and a disk for sbd, and a repetition sta
   ]);
   assert.equal(hosts.configurations.get('b'), formatDocument(corosync).replaceAll('192.0.2.', '198.51.100.'));
   hosts.configurations.delete('b');
-  assert.ok(await installHosts(session, await prepare(), () => false), takeErrors());
+  assert.equal(await install(await prepare()), 'done', takeErrors());
   assert.deepEqual(hosts.log, [...enable, 'start b']);
 });
 
@@ -98,4 +106,18 @@ test('a host with another name, or with a running cluster, is refused', async co
   assert.equal(await prepare(), undefined);
   assert.match(takeErrors(), /b runs the cluster shop with resources.*crm cluster join -c b/);
   assert.deepEqual(hosts.log, []);
+});
+
+test('without the start at boot in the backup, a former node keeps its setting, and the plan names the others', async context => {
+  const { hosts, prepare } = createHosts(context);
+  hosts.state = 'used\nenabled corosync\n';
+  const installation = await prepare();
+  assert.deepEqual(Object.fromEntries(installation.enabledUnits), {
+    a: ['corosync', 'pacemaker'],
+    b: ['corosync'],
+  });
+  assert.match(
+    describeInstallation(installation).join('\n'),
+    /stopped cluster on b .*enable the start at boot on a;/s,
+  );
 });

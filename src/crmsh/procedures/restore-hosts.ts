@@ -1,30 +1,21 @@
-/** Makes new hosts the nodes of a backup's cluster. They start with an empty configuration, so that a slow host is not fenced. */
+/** Checks the hosts on which a restore creates the cluster of a backup, and plans their installation. */
+import { ObservationError } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
-import { findValue, formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
+import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
 import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { readSbdSettings } from '../../core/model/sbd-settings.ts';
-import { type ClusterHost, COROSYNC_CONF, findClusterHosts } from '../hosts/cluster-hosts.ts';
-import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
-import {
-  checkDevices,
-  checkSharedDisks,
-  checkUnusedDisk,
-  createDisk,
-  readDiskHeader,
-  runEverywhere,
-  skipStartDelay,
-} from '../sbd/hosts.ts';
-import { parseVariables } from '../sbd/settings-file.ts';
-import { type CandidateHost, checkHosts, inspectHosts, waitForCluster } from '../setup/candidates.ts';
-import { AUTHKEY, installNode } from '../setup/install-node.ts';
+import { describeFailure } from '../../system/ssh/host-command.ts';
+import { type ClusterHost, findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { runOnHosts } from '../hosts/run-on-hosts.ts';
+import { checkUnusedDisk, readDiskHeader } from '../sbd/hosts.ts';
+import { type CandidateHost, checkHosts, inspectHosts } from '../setup/candidates.ts';
 import { selectLinks } from '../setup/links.ts';
-import { ensureAccess, exchangeKeys } from '../setup/ssh-access.ts';
+import { ensureAccess } from '../setup/ssh-access.ts';
 import type { Session } from '../shell/session.ts';
-import { type Backup, readContent, selectHost } from './backup-file.ts';
-import { writeFiles } from './host-files.ts';
+import { type Backup, selectHost } from './backup-file.ts';
+import { PRINT_ENABLED_UNITS, parseEnabledUnits } from './host-files.ts';
 
 export interface Installation {
   readonly backup: Backup;
@@ -35,13 +26,41 @@ export interface Installation {
   readonly addresses: ReadonlyMap<string, string>;
   /** The hosts with the resources of a cluster on their disks. */
   readonly usedHosts: readonly string[];
+  /** By the host: what starts at boot. If the backup does not have that, a host that was a node keeps its setting. */
+  readonly enabledUnits: ReadonlyMap<string, readonly string[]>;
   /** The disks of sbd without a header. */
   readonly newDisks: Backup['sbdDisks'];
 }
 
 const INSPECT_SCRIPT = `# inspect the cluster
 ! grep -qs '<primitive ' /var/lib/pacemaker/cib/cib.xml || echo used
-! systemctl --quiet is-active pacemaker || echo active`;
+! systemctl --quiet is-active pacemaker || echo active
+${PRINT_ENABLED_UNITS}`;
+
+export interface HostState {
+  readonly name: string;
+  /** Its disk has the resources of a cluster. */
+  readonly isUsed: boolean;
+  readonly isActive: boolean;
+  readonly enabledUnits: readonly string[];
+}
+
+/** Throws `ObservationError`: a host that does not answer may run services. */
+export async function readHostStates(
+  session: Session,
+  hosts: readonly ClusterHost[],
+): Promise<readonly HostState[]> {
+  return (await runOnHosts(session, hosts, { script: INSPECT_SCRIPT })).map((result, i) => {
+    const [name = '', lines] = [hosts[i]?.name, result.output.split('\n')];
+    if (result.status !== 0) throw new ObservationError(`cannot inspect ${name}: ${describeFailure(result)}`);
+    return {
+      name,
+      isUsed: lines.includes('used'),
+      isActive: lines.includes('active'),
+      enabledUnits: parseEnabledUnits(result.output),
+    };
+  });
+}
 
 /** Checks the hosts, and prints the errors. Changes nothing, except for the access over ssh unless it is a plan. */
 export async function prepareHosts(
@@ -51,8 +70,8 @@ export async function prepareHosts(
   const nodes = readNodes(corosync);
   const hosts = await findHosts(session, nodes, isPlan);
   if (hosts === undefined) return undefined;
-  const states = (await runOnHosts(session, hosts, { script: INSPECT_SCRIPT })).map(({ output }) => output);
-  const member = hosts.find((_, i) => states[i]?.includes('used\nactive'));
+  const states = await readHostStates(session, hosts);
+  const member = hosts.find((_, i) => states[i]?.isUsed && states[i].isActive);
   if (member !== undefined) {
     const name = findValue(parseDocument(member.facts.configuration).document, 'totem.cluster_name');
     const advice =
@@ -70,8 +89,15 @@ export async function prepareHosts(
     if (!(await checkUnusedDisk(session, first, disk.path))) return undefined;
     newDisks.push(disk);
   }
-  const usedHosts = hosts.filter((_, i) => states[i]?.includes('used')).map(({ name }) => name);
-  return { backup, hosts, corosync, addresses, usedHosts, newDisks };
+  const usedHosts = states.filter(({ isUsed }) => isUsed).map(({ name }) => name);
+  const allUnits = ['corosync', 'pacemaker', ...(hasQuorumDevice(corosync) ? ['corosync-qdevice'] : [])];
+  const enabledUnits = new Map(
+    states.map(({ name, isUsed, enabledUnits }) => [
+      name,
+      selectHost(backup, name).enabledUnits ?? (isUsed ? enabledUnits : allUnits),
+    ]),
+  );
+  return { backup, hosts, corosync, addresses, usedHosts, newDisks, enabledUnits };
 }
 
 async function findHosts(session: Session, nodes: readonly CorosyncNode[], isPlan: boolean) {
@@ -139,8 +165,11 @@ export function describeInstallation({
   addresses,
   usedHosts,
   newDisks,
+  enabledUnits,
 }: Installation): readonly string[] {
   const names = hosts.map(({ name }) => name).join(', ');
+  const enabled = [...enabledUnits].flatMap(([name, units]) => (units.includes('pacemaker') ? name : []));
+  const isGuessed = backup.hosts[0]?.enabledUnits === undefined && enabled.length > 0;
   const changes = [...addresses].map(([before, after]) => `${before} becomes ${after}`);
   return [
     ...(usedHosts.length > 0
@@ -149,92 +178,9 @@ export function describeInstallation({
     ...(changes.length > 0 ? [`change the addresses in corosync.conf: ${changes.join(', ')}`] : []),
     `write the keys, the secrets and the settings on ${names}`,
     ...newDisks.map(({ path }) => `initialize ${path} for sbd`),
+    ...(isGuessed
+      ? [`enable the start at boot on ${enabled.join(', ')}; this backup does not have that setting`]
+      : []),
     `start the cluster${backup.hosts.some(({ usesSbd }) => usesSbd) ? ' with sbd' : ''}, and wait for all nodes`,
   ];
-}
-
-/** Prints the steps and the errors. Can be repeated. */
-export async function installHosts(
-  session: Session,
-  installation: Installation,
-  isInterrupted: () => boolean,
-): Promise<boolean> {
-  const { backup, hosts, corosync, addresses, usedHosts } = installation;
-  const configuration = formatDocument(corosync).replace(
-    /^(\s*ring\d_addr\s*:\s*)(\S+)/gm,
-    (_, key: string, address: string) => `${key}${addresses.get(address) ?? address}`,
-  );
-  const nodes = readNodes(parseDocument(configuration).document);
-  const connected = hosts.map((host, i) => ({
-    ...host,
-    addresses: [...(nodes[i]?.addresses.values() ?? [])],
-  }));
-  if (hosts.length > 1 && !(await exchangeKeys(session, connected))) return false;
-  for (const host of hosts) {
-    session.writeLine(`write the files on ${host.name}`);
-    const files = selectHost(backup, host.name).files.filter(
-      ({ path }) => path !== COROSYNC_CONF && path !== AUTHKEY,
-    );
-    if (isInterrupted() || !(await writeFiles(session, host, files))) return false;
-  }
-  if (!(await prepareSbd(session, installation)) || isInterrupted()) return false;
-  session.writeLine('start the cluster');
-  const authkey = backup.hosts[0]?.files.find(({ path }) => path === AUTHKEY)?.content ?? '';
-  // An interrupted restore has started some hosts already.
-  const isStarted = ({ name, facts }: CandidateHost) =>
-    facts.configuration === configuration && facts.activeUnits.length === 2 && !usedHosts.includes(name);
-  const starts = hosts
-    .filter(host => !isStarted(host))
-    .map(host => installNode(session, host, { configuration, authkey }));
-  if ((await Promise.all(starts)).includes(false)) return false;
-  if (hasQuorumDevice(corosync)) await startQuorumDevice(session, hosts);
-  return waitForCluster(session, hosts);
-}
-
-async function prepareSbd(session: Session, { backup, hosts, newDisks }: Installation): Promise<boolean> {
-  const users = hosts.filter(({ name }) => selectHost(backup, name).usesSbd);
-  const [first] = users;
-  if (first === undefined) return true;
-  session.writeLine('prepare sbd');
-  const loadDriver =
-    '[ ! -e /etc/modules-load.d/sbd-watchdog.conf ] || modprobe -a $(cat /etc/modules-load.d/sbd-watchdog.conf)';
-  if (!(await runEverywhere(session, users, loadDriver, 'load the driver of the watchdog'))) return false;
-  for (const host of users) {
-    const file = selectHost(backup, host.name).files.find(({ path }) =>
-      /^\/etc\/(?:default|sysconfig)\/sbd$/.test(path),
-    );
-    const variables = parseVariables(readContent(file));
-    if (
-      !(await checkDevices(
-        session,
-        [host],
-        variables.SBD_WATCHDOG_DEV || '/dev/watchdog',
-        readSbdSettings(variables).disks,
-      ))
-    )
-      return false;
-  }
-  for (const disk of newDisks) if (!(await createDisk(session, first, disk.path, disk))) return false;
-  return (
-    (await checkSharedDisks(
-      session,
-      users,
-      backup.sbdDisks.map(({ path }) => path),
-    )) &&
-    (await skipStartDelay(session, users)) &&
-    runEverywhere(session, users, 'systemctl daemon-reload && systemctl --quiet enable sbd', 'enable sbd')
-  );
-}
-
-/** All nodes together have the quorum without the device. */
-async function startQuorumDevice(session: Session, hosts: readonly ClusterHost[]): Promise<void> {
-  for (const host of hosts) {
-    const { status } = await runOnHost(session, host, {
-      script: 'systemctl --quiet enable --now corosync-qdevice',
-    });
-    if (status !== 0)
-      session.warn(
-        `${host.name}: corosync-qdevice does not start; "crm cluster init qdevice" sets it up again`,
-      );
-  }
 }

@@ -1,20 +1,27 @@
 /** `cluster restore`: reads the backup, has new hosts set up if necessary, and restores the secrets and the configuration. */
 
-import { type ProcedureClient, type ProcedureResult, writeWithRetries } from '../../client/procedure.ts';
-import { INTERRUPTED, Waiter } from '../../client/procedure-runner.ts';
+import { type ProcedureClient, type ProcedureResult, performWrite } from '../../client/procedure.ts';
+import { runSteps, type Steps } from '../../client/procedure-runner.ts';
+import { expectDefined } from '../../core/base/assert.ts';
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
-import { schedule } from '../../core/scheduler/schedule.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { attribute, element, withAttribute, type XmlElement } from '../../core/xml/element.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { createWrite } from '../../planning/change.ts';
 import { formatNames } from '../../planning/names.ts';
 import { createPlan } from '../../planning/plan.ts';
-import { listShortages, reduceCensus } from '../../planning/procedures/census.ts';
-import { describeActivity, findTrouble, listFailureKeys } from '../../planning/procedures/outlook.ts';
-import { hasResources, restoreConfiguration } from '../../planning/procedures/restore.ts';
+import { hasResources } from '../../planning/procedures/restore.ts';
+import {
+  createRestoredCib,
+  decideRestore,
+  giveRestoreBack,
+  RESTORE_ADVICE,
+  type RestoreAction,
+  type RestoreGoal,
+} from '../../planning/procedures/restore-steps.ts';
 import { readInputFile } from '../../system/input-file.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { formatLocalTime } from '../history/local-time.ts';
@@ -24,9 +31,17 @@ import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
 import { warnOfRisks } from '../shell/side-effects.ts';
 import { type Backup, parseBackup, readContent, type SavedFile, selectHost } from './backup-file.ts';
-import { readTimeout, reportResult, requireLiveCluster, WAIT_OPTIONS, withClient } from './client.ts';
+import {
+  markProcedure,
+  readTimeout,
+  reportResult,
+  requireLiveCluster,
+  WAIT_OPTIONS,
+  withClient,
+} from './client.ts';
 import { isSecretFile, nameSecrets, readFiles, writeFiles } from './host-files.ts';
-import { describeInstallation, installHosts, prepareHosts } from './restore-hosts.ts';
+import { describeInstallation, prepareHosts } from './restore-hosts.ts';
+import { installHosts } from './restore-install.ts';
 
 interface Restore {
   readonly session: Session;
@@ -103,15 +118,15 @@ async function restoreHosts(restore: Restore): Promise<boolean> {
   session.writeLine(['Steps:', ...steps.map((step, i) => `${i + 1}. ${step}`)].join('\n  '));
   if (isPlan) return reportResult(session, { outcome: 'done', lines: ['No host has been changed.'] });
   if (!(await confirmRestore(restore))) return false;
-  const isInstalled = await installHosts(session, installation, client.isInterrupted);
-  if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
-  return reportResult(session, isInstalled ? await restoreCib(restore) : { outcome: 'failed', lines: [] });
-}
-
-/** The schema of an empty cluster is that of the backup afterwards. */
-function createRestoredCib(present: XmlElement, saved: XmlElement) {
-  const schema = attribute(hasResources(present) ? present : saved, 'validate-with');
-  return restoreConfiguration(withAttribute(present, 'validate-with', schema), saved);
+  const installed = await installHosts(session, client, installation);
+  if (!reportResult(session, installed)) return false;
+  const restored = await restoreCib(restore, { confirmed: undefined, updates: [], unreadNodes: [] });
+  // The hosts have been changed, so it is too late for a refusal.
+  const failure = {
+    outcome: 'failed',
+    lines: [...restored.lines, `no service runs yet: ${RESTORE_ADVICE}`],
+  } as const;
+  return reportResult(session, restored.outcome === 'refused' ? failure : restored);
 }
 
 async function restoreRunningCluster(restore: Restore): Promise<boolean> {
@@ -144,25 +159,31 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
   if (isPlan) return reportResult(session, { outcome: 'done', lines: ['The cluster has not been changed.'] });
   const isChanged = updates.length > 0 || createWrite(input.cib, cib) !== undefined;
   if (isChanged && !(await confirmRestore(restore))) return false;
-  for (const { host, secrets } of updates) {
-    session.writeLine(`write the secrets on ${host.name}`);
-    if (!(await writeFiles(session, host, secrets)))
-      return reportResult(session, { outcome: 'failed', lines: [] });
-  }
-  return reportResult(session, client.isInterrupted() ? INTERRUPTED : await restoreCib(restore));
+  const unreadNodes = comparisons.flatMap(({ host, mayLackSecrets }) => (mayLackSecrets ? host.name : []));
+  return reportResult(session, await restoreCib(restore, { confirmed: input, updates, unreadNodes }));
 }
 
-/** The files of the backup that each host lacks, or has with another content. Prints errors. */
-async function compareFiles({ session, backup }: Restore) {
+/** The files of the backup that a host lacks, or has with another content. */
+interface Comparison {
+  readonly host: ClusterHost;
+  readonly secrets: readonly SavedFile[];
+  readonly others: readonly SavedFile[];
+  /** The host does not answer. */
+  readonly mayLackSecrets?: boolean;
+}
+
+/** Prints errors. */
+async function compareFiles({ session, backup }: Restore): Promise<readonly Comparison[] | undefined> {
   const hosts = await selectHosts(session, []);
-  const comparisons: { host: ClusterHost; secrets: readonly SavedFile[]; others: readonly SavedFile[] }[] =
-    [];
+  const comparisons: Comparison[] = [];
   for (const host of hosts ?? []) {
     const { files, failure } = await readFiles(session, host);
     if (files === undefined) {
       const problem = `cannot read the files of ${host.name}: ${describeFailure(failure)}`;
       if (host.host === undefined) return session.error(problem) || undefined;
       session.warn(`${problem}. It does not get the secrets; run "cibsecret sync" when it is back`);
+      const mayLackSecrets = nameSecrets(selectHost(backup, host.name).files).length > 0;
+      comparisons.push({ host, secrets: [], others: [], mayLackSecrets });
       continue;
     }
     const contents = new Map(files.map(({ path, content = '-' }) => [path, content]));
@@ -175,48 +196,33 @@ async function compareFiles({ session, backup }: Restore) {
   return hosts && comparisons;
 }
 
-/** Agents elect a primary in their monitors, so an idle cluster can still make progress. */
-const MAX_IDLE_MS = 120_000;
-
-async function restoreCib({ client, backup, cib: saved, timeoutMs }: Restore): Promise<ProcedureResult> {
-  client.report('restore the configuration');
-  const before = await client.readInput();
-  const schema = attribute(createRestoredCib(before.cib, saved).cib, 'validate-with');
-  if (schema !== attribute(before.cib, 'validate-with'))
-    await client.request({
-      kind: 'cib',
-      operation: 'modify',
-      input: element('cib', { 'validate-with': schema }),
-    });
-  const refusal = await writeWithRetries(client, ({ cib }) =>
-    createWrite(cib, restoreConfiguration(cib, saved).cib),
-  );
-  if (refusal !== undefined)
-    return { outcome: 'failed', lines: [`the cluster refused the configuration: ${refusal}`] };
-  const knownFailures = listFailureKeys(readClusterStatus(before));
-  const waiter = new Waiter(client, timeoutMs);
-  for (let busyAt = client.elapsedMs(); ; ) {
-    const present = schedule(await client.readInput());
-    const activity = describeActivity(present);
-    const shortages = listShortages(present.status, reduceCensus(backup.census));
-    if (activity !== undefined) busyAt = client.elapsedMs();
-    else if (shortages.length === 0)
-      return {
-        outcome: 'done',
-        lines: ['The backup is restored, and all services that ran at its time run.'],
-      };
-    else {
-      const trouble = findTrouble(present.status, knownFailures);
-      if (trouble !== undefined || client.elapsedMs() > busyAt + MAX_IDLE_MS)
-        return {
-          outcome: 'failed',
-          lines: [
-            `the backup is restored, but not all services run: ${shortages.join(', ')}`,
-            trouble ?? '"crm_resource --why" has the reasons',
-          ],
-        };
-    }
-    const end = await waiter.wait(activity ?? formatNames(shortages));
-    if (end !== undefined) return end;
-  }
+function restoreCib(
+  { session, client, backup, cib: saved, timeoutMs }: Restore,
+  {
+    updates,
+    ...plan
+  }: Pick<RestoreGoal, 'confirmed' | 'unreadNodes'> & { readonly updates: readonly Comparison[] },
+): Promise<ProcedureResult> {
+  const goal = {
+    ...plan,
+    saved,
+    census: backup.census,
+    timeoutMs,
+    outdatedNodes: updates.map(({ host }) => host.name),
+  };
+  const steps: Steps<ScheduleInput, RestoreAction> = {
+    observe: client.readInput,
+    decide: (input, past) => decideRestore(input, goal, past),
+    perform: action => {
+      if (action.kind !== 'secrets') return performWrite(client, action);
+      const update = expectDefined(
+        updates.find(({ host }) => host.name === action.node),
+        'a host',
+      );
+      return writeFiles(session, update.host, update.secrets);
+    },
+    giveBack: (input, past) => giveRestoreBack(input, goal, past),
+    advice: RESTORE_ADVICE,
+  };
+  return markProcedure(session, client, 'crm cluster restore', marked => runSteps(marked, steps, goal));
 }

@@ -1,12 +1,13 @@
 /** What a roll does on hosts. */
+
 import { isSameNodeName } from '../../core/model/names.ts';
 import type { Runner } from '../../planning/procedures/roll-progress.ts';
+import { ROLL_UNIT } from '../../planning/procedures/roll-steps.ts';
 import { type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
 
-export const ROLL_UNIT = 'crm-roll';
 const QUERY_TIMEOUT_SECONDS = 20;
 
 export class RollHosts {
@@ -58,14 +59,17 @@ start=$(sed 's/.*) //' /proc/${pid}/stat 2>/dev/null | cut -d ' ' -f 20)
     return this.run(node, `exec flock -o /etc/corosync sh -c ${quoteForShell(command)} 2>&1`, timeoutSeconds);
   }
 
-  /** Starts the shell in a unit that ends with it, and that a reboot does not start again. Fails in a release without the roll. */
+  /**
+   * Starts the shell in a unit that ends with it, and that a reboot does not start again. Fails in a release without the roll, and
+   * on a host that reaches this one only by a forwarded agent, which ends with the reboot.
+   */
   startRunner(node: string, words: readonly string[]): Promise<HostResult> {
     // systemd replaces variables in the arguments.
     const args = words.map(word => quoteForShell(word.replaceAll('$', '$$$$'))).join(' ');
     return this.run(
       node,
-      `crm help cluster roll >/dev/null &&
-systemd-run --quiet --collect --unit ${ROLL_UNIT} --description 'crm cluster roll' --setenv HOME="$HOME" -p KillMode=mixed -p SuccessExitStatus=3 "$(command -v crm)" cluster roll ${args}`,
+      `crm help cluster roll >/dev/null && env -u SSH_AUTH_SOCK crm cluster run true ${quoteForShell(this.localNode ?? '')} >/dev/null &&
+systemd-run --quiet --collect --unit ${ROLL_UNIT} --description 'crm cluster roll' --setenv HOME="$HOME" --setenv SUDO_USER="$SUDO_USER" -p KillMode=mixed -p SuccessExitStatus=3 "$(command -v crm)" cluster roll ${args}`,
     );
   }
 }

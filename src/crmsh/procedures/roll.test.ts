@@ -71,7 +71,10 @@ test('a failed command stops the roll, and the repetition continues with that no
   const { crm, hosts, readConfiguration } = createHosts(context);
   hosts.failing = 'c';
   const { status, errors } = await crm('cluster roll patch');
-  assert.match(errors, /failed on c with exit status 7\n.*stopped at the command of c/);
+  assert.match(
+    errors,
+    /failed on c with exit status 7\n.*c stays in standby.*\n.*stopped at the command of c/,
+  );
   assert.equal(status, 2);
   assert.doesNotMatch(readConfiguration(), /cli-drain|patch/);
   assert.equal((await crm('cluster roll --wait')).status, 2);

@@ -1,14 +1,20 @@
 /** `cluster roll`: its options, its plan, and the choice between a new roll and one that has begun. */
 
-import { queryEvents, writeWithRetries } from '../../client/procedure.ts';
-import { INTERRUPTED } from '../../client/procedure-runner.ts';
+import { createHash } from 'node:crypto';
+import { performWrite, queryDowntimes, queryEvents } from '../../client/procedure.ts';
+import { createMarkDeletion } from '../../client/procedure-mark.ts';
+import { INTERRUPTED, runSteps } from '../../client/procedure-runner.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
+import { ROLL_COMMAND } from '../../core/cib/procedure-records.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
-import { createWrite } from '../../planning/change.ts';
+import { type Write, writeChange } from '../../planning/procedures/aftermath.ts';
 import { takeCensus } from '../../planning/procedures/census.ts';
+import { describeLastReplicas, listServices } from '../../planning/procedures/copies.ts';
+import { done, stop } from '../../planning/procedures/decision.ts';
+import { listFailureKeys } from '../../planning/procedures/outlook.ts';
 import {
   listObstacles,
   orderNodes,
@@ -17,17 +23,20 @@ import {
   releaseHolds,
 } from '../../planning/procedures/roll.ts';
 import {
+  formatRunner,
   type Progress,
   readProgress,
   UnreadableProgress,
   writeProgress,
 } from '../../planning/procedures/roll-progress.ts';
+import type { RollGoal, RollOptions } from '../../planning/procedures/roll-steps.ts';
 import { selectHosts } from '../hosts/cluster-hosts.ts';
 import { parseOptions } from '../setup/arguments.ts';
 import { queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
 import {
   MAY_STOP_OPTION,
+  markProcedure,
   readTimeout,
   reportResult,
   requireLiveCluster,
@@ -35,7 +44,7 @@ import {
   withClient,
 } from './client.ts';
 import { RollHosts } from './roll-hosts.ts';
-import { formatRunner, Roll, type RollContext } from './roll-turns.ts';
+import { type RollContext, runRoll } from './roll-turns.ts';
 import { queryVotes } from './votes.ts';
 
 const OPTIONS = {
@@ -103,7 +112,7 @@ interface Start {
 }
 
 async function startRoll(context: RollContext, start: Start): Promise<boolean> {
-  const { session, client, hosts } = context;
+  const { session, client, options } = context;
   const input = await client.readInput();
   const saved = readProgress(input.cib);
   const names = start.nodes && [...new Set(start.nodes.map(name => resolveNodeNameInCib(input.cib, name)))];
@@ -115,29 +124,76 @@ async function startRoll(context: RollContext, start: Start): Promise<boolean> {
     return session.error(
       `a roll of ${saved.nodes.join(', ')} is unfinished; continue it without -N, or give it up with --abort`,
     );
-  const progress = saved ?? (await createProgress(context, input, names));
+  const progress = saved ? adoptProgress(saved, options, start) : await createProgress(context, input, names);
   if (progress === undefined) return false;
   if (saved !== undefined)
     session.writeLine(`A roll is unfinished, and continues at ${describePlace(saved)}`);
+  warnOfSkippedNodes(session, progress);
   if (saved === undefined || start.plan) {
     const plan = await createRollPlan(context, input, progress);
     if (plan.refusals.length > 0) return reportResult(session, { outcome: 'refused', lines: plan.refusals });
     if (start.plan) return printRollPlan(context, plan);
   }
+  return carryOut(context, input, progress, { saved, isHandover: start.from !== undefined });
+}
+
+/** So short that it gives away no password in the command. */
+const identifyWork = ({ command, reboots }: RollOptions): string =>
+  createHash('sha256').update(`${reboots} ${command}`).digest('hex').slice(0, 4);
+
+/** The command may be a corrected one, or that of a colleague who does not know of the roll. 0.3.0 has saved no digest. */
+function adoptProgress(saved: Progress, options: RollOptions, { from }: Start): Progress {
+  const { nodes, position, step } = saved;
+  const work = identifyWork(options);
+  if (from !== undefined || work === saved.work) return { ...saved, work };
+  const hasRun = step === 'reboot' || step === 'join';
+  return { ...saved, work, skippedNodes: nodes.slice(0, position + Number(hasRun)) };
+}
+
+function warnOfSkippedNodes(session: Session, { skippedNodes = [] }: Progress): void {
+  if (skippedNodes.length > 0)
+    session.warn(
+      `this command skips ${skippedNodes.join(', ')}, where the roll has run an earlier one. After the end, repeat it with -N ${skippedNodes.join()} if necessary`,
+    );
+}
+
+async function carryOut(
+  context: RollContext,
+  input: ScheduleInput,
+  progress: Progress,
+  origin: Pick<RollGoal, 'saved' | 'isHandover'>,
+): Promise<boolean> {
+  const { session, client, hosts, options } = context;
   const node = hosts.localNode;
-  const processStart = node && (await hosts.readStart(node, process.pid));
-  if (!node || !processStart) return session.error('this host is not in corosync.conf');
-  const runner = { node: resolveNodeNameInCib(input.cib, node), pid: process.pid, start: processStart };
-  const result = await new Roll(context, { ...progress, runner }, saved).run();
-  if (result.outcome !== 'left') return reportResult(session, result);
-  for (const line of result.lines) session.writeLine(line);
-  session.failureStatus = EXIT_STATUS_LEFT;
-  return false;
+  const start = node && (await hosts.readStart(node, process.pid));
+  if (!node || !start) return session.error('this host is not in corosync.conf');
+  const goal = {
+    ...options,
+    ...origin,
+    first: { ...progress, runner: { node: resolveNodeNameInCib(input.cib, node), pid: process.pid, start } },
+    members: hosts.all.map(({ name }) => resolveNodeNameInCib(input.cib, name)),
+    knownFailures: listFailureKeys(readClusterStatus(input)),
+  };
+  const result = await markProcedure(session, client, ROLL_COMMAND, marked =>
+    runRoll({ ...context, client: marked }, goal),
+  );
+  if (result.outcome !== 'done') return reportResult(session, result);
+  if (result.end === undefined) {
+    reportResult(session, result);
+    session.failureStatus = EXIT_STATUS_LEFT;
+    return false;
+  }
+  const downtimes = await queryDowntimes(client, progress.firstEvent);
+  const services = listServices(readClusterStatus(result.end));
+  const hasCautions = progress.nodes.some(name => describeLastReplicas(services, name).length > 0);
+  reportResult(session, hasCautions && downtimes?.length === 0 ? result : { ...result, downtimes });
+  warnOfSkippedNodes(session, progress);
+  return true;
 }
 
 /** Prints the reasons why no roll can begin. */
 async function createProgress(
-  { session, client, hosts }: RollContext,
+  { session, client, hosts, options }: RollContext,
   input: ScheduleInput,
   names: readonly string[] | undefined,
 ): Promise<Progress | undefined> {
@@ -156,10 +212,11 @@ async function createProgress(
     format: FORMAT_VERSIONS['roll progress'],
     nodes: orderNodes(status, nodes, hosts.localNode),
     standbyNodes: nodes.filter(name => status.nodeByName.get(name)?.standby),
-    census: takeCensus(status),
+    census: takeCensus(listServices(status)),
     firstEvent: (await queryEvents(client))?.at(-1)?.order ?? 0,
     position: 0,
     step: 'drain',
+    work: identifyWork(options),
   };
 }
 
@@ -182,7 +239,10 @@ async function createRollPlan(
   return planRoll(input, drains.slice(position), { standbyNodes, durations: await queryDurations(session) });
 }
 
-function printRollPlan({ session, options }: RollContext, { turns, returns, plans }: RollPlan): true {
+function printRollPlan(
+  { session, options }: RollContext,
+  { turns, returns, plans, hasCautions }: RollPlan,
+): true {
   const print = (title: string, lines: readonly string[]) =>
     session.writeLine([`${title}:`, ...lines].join('\n  '));
   for (const { node, steps } of turns)
@@ -204,7 +264,7 @@ function printRollPlan({ session, options }: RollContext, { turns, returns, plan
   );
   if (lines.length > 0) print('Interrupted', lines);
   session.writeLine(
-    `${lines.length > 0 ? '' : 'No service would be interrupted. '}The cluster has not been changed.`,
+    `${lines.length > 0 || hasCautions ? '' : 'No service would be interrupted. '}The cluster has not been changed.`,
   );
   return true;
 }
@@ -231,24 +291,40 @@ async function followRoll(context: RollContext): Promise<boolean> {
   return reportResult(session, INTERRUPTED);
 }
 
+/** Checks the runner before each attempt: a colleague may continue the roll at the same time. */
 async function abortRoll(context: RollContext): Promise<boolean> {
   const { session, client } = context;
-  const input = await client.readInput();
-  let progress: Progress | undefined;
+  let node = '';
+  const result = await runSteps<{ input: ScheduleInput; running: Progress | undefined }, Write>(client, {
+    observe: async () => {
+      const input = await client.readInput();
+      const progress = readIntactProgress(input);
+      node = progress?.nodes[progress.position] ?? node;
+      return {
+        input,
+        running: progress && (await hasRunner(context, input, progress)) ? progress : undefined,
+      };
+    },
+    decide: ({ input, running }) => {
+      if (running !== undefined) return stop(`${describeRunner(running)}; end that process first`);
+      const isInStandby = readClusterStatus(input).nodeByName.get(node)?.standby;
+      const rest = isInStandby ? [`${node} stays in standby until "crm node online ${node}".`] : [];
+      return (
+        writeChange(input, writeProgress(releaseHolds(input.cib), undefined)) ??
+        done('No roll is unfinished.', ...rest)
+      );
+    },
+    perform: action => performWrite(client, action),
+  });
+  if (result.outcome === 'done') await client.request(createMarkDeletion(ROLL_COMMAND));
+  return reportResult(session, result);
+}
+
+function readIntactProgress({ cib }: ScheduleInput): Progress | undefined {
   try {
-    progress = readProgress(input.cib);
+    return readProgress(cib);
   } catch (error) {
-    if (!(error instanceof UnreadableProgress)) throw error;
+    if (error instanceof UnreadableProgress) return undefined;
+    throw error;
   }
-  if (progress !== undefined && (await hasRunner(context, input, progress)))
-    return session.error(`${describeRunner(progress)}; end that process first`);
-  const refusal = await writeWithRetries(client, ({ cib }) =>
-    createWrite(cib, writeProgress(releaseHolds(cib), undefined)),
-  );
-  if (refusal !== undefined) return session.error(`the cluster refused the change: ${refusal}`);
-  session.writeLine('No roll is unfinished.');
-  const node = progress?.nodes[progress.position] ?? '';
-  if (readClusterStatus(input).nodeByName.get(node)?.standby)
-    session.writeLine(`${node} stays in standby until "crm node online ${node}".`);
-  return true;
 }

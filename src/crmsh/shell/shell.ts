@@ -1,5 +1,6 @@
 import { splitWords } from '../../core/crm-language/parse/statement.ts';
 import { quote } from '../../core/crm-language/words.ts';
+import { warnOfProcedures } from '../procedures/colleagues.ts';
 import type { Command, InputLine, Level } from './command.ts';
 import { findCommand, listCommandNames } from './find-command.ts';
 import { loadLevel, ROOT } from './levels.ts';
@@ -115,6 +116,7 @@ export class Shell {
       return this.session.error(
         `"${level === ROOT ? name : `${level} ${name}`}" has no plan; nothing was done`,
       );
+    await warnOfProcedures(this.session, `${level} ${name}`);
     // The name can be abbreviated.
     return command.run(this.session, { words: [name, ...words.slice(1)], text: text.replace(/^\S+/, name) });
   }

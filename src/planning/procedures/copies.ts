@@ -1,4 +1,5 @@
 /** The running copies of services, as a procedure judges them. A fence device is no service. */
+import { isStoppedOnPurpose } from '../../core/health/expectations.ts';
 import { parseScore } from '../../core/model/score.ts';
 import { getDisplayId, getParts, hasPart } from '../../core/report/status/resource-properties.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
@@ -20,6 +21,8 @@ export interface Service {
   readonly id: string;
   readonly kind: 'single' | 'primary' | 'several';
   readonly copies: readonly Copy[];
+  /** Its primitives that should run, and have no healthy copy. */
+  readonly missing: readonly string[];
   /** The node of a `single` service, or of the primary. */
   readonly node: string | undefined;
 }
@@ -37,7 +40,14 @@ function readService(root: ResourceStatus): Service {
   const instances = root.clone?.max ?? root.bundle?.replicas.length ?? 1;
   const kind = instances === 1 ? 'single' : primaries === 1 ? 'primary' : 'several';
   const provider = kind === 'several' ? undefined : copies.find(copy => kind === 'single' || copy.isPromoted);
-  return { id: root.id, kind, copies, node: provider?.node };
+  const healthy = new Set(copies.flatMap(({ resource, isHealthy }) => (isHealthy ? resource : [])));
+  // The instances of a unique clone and the replicas of a bundle have different ids, and one of them is enough.
+  const isServed =
+    healthy.size > 0 && (root.bundle !== undefined || (kind !== 'single' && root.flags.unique));
+  const missing = listPrimitives(root).flatMap(part =>
+    isServed || healthy.has(getDisplayId(part)) || isStoppedOnPurpose(part) ? [] : getDisplayId(part),
+  );
+  return { id: root.id, kind, copies, missing, node: provider?.node };
 }
 
 function listPrimitives(resource: ResourceStatus): readonly ResourceStatus[] {
@@ -117,3 +127,14 @@ export const listBadPromotions = (before: readonly Service[], after: readonly Se
 /** `web`, `the primary of db`. */
 export const nameService = ({ id, kind }: Pick<Service, 'id' | 'kind'>): string =>
   kind === 'primary' ? `the primary of ${id}` : id;
+
+/** For each primary that has no replica without the node. The cluster cannot see whether it still accepts writes. */
+export const describeLastReplicas = (services: readonly Service[], node: string): readonly string[] =>
+  services.flatMap(service => {
+    const nodes = new Set(service.copies.map(copy => copy.node));
+    if (service.kind !== 'primary' || !nodes.delete(node)) return [];
+    const ready = [...nodes].filter(other => other === service.node || !findReplicaProblem(service, other));
+    return ready.length === 1
+      ? `without ${node}, ${nameService(service)} has no replica: if its replication is synchronous, writes wait until ${node} is back`
+      : [];
+  });

@@ -27,6 +27,8 @@ export interface Past<Action> {
   readonly attempts: readonly Attempt<Action>[];
   /** For each activity, the time that the procedure has waited for it since its last attempt. */
   readonly waitedMs: ReadonlyMap<string, number>;
+  /** Why the procedure has stopped, while it gives back. */
+  readonly trouble?: readonly string[] | undefined;
 }
 
 export const OK: ActionResult = { kind: 'ok' };

@@ -11,6 +11,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { formatNames } from '../names.ts';
 import { findPlaces } from '../places.ts';
+import { shouldRun } from './census.ts';
 import {
   findReplicaProblem,
   findService,
@@ -21,7 +22,7 @@ import {
   type Service,
 } from './copies.ts';
 import { createBan, createPreference, createRollHolds } from './holds.ts';
-import { findNodeOf, lookAhead, type Outlook } from './outlook.ts';
+import { findMaintenance, findNodeOf, lookAhead, type Outlook } from './outlook.ts';
 import { applyStage, type Beginning, type DrainRequest, type Stage } from './stage.ts';
 
 /** Outweighs usual preferences and stickiness. Two finished nodes still differ by those. */
@@ -49,10 +50,7 @@ export function beginDrain(input: ScheduleInput, present: Schedule, given: Drain
   const attempt = (otherHolds: readonly XmlElement[]): Beginning => {
     const situation = { input, present, request, services, leaving, otherHolds };
     const outlook = chooseTargets(situation);
-    const refusals = [
-      ...listDamage(request, { before: services, status: outlook.status }),
-      ...listBadPromotions(services, outlook.services),
-    ];
+    const refusals = judgeOutlook(request, services, outlook);
     return refusals.length > 0
       ? { refusals }
       : { request, prefix: DRAIN_PREFIX, stages: createStages(situation, outlook) };
@@ -62,12 +60,34 @@ export function beginDrain(input: ScheduleInput, present: Schedule, given: Drain
   return held === undefined || 'refusals' in held ? attempt([]) : held;
 }
 
+/** Why the standby must not begin any more. The move of the primaries may have taken minutes. */
+export function checkStandby(
+  input: ScheduleInput,
+  status: ClusterStatus,
+  request: DrainRequest,
+  stage: Stage,
+): readonly string[] {
+  const problems = checkRequest(input, status, request);
+  if (problems.length > 0) return problems;
+  return judgeOutlook(
+    request,
+    listServices(status),
+    lookAhead(input, applyStage(input.cib, DRAIN_PREFIX, stage)),
+  );
+}
+
+const judgeOutlook = (
+  request: DrainRequest,
+  before: readonly Service[],
+  { status, services }: Outlook,
+): readonly string[] => [...listDamage(request, { before, status }), ...listBadPromotions(before, services)];
+
 function checkRequest(input: ScheduleInput, status: ClusterStatus, request: DrainRequest): readonly string[] {
   const { node: name, mayStop = [] } = request;
   const node = status.nodeByName.get(name);
   if (node === undefined) return [`there is no node ${name}`];
-  if (node.maintenance || status.options.maintenanceMode)
-    return [`${node.maintenance ? name : 'the cluster'} is in maintenance, so no service would move`];
+  const maintenance = findMaintenance(status, name);
+  if (maintenance !== undefined) return [maintenance];
   const unknown = mayStop.filter(id => findService(status, id) === undefined);
   if (unknown.length > 0) return unknown.map(id => `there is no service ${id}`);
   if (node.kind !== 'cluster' || !node.online || status.options.noQuorumPolicy === 'ignore') return [];
@@ -83,7 +103,9 @@ export function listDamage(
   { before, status }: { readonly before: readonly Service[]; readonly status: ClusterStatus },
 ): string[] {
   const allowed = new Set(mayStop.map(id => findService(status, id)?.id));
-  const losses = listLosses(before, listServices(status)).filter(({ service }) => !allowed.has(service));
+  const losses = listLosses(before, listServices(status)).filter(
+    ({ service }) => !allowed.has(service) && shouldRun(status, service),
+  );
   const remaining = status.nodeByName.get(node)?.activeResources.map(getDisplayId) ?? [];
   return [
     ...[...Map.groupBy(losses, ({ service }) => service)].map(([service, parts]) =>

@@ -1,4 +1,5 @@
 /** The decisions of a drill: whether its fault is safe, what the cluster will do, and when it has passed. */
+
 import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
@@ -8,12 +9,14 @@ import { readExecutorOptions } from '../../core/model/executor-options.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { type Durations, getEnd, isChanging } from '../../core/rehearsal/timeline.ts';
 import { getDisplayId } from '../../core/report/status/resource-properties.ts';
-import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus, ResourceStatus } from '../../core/status/cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type Plan } from '../plan.ts';
+import { shouldRun } from './census.ts';
 import { findService, listLosses, listServices, type Service } from './copies.ts';
-import { describeActivity, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import { type Decision, stop, waitFor } from './decision.ts';
+import { describeActivity, findMaintenance, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 
 export const DAEMONS = ['pacemakerd', 'corosync', 'sbd'] as const;
 
@@ -151,37 +154,44 @@ function describeLosses(
 ): readonly string[] {
   const accepted = mayStop.map(id => findService(status, id)?.id);
   return listLosses(services, after)
-    .filter(({ service }) => !accepted.includes(service))
+    .filter(({ service }) => !accepted.includes(service) && shouldRun(status, service))
     .map(({ resource, isPrimary }) => `${resource} ${isPrimary ? 'has no primary' : 'does not run'}`);
 }
 
-export type Progress =
-  | { readonly kind: 'wait'; readonly activity: string }
-  | { readonly kind: 'failed'; readonly lines: readonly string[] }
-  | { readonly kind: 'recovered' };
-
-/** `events`: those since the fault. */
-export function judgeDrill(input: ScheduleInput, drill: Drill, events: readonly ClusterEvent[]): Progress {
+/** Nothing if the cluster has recovered. `events`: those since the fault. */
+export function requireRecovery(
+  present: Schedule,
+  drill: Drill,
+  events: readonly ClusterEvent[],
+): Decision<never> | undefined {
   const { node, kind, subject } = drill;
-  const present = schedule(input);
   const { status } = present;
   const ofNode = events.filter(event => 'node' in event && event.node === node);
   const fencing = ofNode.filter(event => event.kind === 'fencing').at(-1);
   if (fencing?.failure !== undefined)
-    return { kind: 'failed', lines: [`the fencing of ${node} has failed: ${fencing.failure}`] };
+    return stop('the drill has failed', `the fencing of ${node} has failed: ${fencing.failure}`);
+  const maintenance = findMaintenance(status, node);
+  if (maintenance !== undefined) return stop(maintenance);
   if (kind === 'service' && findNotice(drill, events) === undefined)
-    return { kind: 'wait', activity: `the monitor of ${subject}` };
+    return waitFor(`the monitor of ${subject}`);
   const hasJoined = ofNode.some(event => event.kind === 'joined');
   const isGone = fencing !== undefined && status.nodeByName.get(node)?.online !== true;
   if (kind !== 'service' && !isGone && !hasJoined)
-    return {
-      kind: 'wait',
-      activity: kind === 'daemon' ? `the return or the fencing of ${node}` : `the fencing of ${node}`,
-    };
+    return waitFor(kind === 'daemon' ? `the return or the fencing of ${node}` : `the fencing of ${node}`);
   const activity = describeActivity(present);
-  if (activity !== undefined) return { kind: 'wait', activity };
-  const lines = describeLosses(status, drill, listServices(status));
-  return lines.length > 0 ? { kind: 'failed', lines } : { kind: 'recovered' };
+  if (activity !== undefined) return waitFor(activity);
+  // A host can boot so quickly that a service returns there, after it has failed on all others.
+  const failedStarts = events.flatMap(event =>
+    event.kind === 'result' &&
+    event.outcome === 'failed' &&
+    event.node !== node &&
+    ['start', 'promote'].includes(event.operation)
+      ? `the ${event.operation} of ${event.resource} has failed on ${event.node}`
+      : [],
+  );
+  const losses = describeLosses(status, drill, listServices(status));
+  const lines = [...failedStarts, ...losses.map(loss => `${loss} after the failover`)];
+  return lines.length > 0 ? stop('the drill has failed', ...lines) : undefined;
 }
 
 const findNotice = (
@@ -238,4 +248,10 @@ export function formatPhases(measured: Phases, { kind, prediction, mayHaveHint }
       .join('')
       .trimEnd(),
   );
+}
+
+export function describeFault({ kind, subject, node, repeats }: Drill): string {
+  if (kind === 'service') return `kill ${subject} on ${node}`;
+  if (kind === 'daemon') return `kill ${subject} on ${node}${repeats ? ', each second for two minutes' : ''}`;
+  return kind === 'cut' ? `cut the Corosync of ${node} off from the other nodes` : `fence ${node}`;
 }

@@ -6,9 +6,12 @@ import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { attribute, element, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import type { Service } from './copies.ts';
 
+export const RESTORE_PREFIX = 'cli-restore-';
+
 /** Whether the object exists only while a procedure or a restart runs. */
 export const isTemporaryObject = (id: string): boolean =>
-  id === ROLL_SET || [SWITCHOVER_PREFIX, DRAIN_PREFIX, 'cli-restart-'].some(prefix => id.startsWith(prefix));
+  id === ROLL_SET ||
+  [SWITCHOVER_PREFIX, DRAIN_PREFIX, RESTORE_PREFIX, 'cli-restart-'].some(prefix => id.startsWith(prefix));
 
 interface Preference {
   readonly id: string;

@@ -74,6 +74,11 @@ export function findTrouble(status: ClusterStatus, knownFailures: readonly strin
     : 'the cluster has no quorum';
 }
 
+export function findMaintenance({ nodeByName, options }: ClusterStatus, node: string): string | undefined {
+  const subject = nodeByName.get(node)?.maintenance ? node : options.maintenanceMode && 'the cluster';
+  return subject ? `${subject} is in maintenance, so no service would move` : undefined;
+}
+
 /** The scheduler's first reason why a resource runs on a node, or does not; with its causes. */
 export function findReason(transition: Schedule, resource: string, node: string): string | undefined {
   const explanations = explain(transition, { about: 'resource', resource, node });

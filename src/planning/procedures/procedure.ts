@@ -2,33 +2,25 @@
  * The decisions of a switchover and of a drain. The only traces of a procedure in the cluster are its constraints, which a
  * repetition replaces. So a procedure that was killed needs no record of its progress.
  */
-import type { ClientRequest } from '../../core/messages/client.ts';
+
 import type { Durations } from '../../core/rehearsal/timeline.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
 import { createWrite } from '../change.ts';
 import { createFailedPlan, createPlan, type Plan } from '../plan.ts';
-import { listServices, nameService } from './copies.ts';
-import { beginDrain, listDamage } from './drain.ts';
+import { decideAftermath, type Write, writeChange } from './aftermath.ts';
+import { listOutages, takeCensus } from './census.ts';
+import { describeLastReplicas, listServices, nameService } from './copies.ts';
+import { act, type Decision, done, type Past, stop, waitAtMost, waitFor } from './decision.ts';
+import { beginDrain, checkStandby, listDamage } from './drain.ts';
 import { replaceLocations } from './holds.ts';
 import { describeActivity, findNodeOf, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { applyStage, isHoldOf, type Procedure, type ProcedureRequest } from './stage.ts';
 import { beginSwitchover, type Ending, endSwitchover } from './switchover.ts';
 
-export type Begun =
-  | { readonly procedure: Procedure }
-  /** `activity`: the cluster is busy, so the answer may be different soon. */
-  | { readonly refusals: readonly string[]; readonly activity?: string };
+type Begun = { readonly procedure: Procedure } | { readonly refusals: readonly string[] };
 
-export function beginProcedure(input: ScheduleInput, request: ProcedureRequest): Begun {
-  const present = schedule(input);
-  const activity = describeActivity(present);
-  const begun = judgeRequest(input, present, request);
-  if (activity === undefined || findTrouble(present.status, listFailureKeys(present.status))) return begun;
-  return { refusals: [`the cluster is busy: ${activity}`], activity };
-}
-
-function judgeRequest(input: ScheduleInput, present: Schedule, request: ProcedureRequest): Begun {
+export function beginProcedure(input: ScheduleInput, present: Schedule, request: ProcedureRequest): Begun {
   const knownFailures = listFailureKeys(present.status);
   const trouble = findTrouble(present.status, knownFailures);
   if (trouble !== undefined) return { refusals: [trouble] };
@@ -38,42 +30,68 @@ function judgeRequest(input: ScheduleInput, present: Schedule, request: Procedur
   return { procedure: { ...beginning, position: 0, services: listServices(present.status), knownFailures } };
 }
 
-export type ProcedureStep =
-  | { readonly kind: 'wait'; readonly activity: string }
-  /** After the write, the procedure continues as `next`. */
-  | {
-      readonly kind: 'stage';
-      readonly text: string;
-      readonly write: ClientRequest | undefined;
-      readonly next: Procedure;
-    }
-  /** `patienceMs`: a better end is possible within this time. */
-  | {
-      readonly kind: 'end';
-      readonly lines: readonly string[];
-      readonly write: ClientRequest | undefined;
-      readonly patienceMs: number;
-    }
-  | { readonly kind: 'trouble'; readonly lines: readonly string[] };
+export interface MoveGoal {
+  readonly request: ProcedureRequest;
+  readonly timeoutMs: number;
+}
 
-export function findNextStep(input: ScheduleInput, procedure: Procedure): ProcedureStep {
+export interface MoveAction extends Write {
+  /** The state after this write. */
+  readonly procedure?: Procedure;
+  /** Printed when the cluster has accepted the write. */
+  readonly text?: string;
+}
+
+/** Plain data, so that another thread can decide. */
+export interface MoveQuestion extends MoveGoal {
+  readonly past: Past<MoveAction>;
+}
+
+export function decideMove(input: ScheduleInput, question: MoveQuestion): Decision<MoveAction> {
+  const { request, past } = question;
+  const procedure = past.attempts.findLast(({ action }) => action.procedure)?.action.procedure;
+  if (procedure !== undefined && past.trouble !== undefined) return giveMoveBack(input, procedure, question);
   const present = schedule(input);
-  const { status } = present;
-  const trouble = findTrouble(status, procedure.knownFailures);
-  if (trouble !== undefined) return { kind: 'trouble', lines: [trouble] };
+  const trouble = findTrouble(present.status, procedure?.knownFailures ?? listFailureKeys(present.status));
+  if (trouble !== undefined) return stop(trouble);
   const activity = describeActivity(present);
-  if (activity !== undefined) return { kind: 'wait', activity };
+  if (activity !== undefined) return waitFor(activity);
+  const begun = procedure ? { procedure } : beginProcedure(input, present, request);
+  return 'refusals' in begun
+    ? stop(...begun.refusals)
+    : decideWhenIdle(input, present.status, begun.procedure, past);
+}
+
+function decideWhenIdle(
+  input: ScheduleInput,
+  status: ClusterStatus,
+  procedure: Procedure,
+  past: Past<MoveAction>,
+): Decision<MoveAction> {
+  const { request, stages, position, prefix, isEnding } = procedure;
   const misses = listMisses(status, procedure);
-  if (misses.length > 0) return { kind: 'trouble', lines: misses };
-  const { stages, position, prefix } = procedure;
+  if (misses.length > 0) return stop(...misses);
   const stage = stages[position];
   if (stage !== undefined) {
-    const write = createWrite(input.cib, applyStage(input.cib, prefix, stage));
-    return { kind: 'stage', text: stage.text, write, next: { ...procedure, position: position + 1 } };
+    const problems =
+      request.kind === 'drain' && position > 0 ? checkStandby(input, status, request, stage) : [];
+    if (problems.length > 0) return stop(...problems);
+    const takenNode = status.nodeByName.get(stage.standbyNode ?? '')?.standby ? undefined : stage.standbyNode;
+    return act({
+      kind: 'write',
+      request: createWrite(input.cib, applyStage(input.cib, prefix, stage)),
+      procedure: { ...procedure, position: position + 1, takenNode },
+      text: stage.text,
+    });
   }
   const { cib, lines, dependsOnScores } = endProcedure(input, status, procedure);
-  const patienceMs = dependsOnScores ? getScoreDelay(status, procedure) : 0;
-  return { kind: 'end', lines, write: createWrite(input.cib, cib), patienceMs };
+  const write = createWrite(input.cib, cib);
+  if (write === undefined) return done(...lines);
+  const patienceMs = dependsOnScores && !isEnding ? getScoreDelay(status, procedure) : 0;
+  return (
+    waitAtMost(past, 'new promotion scores', patienceMs) ??
+    act({ kind: 'write', request: write, procedure: { ...procedure, isEnding: true } })
+  );
 }
 
 /** The aims of the last stage that the idle cluster has not reached. */
@@ -83,17 +101,37 @@ function listMisses(
 ): readonly string[] {
   const stage = stages[position - 1];
   if (stage?.standbyNode !== undefined && request.kind === 'drain')
-    return listDamage(request, { before: services, status });
+    return status.nodeByName.get(request.node)?.standby
+      ? listDamage(request, { before: services, status })
+      : [`another command has ended the standby of ${request.node}`];
   const present = listServices(status);
-  return (stage?.arrivals ?? [])
-    .filter(({ id, node }) => findNodeOf(present, id) !== node)
-    .map(arrival => `${nameService(arrival)} has not arrived on ${arrival.node}`);
+  return [
+    ...(stage?.arrivals ?? [])
+      .filter(({ id, node }) => findNodeOf(present, id) !== node)
+      .map(arrival => `${nameService(arrival)} has not arrived on ${arrival.node}`),
+    ...listOutages(status, takeCensus(services)).map(({ id }) => `${id} has stopped during the move`),
+  ];
 }
 
-function endProcedure(input: ScheduleInput, status: ClusterStatus, { request, prefix }: Procedure): Ending {
+/** The first line is the result. */
+function endProcedure(
+  input: ScheduleInput,
+  status: ClusterStatus,
+  { request, prefix, services }: Procedure,
+): Ending {
   if (request.kind === 'switchover') return endSwitchover(input, status, request.resource);
   const cib = replaceLocations(input.cib, id => request.finishedNodes === undefined && isHoldOf(prefix, id));
-  return { cib, lines: [`${request.node} is in standby, and runs nothing`] };
+  const stopped = listOutages(status, takeCensus(services)).map(
+    ({ text }) => `${text} until ${request.node} is back`,
+  );
+  return {
+    cib,
+    lines: [
+      `${request.node} is in standby, and runs nothing`,
+      ...stopped,
+      ...describeLastReplicas(services, request.node),
+    ],
+  };
 }
 
 const MAX_SCORE_DELAY_MS = 60_000;
@@ -112,12 +150,20 @@ function getScoreDelay(status: ClusterStatus, { request, services, stages }: Pro
   return Math.min(Math.max(0, ...intervals) + SCORE_MARGIN_MS, MAX_SCORE_DELAY_MS);
 }
 
-/** The write that deletes the constraints of a procedure that has not ended. A standby stays: its end would move services. */
-export const abandonProcedure = ({ cib }: ScheduleInput, { prefix }: Procedure): ClientRequest | undefined =>
-  createWrite(
-    cib,
-    replaceLocations(cib, id => isHoldOf(prefix, id)),
+/** A standby stays unless a service needs the node: its end would move services once more. */
+function giveMoveBack(
+  input: ScheduleInput,
+  { request, prefix, services, takenNode }: Procedure,
+  { past, timeoutMs }: MoveQuestion,
+): Decision<Write> {
+  const aftermath = { census: takeCensus(services), timeoutMs, mayEndStandby: takenNode !== undefined };
+  return (
+    writeChange(
+      input,
+      replaceLocations(input.cib, id => isHoldOf(prefix, id)),
+    ) ?? decideAftermath(input, { ...aftermath, ...(request.kind === 'drain' && request) }, past)
   );
+}
 
 export interface ProcedurePlan {
   /** With any of them, the procedure would not begin. */
@@ -136,7 +182,7 @@ export function planProcedure(
   { durations }: { readonly durations?: Durations | undefined } = {},
 ): ProcedurePlan & { readonly result: ScheduleInput } {
   let current = { ...input, cib: lookAhead(input, input.cib).status.cib };
-  const begun = judgeRequest(current, schedule(current), request);
+  const begun = beginProcedure(current, schedule(current), request);
   if ('refusals' in begun) {
     const plan = createFailedPlan(input.cib, []);
     return { refusals: begun.refusals, steps: [], notes: [], plan, result: input };

@@ -20,8 +20,9 @@ import { getConfiguration } from '../change.ts';
 import { isAgentConstraint, isAgentNote } from './agent-notes.ts';
 import { isTemporaryObject } from './holds.ts';
 
-/** The daemons set these. */
-const OF_DAEMONS = /^(?:dc-version|cluster-(?:infrastructure|name)|have-watchdog|last-lrm-refresh)$/;
+/** The daemons and the procedures set these. */
+const OF_DAEMONS =
+  /^(?:dc-version|cluster-(?:infrastructure|name)|have-watchdog|last-lrm-refresh|cli-procedure)$/;
 /** On a running cluster, these belong to the work that is going on, or to the present settings of sbd. */
 const OF_PRESENT_WORK = /^(?:standby|maintenance|maintenance-mode|(?:stonith|fencing)-watchdog-timeout)$/;
 

@@ -25,6 +25,10 @@ const PROGRESS = record(
     boot: optional(TEXT),
     /** The process that carries out the roll. */
     runner: optional(record({ node: TEXT, pid: COUNT, start: TEXT })),
+    /** A short digest of the command and of `--reboot`. */
+    work: optional(TEXT),
+    /** The nodes that were finished with another command. */
+    skippedNodes: optional(list(TEXT)),
     /** Why it has stopped. */
     trouble: optional(TEXT),
   },
@@ -32,6 +36,9 @@ const PROGRESS = record(
 );
 export type Progress = TypeOf<typeof PROGRESS>;
 export type Runner = NonNullable<Progress['runner']>;
+
+export const formatRunner = (runner: Runner | undefined): string =>
+  runner ? `${runner.node}:${runner.pid}:${runner.start}` : '';
 
 const PREFIX = 'roll-';
 

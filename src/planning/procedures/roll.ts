@@ -88,6 +88,8 @@ export interface RollPlan {
   /** Of the services that move at the end, when their constraints are deleted. */
   readonly returns: readonly string[];
   readonly plans: readonly Plan[];
+  /** A drain can interrupt a service without an action, as by the stop of its last replica. */
+  readonly hasCautions?: boolean;
 }
 
 interface RollPlanOptions {
@@ -104,15 +106,29 @@ export function planRoll(
   const turns: RollPlan['turns'][number][] = [];
   const plans: Plan[] = [];
   let current = input;
+  let hasCautions = false;
   for (const request of drains) {
-    const { refusals, steps, plan, result } = planProcedure(current, request, { durations });
+    const {
+      refusals,
+      steps,
+      notes: [, ...cautions],
+      plan,
+      result,
+    } = planProcedure(current, request, { durations });
     if (refusals.length > 0) return { refusals, turns, returns: [], plans };
     const { node } = request;
     const cib = standbyNodes.includes(node) ? result.cib : readmitNode(result, node);
-    turns.push({ node, steps });
+    turns.push({ node, steps: [...steps, ...cautions] });
+    hasCautions ||= cautions.length > 0;
     plans.push(plan, createPlan(result, cib, { durations }));
     current = { ...input, cib: lookAhead(result, cib).status.cib };
   }
   const last = createPlan(current, releaseHolds(current.cib), { durations });
-  return { refusals: [], turns, returns: last.effects.map(({ text }) => text), plans: [...plans, last] };
+  return {
+    refusals: [],
+    turns,
+    returns: last.effects.map(({ text }) => text),
+    plans: [...plans, last],
+    hasCautions,
+  };
 }

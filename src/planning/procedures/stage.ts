@@ -50,6 +50,10 @@ export interface Procedure {
   /** At the begin. */
   readonly services: readonly Service[];
   readonly knownFailures: readonly string[];
+  /** The node that the procedure has put into standby. */
+  readonly takenNode?: string | undefined;
+  /** Its last change is written. */
+  readonly isEnding?: boolean;
 }
 
 export type Beginning =

@@ -1,0 +1,103 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { act, done, OK, stop, waitAtMost, waitFor } from '../planning/procedures/decision.ts';
+import { withMark } from './procedure-mark.ts';
+import { ObservationError, runSteps } from './procedure-runner.ts';
+
+function createContext() {
+  const context = {
+    now: 0,
+    lines: [] as string[],
+    hasSignal: false,
+    sleep: async (time: number) => void Object.assign(context, { now: context.now + time }),
+    elapsedMs: () => context.now,
+    report: (line: string) => void context.lines.push(line),
+    isInterrupted: () => context.hasSignal,
+  };
+  return context;
+}
+
+/** One action, and then the goal. */
+const STEPS = {
+  observe: async () => undefined,
+  decide: (_, { attempts }) => (attempts.length === 0 ? act('work', 'work') : done('reached')),
+  perform: async () => OK,
+  giveBack: (_, { trouble }) => done(`after ${trouble}`),
+  advice: 'advice',
+};
+const answer = (kind: string) => ({ perform: async () => ({ kind, lines: [kind] }) });
+
+for (const [title, steps, outcome, lines] of [
+  ['a stop before the first action is a refusal', { decide: () => stop('no') }, 'refused', ['no']],
+  ['a refused first action is a refusal', answer('refused'), 'refused', ['refused']],
+  ['an unknown result is a failure', answer('unknown'), 'failed', ['unknown', 'after unknown']],
+  [
+    'the advice follows if the giving back stops',
+    { ...answer('failed'), giveBack: () => stop('stuck') },
+    'failed',
+    ['failed', 'stuck', 'advice'],
+  ],
+  [
+    'facts that cannot be read end the procedure',
+    { observe: () => Promise.reject(new ObservationError('blind')) },
+    'refused',
+    ['blind'],
+  ],
+  [
+    'the actions have a limit',
+    { decide: () => act('work') },
+    'failed',
+    ['the goal is not reached after 1000 steps', 'advice'],
+  ],
+  [
+    'a wait has a limit',
+    { decide: () => waitFor('web') },
+    'refused',
+    ['the time limit has passed during the wait for web'],
+  ],
+  [
+    'a patient wait outlasts the limit, and is no failure',
+    { decide: (_, past) => waitAtMost(past, 'web', 9000) ?? done() },
+    'done',
+    [],
+  ],
+])
+  test(title, async () =>
+    assert.deepEqual(await runSteps(createContext(), { ...STEPS, ...steps }, { timeoutMs: 5000 }), {
+      outcome,
+      lines,
+    }),
+  );
+
+test('an outdated action is decided again, from new facts', async () => {
+  const [context, results, calls] = [createContext(), [{ kind: 'outdated' }, OK], []];
+  const observe = async () => calls.push('observe');
+  const perform = async () => calls.push('perform') && results.shift();
+  assert.equal((await runSteps(context, { ...STEPS, observe, perform })).outcome, 'done');
+  assert.deepEqual(calls, ['observe', 'perform', 'observe', 'perform', 'observe']);
+});
+
+test('after a signal no action begins, except those that give back', async () => {
+  const [context, actions] = [createContext(), []];
+  const result = await runSteps(context, {
+    ...STEPS,
+    decide: () => act('take'),
+    perform: async action => Object.assign(context, { hasSignal: actions.push(action) > 0 }) && OK,
+    giveBack: () => (actions.includes('give') ? done('given') : act('give')),
+  });
+  assert.deepEqual(actions, ['take', 'give']);
+  assert.deepEqual(result, { outcome: 'interrupted', lines: ['interrupted', 'given'] });
+});
+
+test('a mark is renewed every ten seconds, and deleted at the end', async () => {
+  const [context, requests] = [createContext(), []];
+  const request = async ({ operation }) => ({ ok: requests.push(`${operation} at ${context.now}`) > 0 });
+  await withMark(
+    context,
+    { command: 'crm cluster roll', request, now: context.elapsedMs },
+    async ({ sleep }) => {
+      for (let i = 0; i < 5; i += 1) await sleep(5000);
+    },
+  );
+  assert.deepEqual(requests, ['modify at 0', 'modify at 10000', 'modify at 20000', 'delete at 25000']);
+});

@@ -1,0 +1,169 @@
+/** Observes the facts of a drill, and performs its actions. `planning/procedures/drill-steps.ts` decides. */
+import {
+  createMoveSteps,
+  type ProcedureClient,
+  performWrite,
+  queryDowntimes,
+  queryEvents,
+} from '../../client/procedure.ts';
+import { ObservationError, type RunResult, runSteps } from '../../client/procedure-runner.ts';
+import { expectDefined, unreachable } from '../../core/base/assert.ts';
+import { formatPassedDrill } from '../../core/events/drills.ts';
+import type { ClusterEvent } from '../../core/events/event.ts';
+import type { ClientRequest } from '../../core/messages/client.ts';
+import { nodeName, resourceId } from '../../core/model/names.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { type ActionResult, OK, type Past } from '../../planning/procedures/decision.ts';
+import { describeFault, formatPhases, measurePhases } from '../../planning/procedures/drill.ts';
+import {
+  type DrillAction,
+  type DrillFacts,
+  type DrillGoal,
+  decideDrill,
+  giveDrillBack,
+} from '../../planning/procedures/drill-steps.ts';
+import type { SwitchoverRequest } from '../../planning/procedures/stage.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runOnHost } from '../hosts/run-on-hosts.ts';
+import { START_SCRIPT } from '../setup/units.ts';
+import type { Session } from '../shell/session.ts';
+import { reportResult, toActionResult } from './client.ts';
+import { END_FAULT, formatFault } from './drill-faults.ts';
+import { queryVotes } from './votes.ts';
+
+export interface DrillSetting extends DrillGoal {
+  readonly session: Session;
+  readonly client: ProcedureClient;
+  /** Absent if the node has no host of its own. */
+  readonly host: ClusterHost | undefined;
+}
+
+/** Also leaves a host the time to start the cluster by itself. */
+const HOST_POLL_MS = 10_000;
+
+export class DrillRun {
+  readonly #setting: DrillSetting;
+  /** The last event before the fault. */
+  #lastOrder = 0;
+  /** In milliseconds since 1970. */
+  #faultAt = 0;
+  #hostPolledAt = 0;
+
+  constructor(setting: DrillSetting) {
+    this.#setting = setting;
+  }
+
+  run(): Promise<RunResult> {
+    const setting = this.#setting;
+    return runSteps<DrillFacts, DrillAction>(
+      setting.client,
+      {
+        observe: past => this.#observe(past),
+        decide: (facts, past) => decideDrill(facts, setting, past),
+        perform: action => this.#perform(action),
+        giveBack: (facts, past) => giveDrillBack(facts, setting, past),
+        advice: 'the drill has not restored the cluster; "crm cluster health" shows what is left',
+      },
+      setting,
+    );
+  }
+
+  async #readEvents(): Promise<readonly ClusterEvent[]> {
+    const events = await queryEvents(this.#setting.client, this.#lastOrder + 1);
+    if (events === undefined) throw new ObservationError('cannot read the history');
+    return events;
+  }
+
+  async #observe({ attempts }: Past<DrillAction>): Promise<DrillFacts> {
+    const { session, client } = this.#setting;
+    const isFirst = attempts.length === 0;
+    const keepsQuorum = isFirst ? await queryVotes(session) : () => undefined;
+    const startsAtBoot = isFirst ? undefined : await this.#pollHost();
+    const events = await this.#readEvents();
+    if (isFirst) this.#lastOrder = events.at(-1)?.order ?? 0;
+    // The CIB is read last, so that it has the effects of these events.
+    return { keepsQuorum, startsAtBoot, events, input: await client.readInput() };
+  }
+
+  async #pollHost(): Promise<boolean | undefined> {
+    const { session, client, drill, host } = this.#setting;
+    if (host?.host === undefined || client.elapsedMs() < this.#hostPolledAt + HOST_POLL_MS) return undefined;
+    const node = readClusterStatus(await client.readInput()).nodeByName.get(drill.node);
+    const isOffline = node?.kind === 'cluster' && !node.unclean && (!node.online || node.pending);
+    const script = 'systemctl is-enabled pacemaker';
+    const state = isOffline ? (await runOnHost(session, host, { script, timeoutSeconds: 10 })).output : '';
+    this.#hostPolledAt = client.elapsedMs();
+    return state === '' ? undefined : state.startsWith('enabled');
+  }
+
+  async #perform(action: DrillAction): Promise<ActionResult> {
+    const { client, drill, timeoutMs } = this.#setting;
+    const { kind, node, subject } = drill;
+    switch (action.kind) {
+      case 'write':
+        return performWrite(client, action);
+      case 'fault':
+        return this.#causeFault(action);
+      case 'end-fault':
+        return this.#runScript(END_FAULT, 10, `end the fault on ${node}`);
+      case 'report':
+        return this.#report();
+      case 'cleanup': {
+        const scope = { resource: resourceId(subject ?? ''), node: nodeName(node), failuresOnly: true };
+        return this.#request({ kind: 'controller', operation: 'refresh', ...scope }, `clean up ${subject}`);
+      }
+      case 'start':
+        return this.#runScript(START_SCRIPT, timeoutMs / 1000, `start the cluster on ${node}`);
+      case 'switchover':
+        return this.#moveBack(action);
+      case 'record': {
+        const subjects = [subject ?? [], node].flat();
+        const entry = { text: formatPassedDrill([kind, ...subjects]), details: '', subjects };
+        return this.#request({ kind: 'events', operation: 'add-request', ...entry }, 'record the drill');
+      }
+      default:
+        return unreachable(action);
+    }
+  }
+
+  async #request(request: ClientRequest, purpose: string): Promise<ActionResult> {
+    const reply = await this.#setting.client.request(request);
+    return reply.ok ? OK : { kind: 'failed', lines: [`cannot ${purpose}: ${reply.message}`] };
+  }
+
+  async #runScript(script: string, timeoutSeconds: number, purpose: string): Promise<ActionResult> {
+    const { session, host } = this.#setting;
+    const result = await runOnHost(session, expectDefined(host, 'a host'), { script, timeoutSeconds });
+    return toActionResult(result, purpose);
+  }
+
+  async #causeFault({ time, fencingAction: action }: DrillAction & { kind: 'fault' }): Promise<ActionResult> {
+    const { client, drill, timeoutMs } = this.#setting;
+    const purpose = describeFault(drill);
+    const result = await (drill.kind === 'fence'
+      ? this.#request({ kind: 'fencer', operation: 'fence', target: nodeName(drill.node), action }, purpose)
+      : this.#runScript(formatFault(drill, timeoutMs), 300, purpose));
+    this.#faultAt = Number(result.kind === 'ok' && result.output?.trim().split('\n').at(-1)) || time;
+    this.#hostPolledAt = client.elapsedMs();
+    return result;
+  }
+
+  async #report(): Promise<ActionResult> {
+    const { session, client, drill } = this.#setting;
+    const downtimes = await queryDowntimes(client, this.#lastOrder);
+    const table = formatPhases(measurePhases(drill, await this.#readEvents(), this.#faultAt), drill);
+    reportResult(session, { outcome: 'done', lines: ['The drill has passed.', ...table], downtimes });
+    return OK;
+  }
+
+  async #moveBack(request: SwitchoverRequest): Promise<ActionResult> {
+    const { client, timeoutMs } = this.#setting;
+    const { outcome, lines } = await runSteps(client, createMoveSteps(client, { request, timeoutMs }), {
+      timeoutMs,
+    });
+    if (outcome !== 'done')
+      return { kind: 'failed', lines: [`cannot move ${request.resource} back to ${request.node}`, ...lines] };
+    for (const line of lines) client.report(line);
+    return OK;
+  }
+}

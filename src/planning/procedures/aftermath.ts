@@ -1,0 +1,109 @@
+/** What each procedure does after a failure or an interruption: it ends a standby that keeps a service down, and says what is left. */
+import type { ClientRequest } from '../../core/messages/client.ts';
+import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
+import { createWrite } from '../change.ts';
+import { formatNames } from '../names.ts';
+import { type Census, listOutages, type Outage } from './census.ts';
+import { findService } from './copies.ts';
+import { act, type Decision, done, type Past, waitAtMost } from './decision.ts';
+import { describeActivity, lookAhead } from './outlook.ts';
+import { setStandby } from './stage.ts';
+
+export interface Write {
+  readonly kind: 'write';
+  /** It applies only to the configuration from which it was computed. */
+  readonly request: ClientRequest | undefined;
+}
+
+/** Nothing if the configuration is the same. */
+export function writeChange(
+  { cib }: ScheduleInput,
+  changed: XmlElement,
+  text?: string,
+): Decision<Write> | undefined {
+  const request = createWrite(cib, changed);
+  return request && act({ kind: 'write', request }, text);
+}
+
+export interface Expectation {
+  /** From the begin of the procedure. */
+  readonly census: Census;
+  readonly mayStop?: readonly string[] | undefined;
+}
+
+/** Without those that the administrator has accepted. */
+export function listUnwantedOutages(
+  status: ClusterStatus,
+  { census, mayStop = [] }: Expectation,
+): readonly Outage[] {
+  const accepted = mayStop.map(id => findService(status, id)?.id);
+  return listOutages(status, census).filter(({ id }) => !accepted.includes(id));
+}
+
+interface Aftermath extends Expectation {
+  /** The node that the procedure has worked on. */
+  readonly node?: string | undefined;
+  /** The standby of that node is the procedure's own, and its host is fit for services. */
+  readonly mayEndStandby?: boolean;
+  readonly timeoutMs: number;
+  /** The last lines. */
+  readonly advice?: readonly string[];
+}
+
+const MIN_PATIENCE_MS = 15_000;
+const MAX_PATIENCE_MS = 300_000;
+
+/** How long a procedure that has stopped waits to bring a service back. */
+export const getPatience = (timeoutMs: number): number =>
+  Math.min(Math.max(timeoutMs, MIN_PATIENCE_MS), MAX_PATIENCE_MS);
+
+export function decideAftermath(
+  input: ScheduleInput,
+  aftermath: Aftermath,
+  past: Past<unknown>,
+): Decision<Write> {
+  const { node: name = '', mayEndStandby, census, timeoutMs, advice = [] } = aftermath;
+  const present = schedule(input);
+  const { status } = present;
+  const node = status.nodeByName.get(name);
+  const canHelp = mayEndStandby && node?.standby;
+  const help = canHelp ? endStandby(input, name, aftermath) : undefined;
+  if (help !== undefined) return help;
+  const activity = describeActivity(present);
+  // The start on the next node can fail, too.
+  const wait = waitAtMost(past, 'the cluster to settle', canHelp ? getPatience(timeoutMs) : MIN_PATIENCE_MS);
+  if (activity !== undefined && wait !== undefined) return wait;
+  return done(
+    ...listOutages(status, census).map(
+      ({ id, text }) => `${text}; "crm_resource --why -r ${id}" has the reasons`,
+    ),
+    ...(activity === undefined ? [] : [`the cluster is still busy: ${activity}`]),
+    ...(status.options.maintenanceMode
+      ? ['the cluster is in maintenance mode until "crm maintenance off"']
+      : []),
+    ...(node?.online === false ? [`${name} is offline`] : []),
+    ...(node?.standby ? [`${name} stays in standby until "crm node online ${name}"`] : []),
+    ...advice,
+  );
+}
+
+/** Nothing if that brings no service back. */
+function endStandby(
+  input: ScheduleInput,
+  node: string,
+  expectation: Expectation,
+): Decision<Write> | undefined {
+  const listDown = (cib: XmlElement): readonly string[] =>
+    listUnwantedOutages(lookAhead(input, cib).status, expectation).map(({ id }) => id);
+  const online = setStandby(input.cib, node, undefined);
+  const stillDown = listDown(online);
+  const helped = listDown(input.cib).filter(id => !stillDown.includes(id));
+  if (helped.length === 0) return undefined;
+  return writeChange(
+    input,
+    online,
+    `end the standby of ${node}: no other node can run ${formatNames(helped)}`,
+  );
+}

@@ -1,0 +1,183 @@
+/** The next step of a restore in a cluster that runs: the secrets, the configuration, and the wait for the services. */
+import { listObjects } from '../../core/crm-language/objects.ts';
+import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
+import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import {
+  attribute,
+  element,
+  idOf,
+  withAttribute,
+  withChildren,
+  type XmlElement,
+} from '../../core/xml/element.ts';
+import { createWrite } from '../change.ts';
+import { formatNames } from '../names.ts';
+import { createPlan } from '../plan.ts';
+import { decideAftermath, type Write, writeChange } from './aftermath.ts';
+import { type Census, listOutages } from './census.ts';
+import { listLosses, listServices, type Service } from './copies.ts';
+import { act, type Decision, done, type Past, stop, waitFor } from './decision.ts';
+import { RESTORE_PREFIX } from './holds.ts';
+import { describeActivity, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import { hasResources, type Restored, restoreConfiguration } from './restore.ts';
+
+export interface RestoreGoal {
+  readonly saved: XmlElement;
+  readonly census: Census;
+  /** The cluster whose plan the administrator has confirmed. Absent for new hosts. */
+  readonly confirmed: ScheduleInput | undefined;
+  /** The nodes whose secrets differ from the backup. */
+  readonly outdatedNodes: readonly string[];
+  /** The nodes whose secrets could not be read. */
+  readonly unreadNodes: readonly string[];
+  readonly timeoutMs: number;
+}
+
+export type RestoreAction =
+  | Write
+  | { readonly kind: 'secrets'; readonly node: string }
+  | { readonly kind: 'stop-newer' | 'restore'; readonly request: Write['request'] };
+
+type Next = Decision<RestoreAction>;
+
+/** Agents elect a primary in their monitors, so an idle cluster can still make progress. */
+const MAX_IDLE_MS = 120_000;
+
+/** The schema of an empty cluster is that of the backup afterwards. */
+export function createRestoredCib(present: XmlElement, saved: XmlElement): Restored {
+  const schema = attribute(hasResources(present) ? present : saved, 'validate-with');
+  return restoreConfiguration(withAttribute(present, 'validate-with', schema), saved);
+}
+
+/** What a restore would change. The notes of agents are no part of it. */
+function formatDifferences(input: ScheduleInput, saved: XmlElement): string {
+  const cib = requestStops(input.cib, []);
+  const { differences } = createPlan({ ...input, cib }, restoreConfiguration(cib, saved).cib, {
+    isQuick: true,
+  });
+  return differences.map(difference => JSON.stringify(difference)).join();
+}
+
+export function decideRestore(input: ScheduleInput, goal: RestoreGoal, past: Past<RestoreAction>): Next {
+  const { saved, confirmed, outdatedNodes } = goal;
+  const actions = past.attempts.map(({ action }) => action);
+  const present = schedule(input);
+  if (actions.some(({ kind }) => kind === 'restore')) return awaitServices(present, goal, past);
+  const isChanged = confirmed
+    ? formatDifferences(input, saved) !== formatDifferences(confirmed, saved)
+    : hasResources(input.cib);
+  if (isChanged)
+    return stop('the configuration has changed since the plan; repeat the command to see the new one');
+  const node = outdatedNodes[actions.filter(({ kind }) => kind === 'secrets').length];
+  if (node !== undefined) return act({ kind: 'secrets', node }, `write the secrets on ${node}`);
+  const schema = attribute(createRestoredCib(input.cib, saved).cib, 'validate-with');
+  if (schema !== attribute(input.cib, 'validate-with'))
+    return act({
+      kind: 'write',
+      request: { kind: 'cib', operation: 'modify', input: element('cib', { 'validate-with': schema }) },
+    });
+  const request = createWrite(input.cib, restoreConfiguration(input.cib, saved).cib);
+  const restore = act({ kind: 'restore', request } as const, 'restore the configuration');
+  const newer = listNewerResources(input, present, saved);
+  if (actions.some(({ kind }) => kind === 'stop-newer')) {
+    const activity = describeActivity(present);
+    return activity === undefined || newer.length === 0 ? restore : waitFor(activity);
+  }
+  // A deleted resource has no constraints, so the cluster would unmount a file system under its database.
+  const stops = createWrite(input.cib, requestStops(input.cib, newer));
+  return newer.length > 1
+    ? act({ kind: 'stop-newer', request: stops }, `stop ${formatNames(newer)}`)
+    : restore;
+}
+
+/** The running primitives that the backup lacks, if no service of the backup would stop with them. */
+function listNewerResources(
+  input: ScheduleInput,
+  { status }: Schedule,
+  saved: XmlElement,
+): readonly string[] {
+  const kept = new Set(listObjects(saved).map(({ id }) => id));
+  const running = listServices(status).flatMap(({ copies }) => copies.map(({ resource }) => resource));
+  const newer = [...new Set(running)].filter(id => !kept.has(id));
+  const { services } = lookAhead(input, input.cib);
+  const isHarmless = (ids: readonly string[]): boolean =>
+    listLosses(services, lookAhead(input, requestStops(input.cib, ids)).services).every(
+      ({ resource }) => !kept.has(resource),
+    );
+  return isHarmless(newer) ? newer : newer.filter(id => isHarmless([id]));
+}
+
+/** Replaces the earlier requests. Each is a set of its own, so the settings of the administrator stay. */
+function requestStops(xml: XmlElement, ids: readonly string[]): XmlElement {
+  if (xml.name === 'status') return xml;
+  if (xml.name !== 'primitive')
+    return withChildren(
+      xml,
+      xml.children.map(part => requestStops(part, ids)),
+    );
+  const id = `${RESTORE_PREFIX}${idOf(xml)}`;
+  const request = element('meta_attributes', { id, score: 'INFINITY' }, [
+    element('nvpair', { id: `${id}.role`, name: 'target-role', value: 'Stopped' }),
+  ]);
+  const others = xml.children.filter(part => idOf(part) !== id);
+  return withChildren(xml, ids.includes(idOf(xml) ?? '') ? [...others, request] : others);
+}
+
+function awaitServices(present: Schedule, goal: RestoreGoal, { waitedMs }: Past<RestoreAction>): Next {
+  const { status } = present;
+  const activity = describeActivity(present);
+  if (activity !== undefined) return waitFor(activity);
+  const down = formatNames(listOutages(status, goal.census).map(({ id }) => id));
+  if (down !== '') {
+    const trouble = findTrouble(
+      status,
+      goal.confirmed ? listFailureKeys(readClusterStatus(goal.confirmed)) : [],
+    );
+    if (trouble === undefined && (waitedMs.get(down) ?? 0) < MAX_IDLE_MS) return waitFor(down);
+    return stop(`the backup is restored, but not all services run: ${down}`, ...(trouble ? [trouble] : []));
+  }
+  const unread = formatNames(goal.unreadNodes.filter(name => status.nodeByName.get(name)?.online));
+  return unread === ''
+    ? done('The backup is restored, and all services that ran at its time run.')
+    : stop(`${unread} can get services, but may lack their secrets; "cibsecret sync" copies them`);
+}
+
+export const RESTORE_ADVICE = 'the restore is unfinished; the same command continues it';
+
+export function giveRestoreBack(input: ScheduleInput, goal: RestoreGoal, past: Past<RestoreAction>): Next {
+  const status = readClusterStatus(input);
+  const down = listOutages(status, goal.census).map(({ id }) => id);
+  const isWritten = past.attempts.some(
+    ({ action, result }) => action.kind === 'restore' && action.request !== undefined && result.kind === 'ok',
+  );
+  const absent = formatNames(Object.keys(goal.census).filter(id => !status.resourceById.has(id)));
+  const advice = [
+    ...(absent === '' ? [] : [`the configuration still lacks ${absent}`]),
+    ...listServices(status).flatMap(service =>
+      down.includes(service.id) ? adviseOnPrimary(service, { ...input, cib: goal.saved }) : [],
+    ),
+    ...(isWritten && goal.confirmed
+      ? ['"crm configure undo" brings the configuration from before back']
+      : []),
+    RESTORE_ADVICE,
+  ];
+  return writeChange(input, requestStops(input.cib, [])) ?? decideAftermath(input, { ...goal, advice }, past);
+}
+
+/** Some agents promote nothing without a score. The one in the backup may be older than the data, so a person must choose. */
+function adviseOnPrimary({ id, kind, copies }: Service, backup: ScheduleInput): readonly string[] {
+  if (kind !== 'primary' || copies.some(({ score = 0 }) => score > 0)) return [];
+  const names = copies.map(({ resource }) => `${PROMOTION_SCORE_PREFIX}${resource}`);
+  const [best] = readClusterStatus(backup)
+    .nodes.flatMap(node =>
+      names.map(name => ({ node: node.name, name, score: Number(node.attributes.get(name)) })),
+    )
+    .filter(({ score }) => score > 0)
+    .sort((left, right) => right.score - left.score);
+  if (best === undefined) return [];
+  return [
+    `the agent of ${id} has chosen no primary. At the time of the backup, its choice was ${best.node}`,
+    `if ${best.node} still has the newest data, "crm node attribute ${best.node} set ${best.name} 1" has it promoted`,
+  ];
+}
