@@ -35,8 +35,8 @@ import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
 import { describeIntents } from './intents.ts';
 import { findPlaces, type Places } from './places.ts';
 import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
-import { abandonProcedure, beginProcedure, findNextStep, planProcedure } from './procedures/procedure.ts';
-import type { Procedure, ProcedureRequest } from './procedures/stage.ts';
+import { decideMove, type MoveQuestion, planProcedure } from './procedures/procedure.ts';
+import type { ProcedureRequest } from './procedures/stage.ts';
 import { findSteps, type Place } from './remedy.ts';
 import { findReturns } from './returns.ts';
 
@@ -106,16 +106,8 @@ export class Planner {
     return { refusals, steps, notes, plan };
   }
 
-  procedureBegin(request: ProcedureRequest) {
-    return beginProcedure(this.#input, request);
-  }
-
-  procedureStep(procedure: Procedure) {
-    return findNextStep(this.#input, procedure);
-  }
-
-  procedureEnd(procedure: Procedure) {
-    return abandonProcedure(this.#input, procedure);
+  procedureStep(question: MoveQuestion) {
+    return decideMove(this.#input, question);
   }
 
   operations(resource: string) {

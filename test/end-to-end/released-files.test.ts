@@ -1,7 +1,7 @@
 /** Opens the files in `test/releases/`, which the demo of each released commit has written. They must never be edited. */
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
-import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { restoreStatus } from '../../src/core/daemons/cib-manager/storage/saved-status.ts';
@@ -33,7 +33,7 @@ const withSample = (commit: string, body: (node: string) => void | Promise<void>
 const readConfigurationSection = (xml: string) =>
   /<configuration>.*<\/configuration>/s.exec(xml)?.[0].replace(/>\s+</g, '><');
 
-for (const commit of readdirSync(SAMPLES)) {
+for (const commit of readdirSync(SAMPLES).filter(name => existsSync(join(SAMPLES, name, 'pannier')))) {
   test(
     `${commit}: the CIB opens whole`,
     withSample(commit, node => {

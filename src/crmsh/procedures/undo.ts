@@ -1,6 +1,6 @@
 /** `configure changes` and `configure undo`. */
 
-import { INTERRUPTED } from '../../client/procedure.ts';
+import { INTERRUPTED } from '../../client/procedure-runner.ts';
 import { createWrite } from '../../planning/change.ts';
 import { createPlan } from '../../planning/plan.ts';
 import {

@@ -120,11 +120,7 @@ async function begin(
     request: body => cluster.request(body, user),
     sleep: milliseconds => wait(milliseconds, undefined, { ref: false }),
     elapsedMs: () => performance.now(),
-    decider: {
-      beginProcedure: ({ cib }, argument) => queryPlanner(cib, 'procedureBegin', argument),
-      findNextStep: ({ cib }, procedure) => queryPlanner(cib, 'procedureStep', procedure),
-      abandonProcedure: ({ cib }, procedure) => queryPlanner(cib, 'procedureEnd', procedure),
-    },
+    decideMove: ({ cib }, question) => queryPlanner(cib, 'procedureStep', question),
   });
   return { ...planned, run };
 }
