@@ -1,6 +1,6 @@
 /** A shell session for tests of commands that work on several hosts. */
 
-import { DEFAULT_OPTIONS, Session } from '../crmsh/shell/session.ts';
+import { DEFAULT_OPTIONS, Session, type ShellIo } from '../crmsh/shell/session.ts';
 import type { CommandRunner } from '../system/ssh/host-command.ts';
 
 interface TestSession {
@@ -10,7 +10,7 @@ interface TestSession {
   readonly takeErrors: () => string;
 }
 
-export function createTestSession(runCommand: CommandRunner): TestSession {
+export function createTestSession(runCommand: CommandRunner, io: Partial<ShellIo> = {}): TestSession {
   let output = '';
   let errors = '';
   const session = new Session(
@@ -26,6 +26,7 @@ export function createTestSession(runCommand: CommandRunner): TestSession {
       connect: () => Promise.reject(new Error('the cluster does not run')),
       readStandardInput: async () => ({ ok: true, text: '' }),
       isTerminal: false,
+      ...io,
     },
     { ...DEFAULT_OPTIONS, display: 'plain' },
   );

@@ -1,4 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { Waiter } from '../../client/procedure-runner.ts';
+import { withRunContext } from '../procedures/client.ts';
 import { Session } from '../shell/session.ts';
 import { runTool } from './tool.ts';
 
@@ -19,16 +20,17 @@ export async function printClusterStatus(session: Session): Promise<boolean> {
   return (await runTool(session, 'crm_node', ['--quorum'])) && isListed;
 }
 
-export async function waitForStartup(session: Session, seconds: number): Promise<boolean> {
-  const end = performance.now() + seconds * 1000;
+export function waitForStartup(session: Session, seconds: number): Promise<boolean> {
   const ignoreText = () => undefined;
   const silentSession = new Session(
     { ...session.io, writeOutput: ignoreText, writeError: ignoreText },
     session.options,
   );
-  while (performance.now() < end) {
-    if (await runTool(silentSession, 'crm_node', ['--name'])) return true;
-    await sleep(500);
-  }
-  return session.error(`the cluster did not start on this node within ${seconds} s`);
+  return withRunContext(silentSession, async context => {
+    const waiter = new Waiter(context, seconds * 1000);
+    while (!(await runTool(silentSession, 'crm_node', ['--name'])))
+      if (await waiter.wait('the start'))
+        return session.error(`the cluster did not start on this node within ${seconds} s`);
+    return true;
+  });
 }

@@ -21,16 +21,19 @@ export const CLUSTER_LEVEL: Level = {
   commands: {
     init: {
       usage:
-        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG]',
+        '[qdevice|sbd] [-N HOST …] [-n NAME] [-i INTERFACE …] [-A ADDRESS] [-I] [-y] [-F] [--qnetd-hostname HOST] [-S|-s DISK …] [-w WATCHDOG]',
       summary: 'create a cluster of this host and others',
       hasPlan: false,
       help: `-N, --node HOST            another host for the cluster; several: -N node2 -N node3, or -N node2,node3
+                           USER@HOST logs in as an account with sudo in place of root
 -n, --name NAME            name of the cluster (default: hacluster)
 -i, --interface INTERFACE  network for the connection between the nodes, as an interface or address of this host;
                            each -i adds a link. Default: all networks that the hosts share
 -I, --ipv6                 use IPv6 addresses
 -A, --admin-ip ADDRESS     also create an address that always belongs to a running node
--y, --yes                  replace an existing cluster without a confirmation
+-y, --yes                  replace a stopped or empty cluster without a confirmation
+-F, --force                also replace a running cluster that has resources
+--use-ssh-agent            create no ssh keys: an agent has those of the administrator
 -u, --no-overwrite-sshkey  accepted for scripts: the links always use unicast, and ssh keys are always kept
 
 --qnetd-hostname HOST      a quorum device: this host votes, too, but runs no services. It needs the package corosync-qnetd,
@@ -45,7 +48,7 @@ export const CLUSTER_LEVEL: Level = {
 -s, --sbd-device DISK      fence with sbd and a disk that all nodes share; up to three. All data on it will be lost
 -w, --watchdog WATCHDOG    a device, or the name of a driver such as softdog (default: /dev/watchdog)
 
-Gives root access over ssh between all nodes, writes corosync.conf with encrypted connections, and starts the
+Gives access over ssh between all nodes, writes corosync.conf with encrypted connections, and starts the
 cluster. At the end, it prints the steps that are still missing.`,
       run: async (session, { words }) => {
         const { runInit } = await import('../setup/arguments.ts');
@@ -53,12 +56,14 @@ cluster. At the end, it prints the steps that are still missing.`,
       },
     },
     join: {
-      usage: '-c HOST [-i INTERFACE …] [-y]',
+      usage: '-c HOST [-i INTERFACE …] [-y] [-F]',
       summary: 'add this host to the cluster of another host',
       hasPlan: false,
-      help: `-c, --cluster-node HOST    a node of the cluster
+      help: `-c, --cluster-node HOST    a node of the cluster, also as USER@HOST
 -i, --interface INTERFACE  interface or address of this host, once for each link of the cluster
--y, --yes                  leave an existing cluster without a confirmation
+-y, --yes                  leave a stopped or empty cluster without a confirmation
+-F, --force                also leave a running cluster that has resources
+--use-ssh-agent            create no ssh keys: an agent has those of the administrator
 
 Several hosts can run this command at the same time. They join one after the other.`,
       run: async (session, { words }) => {
@@ -71,7 +76,7 @@ Several hosts can run this command at the same time. They join one after the oth
       summary: 'stop nodes and remove them from the cluster',
       hasPlan: false,
       help: `-c, --cluster-node NODE  the same as NODE
--F, --force              also allow to remove this host
+-F, --force              also allow to remove this host, or a node that the quorum needs
 --qdevice                remove the quorum device instead of a node
 -y, --yes                remove without a confirmation`,
       run: async (session, { words }) => {

@@ -1,5 +1,5 @@
 /** `crm corosync link`: shows the networks between the nodes, and changes them on all nodes. */
-import { isIP, SocketAddress } from 'node:net';
+import { isIP } from 'node:net';
 import { lookUp } from '../../core/base/table.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findSections, findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
@@ -12,17 +12,13 @@ import {
   removeLink,
 } from '../../core/corosync/links.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
-import { writeHostFile } from '../../system/ssh/host-files.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
-import {
-  type ClusterHost,
-  COROSYNC_CONF,
-  findClusterHosts,
-  readCorosyncConfiguration,
-} from '../hosts/cluster-hosts.ts';
+import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
-import { distributeConfiguration } from '../setup/reconfigure.ts';
+import { normalizeAddress } from '../setup/links.ts';
+import { applyChange, revertChange } from '../setup/reconfigure.ts';
+import { runSetup, surveyHosts } from '../setup/steps.ts';
 import type { Command } from '../shell/command.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -84,7 +80,7 @@ restart of the cluster. To avoid it, add a new link and remove the old one.`,
     if (action === 'show' && words.length === 0) return printLinks(session);
     const plan = lookUp(CHANGES, action);
     if (plan === undefined || words.length === 0) return session.error(`usage: link ${USAGE}`);
-    return applyChange(session, cluster => plan(cluster, words));
+    return changeLinks(session, cluster => plan(cluster, words));
   },
   complete: (_, words) => {
     if (words.length === 1) return ['show', ...Object.keys(CHANGES)];
@@ -117,19 +113,29 @@ async function printLinks(session: Session): Promise<boolean> {
   return true;
 }
 
-async function applyChange(session: Session, plan: (cluster: Cluster) => Outcome): Promise<boolean> {
+async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome): Promise<boolean> {
   const before = await readKnetNodes(session);
   if (before === undefined) return false;
-  return withConfigurationLock(session, before.hosts, async () => {
-    const cluster = await inspectCluster(session);
-    if (cluster === undefined) return false;
+  return withConfigurationLock(session, before.hosts, async context => {
+    const first = await surveyHosts(session, before.hosts);
+    const cluster = first && (await inspectCluster(session));
+    if (first === undefined || cluster === undefined) return false;
     const outcome = plan(cluster);
     if (typeof outcome === 'string') return session.error(outcome);
     const { document, result, needsRestart = false } = outcome;
     const { hosts } = cluster;
     const isRunning = hosts.some(({ connections }) => connections.size > 0);
-    const save = isRunning && !needsRestart ? distributeConfiguration : writeWithoutReload;
-    if (!(await save(session, hosts, document))) return false;
+    if (hosts.length !== first.hosts.length)
+      return session.error('the nodes have just changed; nothing was changed: try again');
+    if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(document)))) return false;
+    const change = { hosts: first.hosts, document, needsRestart };
+    const last = await runSetup(session, context, {
+      command: 'crm corosync link',
+      first,
+      decide: now => applyChange(now, change),
+      giveBack: now => revertChange(now, change),
+    });
+    if (last === undefined) return false;
     session.writeLine(result);
     if (isRunning && needsRestart)
       session.warn(
@@ -139,27 +145,15 @@ async function applyChange(session: Session, plan: (cluster: Cluster) => Outcome
   });
 }
 
-async function writeWithoutReload(
-  session: Session,
-  hosts: readonly ClusterHost[],
-  document: Section,
-): Promise<boolean> {
-  const content = formatDocument(document);
-  if (!(await checkCorosyncConfiguration(session, hosts, content))) return false;
-  const writes = hosts.map(({ host }) =>
-    writeHostFile(session.io.runCommand, { host, path: COROSYNC_CONF, content }),
-  );
-  return reportFailures(session, hosts, await Promise.all(writes), `write ${COROSYNC_CONF}`);
-}
-
-const INSPECT_SCRIPT = 'ip -o addr show || exit\ncorosync-cfgtool -s 2>/dev/null || :';
+const INSPECT_SCRIPT =
+  'ip -o addr show || exit\ncorosync-cfgtool -s 2>/dev/null | grep . || ! pidof corosync >/dev/null';
 
 /** Prints the errors. */
 async function inspectCluster(session: Session): Promise<Cluster | undefined> {
   const cluster = await readKnetNodes(session);
   if (cluster === undefined) return undefined;
   const results = await runOnHosts(session, cluster.hosts, { script: INSPECT_SCRIPT, timeoutSeconds: 30 });
-  if (!reportFailures(session, cluster.hosts, results, 'read its addresses')) return undefined;
+  if (!reportFailures(session, cluster.hosts, results, 'read its addresses and links')) return undefined;
   const hosts = cluster.hosts.map((host, i): LinkHost => {
     const [interfaces = '', ...links] = (results[i]?.output ?? '').split(/^LINK ID /m);
     const findAll = (text: string, pattern: RegExp) =>
@@ -174,10 +168,6 @@ async function inspectCluster(session: Session): Promise<Cluster | undefined> {
   });
   return { document: cluster.document, hosts };
 }
-
-/** An IPv6 address has several spellings. */
-const normalizeAddress = (address: string): string =>
-  isIP(address) === 6 ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 function planAddition(cluster: Cluster, words: readonly string[]): Outcome {
   const { document, hosts } = cluster;

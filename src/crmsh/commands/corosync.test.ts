@@ -112,6 +112,11 @@ test('push copies the file to the other nodes, and reports those that fail', asy
 function createLinkBench({ down = [], isRunning = true, unreachable = '' } = {}) {
   const bench = createBench((host, { script }) => {
     if (host === unreachable) return { status: 255, output: '', errors: 'No route to host' };
+    if (script.startsWith('# observe')) {
+      const text = bench.read(host) ?? TEXT;
+      const loaded = [...text.matchAll(/_addr: (.*)/g)].map(([, address]) => `loaded ${address}\n`).join('');
+      return `${isRunning ? `active corosync\nQuorum: 1\n${loaded}` : ''}configuration\n${text}`;
+    }
     if (!script.startsWith('ip -o addr')) return undefined;
     const id = host === 'node2' ? 2 : 1;
     const addresses = [0, 1, 2].map(link => `2: eth${link}    inet 10.0.${link}.${id}/24 scope global\n`);

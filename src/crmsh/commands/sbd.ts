@@ -49,7 +49,7 @@ The timeouts of the cluster are adjusted. ${RESTART}`,
         const paths = words.flatMap(word => word.split(';')).filter(path => path !== '');
         if ((action !== 'add' && action !== 'remove') || paths.length === 0)
           return session.error('usage: device add|remove DISK …');
-        return changeSbd(session, setup => changeDisks(setup, action, paths));
+        return changeSbd(session, (setup, options) => changeDisks(setup, action, paths, options));
       },
       complete: (_, words) => (words.length > 1 ? [] : ['add', 'remove']),
     },

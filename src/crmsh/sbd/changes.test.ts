@@ -1,56 +1,37 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createConfiguration } from '../../core/corosync/configuration.ts';
-import { formatDocument } from '../../core/corosync/document.ts';
-import { setQuorumDevice } from '../../core/corosync/quorum-device.ts';
-import type { HostCommand } from '../../system/ssh/host-command.ts';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
-import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { ModelCluster, SBD_FILE as PATH } from '../../testing/model-cluster.ts';
+import { createModelShell } from '../../testing/model-shell.ts';
 import { Shell } from '../shell/shell.ts';
 import { copySbdSettings } from './hosts.ts';
 import { parseVariables, setVariables } from './settings-file.ts';
 
-const PATH = '/etc/sysconfig/sbd';
 const DISK_DEVICE = '<primitive id="pill" class="stonith" type="fence_sbd"/>';
 
 /** `settings`: sbd runs with them. `fails`: commands that fail, as `HOST: SCRIPT`. */
 function createBench({
   count = 3,
   settings = '',
-  options = '',
+  options = {},
+  hasDlm = false,
   resources = '',
   fails = /^$/,
   hasQuorumDevice = false,
   otherDiskOn = '',
 } = {}) {
-  const names = Array.from({ length: count }, (_, i) => `node${i + 1}`);
-  const answer = (host: string, { script }: HostCommand) => {
-    if (fails.test(`${host}: ${script}`)) return { status: 1, output: '', errors: 'broken' };
-    const text = hosts.files.get(`${host}:${PATH}`);
-    if (script.startsWith('# inspect'))
-      return `${PATH}\n${text ? 'active enabled' : 'inactive disabled'}\nMonday\n${text ?? ''}`;
-    if (script === 'cibadmin --query')
-      return `<cib><configuration><crm_config>${options}</crm_config><resources>${resources}</resources></configuration></cib>`;
-    if (script.endsWith(' dump')) {
-      const timeouts = Object.entries({ watchdog: 10, allocate: 2, loop: 1, msgwait: 25 });
-      return `UUID : ${host === otherDiskOn}\n${timeouts.map(([name, value]) => `Timeout (${name}) : ${value}\n`).join('')}`;
-    }
-    const nodes = names.map(name => `<node name="${name}" online="true"/>`).join('');
-    return script.startsWith('crm_mon')
-      ? `<r><current_dc present="true" with_quorum="true"/><nodes>${nodes}</nodes></r>`
-      : undefined;
+  const cluster = new ModelCluster(count, { hasDevice: hasQuorumDevice, sbd: settings, hasShop: false });
+  cluster.cib.properties = new Map(Object.entries(options));
+  cluster.cib.resources.set('pill', resources);
+  cluster.host('node2').hasDlm = hasDlm;
+  const wrap = run => async command => {
+    if (fails.test(`${command.host}: ${command.script}`)) return { status: 1, output: '', errors: 'broken' };
+    const result = await run(command);
+    return command.host === otherDiskOn
+      ? { ...result, output: result.output.replace('UUID : 1', 'UUID : 2') }
+      : result;
   };
-  const hosts = new SimulatedHosts('node1', answer, { canResolveNames: true });
-  const nodes = names.map((name, i) => ({ id: i + 1, name, addresses: new Map([[0, `10.0.0.${i + 1}`]]) }));
-  const document = createConfiguration({ name: 'c', nodes });
-  const quorumDevice = { host: 'witness', algorithm: 'ffsplit', tls: 'on' };
-  hosts.files.set(
-    `node1:${COROSYNC_CONF}`,
-    formatDocument(hasQuorumDevice ? setQuorumDevice(document, quorumDevice) : document),
-  );
-  if (settings !== '') for (const name of names) hosts.files.set(`${name}:${PATH}`, settings);
-  const { session, takeErrors, takeOutput } = createTestSession(hosts.runCommand);
+  const { session, commands, takeErrors, takeOutput } = createModelShell(cluster, { wrap });
+  const hosts = { files: cluster.files, commands, cluster };
   return {
     ...{ hosts, session, takeErrors, takeOutput },
     crm: (line: string, { force = true } = {}) => {
@@ -62,7 +43,8 @@ function createBench({
     listChanges: () =>
       hosts.commands
         .filter(command => command.startsWith('node1: '))
-        .flatMap(command => command.slice('node1: '.length).split('\n'))
+        .flatMap(command => command.slice('node1: '.length).split(/\n| && /))
+        .filter(line => !/cli-procedure|daemon-reload|start corosync \|/.test(line))
         .filter(line =>
           /^(?:crm_attribute|crm_resource --resource|crm |cibadmin --create|systemctl (?!show)|sbd .* create)/.test(
             line,
@@ -103,12 +85,10 @@ test('the cluster relies on watchdogs only after all nodes have restarted with s
 });
 
 test('a longer watchdog timeout replaces the old timeout of the cluster, under its present name', async () => {
-  const options =
-    '<nvpair name="fencing-watchdog-timeout" value="10"/><nvpair name="maintenance-mode" value="true"/>';
+  const options = { 'fencing-watchdog-timeout': '10', 'maintenance-mode': 'true' };
   const { crm, listChanges } = createBench({ settings: 'SBD_WATCHDOG_TIMEOUT=5\n', options });
   assert.ok(await crm('sbd configure watchdog-timeout=50'));
   assert.deepEqual(listChanges(), [
-    'maintenance-mode true',
     'fencing-watchdog-timeout --delete',
     ...RESTART,
     'fencing-watchdog-timeout 100s',
@@ -178,7 +158,7 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['cluster init sbd -S', { count: 2 }, /each of two nodes/],
   ['cluster init sbd -S', { fails: /^node3: / }, /node3: cannot read the settings/],
   ['cluster init sbd -S', { fails: /^node2: .*test -c/s }, /node2: cannot use sbd/],
-  ['cluster init sbd -S', { fails: /^node2: .*dlm_controld/ }, /node2: cannot restart/],
+  ['cluster init sbd -S', { hasDlm: true }, /node2: cannot restart/],
   [
     'cluster init sbd -S',
     { resources: '<primitive id="db" class="ocf"/>' },
@@ -195,6 +175,8 @@ const REFUSALS: readonly (readonly [string, Parameters<typeof createBench>[0], R
   ['sbd configure watchdog-timeout=30 msgwait-timeout=30', WITH_DISK, /longer than 30 s/],
   ['sbd configure msgwait-timeout=30', { settings: '#' }, /unknown argument/],
   ['sbd configure watchdog-timeout=30', { settings: '#', hasQuorumDevice: true }, /sync_timeout/],
+  ['sbd device add /dev/b', { ...WITH_DISK, fails: / dump$/ }, /cannot read the timeouts/],
+  ['sbd device remove /dev/b', WITH_DISK, /not a disk of sbd/],
   ['sbd device remove /dev/a', WITH_DISK, /last disk/],
   ['sbd purge', WITH_DISK, /fencing will be disabled.*not confirmed/s],
 ];
@@ -216,22 +198,22 @@ test('a path that names another disk on one node ends the command before the res
 });
 
 test('after a failed start the cluster stays in maintenance mode, and does not rely on watchdogs', async () => {
-  const { crm, listChanges, takeErrors } = createBench({ fails: /^node2: systemctl start/ });
+  const { crm, listChanges, takeErrors } = createBench({ fails: /^node2: .*systemctl start/s });
   assert.equal(await crm('cluster init sbd -S'), false);
   assert.deepEqual(listChanges(), ['maintenance-mode true', ...RESTART]);
   assert.match(takeErrors(), /stays in maintenance mode/);
 });
 
 test('a new node gets the settings of a member, if it has the same disks', async () => {
-  for (const otherDiskOn of ['', 'new']) {
+  for (const otherDiskOn of ['', 'node4']) {
     const { session, hosts, readVariables } = createBench({ ...WITH_DISK, otherDiskOn });
     const isCopied = await copySbdSettings(session, {
       from: { name: 'node1' },
-      to: { name: 'new', host: 'new' },
+      to: { name: 'node4', host: 'node4' },
     });
-    const isEnabled = hosts.commands.includes('new: systemctl --quiet enable sbd');
+    const isEnabled = hosts.commands.includes('node4: systemctl --quiet enable sbd');
     assert.deepEqual(
-      [isCopied, isEnabled, readVariables('new').SBD_DEVICE],
+      [isCopied, isEnabled, readVariables('node4').SBD_DEVICE],
       otherDiskOn ? [false, false, undefined] : [true, true, '/dev/a'],
     );
   }
@@ -239,7 +221,7 @@ test('a new node gets the settings of a member, if it has the same disks', async
 
 test('the status warns about a node with other settings', async () => {
   const { crm, hosts, takeErrors, takeOutput } = createBench(WITH_DISK);
-  hosts.files.delete(`node3:${PATH}`);
+  for (const units of ['active', 'enabled']) hosts.cluster.host('node3')[units].delete('sbd');
   assert.ok(await crm('sbd status'));
   assert.match(takeOutput(), /Disk-based SBD configured.*node2 +\|YES +\|YES +\|Monday\nnode3 +\|NO +\|NO/s);
   assert.match(takeErrors(), /not run with the same settings/);
@@ -304,8 +286,9 @@ test('a start by a command skips the start delay, and a new node gets its timeou
   const listSteps = () =>
     hosts.commands
       .splice(0)
-      .flatMap(command => /^node3: .*(Unset|TimeoutStartSec=130|start corosync p)/s.exec(command)?.[1] ?? []);
-  assert.ok(await crm('cluster start --all'));
+      .filter(command => command.startsWith('node3: '))
+      .flatMap(command => command.match(/Unset|TimeoutStartSec=130|start corosync p/g) ?? []);
+  assert.ok(await crm('cluster restart --all'));
   assert.deepEqual(listSteps(), ['Unset', 'start corosync p']);
   assert.ok(await crm('sbd configure watchdog-timeout=20'));
   assert.deepEqual(listSteps(), ['TimeoutStartSec=130', 'Unset', 'start corosync p']);

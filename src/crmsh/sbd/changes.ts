@@ -1,11 +1,21 @@
 /** `crm cluster init sbd`, and the commands of the level `sbd` that change something. */
+
 import { isDeepStrictEqual } from 'node:util';
 import { lookUp } from '../../core/base/table.ts';
+import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
+import { withRunContext } from '../procedures/client.ts';
+import { REPEAT } from '../setup/steps.ts';
 import type { Session } from '../shell/session.ts';
-import { formatOptionCommand, getOptionName, readSbdCluster, type SbdCluster } from './cluster.ts';
+import {
+  formatOptionCommand,
+  getOptionName,
+  listDiskDevices,
+  readSbdCluster,
+  type SbdCluster,
+} from './cluster.ts';
 import {
   checkDevices,
   checkSharedDisks,
@@ -13,13 +23,14 @@ import {
   createDisk,
   DISK_TIMEOUTS,
   getWatchdog,
+  inspectSbdHosts,
   readDiskHeader,
   runEverywhere,
   type SbdHost,
   writeSettings,
   writeStartTimeout,
 } from './hosts.ts';
-import { confirmRestart, restartCluster } from './restart.ts';
+import { restartCluster } from './restart.ts';
 import { setVariables } from './settings-file.ts';
 import {
   createCibCommands,
@@ -39,13 +50,22 @@ export interface SbdOptions {
   readonly disks: readonly string[];
   /** A device, or the name of a driver. */
   readonly watchdog: string | undefined;
+  /** Sets sbd up again even if it runs with these devices. */
+  readonly isForced: boolean;
 }
 
-export async function initializeSbd(session: Session, { disks, watchdog }: SbdOptions): Promise<boolean> {
+export async function initializeSbd(
+  session: Session,
+  { disks, watchdog, isForced }: SbdOptions,
+): Promise<boolean> {
   const cluster = await readSbdCluster(session);
   if (cluster === undefined) return false;
   const device = await prepareWatchdog(session, cluster, watchdog ?? getWatchdog(cluster.hosts[0]));
   if (device === undefined) return false;
+  if (!isForced && isSetUp(cluster, { watchdog: device, disks })) {
+    session.info('sbd runs with these devices already; "crm sbd configure" changes its timeouts');
+    return true;
+  }
   if (disks.length === 0 && cluster.hosts.length === 1)
     session.warn('without a disk, sbd needs three nodes, or two and a quorum device');
   return applySetup(session, cluster, {
@@ -55,6 +75,25 @@ export async function initializeSbd(session: Session, { disks, watchdog }: SbdOp
     crashdumpTimeout: 0,
     startDelay: parseStartDelay(cluster.hosts[0].variables.SBD_DELAY_START),
   });
+}
+
+const isUnfinished = ({ properties }: SbdCluster): boolean => properties.has(PROCEDURE_PROPERTY);
+
+/** Whether all nodes run sbd with these devices, and the cluster fences with it. */
+function isSetUp(cluster: SbdCluster, { watchdog, disks }: Pick<SbdSetup, 'watchdog' | 'disks'>): boolean {
+  const { hosts, properties } = cluster;
+  const isUsed =
+    disks.length > 0
+      ? listDiskDevices(cluster).length > 0
+      : properties.has(getOptionName(cluster, 'watchdog-timeout'));
+  const runs = (host: SbdHost) =>
+    host.isActive && getWatchdog(host) === watchdog && isDeepStrictEqual(host.settings.disks, disks);
+  return (
+    isUsed &&
+    isTrue(properties.get(getOptionName(cluster, 'enabled')) ?? 'true') &&
+    !isUnfinished(cluster) &&
+    hosts.every(runs)
+  );
 }
 
 /** Loads the driver, if `name` is one. Returns the device. */
@@ -79,29 +118,31 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
   const isInUse = (disk: string) =>
     hosts.some(({ isActive, settings }) => isActive && settings.disks.includes(disk));
   const newDisks = disks.filter(disk => !isInUse(disk));
-  for (const disk of newDisks) if (!(await checkUnusedDisk(session, hosts[0], disk))) return false;
+  const checkNewDisks = async (): Promise<boolean> => {
+    for (const disk of newDisks) if (!(await checkUnusedDisk(session, hosts[0], disk))) return false;
+    return true;
+  };
+  if (!(await checkNewDisks())) return false;
   if (watchdog === '/dev/null')
     session.warn('without a watchdog, a node that hangs is not reset: use /dev/null only for tests');
-  if (
-    !(await confirmRestart(
-      session,
-      cluster,
-      newDisks.map(disk => `all data on ${disk} will be lost`),
-    ))
-  )
-    return false;
   const createDisks = async (paths: readonly string[]) => {
     for (const disk of paths) if (!(await createDisk(session, hosts[0], disk, timeouts))) return false;
     return checkSharedDisks(session, hosts, paths);
   };
-  if (!(await createDisks(newDisks))) return false;
+  // A colleague may have edited a file during the question.
+  const writeVariables = async (): Promise<boolean> => {
+    const present = await inspectSbdHosts(session, hosts);
+    const getText = ({ text, variables }: SbdHost) => setVariables(text, createVariables(setup, variables));
+    return present.length === hosts.length && writeSettings(session, present, getText);
+  };
   const isDone = await restartCluster(session, cluster, {
+    usesSbd: true,
+    warnings: newDisks.map(disk => `all data on ${disk} will be lost`),
+    prepare: async () => (await checkNewDisks()) && createDisks(newDisks),
     // A running sbd drops a disk whose header changes.
     changeHosts: async () =>
       (await createDisks(disks.filter(isInUse))) &&
-      (await writeSettings(session, hosts, ({ text, variables }) =>
-        setVariables(text, createVariables(setup, variables)),
-      )) &&
+      (await writeVariables()) &&
       (await writeStartTimeout(session, hosts, getDelaySeconds(setup))) &&
       runEverywhere(session, hosts, 'systemctl --quiet enable sbd', 'enable sbd'),
     commands: createCibCommands(cluster, setup),
@@ -117,7 +158,7 @@ type SbdRequest = Omit<SbdSetup, 'startDelay'> & { readonly startDelay: StartDel
 /** Applies what `change` makes of the present setup. It returns a text for an error. */
 export async function changeSbd(
   session: Session,
-  change: (setup: SbdSetup) => SbdRequest | string,
+  change: (setup: SbdSetup, options: { readonly isRepetition: boolean }) => SbdRequest | string,
 ): Promise<boolean> {
   const cluster = await readSbdCluster(session);
   if (cluster === undefined) return false;
@@ -125,11 +166,15 @@ export async function changeSbd(
   if (!host.isActive)
     return session.error('sbd does not run on this host; "crm cluster init sbd" configures it');
   const { disks, watchdogTimeout } = host.settings;
-  const header = disks[0] === undefined ? undefined : await readDiskHeader(session, host, disks[0]);
+  // A disk that has failed can still be removed.
+  const header = (await Promise.all(disks.map(disk => readDiskHeader(session, host, disk)))).find(Boolean);
+  if (header === undefined && disks.length > 0)
+    return session.error(
+      `cannot read the timeouts from ${disks.join(', ')}; "crm --force cluster init sbd -s DISK" initializes a disk`,
+    );
   const present: SbdSetup = {
     watchdog: getWatchdog(host),
     disks,
-    // A disk that has failed can still be removed.
     timeouts: header?.timeouts ?? {
       watchdog: watchdogTimeout / 1000,
       allocate: 2,
@@ -139,15 +184,14 @@ export async function changeSbd(
     crashdumpTimeout: readCrashdumpTimeout(host.variables),
     startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
   };
-  const request = change(present);
+  const request = change(present, { isRepetition: isUnfinished(cluster) });
   if (typeof request === 'string') return session.error(request);
   const setup = resolveDelay(cluster, present, request);
-  // After an interrupted change the cluster is in maintenance mode, and the command has to be repeated.
-  if (
-    isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present) &&
-    !isTrue(cluster.properties.get('maintenance-mode'))
-  )
-    return applyDelay(session, cluster, setup);
+  // Up to 0.3.0, an interrupted change left only the maintenance mode.
+  const isRepetition =
+    isUnfinished(cluster) || (isTrue(cluster.properties.get('maintenance-mode')) && !isSetUp(cluster, setup));
+  if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present))
+    return withRunContext(session, () => applyDelay(session, cluster, setup));
   const watchdog = await prepareWatchdog(session, cluster, setup.watchdog);
   return watchdog !== undefined && applySetup(session, cluster, { ...setup, watchdog });
 }
@@ -176,7 +220,7 @@ async function applyDelay(session: Session, { hosts }: SbdCluster, setup: SbdSet
   }
   const getText = ({ text, variables }: SbdHost): string =>
     setVariables(text, createDelayVariable(startDelay, variables));
-  if (!(await writeSettings(session, differing, getText))) return false;
+  if (!(await writeSettings(session, differing, getText))) return session.error(REPEAT);
   session.writeLine(
     `After a boot, a node joins the cluster ${seconds === 0 ? 'without a delay' : `with a delay of ${seconds} s`}.`,
   );
@@ -233,11 +277,13 @@ export function changeDisks(
   present: SbdSetup,
   action: 'add' | 'remove',
   paths: readonly string[],
+  { isRepetition }: { readonly isRepetition: boolean },
 ): SbdSetup | string {
   if (present.disks.length === 0) return 'sbd has no disks; "crm cluster init sbd -s DISK" configures them';
   if (action === 'add') return { ...present, disks: [...new Set([...present.disks, ...paths])] };
   const unknown = paths.find(path => !present.disks.includes(path));
-  if (unknown !== undefined) return `${unknown} is not a disk of sbd: ${present.disks.join(', ')}`;
+  if (unknown !== undefined && !isRepetition)
+    return `${unknown} is not a disk of sbd: ${present.disks.join(', ')}`;
   const disks = present.disks.filter(disk => !paths.includes(disk));
   return disks.length > 0
     ? { ...present, disks }
@@ -255,13 +301,15 @@ export async function purgeSbd(session: Session): Promise<boolean> {
   );
   if (
     !hosts.some(({ isActive, isEnabled }) => isActive || isEnabled) &&
-    !isTrue(cluster.properties.get('maintenance-mode'))
+    !isUnfinished(cluster) &&
+    !(isTrue(cluster.properties.get('maintenance-mode')) && listDiskDevices(cluster).length > 0)
   )
     return session.error('sbd is not configured');
   const warning =
     'the cluster has no other fence device, so fencing will be disabled: after a failure, a service can run twice';
-  if (!(await confirmRestart(session, cluster, hasDevice ? [] : [warning]))) return false;
   return restartCluster(session, cluster, {
+    usesSbd: false,
+    warnings: hasDevice ? [] : [warning],
     changeHosts: async () => {
       for (const host of hosts) {
         const path = quoteForShell(host.path);

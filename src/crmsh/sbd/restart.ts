@@ -2,30 +2,112 @@
  * `sbd` reads its settings only when Corosync starts, and nodes with different settings cannot fence each other safely. So
  * all nodes restart together, in maintenance mode: their services continue.
  */
-import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
-import { waitForNodes } from '../setup/cluster-state.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import {
+  isUnfinished,
+  prepareRestart,
+  runOnAll,
+  runRestart,
+  type Stage,
+} from '../setup/maintenance-restart.ts';
+import { type Facts, isActive, isStopped, listNames } from '../setup/observation.ts';
+import { waitOrStop } from '../setup/steps.ts';
+import { listRemoteResets } from '../setup/takeover-checks.ts';
+import { runHere, WAIT_UNTIL_IDLE } from '../setup/takeover-status.ts';
 import type { Session } from '../shell/session.ts';
 import { formatOptionCommand, type SbdCluster } from './cluster.ts';
-import { runEverywhere, skipStartDelay } from './hosts.ts';
 
-const START_TIMEOUT_SECONDS = 180;
+/** Its unit follows that of Corosync with a delay. */
+const SBD_SECONDS = 30;
 
-const START_SCRIPT = `systemctl start corosync pacemaker || exit
-! systemctl --quiet is-enabled corosync-qdevice 2>/dev/null || systemctl start corosync-qdevice`;
+interface Changes {
+  /** Whether `sbd` runs afterwards. */
+  readonly usesSbd: boolean;
+  /** The user must confirm them. */
+  readonly warnings: readonly string[];
+  readonly prepare?: () => Promise<boolean>;
+  /** Runs while the cluster is stopped. */
+  readonly changeHosts: () => Promise<boolean>;
+  /** Commands that change the CIB after the start. */
+  readonly commands: readonly string[];
+}
 
-const DLM_SCRIPT = `! pidof dlm_controld >/dev/null ||
-  { echo 'DLM runs, and does not survive a restart of Corosync: stop its resources first' >&2; exit 1; }`;
+function findObstacle({ hosts, status }: Facts): string | undefined {
+  const users = listNames(hosts.filter(({ hasDlm }) => hasDlm));
+  if (users === '') return status && listRemoteResets(status)[0];
+  return `${users}: cannot restart the cluster: DLM runs, and does not survive a restart of Corosync: stop its resources first`;
+}
 
-/** Checks that the cluster can restart, and asks the user if services run or `warnings` has entries. */
-export async function confirmRestart(
+const changeCib = (title: string, lines: readonly string[]): Stage => ({
+  title,
+  run: ({ session }) => runHere(session, ['set -e', ...lines, WAIT_UNTIL_IDLE].join('\n')),
+});
+
+/** The cluster must not count on the reset of a node that no `sbd` watches. */
+const requireSbd =
+  (isNeeded: boolean): NonNullable<Stage['check']> =>
+  now => {
+    const { hosts } = now;
+    const wrong = listNames(hosts.filter(host => !(isNeeded ? isActive : isStopped)(host, 'sbd')));
+    return wrong === ''
+      ? undefined
+      : waitOrStop(
+          now,
+          'sbd',
+          SBD_SECONDS,
+          `sbd ${isNeeded ? 'does not run' : 'still runs'} on ${wrong}; see "journalctl -u sbd" there`,
+        );
+  };
+
+export async function restartCluster(
+  session: Session,
+  cluster: SbdCluster,
+  changes: Changes,
+): Promise<boolean> {
+  const { usesSbd, warnings, prepare, changeHosts, commands } = changes;
+  const begin = await prepareRestart(session, cluster.hosts, '/var/lib/pacemaker/sbd-change.json');
+  if (begin === undefined) return false;
+  const obstacle = findObstacle(begin.first);
+  if (obstacle !== undefined) return session.error(obstacle);
+  if (!(await confirmRestart(session, cluster, warnings))) return false;
+  // A node whose new watchdog does not fit the old timeout would leave the cluster.
+  const timeouts = [...cluster.properties].filter(([name]) =>
+    /^(?:stonith|fencing)-watchdog-timeout$/.test(name),
+  );
+  session.info('restarting the cluster on all nodes');
+  return runRestart(session, {
+    ...begin,
+    record: isUnfinished(begin.first) ? begin.record : undefined,
+    command: usesSbd ? 'crm sbd' : 'crm sbd purge',
+    findObstacle,
+    firstStages: prepare === undefined ? [] : [{ title: 'Initialize the new disks', run: prepare }],
+    beforeStop: [
+      changeCib(
+        'Delete the timeout',
+        timeouts.map(([name]) => formatOptionCommand(name)),
+      ),
+    ],
+    afterStop: [{ title: 'Stop Corosync', run: runOnAll('stop Corosync', 'systemctl stop corosync') }],
+    change: { title: 'Change the settings', check: requireSbd(false), run: changeHosts },
+    lastStages: [{ ...changeCib('Change the CIB', commands), check: requireSbd(usesSbd) }],
+    undoStages: [
+      changeCib(
+        'Restore the timeout',
+        timeouts.map(([name, value]) => formatOptionCommand(name, quoteForShell(value))),
+      ),
+    ],
+    advice:
+      'the cluster stays in maintenance mode, perhaps without fencing. Correct the problem, run "crm cluster start --all", and repeat the command on this host',
+  });
+}
+
+/** Asks the user if services run or `warnings` has entries. */
+async function confirmRestart(
   session: Session,
   cluster: SbdCluster,
   warnings: readonly string[],
 ): Promise<boolean> {
-  const missing = await waitForNodes(session.io.runCommand, listNames(cluster), { timeoutSeconds: 10 });
-  if (missing.length > 0) return session.error(`all nodes must be online, but not: ${missing.join(', ')}`);
-  if (!(await runEverywhere(session, cluster.hosts, DLM_SCRIPT, 'restart the cluster'))) return false;
   const hasServices = cluster.primitives.some(primitive => attribute(primitive, 'class') !== 'stonith');
   const texts = [
     ...warnings,
@@ -38,68 +120,5 @@ export async function confirmRestart(
     texts.length === 0 ||
     (await session.confirm('Continue')) ||
     session.error('not confirmed; nothing was changed ("crm --force" confirms)')
-  );
-}
-
-const listNames = ({ hosts }: SbdCluster): readonly string[] => hosts.map(({ name }) => name);
-
-interface Changes {
-  /** Runs while the cluster is stopped. */
-  readonly changeHosts: () => Promise<boolean>;
-  /** Commands that change the CIB after the start. */
-  readonly commands: readonly string[];
-}
-
-export async function restartCluster(
-  session: Session,
-  cluster: SbdCluster,
-  { changeHosts, commands }: Changes,
-): Promise<boolean> {
-  const { hosts, properties } = cluster;
-  const changeCib = (lines: readonly string[]) =>
-    runEverywhere(session, [hosts[0]], ['set -e', ...lines].join('\n'), 'change the CIB');
-  const wasInMaintenance = isTrue(properties.get('maintenance-mode'));
-  // A node whose new watchdog does not fit the old timeout would leave the cluster.
-  const oldTimeouts = ['stonith-watchdog-timeout', 'fencing-watchdog-timeout'].filter(name =>
-    properties.has(name),
-  );
-  session.info('restarting the cluster on all nodes');
-  const isDone =
-    (await changeCib([
-      formatOptionCommand('maintenance-mode', 'true'),
-      ...oldTimeouts.map(name => formatOptionCommand(name)),
-      'crm_resource --wait',
-    ])) &&
-    (await runEverywhere(session, hosts, 'systemctl stop pacemaker', 'stop Pacemaker')) &&
-    (await runEverywhere(session, hosts, 'systemctl stop corosync', 'stop Corosync')) &&
-    (await changeHosts()) &&
-    (await skipStartDelay(session, hosts)) &&
-    (await runEverywhere(session, hosts, START_SCRIPT, 'start the cluster')) &&
-    (await waitForStart(session, cluster)) &&
-    (await changeCib([
-      ...commands,
-      'crm_resource --wait',
-      ...(wasInMaintenance ? [] : [formatOptionCommand('maintenance-mode')]),
-    ]));
-  // The shell's connection has ended with pacemakerd.
-  await session.close();
-  if (!isDone)
-    return session.error(
-      'the cluster stays in maintenance mode, perhaps without fencing. Correct the problem, run "crm cluster start --all", and repeat the command',
-    );
-  if (wasInMaintenance)
-    session.warn('the cluster was in maintenance mode, and stays there: "crm maintenance off" ends it');
-  return true;
-}
-
-async function waitForStart(session: Session, cluster: SbdCluster): Promise<boolean> {
-  const missing = await waitForNodes(session.io.runCommand, listNames(cluster), {
-    timeoutSeconds: START_TIMEOUT_SECONDS,
-  });
-  return (
-    missing.length === 0 ||
-    session.error(
-      `not online after the restart: ${missing.join(', ')}; see "journalctl -u sbd -u pacemaker" there`,
-    )
   );
 }

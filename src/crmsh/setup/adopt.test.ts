@@ -1,55 +1,36 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
-import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+import { ModelCluster } from '../../testing/model-cluster.ts';
+import { createModelShell } from '../../testing/model-shell.ts';
 import { Shell } from '../shell/shell.ts';
-
-const createList = (hasNames: boolean) =>
-  `nodelist {\n${[1, 2].map(id => `node {\n${hasNames ? `name: node${id}\n` : ''}nodeid: ${id}\nring0_addr: 10.0.0.${id}\n}\n`).join('')}}\n`;
-
-const STATUS = `<pacemaker-result><summary><current_dc present="true" with_quorum="true"/><cluster_options maintenance-mode="true"/></summary>
-  <nodes><node name="node1" online="true" pending="false"/><node name="node2" online="true" pending="false"/></nodes>
-  <resources><resource id="web" resource_agent="ocf:heartbeat:nginx" role="Started"><node name="node2"/></resource></resources>
-  </pacemaker-result>`;
-
-const ONLINE = 'in_ccm="true" crmd="online" join="member" expected="member"';
-const CIB = `<cib validate-with="pacemaker-3.9" epoch="1" num_updates="0" admin_epoch="0" have-quorum="1"><configuration>
-  <crm_config><cluster_property_set id="o"><nvpair id="o-1" name="stonith-enabled" value="false"/></cluster_property_set></crm_config>
-  <nodes><node id="1" uname="node1"/><node id="2" uname="node2"/></nodes><resources/><constraints/></configuration>
-  <status><node_state id="1" uname="node1" ${ONLINE}/><node_state id="2" uname="node2" ${ONLINE}><transient_attributes id="2">
-  <instance_attributes id="s"><nvpair id="p" name="pingd" value="100"/></instance_attributes></transient_attributes></node_state>
-  <tickets><ticket_state id="site" granted="true"/></tickets></status></cib>`;
 
 /**
  * A cluster with one service. `actions`: the actions that the cluster would start at the end of maintenance. `edit`
  * changes the output of all commands.
  */
 function createBench({ actions = '', hasNames = true, edit = (output: string) => output } = {}) {
-  const answer = (host: string, script: string) => {
-    const name = host.replace('10.0.0.', 'node');
-    if (script.startsWith('crm_mon')) return STATUS;
-    if (/^(timeout 10 )?cibadmin --query/.test(script)) return CIB;
-    if (script.includes(' -s install')) return 'package manager: apt-get\nRemv pacemaker [2]\n';
-    if (script.startsWith('echo "host'))
-      return `host ${name}\nnode ${name}\npacemaker active\nfree 900\nconfiguration\n${createList(hasNames)}`;
-    return script.startsWith('file=$(mktemp)') ? `<r><actions>${actions}</actions></r>` : '';
+  const cluster = new ModelCluster(2);
+  cluster.status.hasTicket = true;
+  cluster.cib.closed.set('node1', 'failure');
+  if (!hasNames)
+    for (const [path, text] of cluster.files) cluster.files.set(path, text.replace(/ name: .*/g, ''));
+  const wrap = run => async command => {
+    const result = await run(command);
+    return { ...result, output: edit(result.output.replace('<actions>', `$&${actions}`)) };
   };
-  const hosts = new SimulatedHosts('node1', (host, { script }) => edit(answer(host, script)));
-  hosts.files.set(`node1:${COROSYNC_CONF}`, createList(hasNames));
-  const { session, takeErrors } = createTestSession(hosts.runCommand);
+  const { session, commands, takeErrors } = createModelShell(cluster, { wrap });
   const adopt = (...words: readonly string[]) =>
     new Shell(session).executeWords(['cluster', 'adopt', ...words]);
   /** Whether each pattern matches a command after that of the pattern before. */
   const hasSequence = (...patterns: readonly RegExp[]): boolean => {
     let start = 0;
     return patterns.every(pattern => {
-      const index = hosts.commands.findIndex((command, i) => i >= start && pattern.test(command));
+      const index = commands.findIndex((command, i) => i >= start && pattern.test(command));
       start = index + 1;
       return index >= 0;
     });
   };
-  return { adopt, hosts, hasSequence, takeErrors };
+  return { adopt, cluster, hasSequence, takeErrors };
 }
 
 const MAINTENANCE_BEGINS = /maintenance-mode --update true/;
@@ -61,10 +42,10 @@ test('adopt replaces the programs only in maintenance mode, and restores node at
   assert.ok(
     hasSequence(
       MAINTENANCE_BEGINS,
-      /10\.0\.0\.2: systemctl stop pacemaker/,
-      /10\.0\.0\.2: .*mask pacemaker.*set -- 'pacemaker-ts'/s,
-      /10\.0\.0\.2: systemctl start pacemaker/,
-      /attrd_updater --node 'node2' --name 'pingd' --update '100'.*ticket_state id="site"/s,
+      /node2: systemctl stop pacemaker/,
+      /node2: .*mask pacemaker.*set -- 'pacemaker-ts'/s,
+      /node2: .*systemctl start corosync pacemaker/s,
+      /attrd_updater --node 'node1' --name 'fail-count-shop' --update 'INFINITY'.*ticket_state id="site"/s,
       MAINTENANCE_ENDS,
     ),
   );
@@ -90,7 +71,7 @@ test('adopt changes nothing without a confirmation', async () => {
 test('adopt finds the names of nodes in the CIB if the nodelist has none', async () => {
   const { adopt, hasSequence, takeErrors } = createBench({ hasNames: false });
   assert.ok(await adopt('-y', 'pacemaker-ts'), takeErrors());
-  assert.ok(hasSequence(/10\.0\.0\.2: systemctl start pacemaker/, MAINTENANCE_ENDS));
+  assert.ok(hasSequence(/10\.0\.0\.2: .*systemctl start corosync pacemaker/s, MAINTENANCE_ENDS));
 });
 
 const DUMMY = '<primitive id="db" class="ocf" provider="pacemaker" type="Dummy"/>';
@@ -108,10 +89,10 @@ for (const [before, after, message] of [
   ['host node2', 'host renamed', /node2 would be named renamed/],
   ['pacemaker active', 'pacemaker inactive', /unit pacemaker is not active/],
   ['free 900', 'free 20', /has 20 MB free/],
-  ['nodeid: 2', 'nodeid: 3', /corosync.conf has other nodes/],
-  ['<resources/>', `<resources>${DUMMY}</resources>`, /the scheduler would start db/],
-  ['<resources/>', '<resources><unknown/></resources>', /the CIB cannot be used: \S/],
-  ['<resources/>', `<resources>${CLONE}</resources>`, /dbs has clone-node-max above 1/],
+  [/(free 900.*)nodeid: 2/s, '$1nodeid: 3', /corosync.conf has other nodes/],
+  ['<resources>', `$&${DUMMY}`, /the scheduler would start db/],
+  ['<resources>', '$&<unknown/>', /the CIB cannot be used: \S/],
+  ['<resources>', `$&${CLONE}`, /dbs has clone-node-max above 1/],
   ['Remv pacemaker', 'Remv sbd', /would remove sbd/],
   ['Remv pacemaker', 'Remv booth-pacemaker', /would remove booth-pacemaker/],
   ['package manager: apt-get', 'unknown', /cannot read the trial run/],
@@ -128,8 +109,43 @@ for (const [before, after, message] of [
 }
 
 test('adopt stops no cluster manager if maintenance-mode has no effect', async () => {
-  const edit = (output: string) => output.replace('maintenance-mode="true"', 'maintenance-mode="false"');
+  const edit = (output: string) =>
+    output.replace('maintenance-mode" value="true"', 'maintenance-mode" value="false"');
   const { adopt, hasSequence } = createBench({ edit });
   assert.ok(!(await adopt('-y', 'pacemaker-ts')));
   assert.ok(!hasSequence(/systemctl stop/));
+});
+
+const RECORD = 'node1:/var/lib/pacemaker/takeover.json';
+
+/** The cluster as a takeover leaves it after the stop, with this record. */
+function createInterrupted(record: string) {
+  const bench = createBench();
+  const { cluster } = bench;
+  cluster.cib.properties.set('maintenance-mode', 'true');
+  for (const host of cluster.online) cluster.stop(host, 'pacemaker');
+  cluster.settle();
+  cluster.files.set(RECORD, record);
+  return bench;
+}
+
+test('adopt continues with the record of 0.3.0', async () => {
+  const tickets = '<status><tickets><ticket_state id="site" granted="true"/></tickets></status>';
+  const record = { active: ['shop is Started on node2'], attributes: [], remoteNodes: [], tickets };
+  const { adopt, cluster, takeErrors } = createInterrupted(JSON.stringify(record));
+  assert.ok(await adopt('-y', 'pacemaker-ts'), takeErrors());
+  assert.ok(cluster.status.hasTicket && !cluster.isInMaintenance && !cluster.files.has(RECORD));
+});
+
+test('a damaged record, or one with other services, does not end the maintenance', async () => {
+  for (const [record, message] of [
+    ['{"active":', /takeover.json: it is not JSON/],
+    ['{"active":[]}', /takeover.json: record.attributes is missing/],
+    ['{"active":["db is Started on node1"],"attributes":[]}', /before: db is Started on node1/],
+  ]) {
+    const { adopt, cluster, takeErrors } = createInterrupted(record);
+    assert.ok(!(await adopt('-y', 'pacemaker-ts')));
+    assert.match(takeErrors(), message);
+    assert.ok(cluster.isInMaintenance);
+  }
 });

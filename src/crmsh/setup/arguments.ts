@@ -4,11 +4,16 @@ import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
 
 const YES = { yes: { type: 'boolean', short: 'y' }, quiet: { type: 'boolean', short: 'q' } } as const;
-const INTERFACES = { interface: { type: 'string', short: 'i', multiple: true } } as const;
+const FORCE = { force: { type: 'boolean', short: 'F' } } as const;
+const NEW_NODE = {
+  ...YES,
+  ...FORCE,
+  interface: { type: 'string', short: 'i', multiple: true },
+  'use-ssh-agent': { type: 'boolean' },
+} as const;
 
 const INIT_OPTIONS = {
-  ...YES,
-  ...INTERFACES,
+  ...NEW_NODE,
   name: { type: 'string', short: 'n' },
   node: { type: 'string', short: 'N', multiple: true },
   nodes: { type: 'string', multiple: true },
@@ -31,15 +36,14 @@ const INIT_OPTIONS = {
 } as const satisfies ParseArgsOptionsConfig;
 
 const JOIN_OPTIONS = {
-  ...YES,
-  ...INTERFACES,
+  ...NEW_NODE,
   'cluster-node': { type: 'string', short: 'c' },
 } as const satisfies ParseArgsOptionsConfig;
 
 const REMOVE_OPTIONS = {
   ...YES,
   'cluster-node': { type: 'string', short: 'c', multiple: true },
-  force: { type: 'boolean', short: 'F' },
+  ...FORCE,
   qdevice: { type: 'boolean' },
 } as const satisfies ParseArgsOptionsConfig;
 
@@ -72,16 +76,34 @@ export async function runWithAnswers(
   }
 }
 
+/** An unset variable in a script leaves an empty word. `isForced` is read before `--yes` confirms all questions. */
+function parseSetup<T extends typeof FORCE & ParseArgsOptionsConfig>(
+  session: Session,
+  words: readonly string[],
+  options: T,
+) {
+  const empty = words.findIndex(word => /^(?:--[\w-]+=)?\s*$/.test(word));
+  if (empty >= 0)
+    session.error(`${words[empty]?.trim() || words[empty - 1] || 'the command'} has an empty value`);
+  const parsed = empty < 0 ? parseOptions(session, words, options) : undefined;
+  return parsed && { ...parsed, isForced: session.options.force || 'force' in parsed.values };
+}
+
 export async function runInit(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, INIT_OPTIONS);
+  const parsed = parseSetup(session, words, INIT_OPTIONS);
   if (parsed === undefined) return false;
-  const { values, positionals } = parsed;
+  const { values, positionals, isForced } = parsed;
   const [stage] = positionals;
   if (stage !== undefined && stage !== 'qdevice' && stage !== 'sbd') {
     return session.error(`init has no stage "${stage}": it does everything; other hosts are named with -N`);
   }
+  const otherHosts = [...(values.node ?? []), ...(values.nodes ?? [])].flatMap(
+    text => text.match(/[^\s,;]+/g) ?? [],
+  );
+  if (stage !== undefined && otherHosts.length > 0)
+    return session.error(`init ${stage} acts on all nodes, and takes no -N`);
   const disks = (values['sbd-device'] ?? []).flatMap(text => text.split(';')).filter(path => path !== '');
-  const sbd = { disks, watchdog: values.watchdog };
+  const sbd = { disks, watchdog: values.watchdog, isForced };
   const usesSbd =
     stage === 'sbd' || disks.length > 0 || values['enable-sbd'] === true || values.watchdog !== undefined;
   if (usesSbd && disks.length > 0 === (values['enable-sbd'] === true))
@@ -90,8 +112,8 @@ export async function runInit(session: Session, words: readonly string[]): Promi
     const { initializeSbd } = await import('../sbd/changes.ts');
     return runWithAnswers(session, values.yes, () => initializeSbd(session, sbd));
   }
-  const device = readQuorumDevice(session, values);
-  if (device === 'invalid') return false;
+  const device = readQuorumDevice(values);
+  if (typeof device === 'string') return session.error(device);
   if (stage === 'qdevice') {
     if (device === undefined) return session.error('usage: init qdevice --qnetd-hostname HOST');
     const { addQuorumDevice } = await import('./quorum-device.ts');
@@ -105,7 +127,9 @@ export async function runInit(session: Session, words: readonly string[]): Promi
   return runWithAnswers(session, values.yes, () =>
     initializeCluster(session, {
       clusterName: values.name ?? 'hacluster',
-      otherHosts: [...(values.node ?? []), ...(values.nodes ?? [])].flatMap(text => text.split(/[\s,]+/)),
+      otherHosts,
+      isForced,
+      usesAgent: values['use-ssh-agent'] === true,
       interfaces: values.interface ?? [],
       usesIpv6: values.ipv6 === true,
       ...(device === undefined ? {} : { quorumDevice: device }),
@@ -120,22 +144,24 @@ const DEVICE_VALUES = {
   'qdevice-tls': ['on', 'off', 'required'],
 } as const;
 
-/** Prints the error for an invalid value. */
+/** Returns an error message for an invalid value. */
 function readQuorumDevice(
-  session: Session,
   values: { readonly [Name in keyof typeof INIT_OPTIONS]?: unknown },
-): QuorumDevice | 'invalid' | undefined {
+): QuorumDevice | string | undefined {
   const read = (name: keyof typeof INIT_OPTIONS) => values[name] as string | undefined;
   const host = read('qnetd-hostname');
-  if (host === undefined) return undefined;
+  const [port, tieBreaker] = [read('qdevice-port'), read('qdevice-tie-breaker')];
+  if (host === undefined) {
+    const option = Object.keys(values).find(name => name.startsWith('qdevice-'));
+    return option && `--${option} needs --qnetd-hostname`;
+  }
+  if (port !== undefined && !(/^[1-9]\d*$/.test(port) && Number(port) <= 65_535))
+    return '--qdevice-port must be a number from 1 to 65535';
   for (const [name, allowed] of Object.entries(DEVICE_VALUES)) {
     const value = read(name as keyof typeof DEVICE_VALUES);
-    if (value !== undefined && !(allowed as readonly string[]).includes(value)) {
-      session.error(`--${name} must be one of: ${allowed.join(', ')}`);
-      return 'invalid';
-    }
+    if (value !== undefined && !(allowed as readonly string[]).includes(value))
+      return `--${name} must be one of: ${allowed.join(', ')}`;
   }
-  const [port, tieBreaker] = [read('qdevice-port'), read('qdevice-tie-breaker')];
   return {
     host,
     algorithm: read('qdevice-algo') ?? 'ffsplit',
@@ -146,30 +172,35 @@ function readQuorumDevice(
 }
 
 export async function runJoin(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, JOIN_OPTIONS);
+  const parsed = parseSetup(session, words, JOIN_OPTIONS);
   if (parsed === undefined) return false;
-  const { values, positionals } = parsed;
+  const { values, positionals, isForced } = parsed;
   const member = values['cluster-node'] ?? positionals[0];
   if (member === undefined) return session.error('usage: join -c HOST, where HOST is a node of the cluster');
   const { joinCluster } = await import('./join.ts');
   return runWithAnswers(session, values.yes, () =>
-    joinCluster(session, { member, interfaces: values.interface ?? [] }),
+    joinCluster(session, {
+      member,
+      interfaces: values.interface ?? [],
+      isForced,
+      usesAgent: values['use-ssh-agent'] === true,
+    }),
   );
 }
 
 export async function runRemove(session: Session, words: readonly string[]): Promise<boolean> {
-  const parsed = parseOptions(session, words, REMOVE_OPTIONS);
+  const parsed = parseSetup(session, words, REMOVE_OPTIONS);
   if (parsed === undefined) return false;
-  const { values, positionals } = parsed;
+  const { values, positionals, isForced } = parsed;
   const names = [...(values['cluster-node'] ?? []), ...positionals];
   if (values.qdevice === true) {
+    if (names.length > 0) return session.error('remove takes either nodes or --qdevice');
     const { deleteQuorumDevice } = await import('./quorum-device.ts');
     return runWithAnswers(session, values.yes, () => deleteQuorumDevice(session));
   }
   if (names.length === 0) return session.error('usage: remove NODE …');
   const { removeNodes } = await import('./remove.ts');
-  const includesLocalHost = values.force === true || session.options.force;
-  return runWithAnswers(session, values.yes, () => removeNodes(session, names, { includesLocalHost }));
+  return runWithAnswers(session, values.yes, () => removeNodes(session, names, { isForced }));
 }
 
 const REMOTE_OPTIONS = {
@@ -185,7 +216,8 @@ export async function runAddRemote(session: Session, words: readonly string[]): 
   const { values, positionals } = parsed;
   const [host] = positionals;
   if (host === undefined || positionals.length > 1) return session.error('usage: add-remote HOST');
-  if (!/^\w[\w.:%-]*$/.test(host)) return session.error(`${host} is neither a host name nor an address`);
+  if (!/^(?:\w\S*@)?\w[\w.:%-]*$/.test(host))
+    return session.error(`${host} is neither a host name nor an address`);
   const options = { host, name: values.name, container: values.guest, isStandby: values.standby === true };
   const { addRemoteHost } = await import('./remote-hosts.ts');
   return runWithAnswers(session, values.yes, () => addRemoteHost(session, options));

@@ -9,6 +9,7 @@ import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
 import { readClusterState, waitForNodes } from './cluster-state.ts';
 import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
+import { type Facts, type HostState, isOnline, isStopped, listNames } from './observation.ts';
 
 /** A host that may become a node. */
 export interface CandidateHost extends ClusterHost {
@@ -60,6 +61,25 @@ export function checkHosts(session: Session, hosts: readonly CandidateHost[]): b
   return ok;
 }
 
+/** The packages of some distributions contain a configuration for one node that only uses loopback. */
+export const isConfigured = ({ configuration }: Pick<HostFacts, 'configuration'>): boolean =>
+  readNodes(parseDocument(configuration).document).some(
+    ({ addresses }) => ![...addresses.values()].every(isLoopback),
+  );
+
+/** `-y` is not enough: a provisioning script may run a second time. */
+export function findErasureProblem(hosts: readonly HostState[]): string | undefined {
+  const used = hosts.filter(host => host.hasResources && !isStopped(host, 'pacemaker'));
+  return used.length === 0
+    ? undefined
+    : `a cluster with resources is already running on ${listNames(used)}, and only --force erases it`;
+}
+
+export function printOnlineNodes(session: Session, facts: Facts): void {
+  const nodes = facts.status?.nodes.filter(node => isOnline(facts, node)) ?? [];
+  session.writeLine(`The cluster runs. Online: ${listNames(nodes)}`);
+}
+
 /** Asks before hosts leave a cluster that somebody has configured. */
 export async function confirmReplacement(
   session: Session,
@@ -67,9 +87,7 @@ export async function confirmReplacement(
 ): Promise<boolean> {
   for (const { name, facts } of hosts) {
     const nodes = readNodes(parseDocument(facts.configuration).document);
-    // The packages of some distributions contain a configuration for one node that only uses loopback.
-    const isUsed = nodes.some(({ addresses }) => ![...addresses.values()].every(isLoopback));
-    if (!isUsed) continue;
+    if (!isConfigured(facts)) continue;
     const names = nodes.map(node => node.name).join(', ');
     session.warn(`${name} is already part of a cluster (${names})`);
     if (

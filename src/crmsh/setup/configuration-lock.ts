@@ -6,18 +6,18 @@
  */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { type RunContext, Waiter } from '../../client/procedure-runner.ts';
 import { compareText } from '../../core/base/text.ts';
-import { formatDocument, type Section } from '../../core/corosync/document.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
-import { type ClusterHost, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
+import { reportEnd, showWaits } from './steps.ts';
 
 const LOCK_FILE = '/run/crm-corosync.lock';
 const EXPIRY_SECONDS = 60;
 const RENEWAL_MS = 10_000;
-const RETRY_MS = 1000;
 /** For one command that has the lock. A queue of commands can take longer. */
 const MAX_WAIT_SECONDS = 900;
 const STATUS_BUSY = 75;
@@ -36,45 +36,37 @@ const RENEW = '[ "$present" != "$owner" ] || touch "$lock"';
 const RELEASE = '[ "$present" != "$owner" ] || : >"$lock"';
 
 /** `change` must read corosync.conf itself: another command may have changed it during the wait. Prints the errors. */
-export async function withConfigurationLock(
+export function withConfigurationLock(
   session: Session,
   hosts: readonly ClusterHost[],
-  change: () => Promise<boolean>,
+  change: (context: RunContext) => Promise<boolean>,
 ): Promise<boolean> {
   const owner = `${hostname()} ${randomUUID()}`;
   const locked: ClusterHost[] = [];
   const runOnLocked = (action: string) =>
     runOnHosts(session, locked, { script: createScript(owner, action), timeoutSeconds: 30 });
-  const renewal = setInterval(() => void runOnLocked(RENEW), RENEWAL_MS);
-  try {
-    for (const host of hosts.toSorted((left, right) => compareText(left.name, right.name))) {
-      if (!(await takeLock(session, host, owner))) return false;
-      locked.push(host);
+  return withRunContext(session, async context => {
+    const renewal = setInterval(() => void runOnLocked(RENEW), RENEWAL_MS);
+    try {
+      for (const host of hosts.toSorted((left, right) => compareText(left.name, right.name))) {
+        if (!(await takeLock(session, showWaits(session, context), host, owner))) return false;
+        locked.push(host);
+      }
+      return await change(context);
+    } finally {
+      clearInterval(renewal);
+      await runOnLocked(RELEASE);
     }
-    return await change();
-  } finally {
-    clearInterval(renewal);
-    await runOnLocked(RELEASE);
-  }
-}
-
-/** For a change that was checked and confirmed with `document`. It is refused if the file has changed since. */
-export function withUnchangedConfiguration(
-  session: Session,
-  hosts: readonly ClusterHost[],
-  document: Section,
-  change: () => Promise<boolean>,
-): Promise<boolean> {
-  return withConfigurationLock(session, hosts, async () => {
-    const present = await readCorosyncConfiguration(session);
-    if (present === undefined) return false;
-    if (formatDocument(present) === formatDocument(document)) return change();
-    return session.error('another command has just changed corosync.conf; nothing was changed: try again');
   });
 }
 
-async function takeLock(session: Session, host: ClusterHost, owner: string): Promise<boolean> {
-  let other = { owner: '', since: 0 };
+async function takeLock(
+  session: Session,
+  context: RunContext,
+  host: ClusterHost,
+  owner: string,
+): Promise<boolean> {
+  const waiters = new Map<string, Waiter>();
   for (;;) {
     const result = await runOnHost(session, host, { script: createScript(owner, TAKE), timeoutSeconds: 30 });
     if (result.status === 0) return true;
@@ -82,14 +74,9 @@ async function takeLock(session: Session, host: ClusterHost, owner: string): Pro
       return session.error(
         `${host.name}: cannot lock corosync.conf: ${describeFailure(result)}; nothing was changed`,
       );
-    const [name] = result.output.split(' ');
-    if (result.output !== other.owner) {
-      other = { owner: result.output, since: performance.now() };
-      session.info(`waiting for a command on ${name} that changes corosync.conf`);
-    } else if (performance.now() - other.since > MAX_WAIT_SECONDS * 1000)
-      return session.error(
-        `the command on ${name} has not ended within ${MAX_WAIT_SECONDS} s; nothing was changed`,
-      );
-    await sleep(RETRY_MS);
+    const waiter = waiters.get(result.output) ?? new Waiter(context, MAX_WAIT_SECONDS * 1000);
+    waiters.set(result.output, waiter);
+    const end = await waiter.wait(`a command on ${result.output.split(' ')[0]} that changes corosync.conf`);
+    if (end !== undefined) return reportEnd(session, { ...end, outcome: 'refused' });
   }
 }

@@ -34,7 +34,7 @@ ${PRINT_TIME}
 echo "connection $SSH_CONNECTION"
 ip -o addr show up scope global | grep -Ev ' (secondary|temporary|deprecated|tentative) ' | while read -r _ device _ address _; do
   echo "address $device $address"; done
-for program in corosync pacemakerd systemctl; do command -v $program >/dev/null && echo "program $program"; done
+for program in corosync corosync-qdevice pacemakerd systemctl; do command -v $program >/dev/null && echo "program $program"; done
 for unit in corosync pacemaker; do systemctl --quiet is-active $unit 2>/dev/null && echo "active $unit"; done
 echo "version $(pacemakerd --version 2>/dev/null | head -n 1)"
 echo "platform $(systemd-detect-virt 2>/dev/null)"

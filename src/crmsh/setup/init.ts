@@ -1,25 +1,41 @@
 /** `crm cluster init`: creates a cluster of this host and others. */
 
 import { randomBytes } from 'node:crypto';
-import { createConfiguration } from '../../core/corosync/configuration.ts';
-import { formatDocument } from '../../core/corosync/document.ts';
+import { isIP } from 'node:net';
+import { createConfiguration, readNodes } from '../../core/corosync/configuration.ts';
+import { findValue, formatDocument, parseDocument } from '../../core/corosync/document.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
-import { isSameNodeName } from '../../core/model/names.ts';
-import { describeFailure } from '../../system/ssh/host-command.ts';
+import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
+import { withRunContext } from '../procedures/client.ts';
 import { initializeSbd, type SbdOptions } from '../sbd/changes.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
   checkHosts,
   confirmReplacement,
+  findErasureProblem,
   inspectHosts,
-  waitForCluster,
+  isConfigured,
+  printOnlineNodes,
 } from './candidates.ts';
-import { installNode } from './install-node.ts';
+import { type ClusterFiles, installNode } from './install-node.ts';
 import { type Link, type LinkOptions, selectLinks } from './links.ts';
 import { printMissingParts } from './missing-parts.ts';
+import { type Facts, isActive, listIds, listServices } from './observation.ts';
 import { ensureAccess, exchangeKeys } from './ssh-access.ts';
+import {
+  hasTried,
+  type Next,
+  performOnce,
+  refuseIf,
+  runSetup,
+  type Situation,
+  surveyHosts,
+  waitOrStop,
+} from './steps.ts';
+import { awaitOnline, restoreNodes, stopUnit } from './units.ts';
 
 export interface InitOptions extends LinkOptions {
   readonly clusterName: string;
@@ -29,6 +45,8 @@ export interface InitOptions extends LinkOptions {
   readonly adminAddress?: string;
   readonly quorumDevice?: QuorumDevice;
   readonly sbd?: SbdOptions;
+  readonly isForced: boolean;
+  readonly usesAgent: boolean;
 }
 
 /** Corosync's recommended size of the key. */
@@ -37,18 +55,75 @@ const AUTHKEY_BYTES = 256;
 export async function initializeCluster(session: Session, options: InitOptions): Promise<boolean> {
   const hosts = await findHosts(session, options.otherHosts);
   if (hosts === undefined || !checkHosts(session, hosts)) return false;
-  if (!(await confirmReplacement(session, hosts))) return false;
+  const first = await surveyHosts(session, hosts);
+  if (first === undefined) return false;
+  const problem = options.isForced ? undefined : findErasureProblem(first.hosts);
+  if (problem !== undefined) return session.error(`${problem}; nothing was changed`);
+  if (!(await checkAdminAddress(session, options))) return false;
   const links = selectLinks(
     hosts.map(({ facts }) => facts),
     options,
   );
   if (typeof links === 'string') return session.error(links);
+  const isRepeated = !options.isForced && isRunning(first, options, links);
+  if (isRepeated) session.info(`the cluster ${options.clusterName} exists already`);
+  const files = isRepeated ? undefined : await prepareFiles(session, hosts, links, options);
+  if (!isRepeated && files === undefined) return false;
+  const last = await withRunContext(session, context =>
+    runSetup(session, context, {
+      command: 'crm cluster init',
+      first,
+      decide: now =>
+        (files && installAll(now, files, options)) ??
+        awaitOnline(now, hosts, START_SECONDS) ??
+        setDefaults(now),
+      giveBack: (now, taken) => (hasTried(taken, INSTALL) ? undefined : restoreNodes(now, first, hosts)),
+    }),
+  );
+  if (last === undefined) return false;
+  printOnlineNodes(session, last);
+  return (
+    (await addParts(session, last, options)) &&
+    printMissingParts(session, hosts, { hasFencing: options.sbd !== undefined })
+  );
+}
+
+/** Whether an earlier run has created this cluster. Further nodes may have joined it. */
+function isRunning(
+  { hosts }: Facts,
+  { clusterName, interfaces, usesIpv6 }: InitOptions,
+  links: readonly Link[],
+): boolean {
+  const { document } = parseDocument(hosts[0]?.configuration ?? '');
+  const chosenLinks = interfaces.length > 0 || usesIpv6 ? links : [];
+  return (
+    findValue(document, 'totem.cluster_name') === clusterName &&
+    hosts.every((host, i) => {
+      const node = findNodeByName(readNodes(document), host.name);
+      const isMember = hosts[0]?.votes?.members.has(node?.id ?? 0) && isActive(host, 'pacemaker');
+      return (
+        isMember &&
+        isConfigured(host) &&
+        chosenLinks.every((link, number) => node?.addresses.get(number) === link[i])
+      );
+    })
+  );
+}
+
+/** Prints the errors. */
+async function prepareFiles(
+  session: Session,
+  hosts: readonly CandidateHost[],
+  links: readonly Link[],
+  options: InitOptions,
+): Promise<ClusterFiles | undefined> {
+  if (!(await confirmReplacement(session, hosts))) return undefined;
   session.info(`cluster ${options.clusterName}: ${describeLinks(hosts, links)}`);
   const connectedHosts = hosts.map((host, index) => ({
     ...host,
     addresses: links.map(link => link[index] ?? ''),
   }));
-  if (hosts.length > 1 && !(await exchangeKeys(session, connectedHosts))) return false;
+  if (hosts.length > 1 && !(await exchangeKeys(session, connectedHosts, options))) return undefined;
   const nodes = connectedHosts.map(({ name, addresses }, index) => ({
     id: index + 1,
     name,
@@ -58,10 +133,39 @@ export async function initializeCluster(session: Session, options: InitOptions):
     configuration: formatDocument(createConfiguration({ name: options.clusterName, nodes })),
     authkey: randomBytes(AUTHKEY_BYTES).toString('base64'),
   };
-  if (!(await checkCorosyncConfiguration(session, hosts, files.configuration))) return false;
-  const results = await Promise.all(hosts.map(host => installNode(session, host, files)));
-  if (results.includes(false) || !(await waitForCluster(session, hosts))) return false;
-  await setResourceDefaults(session);
+  return (await checkCorosyncConfiguration(session, hosts, files.configuration)) ? files : undefined;
+}
+
+const INSTALL = 'create the nodes';
+const START_SECONDS = 60;
+
+/** The nodes of an old cluster all stop their services before one leaves Corosync. */
+function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptions): Next {
+  if (hasTried(now, INSTALL)) return undefined;
+  const run = async (session: Session) =>
+    !(await Promise.all(now.hosts.map(host => installNode(session, host, files)))).includes(false);
+  return (
+    refuseIf(!isForced && findErasureProblem(now.hosts)) ??
+    stopUnit(now, now.hosts, 'pacemaker') ??
+    performOnce(now, { purpose: INSTALL, run })
+  );
+}
+
+/** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
+function setDefaults(now: Situation): Next {
+  if (now.status?.resourceDefaults !== undefined) return undefined;
+  // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
+  const script =
+    'crm_attribute --type rsc_defaults --set-name rsc-options --name resource-stickiness --update 1';
+  return performOnce(now, {
+    purpose: 'set resource-stickiness',
+    hosts: now.hosts.slice(0, 1),
+    script,
+    timeoutSeconds: 60,
+  });
+}
+
+async function addParts(session: Session, first: Facts, options: InitOptions): Promise<boolean> {
   if (options.quorumDevice !== undefined) {
     const { addQuorumDevice } = await import('./quorum-device.ts');
     if (!(await addQuorumDevice(session, options.quorumDevice))) return false;
@@ -70,9 +174,7 @@ export async function initializeCluster(session: Session, options: InitOptions):
     return session.error(
       'the cluster runs, but has no fencing yet; "crm cluster init sbd" repeats this step',
     );
-  if (options.adminAddress !== undefined && !(await createAdminAddress(session, options.adminAddress)))
-    return false;
-  return printMissingParts(session, hosts, { hasFencing: options.sbd !== undefined });
+  return options.adminAddress === undefined || createAdminAddress(session, first, options.adminAddress);
 }
 
 /** This host comes first, also if the administrator has named it. Prints the errors. */
@@ -84,35 +186,51 @@ async function findHosts(
   if (own === undefined) return undefined;
   const ownNames = [own.name, own.name.split('.')[0], ...own.facts.addresses.map(({ address }) => address)];
   const names = [...new Set(otherHosts)].filter(
-    name => !ownNames.some(ownName => isSameNodeName(ownName, name)),
+    name => !ownNames.some(ownName => isSameNodeName(ownName, splitDestination(name).host)),
   );
   for (const name of names) if (!(await ensureAccess(session, name))) return undefined;
   const others = await inspectHosts(session, names);
   return others === undefined ? undefined : [own, ...others];
 }
 
-/** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
-const RESOURCE_DEFAULTS = { 'resource-stickiness': '1' };
-
-async function setResourceDefaults(session: Session): Promise<void> {
-  for (const [name, value] of Object.entries(RESOURCE_DEFAULTS)) {
-    // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
-    const script = `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`;
-    const result = await session.io.runCommand({ script, timeoutSeconds: 60 });
-    if (result.status !== 0)
-      session.warn(
-        `cannot set ${name}: ${describeFailure(result)}; type "crm configure rsc_defaults ${name}=${value}"`,
-      );
-  }
+/** With `--force`, the address may be that of the old cluster. Prints the error. */
+async function checkAdminAddress(
+  session: Session,
+  { adminAddress, isForced }: InitOptions,
+): Promise<boolean> {
+  if (adminAddress === undefined) return true;
+  if (isIP(adminAddress) === 0) return session.error(`--admin-ip: "${adminAddress}" is not an IP address`);
+  const isUsed =
+    !isForced && (await session.io.runCommand({ script: `ping -c 1 -W 1 ${adminAddress}` })).status === 0;
+  return !isUsed || session.error(`--admin-ip: ${adminAddress} is already in use; nothing was changed`);
 }
 
-async function createAdminAddress(session: Session, address: string): Promise<boolean> {
+async function createAdminAddress(session: Session, first: Facts, address: string): Promise<boolean> {
   const { Shell } = await import('../shell/shell.ts');
   session.isSingleCommand = true;
-  return new Shell(session).executeWords([
-    ...['configure', 'primitive', 'admin-ip', 'ocf:heartbeat:IPaddr2', 'params', `ip=${address}`],
-    ...['op', 'monitor', 'interval=10', 'timeout=20'],
-  ]);
+  const line = `configure primitive admin-ip ocf:heartbeat:IPaddr2 params ip=${address} op monitor interval=10 timeout=20`;
+  // No service starts without fencing.
+  const awaitStart = (now: Situation): Next =>
+    now.status?.options.haveFencing && !listIds(listServices(now)).includes('admin-ip')
+      ? waitOrStop(
+          now,
+          'admin-ip',
+          START_SECONDS,
+          'admin-ip has not started; see "crm_resource --why -r admin-ip"',
+        )
+      : undefined;
+  const decide = (now: Situation): Next =>
+    performOnce(now, {
+      purpose: 'create admin-ip',
+      run: () => new Shell(session).executeWords(line.split(' ')),
+    }) ?? awaitStart(now);
+  const setup = {
+    command: 'crm cluster init',
+    first,
+    decide,
+    advise: () => 'the cluster runs without that address',
+  };
+  return (await withRunContext(session, context => runSetup(session, context, setup))) !== undefined;
 }
 
 const describeLinks = (hosts: readonly CandidateHost[], links: readonly Link[]): string =>

@@ -1,9 +1,11 @@
 /** Turns a host into a node of a cluster, and a node into a host without a cluster. */
 
 import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
+import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { START_SCRIPT } from './units.ts';
 
 export const AUTHKEY = '/etc/corosync/authkey';
 
@@ -17,9 +19,9 @@ export interface ClusterFiles {
 
 /**
  * Stops the cluster's services and moves the files and the history of an earlier cluster away: the packages of some distributions start a
- * cluster of one node. Prints the new folder of the files.
+ * cluster of one node. Prints the new folder of the files. The status 5 means that the unit is not installed.
  */
-const RESET_SCRIPT = `systemctl stop pacemaker corosync 2>/dev/null
+const RESET_SCRIPT = `for unit in pacemaker corosync; do systemctl stop $unit || [ $? = 5 ] || exit 1; done
 old=/var/lib/pacemaker/old-$(date +%Y%m%d-%H%M%S) moved=
 for file in /var/lib/pacemaker/cib/* ${COROSYNC_CONF} ${AUTHKEY}; do
   [ -e "$file" ] || continue
@@ -37,22 +39,23 @@ echo "$moved"`;
 /** Reads the files from its input, one a line. Opens the firewall if firewalld runs. */
 const INSTALL_SCRIPT = `read -r configuration; read -r authkey; read -r enabled || exit
 ${RESET_SCRIPT}
+${REPLACE_FILE}
 set -e
-umask 077
-mkdir -p -m 755 /etc/corosync
-echo "$configuration" | base64 -d >${COROSYNC_CONF}
+write() { echo "$1" | base64 -d | replace_file "$2" "$3" "$(echo "$1" | base64 -d | wc -c)"; }
+[ -z "$authkey" ] || write "$authkey" ${AUTHKEY} 400
+write "$configuration" ${COROSYNC_CONF} 600
 grep -Eq '^[[:space:]]*key[[:space:]]*:' ${COROSYNC_CONF} || chmod 644 ${COROSYNC_CONF}
-[ -z "$authkey" ] || { echo "$authkey" | base64 -d >${AUTHKEY}; chmod 400 ${AUTHKEY}; }
 if command -v firewall-cmd && firewall-cmd --state; then
   firewall-cmd --permanent --add-service=high-availability && firewall-cmd --reload
 fi >/dev/null 2>&1 || :
 for unit in corosync pacemaker corosync-qdevice; do
   case " $enabled " in *" $unit "*) systemctl --quiet enable $unit ;; *) systemctl --quiet disable $unit || : ;; esac 2>/dev/null
 done
-systemctl start corosync pacemaker`;
+${START_SCRIPT}`;
 
-const UNINSTALL_SCRIPT = `${RESET_SCRIPT}
-systemctl --quiet disable corosync pacemaker 2>/dev/null || :`;
+const UNINSTALL_SCRIPT = `# leave the cluster
+for unit in corosync pacemaker corosync-qdevice sbd; do systemctl --quiet disable $unit 2>/dev/null; done
+${RESET_SCRIPT}`;
 
 /** Stopping the services of a node takes as long as their agents need. */
 const STOP_TIMEOUT_SECONDS = 1800;
@@ -89,7 +92,7 @@ export async function readClusterFiles(
   node: ClusterHost,
 ): Promise<ClusterFiles | undefined> {
   const result = await runOnHost(session, node, {
-    script: `{ base64 -w0 ${AUTHKEY} 2>/dev/null || :; } && echo && cat ${COROSYNC_CONF}`,
+    script: `{ base64 -w0 ${AUTHKEY} 2>/dev/null || [ ! -e ${AUTHKEY} ]; } && echo && cat ${COROSYNC_CONF}`,
   });
   const end = result.output.indexOf('\n');
   if (result.status === 0) {

@@ -1,5 +1,9 @@
 /** `crm cluster join`: adds this host to a cluster. */
 
+import { isIP } from 'node:net';
+import { isDeepStrictEqual } from 'node:util';
+import type { RunContext } from '../../client/procedure-runner.ts';
+import { expectDefined } from '../../core/base/assert.ts';
 import {
   addNode,
   type CorosyncNode,
@@ -9,46 +13,123 @@ import {
   removeNode,
 } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument, type Section } from '../../core/corosync/document.ts';
-import { findQuorumDeviceHost } from '../../core/corosync/quorum-device.ts';
-import { isSameNodeName } from '../../core/model/names.ts';
+import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { findNodeByName, isSameNodeName } from '../../core/model/names.ts';
+import { readHostFile } from '../../system/ssh/host-files.ts';
+import { findUser, splitDestination, USERS_FILE } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { findClusterHosts } from '../hosts/cluster-hosts.ts';
+import { withRunContext } from '../procedures/client.ts';
 import { copySbdSettings } from '../sbd/hosts.ts';
 import type { Session } from '../shell/session.ts';
 import {
   type CandidateHost,
   checkHosts,
   confirmReplacement,
+  findErasureProblem,
   inspectHosts,
-  waitForCluster,
+  isConfigured,
+  printOnlineNodes,
 } from './candidates.ts';
 import { withConfigurationLock } from './configuration-lock.ts';
-import { installNode, readClusterFiles } from './install-node.ts';
-import { isInNetwork } from './links.ts';
-import { distributeConfiguration } from './reconfigure.ts';
+import { type ClusterFiles, installNode, readClusterFiles, uninstallNode } from './install-node.ts';
+import { isInNetwork, normalizeAddress } from './links.ts';
+import { type Facts, type HostState, isActive, listServices, selectStates } from './observation.ts';
+import { CERTIFICATE_FOLDER } from './quorum-server.ts';
+import { applyChange, type Change, checkChange, deleteFromCib, revertChange } from './reconfigure.ts';
 import { copyKey } from './remote-key.ts';
-import { copySecrets } from './secrets.ts';
-import { authorizeThrough, ensureAccess, exchangeKeys } from './ssh-access.ts';
+import { copyFolder, copySecrets } from './secrets.ts';
+import { authorizeThrough, ensureAccess, exchangeKeys, recordUsers } from './ssh-access.ts';
+import {
+  hasTried,
+  type Next,
+  performOnce,
+  pursue,
+  refuseIf,
+  runSetup,
+  type Situation,
+  surveyHosts,
+  waitOrStop,
+} from './steps.ts';
+import { awaitOnline, awaitVotes, describeUnvoted, listUnits, listUnvoted, stopUnit } from './units.ts';
 
 export interface JoinOptions {
   /** Name or address of a node of the cluster. */
   readonly member: string;
   /** Interfaces or addresses of this host, one for each link. */
   readonly interfaces: readonly string[];
+  readonly isForced: boolean;
+  readonly usesAgent: boolean;
 }
 
-export async function joinCluster(session: Session, { member, interfaces }: JoinOptions): Promise<boolean> {
+/** A playbook may run `init` on the member at the same time. */
+const MEMBER_SECONDS = 120;
+const START_SECONDS = 60;
+const INSTALL = 'create the node';
+
+export async function joinCluster(session: Session, options: JoinOptions): Promise<boolean> {
+  const { member } = options;
   if (!(await ensureAccess(session, member))) return false;
-  const hosts = await inspectHosts(session, [undefined, member]);
-  const [own, memberHost] = hosts ?? [];
-  if (hosts === undefined || own === undefined || memberHost === undefined) return false;
-  if (!checkHosts(session, hosts) || !(await confirmReplacement(session, [own]))) return false;
+  const [own, memberHost] = (await inspectHosts(session, [undefined, member])) ?? [];
+  if (own === undefined || memberHost === undefined) return false;
+  if (own.facts.addresses.length > 0 && isDeepStrictEqual(own.facts.addresses, memberHost.facts.addresses))
+    return session.error(`${member} is this host; name a node of the cluster`);
+  const facts = checkHosts(session, [own, memberHost])
+    ? await awaitMember(session, own, memberHost)
+    : undefined;
+  if (facts === undefined) return false;
   const parties = { own, member, memberHost };
-  const cluster = await reachCluster(session, parties);
+  if (hasJoined(facts, own)) {
+    session.info(`${own.name} is a node of this cluster already`);
+    const decide = (now: Situation) => awaitOnline(now, [own], START_SECONDS);
+    const setup = { command: formatCommand(own), first: facts, decide };
+    return reportJoin(session, await withRunContext(session, context => runSetup(session, context, setup)));
+  }
+  const problem = !options.isForced && findErasureProblem(selectStates(facts, [own]));
+  if (problem) return session.error(`${problem}; nothing was changed`);
+  const cluster = (await confirmReplacement(session, [own]))
+    ? await reachCluster(session, parties)
+    : undefined;
   return (
     cluster !== undefined &&
-    withConfigurationLock(session, cluster.members, () => addOwnNode(session, parties, interfaces))
+    withConfigurationLock(session, cluster.members, context => addOwnNode(session, context, parties, options))
   );
+}
+
+const formatCommand = ({ name }: CandidateHost): string => `crm cluster join (on ${name})`;
+
+async function awaitMember(
+  session: Session,
+  own: CandidateHost,
+  member: CandidateHost,
+): Promise<Facts | undefined> {
+  const first = await surveyHosts(session, [own, member], own.name);
+  if (first === undefined) return undefined;
+  const decide = (now: Situation): Next =>
+    now.status !== undefined && selectStates(now, [member]).every(isConfigured)
+      ? undefined
+      : waitOrStop(now, `the cluster on ${member.name}`, MEMBER_SECONDS, `no cluster runs on ${member.name}`);
+  const setup = { command: formatCommand(own), first, outsider: own.name, markHosts: [], decide };
+  return withRunContext(session, context => runSetup(session, context, setup));
+}
+
+/** Another cluster can have the same ids, and a cloned host the same name. */
+const isMember = ({ hosts, votes }: Facts, own: HostState): boolean =>
+  votes?.members.has(own.votes?.ownId ?? 0) === true &&
+  hosts.some(
+    host =>
+      host !== own && isDeepStrictEqual(host.loadedAddresses.toSorted(), own.loadedAddresses.toSorted()),
+  );
+
+const hasJoined = (facts: Facts, own: CandidateHost): boolean =>
+  selectStates(facts, [own]).some(host => isActive(host, 'pacemaker') && isMember(facts, host));
+
+function reportJoin(session: Session, facts: Facts | undefined): boolean {
+  if (facts === undefined) return false;
+  printOnlineNodes(session, facts);
+  const unvoted = listUnvoted(facts.hosts);
+  if (unvoted.length > 0) session.warn(describeUnvoted(unvoted));
+  return true;
 }
 
 interface Parties {
@@ -63,64 +144,119 @@ async function reachCluster(session: Session, { own, member, memberHost }: Parti
   const files = await readClusterFiles(session, memberHost);
   if (files === undefined) return undefined;
   const { document } = parseDocument(files.configuration);
+  const { output: users } = await readHostFile(session.io.runCommand, { host: member, path: USERS_FILE });
+  const addUser = (host: string): string => {
+    const user = findUser(users, host) ?? splitDestination(member).user;
+    return user === undefined ? host : `${user}@${host}`;
+  };
   const memberNodes = readNodes(document).filter(entry => !isEntryOf(entry, own));
   const members = (await findClusterHosts(session, memberNodes, { member: memberHost })).map(
     (host, index) => ({
       ...host,
-      ...(isSameNodeName(host.name, memberHost.name) ? { host: member } : {}),
+      host: isSameNodeName(host.name, memberHost.name) ? member : addUser(host.host ?? host.name),
       addresses: [...(memberNodes[index]?.addresses.values() ?? [])],
     }),
   );
   for (const { host } of members) {
-    if (host === undefined || host === member) continue;
+    if (host === member || (await session.io.runCommand({ host, script: 'true' })).status === 0) continue;
     await authorizeThrough(session, { member, host });
     if (!(await ensureAccess(session, host))) return undefined;
   }
-  return { files, document, members };
+  return { files, document, members, users };
 }
 
 /** Ends when this node is online: the votes of several nodes that have not started yet could cost the cluster its quorum. */
 async function addOwnNode(
   session: Session,
+  context: RunContext,
   parties: Parties,
-  interfaces: readonly string[],
+  options: JoinOptions,
 ): Promise<boolean> {
   const { own, memberHost } = parties;
   // Other hosts may have joined during the wait for the lock.
   const cluster = await reachCluster(session, parties);
   if (cluster === undefined) return false;
-  const { files, document, members } = cluster;
+  const { files, document, members, users } = cluster;
   const node = createNode(document, own, {
-    interfaces,
+    interfaces: options.interfaces,
     ownClientAddress: memberHost.facts.connection?.client,
   });
   if (typeof node === 'string') return session.error(node);
-  if (!(await copySbdSettings(session, { from: memberHost, to: own }))) return false;
-  if (!(await copyKey(session, { from: memberHost, to: own }))) return false;
-  await copySecrets(session, { from: memberHost, to: own });
-
-  const ownHost = { name: own.name, addresses: [...node.addresses.values()] };
-  if (!(await exchangeKeys(session, [ownHost, ...members]))) return false;
-
-  const changed = addNode(
-    removeNode(
-      document,
-      readNodes(document).findIndex(entry => isEntryOf(entry, own)),
-    ),
-    node,
-  );
-  const configuration = formatDocument(changed);
-  if (!(await checkCorosyncConfiguration(session, [ownHost], configuration))) return false;
-  if (!(await distributeConfiguration(session, members, changed))) return false;
-  if (!(await installNode(session, { name: own.name }, { ...files, configuration }))) return false;
-  if (!(await waitForCluster(session, [own, memberHost]))) return false;
-  const device = findQuorumDeviceHost(document);
-  if (device !== undefined) {
-    session.warn(
-      `the quorum device needs the new node, too. On any node: crm cluster init qdevice --qnetd-hostname ${device}`,
+  const hasDevice = hasQuorumDevice(document);
+  if (hasDevice && !own.facts.programs.includes('corosync-qdevice'))
+    return session.error(
+      `the cluster has a quorum device, so ${own.name} needs the package corosync-qdevice`,
     );
-  }
-  return true;
+  const position = readNodes(document).findIndex(entry => isEntryOf(entry, own));
+  const isListed = isDeepStrictEqual(readNodes(document)[position], node);
+  const changed = isListed ? document : addNode(removeNode(document, position), node);
+  const configuration = formatDocument(changed);
+  const first = await surveyHosts(session, [own, ...members], own.name);
+  if (first === undefined || !(await checkCorosyncConfiguration(session, first.hosts, configuration)))
+    return false;
+  const way = { from: memberHost, to: own };
+  const copyFiles = async (): Promise<boolean> =>
+    (await recordUsers(session, [own], users.split('\n'))) &&
+    (await exchangeKeys(
+      session,
+      [{ name: own.name, addresses: [...node.addresses.values()] }, ...members],
+      options,
+    )) &&
+    (await copySbdSettings(session, way)) &&
+    (await copyKey(session, way)) &&
+    (await copySecrets(session, way)) &&
+    (!hasDevice || copyFolder(session, CERTIFICATE_FOLDER, way));
+  const change = { hosts: selectStates(first, members), document: changed };
+  const goal = { node, change, files: { ...files, configuration }, copyFiles, isForced: options.isForced };
+  const last = await runSetup(session, context, {
+    command: formatCommand(own),
+    first,
+    outsider: own.name,
+    decide: now => (hasTried(now, INSTALL) ? awaitNode(now, node) : install(now, goal)),
+    giveBack: (now, taken) => (position < 0 ? withdraw(now, goal, hasTried(taken, INSTALL)) : undefined),
+  });
+  return reportJoin(session, last);
+}
+
+interface Goal {
+  readonly node: CorosyncNode;
+  readonly change: Change;
+  readonly files: ClusterFiles;
+  readonly copyFiles: () => Promise<boolean>;
+  readonly isForced: boolean;
+}
+
+function install(now: Situation, { node, change, files, copyFiles, isForced }: Goal): Next {
+  const own = expectDefined(findNodeByName(now.hosts, node.name), 'this host');
+  // A node that only joins again keeps its choice for the boot.
+  const enabledUnits =
+    own.configuration === files.configuration && own.hasResources ? own.enabledUnits : listUnits(files);
+  const hasTwin = now.attempts.length === 0 && now.votes?.members.has(node.id ?? 0) && !isMember(now, own);
+  return (
+    refuseIf(hasTwin && `another host is a member with the name ${node.name}`) ??
+    refuseIf(!isForced && findErasureProblem([own])) ??
+    checkChange(now, change) ??
+    performOnce(now, { purpose: 'copy the keys and the settings', run: copyFiles }) ??
+    stopUnit(now, [own], 'pacemaker') ??
+    applyChange(now, change) ??
+    performOnce(now, { purpose: INSTALL, run: session => installNode(session, own, files, { enabledUnits }) })
+  );
+}
+
+const awaitNode = (now: Situation, node: CorosyncNode): Next =>
+  awaitOnline(now, [node], START_SECONDS) ?? awaitVotes(now, [node]);
+
+/** An entry without its host counts against the quorum, and the cluster would fence it. A member may have services already. */
+function withdraw(now: Situation, { node, change, files }: Goal, isInstalled: boolean): Next {
+  if (now.votes?.members.has(node.id ?? 0) || listServices(now, [node]).length > 0) return undefined;
+  const hosts = selectStates(now, [node]).filter(
+    host => isInstalled && host.configuration === files.configuration,
+  );
+  return (
+    pursue(now, { purpose: 'leave the cluster', hosts, run: session => uninstallNode(session, node) }) ??
+    revertChange(now, change) ??
+    deleteFromCib(now, node)
+  );
 }
 
 /** An entry without a name has the address in its place. */
@@ -142,20 +278,29 @@ function createNode(
   const { name, facts } = host;
   const nodes = readNodes(document);
   const [member] = nodes.filter(node => !isEntryOf(node, host));
+  const linkCount = member?.addresses.size ?? 0;
+  if (interfaces.length > linkCount)
+    return `-i names ${interfaces.length} links, and the cluster has ${linkCount}`;
   const addresses = new Map<number, string>();
   for (const [link, memberAddress] of member?.addresses ?? []) {
     const selected = interfaces[addresses.size];
-    const found = facts.addresses.find(candidate =>
-      selected === undefined
-        ? isInNetwork(candidate, memberAddress)
-        : candidate.device === selected || candidate.address === selected,
+    // An interface usually has addresses of both families. The member can have a name in place of an address.
+    const family = isIP(memberAddress);
+    const usable = facts.addresses.filter(({ address }) => family === 0 || isIP(address) === family);
+    const named = usable.filter(
+      ({ device, address }) => device === selected || address === normalizeAddress(selected ?? ''),
     );
+    const found =
+      (selected === undefined ? usable : named).find(candidate => isInNetwork(candidate, memberAddress)) ??
+      named[0];
     const address = found?.address ?? (selected === undefined && link === 0 ? ownClientAddress : undefined);
     if (address === undefined) {
       return selected === undefined
         ? `${name} has no address in the network of link ${link} (${memberAddress}); select one with -i`
-        : `${name} has no interface or address ${selected}`;
+        : `${name} has no interface or address ${selected} for link ${link} (${memberAddress})`;
     }
+    if ([...addresses.values()].includes(address))
+      return `two links would have the address ${address}; select others with -i`;
     addresses.set(link, address);
   }
   // A host that was installed again gets back its entry.

@@ -1,5 +1,5 @@
 /** Selects the networks that connect the nodes, and the address of each node in them. */
-import { BlockList, isIPv6 } from 'node:net';
+import { BlockList, isIPv6, SocketAddress } from 'node:net';
 import { MAX_LINKS } from '../../core/corosync/links.ts';
 import type { HostFacts, InterfaceAddress } from './host-facts.ts';
 
@@ -22,13 +22,15 @@ export function selectLinks(
 ): readonly Link[] | string {
   const [first] = hosts;
   if (first === undefined) return 'no host';
+  if (interfaces.length > MAX_LINKS) return `Corosync can use at most ${MAX_LINKS} links`;
   const hasFamily = ({ address }: InterfaceAddress) => isIPv6(address) === usesIpv6;
-  const ownAddresses = interfaces.length === 0 ? listCandidates(hosts).filter(hasFamily) : [];
+  const ownAddresses = interfaces.length === 0 ? listCandidates(hosts, hasFamily) : [];
   for (const word of interfaces) {
     const found =
-      first.addresses.find(({ address }) => address === word) ??
+      first.addresses.find(({ address }) => address === normalizeAddress(word)) ??
       first.addresses.find(candidate => candidate.device === word && hasFamily(candidate));
     if (found === undefined) return `${first.name} has no interface or address ${word}`;
+    if (ownAddresses.includes(found)) return `-i names the address ${found.address} twice`;
     ownAddresses.push(found);
   }
   const links: Link[] = [];
@@ -49,10 +51,15 @@ export function selectLinks(
 }
 
 /** The network of the ssh connections comes first: Corosync prefers the first link. */
-function listCandidates([first, ...others]: readonly HostFacts[]): InterfaceAddress[] {
+function listCandidates(
+  [first, ...others]: readonly HostFacts[],
+  hasFamily: (address: InterfaceAddress) => boolean,
+): InterfaceAddress[] {
   const clients = others.map(host => host.connection?.client);
   const isClient = ({ address }: InterfaceAddress) => clients.includes(address);
-  const candidates = (first?.addresses ?? []).filter(({ device }) => !INTERNAL_DEVICES.test(device));
+  const candidates = (first?.addresses ?? [])
+    .filter(hasFamily)
+    .filter(({ device }) => !INTERNAL_DEVICES.test(device));
   const sorted = [...candidates.filter(isClient), ...candidates.filter(address => !isClient(address))];
   // A single host does not need a second link: the next host adds the networks that both have.
   return others.length === 0 ? sorted.slice(0, 1) : removeNetworkDuplicates(sorted);
@@ -65,6 +72,10 @@ function removeNetworkDuplicates(addresses: readonly InterfaceAddress[]): Interf
       !addresses.slice(0, index).some(previous => isInNetwork(previous, candidate.address)),
   );
 }
+
+/** An IPv6 address has several spellings. */
+export const normalizeAddress = (address: string): string =>
+  isIPv6(address) ? new SocketAddress({ address, family: 'ipv6' }).address : address;
 
 export function isInNetwork({ address, prefixLength }: InterfaceAddress, other: string): boolean {
   const family = isIPv6(address) ? 'ipv6' : 'ipv4';

@@ -42,18 +42,27 @@ export async function preparePackages(
 /** Any other package that would be removed depends on one of these, and so is a part of the cluster: sbd, booth, agents, a shell. */
 const CLUSTER_MANAGER = /^pacemaker(?:-ts)?(?:-cli|-cli-utils|-remote)?$/;
 
-/** Simulates the installation, and downloads the packages that it needs. Prints what changes. */
+/** Simulates the installation, and downloads the packages that it needs. Prints what changes, or the error. */
 export async function simulateInstallation(
   session: Session,
   hosts: readonly ClusterHost[],
   packages: readonly string[],
-): Promise<boolean> {
+): Promise<{ readonly hasChanges: boolean } | undefined> {
   const script = formatSimulation(packages);
   const results = await runOnHosts(session, hosts, { script, timeoutSeconds: INSTALL_TIMEOUT_SECONDS });
-  if (!reportFailures(session, hosts, results, 'install the packages')) return false;
-  for (const [index, { output }] of results.entries()) {
+  if (!reportFailures(session, hosts, results, 'install the packages')) return undefined;
+  const trials = results.map(({ output }) => readChanges(output));
+  const hasChanges = trials.some(changes => changes?.installed.length !== 0 || changes.removed.length > 0);
+  return reportTrials(session, hosts, trials) ? { hasChanges } : undefined;
+}
+
+function reportTrials(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  trials: readonly ReturnType<typeof readChanges>[],
+): boolean {
+  for (const [index, changes] of trials.entries()) {
     const host = hosts[index]?.name;
-    const changes = readChanges(output);
     if (changes === undefined)
       return session.error(`${host}: cannot read the trial run of the package manager`);
     const parts = Object.entries({ installs: changes.installed, removes: changes.removed })

@@ -1,6 +1,6 @@
 /** `crm cluster init qdevice` and `crm cluster remove --qdevice`: a further host that votes, but runs no services. */
 import { isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
-import { findValue, type Section } from '../../core/corosync/document.ts';
+import { findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
 import {
   findQuorumDeviceHost,
   hasQuorumDevice,
@@ -9,77 +9,111 @@ import {
   setQuorumDevice,
 } from '../../core/corosync/quorum-device.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { splitDestination } from '../../system/ssh/logins.ts';
+import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { withUnchangedConfiguration } from './configuration-lock.ts';
-import { distributeConfiguration } from './reconfigure.ts';
-import { ensureAccess } from './ssh-access.ts';
+import { withConfigurationLock } from './configuration-lock.ts';
+import { type Facts, type HostState, isActive, isStopped, selectStates } from './observation.ts';
+import { CERTIFICATE_FOLDER, installCertificates, prepareServer } from './quorum-server.ts';
+import { applyChange, type Change, checkChange, revertChange, warnOfTwoVotes } from './reconfigure.ts';
+import { ensureAccess, recordUsers } from './ssh-access.ts';
+import {
+  type Next,
+  performOnce,
+  pursue,
+  refuseIf,
+  runSetup,
+  type Setup,
+  type Situation,
+  surveyHosts,
+} from './steps.ts';
+import { awaitVotes, describeUnvoted, listUnvoted } from './units.ts';
 
-const SERVER_SCRIPT = `command -v corosync-qnetd >/dev/null ||
-  { echo 'the package corosync-qnetd is not installed' >&2; exit 1; }
-if command -v firewall-cmd && firewall-cmd --state; then
-  firewall-cmd --permanent --add-port=5403/tcp && firewall-cmd --reload
-fi >/dev/null 2>&1
-systemctl --quiet enable corosync-qnetd 2>/dev/null
-systemctl start corosync-qnetd`;
+const UNIT = 'corosync-qdevice';
 
-const CERTIFICATE_FOLDER = '/etc/corosync/qdevice/net/nssdb';
+const CHECK_SCRIPT = `command -v ${UNIT} >/dev/null || { echo 'the package ${UNIT} is not installed' >&2; exit 1; }`;
 
-/** Deletes old certificates, which the tool for new ones refuses to replace. */
-const PREPARE_SCRIPT = `command -v corosync-qdevice >/dev/null ||
-  { echo 'the package corosync-qdevice is not installed' >&2; exit 1; }
-rm -rf ${CERTIFICATE_FOLDER}`;
+const STOP_SCRIPT = `systemctl stop ${UNIT} && systemctl --quiet disable ${UNIT} && rm -rf ${CERTIFICATE_FOLDER}`;
 
-const START_SCRIPT = `systemctl --quiet enable corosync-qdevice 2>/dev/null
-systemctl restart corosync-qdevice`;
+const formatDevice = (document: Section): string =>
+  ['host', 'port', 'algorithm', 'tie_breaker', 'tls']
+    .map(key => findValue(document, `quorum.device.net.${key}`))
+    .join();
 
-const STOP_SCRIPT = `systemctl --quiet disable corosync-qdevice 2>/dev/null
-systemctl stop corosync-qdevice
-rm -rf ${CERTIFICATE_FOLDER}`;
-
-/** The tool opens about ten connections to each node, one after another. */
-const CERTIFICATE_TIMEOUT_SECONDS = 600;
-
-/** Can be repeated, for example after another node has joined. */
+/** The host of `device` can have the form `USER@HOST`. A repetition repairs the nodes that lack the vote. */
 export async function addQuorumDevice(session: Session, device: QuorumDevice): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
-  if (document === undefined) return false;
-  const nodes = readNodes(document);
-  if (nodes.some(node => isNodeCalled(node, device.host))) {
-    return session.error(`${device.host} is a node of the cluster; the quorum device must be another host`);
-  }
-  if (!(await ensureAccess(session, device.host))) return false;
-  const server = await session.io.runCommand({ host: device.host, script: SERVER_SCRIPT });
-  if (server.status !== 0) return session.error(`${device.host}: ${describeFailure(server)}`);
-  const hosts = await findClusterHosts(session, nodes);
-  const checks = await runOnHosts(session, hosts, { script: PREPARE_SCRIPT });
-  if (!reportFailures(session, hosts, checks, 'use a quorum device')) return false;
-  if (device.tls !== 'off' && !(await createCertificates(session, document, device.host))) return false;
-  if (!(await replaceConfiguration(session, hosts, document, setQuorumDevice(document, device))))
-    return false;
-  const starts = await runOnHosts(session, hosts, { script: START_SCRIPT });
-  if (!reportFailures(session, hosts, starts, 'start corosync-qdevice')) return false;
-  session.writeLine(`${device.host} is the quorum device. "corosync-quorumtool" shows the votes.`);
-  return true;
+  const before = await readCorosyncConfiguration(session);
+  if (before === undefined) return false;
+  const nodes = readNodes(before);
+  const { host } = splitDestination(device.host);
+  if (nodes.some(node => isNodeCalled(node, host)))
+    return session.error(`${host} is a node of the cluster; the quorum device must be another host`);
+  const tieBreakers = ['lowest', 'highest', ...nodes.map(({ id }) => String(id))];
+  if (!tieBreakers.includes(device.tieBreaker ?? 'lowest'))
+    return session.error(`--qdevice-tie-breaker must be one of: ${tieBreakers.join(', ')}`);
+  const first = await surveyHosts(session, await findClusterHosts(session, nodes));
+  if (first === undefined) return false;
+  if (first.votes === undefined)
+    return session.error('the cluster does not run; "crm cluster start --all" starts it');
+  const checks = await runOnHosts(session, first.hosts, { script: CHECK_SCRIPT });
+  if (!reportFailures(session, first.hosts, checks, 'use a quorum device')) return false;
+  const after = setQuorumDevice(before, { ...device, host });
+  const isSame = formatDevice(after) === formatDevice(before);
+  const isNew = !hasQuorumDevice(before);
+  const clients = first.hosts.filter(state => !isSame || !state.votes?.device);
+  const server = { ...device, clusterName: findValue(before, 'totem.cluster_name') ?? '' };
+  if (clients.length > 0 && !(await ensureAccess(session, device.host))) return false;
+  const prepare = async (): Promise<boolean> =>
+    (await prepareServer(session, server, { isNew })) &&
+    (await recordUsers(session, first.hosts, [device.host])) &&
+    (device.tls === 'off' || installCertificates(session, server, clients));
+  const change = { hosts: first.hosts, document: isSame ? before : after, restartsDevice: !isSame };
+  const isNeeded = !isSame || clients.some(state => !isStopped(state, 'corosync'));
+  const isDone = await runChange(session, change, {
+    command: 'crm cluster init qdevice',
+    first,
+    decide: now =>
+      checkChange(now, change) ??
+      (isNeeded ? performOnce(now, { purpose: 'prepare the quorum device', run: prepare }) : undefined) ??
+      applyChange(now, change) ??
+      startClients(now, selectStates(now, clients)),
+    // A device that does not vote is worse than none: neither of two nodes would survive the other.
+    giveBack: now => (isNew ? (revertChange(now, change) ?? stopClients(now)) : undefined),
+  });
+  if (isDone) session.writeLine(`${host} is the quorum device. "corosync-quorumtool" shows the votes.`);
+  return isDone;
 }
 
-const replaceConfiguration = (
-  session: Session,
-  hosts: readonly ClusterHost[],
-  before: Section,
-  after: Section,
-): Promise<boolean> =>
-  withUnchangedConfiguration(session, hosts, before, () => distributeConfiguration(session, hosts, after));
-
-/** The tool of Corosync copies the certificates to the nodes over ssh. */
-async function createCertificates(session: Session, document: Section, server: string): Promise<boolean> {
-  const names = readNodes(document).map(({ name }) => name);
-  const words = [findValue(document, 'totem.cluster_name') ?? '', server, ...names].map(quoteForShell);
-  const script = `corosync-qdevice-net-certutil -Q -n ${words.join(' ')}`;
-  const result = await session.io.runCommand({ script, timeoutSeconds: CERTIFICATE_TIMEOUT_SECONDS });
-  return result.status === 0 || session.error(`cannot create the certificates: ${describeFailure(result)}`);
+/** The unit also starts Corosync. So it is started, and enabled, only where Corosync is. */
+function startClients(now: Situation, clients: readonly HostState[]): Next {
+  const startsAtBoot = ({ enabledUnits }: HostState) =>
+    ['corosync', 'pacemaker'].some(unit => enabledUnits.includes(unit));
+  const disabled = clients.filter(host => startsAtBoot(host) && !host.enabledUnits.includes(UNIT));
+  const hosts = clients.filter(host => isActive(host, 'corosync'));
+  const unvoted = listUnvoted(now.hosts);
+  return (
+    pursue(now, { purpose: `enable ${UNIT}`, hosts: disabled, script: `systemctl --quiet enable ${UNIT}` }) ??
+    performOnce(now, { purpose: `start ${UNIT}`, hosts, script: `systemctl restart ${UNIT}` }) ??
+    awaitVotes(now, now.hosts) ??
+    refuseIf(unvoted.length > 0 && describeUnvoted(unvoted))
+  );
 }
+
+const listClients = ({ hosts }: Facts): readonly HostState[] =>
+  hosts.filter(host => !isStopped(host, UNIT) || host.enabledUnits.includes(UNIT));
+
+const stopClients = (now: Situation): Next =>
+  pursue(now, { purpose: `stop ${UNIT}`, hosts: listClients(now), script: STOP_SCRIPT });
+
+const runChange = async (session: Session, { hosts, document }: Change, setup: Setup): Promise<boolean> =>
+  (await checkCorosyncConfiguration(session, hosts, formatDocument(document))) &&
+  withConfigurationLock(
+    session,
+    hosts,
+    async context => (await runSetup(session, context, setup)) !== undefined,
+  );
 
 /** `crm corosync status qnetd`: the nodes of this cluster and their votes, as the quorum device has them. */
 export async function printQuorumServer(session: Session): Promise<boolean> {
@@ -104,12 +138,22 @@ export async function printQuorumServer(session: Session): Promise<boolean> {
 export async function deleteQuorumDevice(session: Session): Promise<boolean> {
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;
-  if (!hasQuorumDevice(document)) return session.error('the cluster has no quorum device');
-  const hosts = await findClusterHosts(session, readNodes(document));
-  if (!(await confirmDeletion(session, hosts, findQuorumDeviceHost(document)))) return false;
-  if (!(await replaceConfiguration(session, hosts, document, removeQuorumDevice(document)))) return false;
-  const results = await runOnHosts(session, hosts, { script: STOP_SCRIPT });
-  return reportFailures(session, hosts, results, 'stop corosync-qdevice');
+  const first = await surveyHosts(session, await findClusterHosts(session, readNodes(document)));
+  if (first === undefined) return false;
+  // An interrupted removal has left the clients.
+  if (!hasQuorumDevice(document) && listClients(first).length === 0)
+    return session.error('the cluster has no quorum device');
+  const change = {
+    hosts: first.hosts,
+    document: hasQuorumDevice(document) ? removeQuorumDevice(document) : document,
+  };
+  warnOfTwoVotes(session, first, change);
+  if (!(await confirmDeletion(session, first.hosts, findQuorumDeviceHost(document)))) return false;
+  return runChange(session, change, {
+    command: 'crm cluster remove --qdevice',
+    first,
+    decide: now => applyChange(now, change) ?? stopClients(now),
+  });
 }
 
 async function confirmDeletion(

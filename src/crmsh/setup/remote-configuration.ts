@@ -106,11 +106,11 @@ export function findRemoteNode(cib: XmlElement, givenName: string): RemoteNode |
   return undefined;
 }
 
-export const setStandby = (cib: XmlElement, name: string): XmlElement =>
+export const setStandby = (cib: XmlElement, name: string, value: 'on' | 'off' = 'on'): XmlElement =>
   setAttributeValue(
     addNodeEntries(cib, [name]),
     { kind: 'node', object: name, set: 'instance_attributes', name: 'standby' },
-    'on',
+    value,
   );
 
 /** The cluster then closes the connection. A guest's resource keeps running. */

@@ -1,42 +1,29 @@
 /** `crm node add-remote` and `remove-remote`: a host runs services without being a member of the cluster. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
 import { REMOTE_PORT } from '../../core/messages/remote.ts';
-import { formatOutcome } from '../../core/report/status/operation-text.ts';
 import { isFencedByWatchdog } from '../../core/scheduler/fence-coverage.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';
-import { isShownOnline } from '../../core/status/node-state.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
-import { changeConfiguration } from '../commands/configure/commit.ts';
-import { runTool } from '../commands/tool.ts';
+import { splitDestination } from '../../system/ssh/logins.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import {
-  addRemoteNode,
-  deleteRemoteNode,
-  disconnect,
-  findRemoteNode,
-  type RemoteNode,
-  setStandby,
-} from './remote-configuration.ts';
+import { addRemoteNode, findRemoteNode, type RemoteNode } from './remote-configuration.ts';
 import { CERTIFICATE, FIND_KEY, readKey, shareKey, writeKey } from './remote-key.ts';
+import { connectRemoteNode, removeRemoteNode } from './remote-steps.ts';
 import { copySecrets } from './secrets.ts';
-import { ensureAccess } from './ssh-access.ts';
+import { ensureAccess, recordUsers } from './ssh-access.ts';
 
 const UNIT = 'pacemaker_remote';
 const DEFAULT_PORT = String(REMOTE_PORT);
 /** The daemon computes its parameters for TLS before it listens. */
 const LISTEN_SECONDS = 30;
-const CONNECT_SECONDS = 90;
-/** As long as the agents of the services may need. */
-const EMPTY_SECONDS = 1800;
-const POLL_MS = 300;
 
 const INSPECT = `${FIND_KEY}
 echo "name $(uname -n)"
@@ -51,7 +38,7 @@ fi >/dev/null 2>&1
 systemctl --quiet enable ${UNIT} 2>/dev/null && systemctl restart ${UNIT}`;
 
 export interface AddOptions {
-  /** Name or address, for ssh and for the connection. */
+  /** Name or address, for ssh and for the connection; also as `USER@HOST`. */
   readonly host: string;
   readonly name: string | undefined;
   readonly container: string | undefined;
@@ -70,16 +57,24 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   const host = { name: node.name, host: options.host };
   const key = await shareKey(session, members);
   if (key === undefined || !(await installKey(session, host, { key, isActive }))) return false;
-  if (members[0] !== undefined) await copySecrets(session, { from: members[0], to: host });
+  if (!(await copySecrets(session, { from: { name: 'this host' }, to: host }))) return false;
+  // Like the key, the account may be missing on a member that is off.
+  await recordUsers(session, members, [options.host]);
   const started = await runOnHost(session, host, { script: formatStart(node.port ?? DEFAULT_PORT) });
   if (started.status !== 0)
     return session.error(`${node.name}: cannot start ${UNIT}: ${describeFailure(started)}`);
   if (!(await checkPort(session, members, node))) return false;
-  const isAdded = await changeConfiguration(session, present => {
-    const result = addRemoteNode(present, node);
-    return options.isStandby && 'cib' in result ? { cib: setStandby(result.cib, node.name) } : result;
-  });
-  return isAdded && awaitConnection(session, node);
+  if (!(await connectRemoteNode(session, node, options))) return false;
+  session.writeLine(`${node.name} is online as a ${node.container === undefined ? 'remote' : 'guest'} node`);
+  if (
+    listUnfenceableNodes(readStatus((await session.queryCib()) ?? cib)).some(
+      entry => entry.node === node.name,
+    )
+  )
+    session.warn(
+      `no device can fence ${node.name}, so its services are not recovered after its failure; see docs/operating/remote-nodes.md`,
+    );
+  return true;
 }
 
 /** A host without `PCMK_remote_port` needs the parameter `port` if a member has that setting. */
@@ -95,17 +90,20 @@ async function findDefaultPort(
 async function inspectHost(session: Session, cib: XmlElement, { host, name, container }: AddOptions) {
   const result = await session.io.runCommand({ host, script: INSPECT });
   const read = (key: string): string => new RegExp(`^${key} (.*)`, 'm').exec(result.output)?.[1] ?? '';
+  const { host: address } = splitDestination(host);
   const node = {
-    name: name ?? (isIpAddress(host) ? read('name') : host),
-    address: host,
+    name: name ?? (isIpAddress(address) ? read('name') : address),
+    address,
     port: /^\d+$/.exec(read('port'))?.[0],
     container,
   };
   const added = addRemoteNode(cib, node);
+  const twin = listRemoteNodeNames(cib).find(other => findRemoteNode(cib, other)?.address === address);
   const needsWatchdog = container === undefined && isFencedByWatchdog(readStatus(cib), node.name);
   const problem = [
     result.status !== 0 && `${host}: ${describeFailure(result)}`,
     'problem' in added && added.problem,
+    twin !== undefined && `${address} is already the node ${twin}, whose services would stop`,
     [read('pacemaker'), read('corosync')].includes('active') &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,
     read('unit') !== 'loaded' &&
@@ -146,10 +144,10 @@ async function checkPort(
   const wait = `end=$(($(date +%s) + ${LISTEN_SECONDS})); until ${probe}; do [ $(date +%s) -lt $end ] || exit 1; sleep 0.3; done`;
   const results = await runOnHosts(session, members, { script: wait });
   const failed = results.flatMap(({ status }, index) => (status === 1 ? (members[index]?.name ?? []) : []));
-  if (failed.length === 0) return true;
   if (results.some(({ status }) => status === 0)) {
     // The connection of a guest runs on its host.
-    if (container === undefined) session.warn(`${failed.join(', ')} cannot reach port ${port} of ${address}`);
+    if (container === undefined && failed.length > 0)
+      session.warn(`${failed.join(', ')} cannot reach port ${port} of ${address}`);
     return true;
   }
   return session.error(
@@ -159,45 +157,6 @@ async function checkPort(
 
 const readStatus = (cib: XmlElement): ClusterStatus => readClusterStatus({ cib, ...hostTime() });
 
-/** Returns the last status, also if the time has passed. */
-async function waitForStatus(
-  session: Session,
-  seconds: number,
-  isReached: (status: ClusterStatus) => boolean,
-): Promise<ClusterStatus | undefined> {
-  for (const end = performance.now() + seconds * 1000; ; await sleep(POLL_MS)) {
-    const cib = await session.queryCib();
-    const status = cib && readStatus(cib);
-    if (status === undefined || isReached(status) || performance.now() > end) return status;
-  }
-}
-
-async function awaitConnection(session: Session, { name, container }: RemoteNode): Promise<boolean> {
-  const findFailure = ({ failures }: ClusterStatus) => failures.find(({ resource }) => resource === name);
-  const isOnline = ({ nodes }: ClusterStatus) =>
-    nodes.some(node => node.name === name && isShownOnline(node));
-  const status = await waitForStatus(
-    session,
-    CONNECT_SECONDS,
-    status => isOnline(status) || status.options.maintenanceMode || findFailure(status) !== undefined,
-  );
-  if (status === undefined) return false;
-  if (!isOnline(status)) {
-    const failure = findFailure(status);
-    const reason =
-      failure === undefined
-        ? `see "crm_resource --why -r ${name}"`
-        : `its connection ${formatOutcome(failure.record)}`;
-    return session.error(`${name} is configured, but not online: ${reason}`);
-  }
-  session.writeLine(`${name} is online as a ${container === undefined ? 'remote' : 'guest'} node`);
-  if (listUnfenceableNodes(status).some(({ node }) => node === name))
-    session.warn(
-      `no device can fence ${name}, so its services are not recovered after its failure; see docs/operating/remote-nodes.md`,
-    );
-  return true;
-}
-
 export async function removeRemoteHost(session: Session, givenName: string): Promise<boolean> {
   const cib = await session.queryCib();
   if (cib === undefined) return false;
@@ -206,16 +165,7 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
   const { name, address } = node;
   if (!(await session.confirm(`Move all services away from ${name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
-  if (!(await emptyNode(session, name))) return false;
-  if (!(await changeConfiguration(session, cib => ({ cib: disconnect(cib, node) }), { isConfirmed: true })))
-    return false;
-  const isClosed = ({ resourceById, resourceByHistoryId }: ClusterStatus) =>
-    !(resourceById.get(name) ?? resourceByHistoryId.get(name))?.activeOn.length;
-  const status = await waitForStatus(session, CONNECT_SECONDS, isClosed);
-  if (status === undefined || !isClosed(status))
-    return session.error(`the connection to ${name} has not stopped; see "crm_resource --why -r ${name}"`);
-  if (!(await changeConfiguration(session, cib => ({ cib: deleteRemoteNode(cib, name) })))) return false;
-  if (!(await runTool(session, 'crm_node', ['--force', '--remove', name]))) return false;
+  if (!(await removeRemoteNode(session, node))) return false;
   const script = `${FIND_KEY}\nsystemctl --quiet disable --now ${UNIT} && rm -f "$key"`;
   const result = await session.io.runCommand({ host: address, script, timeoutSeconds: 60 });
   if (result.status !== 0)
@@ -224,29 +174,4 @@ export async function removeRemoteHost(session: Session, givenName: string): Pro
     );
   session.writeLine(`${name} is no longer part of the cluster`);
   return true;
-}
-
-/** Without its connection, the cluster would count the services of the node as stopped. */
-async function emptyNode(session: Session, name: string): Promise<boolean> {
-  if (!(await changeConfiguration(session, cib => ({ cib: setStandby(cib, name) }), { isConfirmed: true })))
-    return false;
-  const listActive = ({ nodeByName }: ClusterStatus) => nodeByName.get(name)?.activeResources ?? [];
-  const isStuck = (status: ClusterStatus) =>
-    status.nodeByName.get(name)?.unclean === true ||
-    listActive(status).some(({ flags }) => !flags.managed || flags.blocked);
-  const status = await waitForStatus(
-    session,
-    EMPTY_SECONDS,
-    status => listActive(status).length === 0 || isStuck(status),
-  );
-  if (status === undefined) return false;
-  if (status.nodeByName.get(name)?.unclean)
-    return session.error(
-      `the state of ${name} is unknown. If it is off, confirm that first: crm node clearstate ${name}`,
-    );
-  const active = listActive(status).map(({ id }) => id);
-  return (
-    active.length === 0 ||
-    session.error(`${name} is in standby, but still runs ${active.join(', ')}; see "crm status"`)
-  );
 }

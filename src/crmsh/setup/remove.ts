@@ -1,8 +1,9 @@
 /** `crm cluster remove`: takes nodes out of the cluster. */
 
 import { readNodes, removeNode } from '../../core/corosync/configuration.ts';
-import { formatDocument, type Section } from '../../core/corosync/document.ts';
-import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
+import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
+import { findNodeByName } from '../../core/model/names.ts';
+import { splitDestination } from '../../system/ssh/logins.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import {
   type ClusterHost,
@@ -10,80 +11,168 @@ import {
   findNodePosition,
   readCorosyncConfiguration,
 } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { withUnchangedConfiguration } from './configuration-lock.ts';
+import { withConfigurationLock } from './configuration-lock.ts';
 import { uninstallNode } from './install-node.ts';
-import { distributeConfiguration } from './reconfigure.ts';
+import {
+  describeSilence,
+  type Facts,
+  type HostState,
+  listIds,
+  listServices,
+  listUnmanaged,
+  observeCluster,
+  selectStates,
+} from './observation.ts';
+import { applyChange, type Change, checkChange, deleteFromCib, warnOfTwoVotes } from './reconfigure.ts';
+import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation, waitOrStop } from './steps.ts';
+import { restoreNodes, stopUnit } from './units.ts';
+import { findLossByStop } from './votes.ts';
+
+interface Options {
+  /** Allows to remove this host, and to lose the quorum. */
+  readonly isForced: boolean;
+}
+
+interface Removal extends Options {
+  readonly node: ClusterHost;
+  /** Of the nodes that stay. */
+  readonly change: Change;
+}
+
+const UNINSTALL = 'leave the cluster';
+const LEAVE_SECONDS = 60;
 
 export async function removeNodes(
   session: Session,
   names: readonly string[],
-  { includesLocalHost }: { readonly includesLocalHost: boolean },
+  options: Options,
 ): Promise<boolean> {
-  for (const name of names) if (!(await removeOneNode(session, name, { includesLocalHost }))) return false;
+  for (const name of names) if (!(await removeOneNode(session, name, options))) return false;
   return true;
 }
 
-async function removeOneNode(
-  session: Session,
-  name: string,
-  { includesLocalHost }: { readonly includesLocalHost: boolean },
-): Promise<boolean> {
+async function removeOneNode(session: Session, word: string, { isForced }: Options): Promise<boolean> {
   const document = await readCorosyncConfiguration(session);
   if (document === undefined) return false;
   const nodes = readNodes(document);
   const hosts = await findClusterHosts(session, nodes);
+  const { user, host: name } = splitDestination(word);
   const position = findNodePosition(nodes, hosts, name);
-  const host = hosts[position];
-  if (host === undefined)
-    return session.error(`the cluster has no node ${name}; "crm node remove-remote" removes a remote node`);
-  const others = hosts.filter(candidate => candidate !== host);
-  const isLocal = host.host === undefined;
-  if (isLocal && !includesLocalHost) {
+  const listed = hosts[position];
+  const others = hosts.filter(host => host !== listed);
+  if (listed !== undefined && listed.host === undefined && !isForced)
     return session.error(
-      `${host.name} is this host; to remove it${others.length === 0 ? ' and the cluster' : ''}, add --force`,
+      `${listed.name} is this host; to remove it${others.length === 0 ? ' and the cluster' : ''}, add --force`,
     );
-  }
-  const changed = removeNode(document, position);
-  if (!(await checkCorosyncConfiguration(session, others, formatDocument(changed)))) return false;
-  if (!(await session.confirm(`Stop all services on ${host.name} and remove it from the cluster`))) {
+  const target = listed?.host !== undefined && user !== undefined ? { ...listed, host: word } : listed;
+  const outsider = others.length > 0 ? target?.name : undefined;
+  const first = await observeCluster(session, [...others, ...(target ? [target] : [])], outsider);
+  // An interrupted removal has left the node in the CIB.
+  const node =
+    target ?? findNodeByName(first.status?.nodes.filter(({ kind }) => kind === 'cluster') ?? [], name);
+  if (node === undefined)
+    return session.error(`the cluster has no node ${name}; "crm node remove-remote" removes a remote node`);
+  const silent = first.silentHosts.find(host => host.name !== node.name);
+  if (silent !== undefined || first.hosts.length === 0)
+    return session.error(`${first.silentHosts.map(describeSilence).join('; ')}; nothing was changed`);
+  const change = {
+    hosts: selectStates(first, others),
+    document: listed ? removeNode(document, position) : document,
+  };
+  const removal = { node, change, isForced };
+  const obstacle = findObstacle(first, removal);
+  if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
+  if (!(await checkCorosyncConfiguration(session, others, formatDocument(change.document)))) return false;
+  warnOfTwoVotes(session, first, change);
+  if (!(await session.confirm(`Stop all services on ${node.name} and remove it from the cluster`)))
     return session.error('not confirmed; nothing was changed (-y confirms)');
-  }
-  const isReachable =
-    isLocal || (await runOnHost(session, host, { script: 'true', timeoutSeconds: 20 })).status === 0;
-  return withUnchangedConfiguration(session, isReachable ? hosts : others, document, () =>
-    applyRemoval(session, { host, isReachable, others, changed }),
+  return withConfigurationLock(session, first.hosts, async context => {
+    const last = await runSetup(session, context, {
+      command: `crm cluster remove ${node.name}`,
+      first,
+      outsider,
+      decide: now => decideRemoval(now, removal),
+      giveBack: (now, taken) =>
+        hasTried(taken, 'stop pacemaker')
+          ? restoreNodes(now, first, selectInstalled(now, removal))
+          : undefined,
+      advise: () =>
+        `the removal of ${node.name} is unfinished; correct the problem, and repeat the command on a node that stays`,
+    });
+    if (last === undefined) return false;
+    if (first.silentHosts.length > 0)
+      session.warn(
+        `${node.name} cannot be reached. If it still runs, stop its services: systemctl disable --now pacemaker corosync`,
+      );
+    if (others.length > 0) session.writeLine(`${node.name} is no longer part of the cluster`);
+    return true;
+  });
+}
+
+/** The host of the node, if it answers and has the files of this cluster. It may have become a part of another one. */
+function selectInstalled(facts: Facts, { node, change }: Removal): readonly HostState[] {
+  const staying = readNodes(change.document).flatMap(({ addresses }) => [...addresses.values()]);
+  return selectStates(facts, [node]).filter(({ configuration }) =>
+    readNodes(parseDocument(configuration).document).some(
+      ({ addresses }) =>
+        staying.length === 0 || [...addresses.values()].some(address => staying.includes(address)),
+    ),
   );
 }
 
-interface Removal {
-  readonly host: ClusterHost;
-  readonly isReachable: boolean;
-  readonly others: readonly ClusterHost[];
-  /** corosync.conf without the host. */
-  readonly changed: Section;
+/** After the removal, the cluster counts all services of the node as stopped, and cannot fence it. */
+function findObstacle(facts: Facts, removal: Removal): string | undefined {
+  const { node, change, isForced } = removal;
+  const { name } = node;
+  const unmanaged = listIds(listUnmanaged(facts, [node])).join(', ');
+  if (unmanaged !== '')
+    return `${unmanaged} would continue on ${name}, and then run twice: the cluster stops nothing that is in maintenance, unmanaged or blocked. End that while ${name} is online`;
+  if (change.hosts.length === 0) return undefined;
+  if (facts.status === undefined)
+    return 'the cluster must run on a node that stays: "crm cluster start" starts it';
+  const state = findNodeByName(facts.status.nodes, name);
+  if (state?.unclean)
+    return `the state of ${name} is unknown. If it is off, confirm that first: crm node clearstate ${name}`;
+  const hosts = selectInstalled(facts, removal);
+  if (hosts.length === 0 && state?.online)
+    return `${name} is a running member that this host cannot stop over ssh, so it would be fenced. First type "crm cluster stop" there`;
+  const loss = isForced ? undefined : findLossByStop(hosts);
+  return loss && `${loss}. Start the other nodes first, or add --force`;
 }
 
-async function applyRemoval(
-  session: Session,
-  { host, isReachable, others, changed }: Removal,
-): Promise<boolean> {
-  if (isReachable) {
-    if (!(await uninstallNode(session, host))) return false;
-  } else {
-    session.warn(
-      `${host.name} cannot be reached. If it still runs, stop its services: systemctl disable --now pacemaker corosync`,
+function decideRemoval(now: Situation, removal: Removal): Next {
+  const { node, change } = removal;
+  const hosts = selectInstalled(now, removal);
+  const state = findNodeByName(now.status?.nodes ?? [], node.name);
+  const hasLeft = !state?.online && listServices(now, [node]).length === 0;
+  const isLast = change.hosts.length === 0;
+  // The others need a moment to notice a stop, and to elect a DC.
+  const isUnsettled =
+    !isLast &&
+    now.status !== undefined &&
+    (now.status.dc === undefined || (hasTried(now, 'stop corosync') && !hasLeft));
+  const problem = findObstacle(now, removal);
+  const awaitCluster = () =>
+    waitOrStop(
+      now,
+      'the other nodes',
+      LEAVE_SECONDS,
+      problem ?? `${node.name} has not left cleanly; see "crm status"`,
     );
-  }
-  const [survivor] = others;
-  if (survivor === undefined) return true;
-  if (!(await distributeConfiguration(session, others, changed))) return false;
-  const script = `crm_node --force --remove ${quoteForShell(host.name)}`;
-  const result = await runOnHost(session, survivor, { script });
-  if (result.status !== 0) {
-    return session.error(`cannot delete ${host.name} from the configuration: ${describeFailure(result)}`);
-  }
-  session.writeLine(`${host.name} is no longer part of the cluster`);
-  return true;
+  if (isUnsettled) return awaitCluster();
+  return (
+    refuseIf(problem) ??
+    checkChange(
+      now,
+      change,
+      hosts.length > 0 && state !== undefined ? Number(state.id) : hosts[0]?.votes?.ownId,
+    ) ??
+    stopUnit(now, hosts, 'pacemaker') ??
+    stopUnit(now, hosts, 'corosync') ??
+    (hasLeft ? undefined : awaitCluster()) ??
+    pursue(now, { purpose: UNINSTALL, hosts, run: session => uninstallNode(session, node) }) ??
+    applyChange(now, change) ??
+    deleteFromCib(now, node)
+  );
 }

@@ -1,86 +1,193 @@
 /** `crm cluster start`, `stop`, `restart`, `enable` and `disable`. */
+
+import { findNodeByName } from '../../core/model/names.ts';
+import { waitAtMost } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
-import { reportFailures, runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
-import { SKIP_DELAY_SCRIPT } from '../sbd/start-delay.ts';
+import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
+import {
+  describeSilence,
+  type Facts,
+  hasQuorum,
+  isActive,
+  isOnline,
+  listIds,
+  listNames,
+  listUnmanaged,
+  observeCluster,
+  selectStates,
+} from './observation.ts';
+import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
+import {
+  awaitOnline,
+  awaitVotes,
+  describeUnvoted,
+  listUnits,
+  listUnvoted,
+  restoreNodes,
+  START,
+  startNodes,
+  stopUnit,
+} from './units.ts';
+import { findLossByStop } from './votes.ts';
 
-interface Step {
-  readonly script: string;
-  /** Completes "cannot …". Default: the script. */
-  readonly purpose?: string;
-  /** Printed for each node afterwards. */
-  readonly result?: string;
+/** Printed for each node afterwards. */
+const RESULTS = {
+  start: ['started'],
+  stop: ['stopped'],
+  restart: ['stopped', 'started'],
+  enable: ['starts after a boot'],
+  disable: ['does not start after a boot'],
+} as const;
+
+const QUORUM_MS = 20_000;
+
+type Verb = keyof typeof RESULTS;
+
+interface Goal {
+  readonly verb: Verb;
+  readonly all: readonly ClusterHost[];
+  readonly selected: readonly ClusterHost[];
+  readonly first: Facts;
 }
-
-const START: readonly Step[] = [
-  { script: SKIP_DELAY_SCRIPT, purpose: 'skip the start delay of sbd' },
-  { script: 'systemctl start corosync pacemaker', result: 'started' },
-];
-
-/** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
-const STOP: readonly Step[] = [
-  { script: 'systemctl stop pacemaker' },
-  { script: 'systemctl stop corosync', result: 'stopped' },
-];
-
-const ACTIONS = {
-  start: START,
-  stop: STOP,
-  restart: [...STOP, ...START],
-  enable: [{ script: 'systemctl --quiet enable corosync pacemaker', result: 'starts after a boot' }],
-  disable: [
-    { script: 'systemctl --quiet disable corosync pacemaker', result: 'does not start after a boot' },
-  ],
-} as const satisfies Readonly<Record<string, readonly Step[]>>;
-
-/** Stopping the services of a node takes as long as their agents need. */
-const TIMEOUT_SECONDS = 1800;
 
 /** Controls the cluster's services on the given nodes, on all with `--all`, and otherwise on this host. */
 export async function controlServices(
   session: Session,
-  action: keyof typeof ACTIONS,
+  verb: Verb,
   words: readonly string[],
 ): Promise<boolean> {
   const names = words.filter(word => word !== '--all');
   const all = await selectHosts(session, []);
-  const selected = names.length === 0 ? all : await selectHosts(session, names);
-  if (all === undefined || selected === undefined) return false;
-  const isDefault = names.length === 0 && !words.includes('--all');
-  const hosts = isDefault ? selected.filter(({ host }) => host === undefined) : selected;
-  if (hosts.length === 0)
+  const named = all && names.length > 0 ? await selectHosts(session, names) : all;
+  if (all === undefined || named === undefined) return false;
+  const selected = words.length === 0 ? all.filter(({ host }) => host === undefined) : named;
+  if (selected.length === 0)
     return session.error('this host is not in corosync.conf; name the nodes or use --all');
-  if (
-    (action === 'stop' || action === 'restart') &&
-    hosts.length < all.length &&
-    !(await confirmQuorumLoss(session, hosts))
-  )
-    return false;
-  for (const { script, purpose = `execute "${script}"`, result } of ACTIONS[action] as readonly Step[]) {
-    const results = await runOnHosts(session, hosts, { script, timeoutSeconds: TIMEOUT_SECONDS });
-    if (!reportFailures(session, hosts, results, purpose)) return false;
-    if (result !== undefined) for (const { name } of hosts) session.info(`${name}: the cluster ${result}`);
-  }
-  return true;
+  const bystanders = all.filter(
+    ({ name, host }) => host === undefined && findNodeByName(selected, name) === undefined,
+  );
+  const first = await observeCluster(session, [...bystanders, ...selected]);
+  const goal = { verb, all, selected, first };
+  const isStop = verb === 'stop' || verb === 'restart';
+  if (isStop && !(await confirmStop(session, goal))) return false;
+  const last = await withRunContext(session, context =>
+    runSetup(session, context, {
+      command: ['crm cluster', verb, ...words].join(' '),
+      first,
+      // A node that stops could not delete the mark, and the health shows it anyway.
+      markHosts: isStop ? bystanders : [],
+      decide: now => decide(now, goal),
+      giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
+    }),
+  );
+  return last !== undefined && reportResults(session, last, goal);
 }
 
-/** Asks before a stop that would make the other nodes stop their services, too. */
-async function confirmQuorumLoss(session: Session, hosts: readonly ClusterHost[]): Promise<boolean> {
-  for (const host of hosts) {
-    const { output } = await runOnHost(session, host, {
-      script: 'corosync-quorumtool -s',
-      timeoutSeconds: 20,
-    });
-    const readNumber = (label: string) => Number(new RegExp(`^${label}:\\s*(\\d+)`, 'm').exec(output)?.[1]);
-    const votes = readNumber('Total votes');
-    const quorum = readNumber('Quorum');
-    // Without Corosync, the host has no vote that could be missing.
-    if (!(votes >= quorum)) continue;
-    if (votes - hosts.length >= quorum) return true;
-    session.warn(
-      `the remaining nodes would have ${votes - hosts.length} votes and need ${quorum}: all services would stop`,
+function decide(now: Situation, goal: Goal): Next {
+  const { verb } = goal;
+  if (verb === 'enable' || verb === 'disable') return decideBoot(now, goal);
+  if (verb === 'stop') return decideStop(now, goal);
+  return (
+    (verb === 'start' || hasTried(now, START) ? undefined : decideStop(now, goal)) ?? decideStart(now, goal)
+  );
+}
+
+/** The client of the quorum device would start Corosync, too. */
+function decideBoot(now: Situation, { verb, selected }: Goal): Next {
+  const steps = (['corosync', 'pacemaker', 'corosync-qdevice'] as const).map(unit => {
+    const hosts = selectStates(now, selected).filter(host =>
+      host.enabledUnits.includes(unit)
+        ? verb === 'disable'
+        : verb === 'enable' && listUnits(host).includes(unit),
     );
-    return (await session.confirm('Stop anyway')) || session.error('not confirmed; nothing was changed');
+    return pursue(now, { purpose: `${verb} ${unit}`, hosts, script: `systemctl --quiet ${verb} ${unit}` });
+  });
+  return steps.find(step => step !== undefined);
+}
+
+/** All nodes stop their services before the first one leaves Corosync. Otherwise the last nodes would lose the quorum. */
+function decideStop(now: Situation, goal: Goal): Next {
+  const next = stopUnit(now, goal.selected, 'pacemaker') ?? stopUnit(now, goal.selected, 'corosync');
+  const isConfirmed = findDanger(goal.first, goal) !== undefined;
+  return (
+    next && (refuseIf(findObstacle(now, goal)) ?? refuseIf(!isConfirmed && findDanger(now, goal)) ?? next)
+  );
+}
+
+/** The first nodes of a cluster have started even though they have no quorum yet. */
+function decideStart(now: Situation, { all, selected }: Goal): Next {
+  const hosts = selectStates(now, selected);
+  const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
+  return (
+    startNodes(now, hosts) ??
+    (hasQuorum(now) || hosts.length === all.length ? awaitOnline(now, hosts) : undefined) ??
+    (!hasQuorum(now) && 2 * hosts.length > all.length
+      ? waitAtMost(now, 'the quorum', QUORUM_MS)
+      : undefined) ??
+    refuseIf(broken.length > 0 && describeUnvoted(broken)) ??
+    awaitVotes(now, hosts)
+  );
+}
+
+function findObstacle(facts: Facts, { selected, first }: Goal): string | undefined {
+  const member = first.silentHosts.find(host => findNodeByName(selected, host.name) && isOnline(facts, host));
+  if (member !== undefined)
+    return `${describeSilence(member)}. It is a running member: type the command there, or name the other nodes`;
+  const isHeld = (host: ClusterHost): boolean =>
+    facts.status?.options.maintenanceMode ||
+    listUnmanaged(facts, [host]).some(({ agent }) => agent?.type === 'controld');
+  const held = selectStates(facts, selected).filter(host => host.hasDlm && isHeld(host));
+  return held.length === 0
+    ? undefined
+    : `DLM would continue on ${listNames(held)} without Corosync, which ends in a fencing: end the maintenance first`;
+}
+
+/** A loss of all services that the administrator may not expect. */
+function findDanger(facts: Facts, { verb, all, selected }: Goal): string | undefined {
+  const hosts = selectStates(facts, selected);
+  const loss = selected.length < all.length ? findLossByStop(hosts) : undefined;
+  if (loss !== undefined || verb === 'stop' || !hasQuorum(facts)) return loss;
+  // A restart of all running nodes deletes the record that the others have left cleanly.
+  const absent = all.filter(({ name }) => findNodeByName(hosts, name) === undefined);
+  const isComplete = hosts.filter(hasQuorum).length === facts.votes?.members.size;
+  return isComplete && absent.length > 0
+    ? `after the restart, no service would start until ${listNames(absent)} has joined or is fenced`
+    : undefined;
+}
+
+async function confirmStop(session: Session, goal: Goal): Promise<boolean> {
+  const { first, selected, verb, all } = goal;
+  const obstacle = findObstacle(first, goal);
+  if (obstacle !== undefined) return session.error(`${obstacle}; nothing was changed`);
+  const unmanaged = listIds(listUnmanaged(first, selected)).join(', ');
+  if (unmanaged !== '' && verb === 'stop')
+    session.warn(
+      `the cluster does not stop ${unmanaged}. Start ${selected.length < all.length ? listNames(selected) : 'all nodes'} again before the maintenance ends, or a service can run twice`,
+    );
+  const danger = findDanger(first, goal);
+  if (danger === undefined) return true;
+  session.warn(danger);
+  return (
+    (await session.confirm('Stop anyway')) ||
+    session.error('not confirmed; nothing was changed ("crm --force" confirms)')
+  );
+}
+
+function reportResults(session: Session, last: Facts, { verb, selected, first }: Goal): boolean {
+  const hosts = selectStates(last, selected);
+  for (const result of RESULTS[verb])
+    for (const { name } of hosts) session.info(`${name}: the cluster ${result}`);
+  if (verb === 'start' || verb === 'restart') {
+    if (listUnvoted(hosts).length > 0) session.warn(describeUnvoted(listUnvoted(hosts)));
+    if (!hasQuorum(last)) session.info('the cluster has no quorum yet');
   }
-  return true;
+  let ok = true;
+  for (const host of first.silentHosts.filter(({ name }) => findNodeByName(selected, name))) {
+    const node = findNodeByName(first.status?.nodes ?? [], host.name);
+    if (verb === 'stop' && node?.online === false && !node.unclean)
+      session.warn(`${describeSilence(host)}. It has left the cluster before`);
+    else ok = session.error(`${describeSilence(host)}. When it is back: crm cluster ${verb} ${host.name}`);
+  }
+  return ok;
 }

@@ -2,219 +2,371 @@ import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { readNodes } from '../../core/corosync/configuration.ts';
-import { findValue, parseDocument } from '../../core/corosync/document.ts';
-import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
+import { parseDocument } from '../../core/corosync/document.ts';
 import { withTemporaryFolder } from '../../system/temporary-folder.ts';
-import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
-import { createTestSession } from '../../testing/test-session.ts';
+import { ModelCluster } from '../../testing/model-cluster.ts';
+import { createModelShell, takeFingerprint } from '../../testing/model-shell.ts';
 import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { Shell } from '../shell/shell.ts';
 
-const refuse = (errors: string): HostResult => ({ status: 255, output: '', errors });
+const run = (cluster, line, options) => createModelShell(cluster, options).crm(line);
 
-/** Three hosts with two networks. All commands of the set-up succeed, and nodes with a corosync.conf are online. */
-function createBench(
-  localHost: string,
-  {
-    unreachable = [] as readonly string[],
-    refusing = [] as string[],
-    files = new Map(),
-    lockFolder = '',
-  } = {},
-) {
-  const answer = (host: string, { script, input = '' }: HostCommand): string | HostResult | undefined => {
-    const path = `${host}:${COROSYNC_CONF}`;
-    const number = host.slice('node'.length);
-    if (unreachable.includes(host)) return refuse('No route to host');
-    if (script.startsWith('# lock') && lockFolder !== '') {
-      const { status, stdout, stderr } = spawnSync('sh', [
-        '-c',
-        script.replace('/run/', `${lockFolder}/${host}-`),
-      ]);
-      return { status, output: String(stdout), errors: String(stderr) };
-    }
-    if (script.includes('corosync -t') && refusing.includes(host))
-      return { status: 3, output: 'parse error', errors: '' };
-    if (script.startsWith('echo "name')) {
-      const programs = ['systemctl', 'corosync', 'pacemakerd'].map(program => `program ${program}`);
-      const addresses = ['0', '1'].map(link => `address eth${link} 10.0.${link}.${number}/24`);
-      const lines = [`name ${host}`, `time ${Date.now() / 1000}`, ...programs, ...addresses, 'platform none'];
-      return `${lines.join('\n')}\nconfiguration\n${hosts.files.get(path) ?? ''}`;
-    }
-    if (script.startsWith('read -r configuration')) {
-      hosts.files.set(path, Buffer.from(input.toString().split('\n')[0] ?? '', 'base64').toString());
-    }
-    if (script.startsWith('{ base64')) return `a2V5\n${hosts.files.get(path) ?? ''}`;
-    if (script.startsWith('systemctl stop')) hosts.files.delete(path);
-    if (script.startsWith('crm_mon')) {
-      const nodes = ['node1', 'node2', 'node3', 'node4'].filter(name =>
-        hosts.files.has(`${name}:${COROSYNC_CONF}`),
-      );
-      const elements = nodes.map(name => `<node name="${name}" online="true" pending="false"/>`);
-      return `<r><current_dc present="true" with_quorum="true"/><nodes>${elements.join('')}</nodes></r>`;
-    }
-    return undefined;
-  };
-  const hosts = new SimulatedHosts(localHost, answer, { canResolveNames: true });
-  hosts.files = files;
-  const { session, takeOutput, takeErrors } = createTestSession(hosts.runCommand);
-  return {
-    hosts,
-    takeOutput,
-    takeErrors,
-    crm: (...words: readonly string[]) => new Shell(session).executeWords(['cluster', ...words]),
-    readNodesOn: (host: string) => readNodes(read(hosts, host)).map(({ id, name }) => `${id} ${name}`),
-    isTwoNodeOn: (host: string) => findValue(read(hosts, host), 'quorum.two_node') === '1',
-  };
+async function succeed(cluster, line, options) {
+  const { status, output, errors } = await run(cluster, line, options);
+  assert.equal(status, 0, errors);
+  return output + errors;
 }
 
-const read = (hosts: SimulatedHosts, host: string) =>
-  parseDocument(hosts.files.get(`${host}:${COROSYNC_CONF}`) ?? '').document;
+async function fail(cluster, line, options) {
+  const { status, errors } = await run(cluster, line, options);
+  assert.equal(status, 1, errors);
+  return errors;
+}
+
+const readEntries = (cluster, host) => readNodes(parseDocument(cluster.readConfiguration(host)).document);
+const listNodes = (cluster, host) => readEntries(cluster, host).map(({ id, name }) => `${id} ${name}`);
+const listAddresses = cluster =>
+  readEntries(cluster, 'node1').map(({ addresses }) => [...addresses.values()].join());
+
+/** The commands that match, as `HOST: SCRIPT`, do not run, and have this result. */
+const answer = (pattern, result = { status: 1 }) => ({
+  wrap: next => async command =>
+    pattern.test(`${command.host}: ${command.script}`)
+      ? { status: 0, output: '', errors: '', ...result }
+      : next(command),
+});
+
+const editOutput = (before, after) => ({
+  wrap: next => async command => {
+    const result = await next(command);
+    return { ...result, output: result.output.replace(before, after) };
+  },
+});
+
+const set = (name, values) => cluster => Object.assign(cluster.host(name), values);
+const stopNode = name => cluster => cluster.stop(cluster.host(name), 'corosync');
+const stopAll = cluster => cluster.members.map(host => cluster.stop(host, 'corosync'));
+const powerOff = cluster => cluster.powerOff('node3');
+const maintain = ({ cib }) => cib.properties.set('maintenance-mode', 'true');
+
+const JOIN = 'cluster join -y -c node1';
+const DEVICE = 'cluster init qdevice --qnetd-hostname witness';
+const NEW = { on: 'node4' };
+const BAD_TEXT = answer(/^node3: .*corosync -t/s, { status: 3, output: 'parse error' });
+
+/** The cluster has three nodes unless `count` is given, and `shop` runs on the last. `state` prepares it. */
+const REFUSALS = [
+  ['cluster init -y -N node2', /resources is already running on node1, node2, and only --force/],
+  ['cluster init -y -N node2', /already running on node2,/, NEW],
+  ['cluster init -N node2', /node2 is already part of a cluster \(node1, /, { ...NEW, state: [stopAll] }],
+  [
+    'cluster init -N node2,node3',
+    /cannot connect to node3 over ssh: No route/,
+    { count: 0, state: [powerOff] },
+  ],
+  [
+    'cluster init -N node2,node3',
+    /Corosync on node3 refuses the new text: parse error/,
+    { count: 0, ...BAD_TEXT },
+  ],
+  [
+    'cluster init -N node2',
+    /two hosts have the name node1/,
+    { count: 0, ...editOutput('name node2', 'name node1') },
+  ],
+  ['cluster init', /not installed: corosync/, { count: 0, ...editOutput('program corosync\n', '') }],
+  [
+    'cluster init -N bob@node2',
+    /append this line to ~bob\/.ssh/,
+    answer(/^bob@/, { status: 255, errors: 'Permission denied' }),
+  ],
+  ['cluster init -U', /multicast.*use knet/],
+  ['cluster init csync2', /no stage "csync2"/],
+  ['cluster init --name=', /--name= has an empty value/],
+  ['cluster init -i eth0 -i 10.0.0.1', /10.0.0.1 twice/, { count: 0 }],
+  [`cluster init${' -i eth0'.repeat(9)}`, /at most 8 links/, { count: 0 }],
+  ['cluster init -A shop', /"shop" is not an IP address/, { count: 0 }],
+  ['cluster init -A 10.0.0.2', /already in use/, { count: 0, ...answer(/: ping /, {}) }],
+  ['cluster init sbd -S -N node2', /takes no -N/],
+  ['cluster init --qdevice-algo lms', /needs --qnetd-hostname/],
+  [`${DEVICE} --qdevice-algo best`, /one of: ffsplit, lms/],
+  [`${DEVICE} --qdevice-port 70000`, /from 1 to 65535/],
+  [`${DEVICE} --qdevice-tie-breaker 4`, /one of: lowest, highest, 1, 2, 3/],
+  ['cluster init qdevice --qnetd-hostname bob@node2', /node2 is a node of the cluster/],
+  [DEVICE, /the cluster does not run/, { state: [stopAll] }],
+  [DEVICE, /node2: cannot use a quorum device/, answer(/^node2: command -v corosync-qdevice/)],
+  [DEVICE, /1 votes and need 2/, { count: 1 }],
+  [DEVICE, /already serves a cluster/, answer(/qnetd-tool/, { output: 'Cluster "hacluster":' })],
+  [DEVICE, /add --qdevice-port 5555/, answer(/qnetd-tool/, { output: 'QNetd address:\t*:5555' })],
+  [JOIN, /node1 is this host/],
+  [JOIN, /no cluster runs on node1/, { ...NEW, state: [stopAll] }],
+  [JOIN, /2 votes and need 3/, { ...NEW, state: [stopNode('node2')] }],
+  [
+    JOIN,
+    /only --force erases it/,
+    { ...NEW, ...editOutput('inactive pacemaker', 'active pacemaker\nhas resources') },
+  ],
+  [
+    JOIN,
+    /another host is a member with the name node3/,
+    { ...NEW, ...editOutput('name node4', 'name node3') },
+  ],
+  [
+    JOIN,
+    /needs the package corosync-qdevice/,
+    { ...NEW, hasDevice: true, ...editOutput('program corosync-qdevice', '') },
+  ],
+  [JOIN, /cannot copy \S+secrets/, { ...NEW, ...answer(/secrets/) }],
+  [`${JOIN} -i eth0 -i eth1 -i eth2`, /-i names 3 links, and the cluster has 2/, NEW],
+  [`${JOIN} -i eth0 -i eth0`, /two links would have the address/, NEW],
+  ['cluster remove node2', /not confirmed; nothing was changed/],
+  ['cluster remove -y node1', /node1 is this host/],
+  ['cluster remove -y node4', /no node node4/],
+  ['cluster remove -y --qdevice node2', /either nodes or --qdevice/],
+  ['cluster remove -y --qdevice', /has no quorum device/],
+  ['cluster remove --qdevice', /no half of the nodes.*not confirmed/s, { count: 2, hasDevice: true }],
+  ['cluster remove -y NODE2', /refuses the new text/, BAD_TEXT],
+  ['cluster remove -y -F node3', /shop would continue on node3/, { state: [maintain] }],
+  ['cluster remove -y node3', /shop would continue on node3/, { state: [maintain, stopNode('node3')] }],
+  [
+    'cluster remove -y -F node3',
+    /running member that this host cannot stop/,
+    { state: [set('node3', { hasSsh: false })] },
+  ],
+  ['cluster remove -y node3', /crm node clearstate node3/, { state: [powerOff] }],
+  ['cluster remove -y node2', /node3 does not answer/, { state: [powerOff] }],
+  ['cluster remove -y node3', /1 votes and need 2/, { state: [stopNode('node2')] }],
+  ['cluster remove -y node3', /must run on a node that stays/, { state: [stopAll] }],
+  ['cluster stop node1 node2', /1 votes and need 2.*not confirmed/s],
+  ['cluster stop --all', /It is a running member/, { state: [set('node3', { hasSsh: false })] }],
+  [
+    '--force cluster stop',
+    /DLM would continue on node1/,
+    { state: [maintain, set('node1', { hasDlm: true })] },
+  ],
+  ['cluster restart --all', /until node3 has joined or is fenced/, { state: [stopNode('node3'), powerOff] }],
+  ['cluster start node4', /no node "node4"/],
+  ['cluster init sbd -y -S', /all nodes must be online, but not: node2/, { state: [stopNode('node2')] }],
+  [
+    'corosync link remove 1',
+    /lacks the running node with the id 3/,
+    editOutput(/node \{\s+name: node3.*?\}/s, ''),
+  ],
+];
+
+for (const [line, message, { count = 3, state = [], ...options } = {}] of REFUSALS) {
+  test(`"${line}" changes nothing: ${message.source}`, async () => {
+    const cluster = new ModelCluster(count, options);
+    for (const prepare of state) prepare(cluster);
+    cluster.settle();
+    const before = takeFingerprint(cluster);
+    assert.match(await fail(cluster, line, options), message);
+    assert.equal(takeFingerprint(cluster), before);
+  });
+}
 
 test('init gives all hosts the same configuration and says what is missing', async () => {
-  const { crm, hosts, isTwoNodeOn, readNodesOn, takeOutput, takeErrors } = createBench('node1');
-  // The administrator may also name this host.
-  assert.ok(await crm('init', '-n', 'shop', '-N', 'node1,node2'), takeErrors());
-  assert.deepEqual(readNodesOn('node1'), ['1 node1', '2 node2']);
-  assert.ok(isTwoNodeOn('node2'));
-  assert.deepEqual(read(hosts, 'node1'), read(hosts, 'node2'));
-  assert.deepEqual(
-    readNodes(read(hosts, 'node1')).map(({ addresses }) => [...addresses.values()]),
-    [
-      ['10.0.0.1', '10.0.1.1'],
-      ['10.0.0.2', '10.0.1.2'],
-    ],
+  const cluster = new ModelCluster(0);
+  // The administrator may also name this host, and use the options of crmsh 4.
+  const output = await succeed(cluster, 'cluster init -u --no-overwrite-sshkey -n shop -N node1,node2');
+  assert.deepEqual(listNodes(cluster, 'node1'), ['1 node1', '2 node2']);
+  assert.match(cluster.readConfiguration('node2'), /cluster_name: shop.*transport: knet.*two_node: 1/s);
+  assert.equal(cluster.readConfiguration('node1'), cluster.readConfiguration('node2'));
+  assert.deepEqual(listAddresses(cluster), ['10.0.0.1,10.0.1.1', '10.0.0.2,10.0.1.2']);
+  assert.match(
+    output,
+    /Online: node1, node2\n.*crm configure primitive fence-node2 stonith:fence_ipmilan.*A third vote/s,
   );
-  assert.match(takeOutput(), /crm configure primitive fence-node2 stonith:fence_ipmilan/);
+  assert.ok(cluster.cib.hasDefaults);
 });
 
-test('init sets the defaults of resources, and join leaves them alone', async () => {
-  const { crm, hosts } = createBench('node1');
-  const listDefaults = () =>
-    hosts.commands.flatMap(command => /--type rsc_defaults .* --name (.*)$/.exec(command)?.[1] ?? []);
-  const expected = ['resource-stickiness --update 1'];
-  assert.ok(await crm('init', '-N', 'node2'));
-  assert.deepEqual(listDefaults(), expected);
-  hosts.files.delete(`node1:${COROSYNC_CONF}`);
-  assert.ok(await crm('join', '-c', 'node2'));
-  assert.deepEqual(listDefaults(), expected);
+test('init -y replaces an empty cluster only if it has another name or other links', async () => {
+  const cluster = new ModelCluster(2, { hasShop: false });
+  assert.match(await succeed(cluster, 'cluster init -y -i eth0'), /exists already/);
+  await succeed(cluster, 'cluster init -y -N node2 -i eth1');
+  assert.deepEqual(listAddresses(cluster), ['10.0.1.1', '10.0.1.2']);
+  await succeed(cluster, 'cluster init -y -N node2 -n new --qnetd-hostname witness -S');
+  assert.match(cluster.readConfiguration('node2'), /cluster_name: new.*witness/s);
+  assert.ok(cluster.host('node2').active.has('sbd'));
 });
 
-test('init does not touch a host of another cluster without a confirmation', async () => {
-  const { crm, hosts, takeErrors } = createBench('node1');
-  const text = 'nodelist {\n  node {\n    name: old\n    nodeid: 1\n    ring0_addr: 10.9.0.1\n  }\n}\n';
-  hosts.files.set(`node2:${COROSYNC_CONF}`, text);
-  assert.ok(!(await crm('init', '-N', 'node2')));
-  assert.match(takeErrors(), /node2 is already part of a cluster \(old\)/);
-  assert.equal(hosts.files.get(`node2:${COROSYNC_CONF}`), text);
-  assert.ok(await crm('init', '-N', 'node2', '-y'));
-});
-
-test('init changes nothing if one host cannot be reached', async () => {
-  const { crm, hosts, takeErrors } = createBench('node1', { unreachable: ['node3'] });
-  assert.ok(!(await crm('init', '-N', 'node2', '-N', 'node3')));
-  assert.match(takeErrors(), /cannot connect to node3 over ssh: No route to host/);
-  assert.equal(hosts.files.size, 0);
-});
-
-test('join adds this host on all members before it starts here', async () => {
-  const first = createBench('node1');
-  assert.ok(await first.crm('init', '-N', 'node2'));
-  const { crm, hosts, isTwoNodeOn, readNodesOn, takeErrors } = createBench('node3');
-  for (const [name, text] of first.hosts.files) hosts.files.set(name, text);
-  assert.ok(await crm('join', '-c', 'node2'), takeErrors());
-  for (const host of ['node1', 'node2', 'node3']) {
-    assert.deepEqual(readNodesOn(host), ['1 node1', '2 node2', '3 node3']);
-    assert.ok(!isTwoNodeOn(host));
+test('with USER@HOST, the keys are those of the accounts, and all nodes record them', async () => {
+  const inputs = [];
+  const wrap = next => async command => {
+    if (command.script.includes('ssh-users')) inputs.push(command.input);
+    const result = await next(command);
+    return command.script.startsWith('echo "$CRM') && command.host === 'bob@node2'
+      ? { ...result, output: 'bob\n' }
+      : result;
+  };
+  for (const option of ['-y', '--use-ssh-agent']) {
+    const { crm, session, commands } = createModelShell(new ModelCluster(0), { wrap });
+    session.environment.SUDO_USER = 'alice';
+    await crm(`cluster init ${option} -i eth0 -N alice@node1,bob@node2`);
+    assert.deepEqual(
+      inputs.splice(0),
+      Array(2).fill('alice@node1\nalice@10.0.0.1\nbob@node2\nbob@10.0.0.2\n'),
+    );
+    const owners = commands.flatMap(command => /account='(\w+)'.*ssh-keygen/s.exec(command)?.[1] ?? []);
+    assert.deepEqual(owners, option === '-y' ? ['alice', 'bob'] : []);
   }
-  const reload = hosts.commands.findIndex(command => command.endsWith('corosync-cfgtool -R'));
-  const start = hosts.commands.findIndex(command => command.startsWith('node3: read -r configuration'));
-  assert.ok(reload >= 0 && reload < start);
 });
 
-test('a host that was installed again gets its node id back', async () => {
-  const { crm, hosts, readNodesOn, takeErrors } = createBench('node1');
-  assert.ok(await crm('init', '-N', 'node2', '-N', 'node3'));
-  hosts.files.delete(`node1:${COROSYNC_CONF}`);
-  assert.ok(await crm('join', '-c', 'node2'), takeErrors());
-  assert.deepEqual(readNodesOn('node3').toSorted(), ['1 node1', '2 node2', '3 node3']);
+test('join adds this host on all members before it starts here, and leaves the defaults alone', async () => {
+  const cluster = new ModelCluster(2);
+  cluster.cib.hasDefaults = false;
+  const { crm, commands } = createModelShell(cluster, { on: 'node3' });
+  assert.match((await crm('cluster join -c node2')).output, /Online: node1, node2, node3\n/);
+  for (const host of ['node1', 'node2', 'node3']) {
+    assert.deepEqual(listNodes(cluster, host), ['1 node1', '2 node2', '3 node3']);
+    assert.doesNotMatch(cluster.readConfiguration(host), /two_node/);
+  }
+  assert.match(commands.join(), /corosync-cfgtool -R.*node3: read -r configuration/s);
+  assert.ok(!cluster.cib.hasDefaults);
 });
 
-test('remove stops a node, and deletes it from corosync.conf and the CIB', async () => {
-  const { crm, hosts, isTwoNodeOn, readNodesOn, takeErrors } = createBench('node1');
-  assert.ok(await crm('init', '-N', 'node2', '-N', 'node3'));
-  assert.ok(!(await crm('remove', 'node2')));
-  assert.match(takeErrors(), /not confirmed; nothing was changed/);
-  assert.ok(await crm('remove', '-y', 'node2'), takeErrors());
-  assert.deepEqual(readNodesOn('node3'), ['1 node1', '3 node3']);
-  assert.ok(isTwoNodeOn('node1'));
-  assert.ok(!hosts.files.has(`node2:${COROSYNC_CONF}`));
-  assert.ok(hosts.commands.includes("node1: crm_node --force --remove 'node2'"));
-  assert.ok(!(await crm('remove', '-y', 'node1')));
-  assert.match(takeErrors(), /node1 is this host/);
+test('join -i takes the IPv6 address of an interface, and any spelling of one', async () => {
+  const cluster = new ModelCluster(0);
+  await succeed(cluster, 'cluster init -I');
+  await succeed(cluster, `${JOIN} -i eth0`, { on: 'node2' });
+  await succeed(cluster, `${JOIN} -i FD00:0::3`, { on: 'node3' });
+  assert.deepEqual(listAddresses(cluster), ['fd00::1', 'fd00::2', 'fd00::3']);
 });
 
-test('no host gets a corosync.conf that Corosync refuses on one of them', async () => {
-  const refusing = ['node3'];
-  const { crm, hosts, readNodesOn, takeErrors } = createBench('node1', { refusing });
-  assert.ok(!(await crm('init', '-N', 'node2', '-N', 'node3')));
-  assert.match(takeErrors(), /Corosync on node3 refuses the new text: parse error/);
-  assert.deepEqual(readNodesOn('node1'), []);
-  refusing.pop();
-  assert.ok(await crm('init', '-N', 'node2', '-N', 'node3'));
-  refusing.push('node3');
-  const files = new Map(hosts.files);
-  assert.ok(!(await crm('remove', '-y', 'NODE2')));
-  assert.match(takeErrors(), /refuses the new text/);
-  assert.deepEqual(hosts.files, files);
+test('join waits for the cluster on the member', async () => {
+  const cluster = new ModelCluster(0);
+  await succeed(cluster, JOIN, { on: 'node2', onWait: () => succeed(cluster, 'cluster init') });
+});
+
+test('a host that was installed again gets its node id back, and a stopped node keeps its choice for the boot', async () => {
+  const cluster = new ModelCluster(3);
+  cluster.erase(cluster.host('node1'));
+  await succeed(cluster, 'cluster join -c node2');
+  assert.deepEqual(listNodes(cluster, 'node3'), ['1 node1', '2 node2', '3 node3']);
+  for (const verb of ['disable', 'stop', 'join -y -c node2']) await succeed(cluster, `cluster ${verb}`);
+  assert.equal(cluster.host('node1').enabled.size, 0);
+});
+
+test('a host or a quorum device behind a firewall is taken out again', async () => {
+  for (const [line, blocked, on, message] of [
+    [JOIN, 'node3', 'node3', /a firewall may block/],
+    [DEVICE, 'witness', 'node1', /does not vote for node1, node2/],
+  ]) {
+    const cluster = new ModelCluster(2);
+    const files = new Map(cluster.files);
+    cluster.host(blocked).isBlocked = true;
+    assert.match(await fail(cluster, line, { on }), message);
+    assert.deepEqual(cluster.files, files);
+    assert.equal(cluster.countVotes(cluster.host('node2')).quorum, 1);
+  }
+});
+
+test('a reload or a stop that succeeds without an effect is a failure', async () => {
+  assert.match(
+    await fail(new ModelCluster(3), 'corosync link remove 1', answer(/cfgtool -R/, {})),
+    /has not loaded/,
+  );
+  assert.match(
+    await fail(new ModelCluster(3), 'cluster stop', answer(/systemctl stop/, {})),
+    /no lasting effect/,
+  );
+});
+
+test('remove deletes a running node, a fenced one, this host, and the last node', async () => {
+  const cluster = new ModelCluster(4);
+  powerOff(cluster);
+  cluster.passTime();
+  assert.match(
+    await succeed(cluster, 'cluster remove -y node3 node2'),
+    /node2 is no longer part.*node3 cannot be reached/s,
+  );
+  assert.deepEqual(listNodes(cluster, 'node4'), ['1 node1', '4 node4']);
+  assert.match(cluster.readConfiguration('node1'), /two_node: 1/);
+  await succeed(cluster, 'cluster remove -y -F node1');
+  assert.deepEqual([...cluster.cib.nodes.keys()], ['node4']);
+  await succeed(cluster, 'cluster remove -y -F node4', NEW);
+  assert.deepEqual([...cluster.files.keys()], [`node3:${COROSYNC_CONF}`]);
+});
+
+test('remove does not touch a host that has become a node of another cluster', async () => {
+  const cluster = new ModelCluster(3);
+  stopNode('node3')(cluster);
+  const other = cluster.readConfiguration('node3').replaceAll('10.0.', '10.9.');
+  cluster.files.set(`node3:${COROSYNC_CONF}`, other);
+  await succeed(cluster, 'cluster remove -y node3');
+  assert.equal(cluster.readConfiguration('node3'), other);
+});
+
+test('with a host off, stop --all succeeds, and start --all starts the others', async () => {
+  const cluster = new ModelCluster(3);
+  powerOff(cluster);
+  cluster.passTime();
+  assert.match(
+    await succeed(cluster, 'cluster stop --all'),
+    /node2: the cluster stopped.*has left the cluster before/s,
+  );
+  assert.match(await succeed(cluster, 'cluster start'), /no quorum yet/);
+  assert.match(await fail(cluster, 'cluster start --all'), /When it is back: crm cluster start node3/);
+  assert.ok(cluster.isQuorate);
+});
+
+test('a stop in maintenance warns that the service continues', async () => {
+  const cluster = new ModelCluster(3);
+  maintain(cluster);
+  assert.match(await succeed(cluster, 'cluster stop node3'), /does not stop shop. Start node3 again/);
+});
+
+test('enable includes the quorum device, and a start warns if it does not vote', async () => {
+  const cluster = new ModelCluster(2, { hasDevice: true });
+  for (const verb of ['disable', 'enable']) await succeed(cluster, `cluster ${verb}`);
+  assert.deepEqual([...cluster.host('node1').enabled], ['corosync', 'pacemaker', 'corosync-qdevice']);
+  cluster.host('witness').isBlocked = true;
+  assert.match(await succeed(cluster, 'cluster restart --all'), /WARNING: the quorum device does not vote/);
+});
+
+/** The locks are real files. */
+const lockIn = (folder, on) => ({
+  on,
+  onWait: setImmediate,
+  wrap: next => async command => {
+    if (!command.script.startsWith('# lock')) return next(command);
+    const { status, stdout, stderr } = spawnSync('sh', [
+      '-c',
+      command.script.replace('/run/', `${folder}/${command.host}-`),
+    ]);
+    return { status, output: String(stdout), errors: String(stderr) };
+  },
 });
 
 test('hosts that join at the same time, through different members, each get an entry with its own id', () =>
-  withTemporaryFolder(async lockFolder => {
-    const files = new Map();
-    const [first, third, fourth] = ['node1', 'node3', 'node4'].map(host =>
-      createBench(host, { files, lockFolder }),
+  withTemporaryFolder(async folder => {
+    const cluster = new ModelCluster(2);
+    const outputs = await Promise.all(
+      [1, 2].map(i => succeed(cluster, `cluster join -c node${i}`, lockIn(folder, `node${i + 2}`))),
     );
-    assert.ok(await first.crm('init', '-N', 'node2'));
-    const results = await Promise.all([third.crm('join', '-c', 'node1'), fourth.crm('join', '-c', 'node2')]);
-    assert.deepEqual(results, [true, true]);
     for (const host of ['node1', 'node2', 'node3', 'node4'])
-      assert.deepEqual(first.readNodesOn(host), ['1 node1', '2 node2', '3 node3', '4 node4']);
-    assert.match(fourth.takeErrors() + fourth.takeOutput(), /waiting for a command on /);
+      assert.deepEqual(listNodes(cluster, host), ['1 node1', '2 node2', '3 node3', '4 node4']);
+    assert.match(outputs.join(), /waiting for a command on /);
   }));
 
 test('of two removals at the same time, one is refused, and corosync.conf lacks only the other node', () =>
-  withTemporaryFolder(async lockFolder => {
-    const files = new Map();
-    const [first, second] = [1, 2].map(() => createBench('node1', { files, lockFolder }));
-    assert.ok(await first.crm('init', '-N', 'node2', '-N', 'node3'));
-    const results = await Promise.all([
-      first.crm('remove', '-y', 'node2'),
-      second.crm('remove', '-y', 'node3'),
+  withTemporaryFolder(async folder => {
+    const cluster = new ModelCluster(3);
+    const [, errors] = await Promise.all([
+      succeed(cluster, 'cluster remove -y node2', lockIn(folder)),
+      fail(cluster, 'cluster remove -y node3', lockIn(folder)),
     ]);
-    assert.deepEqual(results, [true, false]);
-    assert.match(second.takeErrors(), /another command has just changed corosync.conf; nothing was changed/);
-    for (const host of ['node1', 'node3']) assert.deepEqual(first.readNodesOn(host), ['1 node1', '3 node3']);
+    assert.match(errors, /another command has just changed corosync.conf; nothing was changed/);
+    for (const host of ['node1', 'node3']) assert.deepEqual(listNodes(cluster, host), ['1 node1', '3 node3']);
   }));
 
 test('the lock of a killed join expires, and a failed join releases its lock', () =>
-  withTemporaryFolder(async lockFolder => {
-    const files = new Map();
-    assert.ok(await createBench('node1', { files }).crm('init'));
-    const path = `${lockFolder}/node1-crm-corosync.lock`;
+  withTemporaryFolder(async folder => {
+    const path = `${folder}/node1-crm-corosync.lock`;
     writeFileSync(path, 'node9 1\n');
     utimesSync(path, 0, Date.now() / 1000 - 61);
-    const { crm, takeErrors } = createBench('node2', { files, lockFolder });
-    assert.ok(!(await crm('join', '-c', 'node1', '-i', 'eth7')));
-    assert.match(takeErrors(), /^ERROR: node2 has no interface or address eth7/);
+    const errors = await fail(new ModelCluster(1), `${JOIN} -i eth7`, lockIn(folder, 'node2'));
+    assert.match(errors, /^ERROR: node2 has no interface or address eth7/);
     assert.equal(readFileSync(path, 'utf8'), '');
   }));
-
-test('init accepts the options of crmsh 4 for unicast and ssh keys, and refuses multicast', async () => {
-  const { crm, hosts, takeErrors } = createBench('node1');
-  assert.ok(!(await crm('init', '-U')));
-  assert.match(takeErrors(), /multicast.*use knet/);
-  assert.ok(await crm('init', '-y', '-u', '--no-overwrite-sshkey'), takeErrors());
-  assert.equal(findValue(read(hosts, 'node1'), 'totem.transport'), 'knet');
-});

@@ -76,9 +76,6 @@ export function checkCluster(
 ): readonly string[] {
   const { isReady, onlineNodes } = parseClusterState(report);
   const status = readClusterStatus({ cib, ...hostTime() });
-  const watched = status.nodes.filter(
-    ({ kind, online, name }) => kind === 'remote' && online && isFencedByWatchdog(status, name),
-  );
   const isSetTwice = [...walk(cib)].filter(pair => attribute(pair, 'name') === 'maintenance-mode').length > 1;
   return [
     ...(isReady ? [] : ['the cluster has no DC with quorum']),
@@ -91,10 +88,7 @@ export function checkCluster(
         ({ name }) =>
           `${name} is in the CIB, but not in corosync.conf; delete it: crm_node --force --remove ${name}`,
       ),
-    ...watched.map(
-      ({ name }) =>
-        `sbd would reset the remote node ${name} without its connection; put it in standby, and stop pacemaker_remote there first`,
-    ),
+    ...listRemoteResets(status),
     ...status.nodes
       .filter(({ kind, unclean }) => kind !== 'cluster' && unclean)
       .map(({ name }) => `the state of ${name} is unknown; it must be fenced first`),
@@ -105,6 +99,14 @@ export function checkCluster(
     ...(isSetTwice ? ['the CIB sets maintenance-mode in several places; keep at most one'] : []),
   ];
 }
+
+export const listRemoteResets = (status: ClusterStatus): readonly string[] =>
+  status.nodes
+    .filter(({ kind, online, name }) => kind === 'remote' && online && isFencedByWatchdog(status, name))
+    .map(
+      ({ name }) =>
+        `sbd would reset the remote node ${name} without its connection; put it in standby, and stop pacemaker_remote there first`,
+    );
 
 /** The clones that are anonymous in the running Pacemaker 2, and would become unique. */
 function listAmbiguousClones({

@@ -1,25 +1,38 @@
 /** A record of the active services, made before the cluster manager is replaced and compared afterwards. */
+import { list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../core/xml/element.ts';
 import { formatXml } from '../../core/xml/format.ts';
 
-export interface TakeoverRecord {
-  /** The value of `maintenance-mode` before the takeover. Absent if it was not set. */
-  readonly maintenanceMode?: string;
-  /** Active resources, as in `web is Started on node1`. */
-  readonly active: readonly string[];
-  /** Temporary node attributes, which are deleted when the cluster manager stops on all nodes. */
-  readonly attributes: readonly NodeAttribute[];
-  /** The remote and guest nodes that are online. */
-  readonly remoteNodes?: readonly string[];
-  /** The XML of the tickets' states, which are deleted, too. Absent if there are none. */
-  readonly tickets?: string;
-}
+const NODE_ATTRIBUTE = record({ node: TEXT, name: TEXT, value: TEXT });
+type NodeAttribute = TypeOf<typeof NODE_ATTRIBUTE>;
 
-export interface NodeAttribute {
-  readonly node: string;
-  readonly name: string;
-  readonly value: string;
+const RECORD = record(
+  {
+    /** The value of `maintenance-mode` before the takeover. Absent if it was not set. */
+    maintenanceMode: optional(TEXT),
+    /** Active resources, as in `web is Started on node1`. */
+    active: list(TEXT),
+    /** Temporary node attributes, which are deleted when the cluster manager stops on all nodes. */
+    attributes: list(NODE_ATTRIBUTE),
+    /** The remote and guest nodes that are online. */
+    remoteNodes: optional(list(TEXT)),
+    /** The XML of the tickets' states, which are deleted, too. Absent if there are none. */
+    tickets: optional(TEXT),
+  },
+  { isOpen: true },
+);
+export type TakeoverRecord = TypeOf<typeof RECORD>;
+
+/** Returns an error message for a damaged file. */
+export function parseRecord(text: string): TakeoverRecord | string {
+  try {
+    const value: unknown = JSON.parse(text);
+    const problem = RECORD.check(value);
+    return problem === undefined ? (value as TakeoverRecord) : `record${problem}`;
+  } catch {
+    return 'it is not JSON';
+  }
 }
 
 /** Attributes that control a node, or that its daemons set themselves. */

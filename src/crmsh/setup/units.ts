@@ -1,6 +1,22 @@
-/** Scripts for the units of a node. */
-import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+/** The steps that start and stop the units of nodes. */
+
+import { parseDocument } from '../../core/corosync/document.ts';
+import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
+import { waitAtMost } from '../../planning/procedures/decision.ts';
+import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { SKIP_DELAY_SCRIPT } from '../sbd/start-delay.ts';
+import {
+  type Facts,
+  type HostState,
+  hasQuorum,
+  isActive,
+  isOnline,
+  isStopped,
+  listNames,
+  selectStates,
+  type Unit,
+} from './observation.ts';
+import { hasTried, type Next, pursue, type Situation, waitOrStop } from './steps.ts';
 
 const HAS_DEVICE = `grep -Eqs '^[[:space:]]*device[[:space:]]*[{]' ${COROSYNC_CONF}`;
 
@@ -9,3 +25,66 @@ export const START_SCRIPT = `${SKIP_DELAY_SCRIPT}
 systemctl start corosync || exit
 ! ${HAS_DEVICE} || systemctl start corosync-qdevice || :
 systemctl start corosync pacemaker`;
+
+export const START = 'start the cluster';
+
+/** Pacemaker waits 20 s for a DC at its first start, and sbd for its disks. */
+const START_SECONDS = 180;
+const VOTE_MS = 30_000;
+
+const usesDevice = ({ configuration }: Pick<HostState, 'configuration'>): boolean =>
+  hasQuorumDevice(parseDocument(configuration).document);
+
+/** The units that a node needs. `sbd` follows Corosync. */
+export const listUnits = (host: Pick<HostState, 'configuration'>): readonly Unit[] => [
+  'corosync',
+  'pacemaker',
+  ...(usesDevice(host) ? ['corosync-qdevice' as const] : []),
+];
+
+export function startNodes(now: Situation, places: readonly ClusterHost[]): Next {
+  const isStarted = (host: HostState) =>
+    hasTried(now, START) ? isActive(host, 'pacemaker') : listUnits(host).every(unit => isActive(host, unit));
+  return pursue(now, {
+    purpose: START,
+    hosts: selectStates(now, places).filter(host => !isStarted(host)),
+    script: START_SCRIPT,
+  });
+}
+
+export function stopUnit(now: Situation, places: readonly ClusterHost[], unit: Unit): Next {
+  const hosts = selectStates(now, places).filter(host => !isStopped(host, unit));
+  return pursue(now, { purpose: `stop ${unit}`, hosts, script: `systemctl stop ${unit}` });
+}
+
+/** Waits until the nodes are online in a cluster with quorum. */
+export function awaitOnline(now: Situation, hosts: readonly ClusterHost[], seconds = START_SECONDS): Next {
+  const missing = hosts.filter(host => !isOnline(now, host) || !now.status?.quorate);
+  if (missing.length === 0) return undefined;
+  const problem =
+    `not online after ${seconds} s: ${listNames(missing)}. If "crm corosync status" shows disconnected links, a firewall may block ` +
+    'the UDP ports 5405 to 5412. Otherwise see "journalctl -u corosync -u sbd -u pacemaker" on these nodes';
+  return waitOrStop(now, 'the nodes to be online', seconds, problem);
+}
+
+/** The running nodes for which their quorum device does not vote. */
+export const listUnvoted = (hosts: readonly HostState[]): readonly HostState[] =>
+  hosts.filter(host => !isStopped(host, 'corosync') && !host.votes?.device && usesDevice(host));
+
+/** The wait ends without a failure: a cluster must be able to start while its quorum device is off. */
+export const awaitVotes = (now: Situation, places: readonly ClusterHost[]): Next =>
+  listUnvoted(selectStates(now, places)).length === 0
+    ? undefined
+    : waitAtMost(now, 'the vote of the quorum device', VOTE_MS);
+
+export const describeUnvoted = (hosts: readonly HostState[]): string =>
+  `the quorum device does not vote for ${listNames(hosts)}; see "journalctl -u corosync-qdevice" there`;
+
+/** After a failure: starts those of the nodes again that ran at the begin. */
+export function restoreNodes(now: Situation, first: Facts, places: readonly ClusterHost[]): Next {
+  const hosts = selectStates(
+    now,
+    selectStates(first, places).filter(host => isActive(host, 'pacemaker')),
+  );
+  return startNodes(now, hosts) ?? (hasQuorum(first) ? awaitOnline(now, hosts) : undefined);
+}

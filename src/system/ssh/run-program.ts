@@ -1,5 +1,5 @@
 /** Runs a program with limits on its time and its output. */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { type HostCommand, type HostResult, UNKNOWN_STATUS } from './host-command.ts';
 
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
@@ -10,14 +10,44 @@ export interface AccountIds {
   readonly gid?: number;
 }
 
+/** The ids of the running programs that have a session of their own. */
+const detached = new Set<number>();
+
+/** The terminal does not send Ctrl-C to them. */
+function forwardInterruption(): void {
+  for (const pid of detached) process.kill(-pid, 'SIGINT');
+  if (process.listenerCount('SIGINT') === 1) process.exit(130);
+}
+
+function watchDetached(child: ChildProcess, pid: number): void {
+  if (detached.size === 0) process.prependListener('SIGINT', forwardInterruption);
+  detached.add(pid);
+  child.on('exit', () => {
+    detached.delete(pid);
+    if (detached.size === 0) process.off('SIGINT', forwardInterruption);
+  });
+}
+
 /** Never rejects: a program that cannot be started, is killed or takes too long has an unknown result. */
 export function runProgram(
   [program = '', ...args]: readonly string[],
-  { input, usesTerminal = false, timeoutSeconds = DEFAULT_TIMEOUT_SECONDS }: Omit<HostCommand, 'script'>,
+  {
+    input,
+    passwordLogin,
+    usesTerminal = false,
+    timeoutSeconds = DEFAULT_TIMEOUT_SECONDS,
+  }: Omit<HostCommand, 'script'>,
   ids: AccountIds = {},
 ): Promise<HostResult> {
   return new Promise(resolve => {
-    const child = spawn(program, args, { stdio: usesTerminal ? 'inherit' : 'pipe', ...ids });
+    // A hang-up reaches the whole process group. If this process outlasts it, its step must do so, too.
+    const isDetached = process.listenerCount('SIGHUP') > 0 && !usesTerminal && passwordLogin === undefined;
+    const child = spawn(program, args, {
+      stdio: usesTerminal ? 'inherit' : 'pipe',
+      detached: isDetached,
+      ...ids,
+    });
+    if (isDetached && child.pid !== undefined) watchDetached(child, child.pid);
     const output: Buffer[] = [];
     const errors: Buffer[] = [];
     let size = 0;

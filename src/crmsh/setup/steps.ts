@@ -1,0 +1,226 @@
+/**
+ * Runs a command of the set-up as a procedure: see docs/internals/procedures.md. Its pure function is a chain `first(…) ?? second(…)`,
+ * in which each part returns nothing if the facts show its goal. So all earlier parts are conditions of a later one.
+ */
+import { withMark } from '../../client/procedure-mark.ts';
+import { type RunContext, type RunResult, runSteps } from '../../client/procedure-runner.ts';
+import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import { formatXml } from '../../core/xml/format.ts';
+import {
+  type ActionResult,
+  act,
+  type Decision,
+  done,
+  OK,
+  type Past,
+  stop,
+  waitAtMost,
+} from '../../planning/procedures/decision.ts';
+import { hostTime } from '../../system/clock.ts';
+import {
+  describeFailure,
+  type HostCommand,
+  isUnknownResult,
+  quoteForShell,
+} from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+import {
+  describeSilence,
+  type Facts,
+  hasQuorum,
+  isActive,
+  listIds,
+  listNames,
+  listServices,
+  observeCluster,
+  selectStates,
+} from './observation.ts';
+
+/** `purpose` completes "cannot …", and identifies the action. `run` prints its own errors. */
+export type Action = { readonly purpose: string } & (
+  | ({ readonly hosts: readonly ClusterHost[] } & Omit<HostCommand, 'host'>)
+  | { readonly run: (session: Session) => Promise<boolean> }
+);
+
+export type Situation = Facts & Past<Action>;
+export type Next = Decision<Action> | undefined;
+
+export interface Setup {
+  /** For the health. It must have no secret. */
+  readonly command: string;
+  /** The facts before the confirmation. Hosts that were silent then are not observed again. */
+  readonly first: Facts;
+  /** As for `observeCluster`. */
+  readonly outsider?: string | undefined;
+  /** The hosts that can write and delete the mark of the procedure. Default: all but the outsider. */
+  readonly markHosts?: readonly ClusterHost[];
+  readonly decide: (now: Situation) => Next;
+  /** `now` has only the attempts of this phase, and `taken` the earlier ones. A failed action does not end it. */
+  readonly giveBack?: (now: Situation, taken: Past<Action>) => Next;
+  /** The last line after a failure. */
+  readonly advise?: (now: Situation) => string;
+}
+
+/** Stopping the services of a node takes as long as their agents need. */
+const ACTION_TIMEOUT_SECONDS = 1800;
+const EFFECT_SECONDS = 20;
+export const REPEAT = 'correct the problem, and repeat the command';
+
+export const hasTried = ({ attempts }: Past<Action>, purpose: string): boolean =>
+  attempts.some(({ action }) => action.purpose === purpose);
+
+/** For an action whose effect is not among the facts. */
+export const performOnce = (past: Past<Action>, action: Action): Next =>
+  hasTried(past, action.purpose) ? undefined : act(action);
+
+/** `hosts` are those that lack the effect of the action. It is not repeated: a colleague may have reversed it. */
+export function pursue(
+  past: Past<Action>,
+  action: Action & { readonly hosts: readonly ClusterHost[] },
+): Next {
+  if (action.hosts.length === 0) return undefined;
+  const names = listNames(action.hosts);
+  return (
+    performOnce(past, action) ??
+    waitOrStop(
+      past,
+      names,
+      EFFECT_SECONDS,
+      `${names}: cannot ${action.purpose}: the step has had no lasting effect`,
+    )
+  );
+}
+
+export const waitOrStop = (
+  past: Past<Action>,
+  activity: string,
+  seconds: number,
+  problem: string,
+): Decision<Action> => waitAtMost(past, activity, seconds * 1000) ?? stop(problem);
+
+export const refuseIf = (problem: string | false | undefined): Next => (problem ? stop(problem) : undefined);
+
+/** Observes hosts that must all answer. Prints the errors. */
+export async function surveyHosts(
+  session: Session,
+  hosts: readonly ClusterHost[],
+  outsider?: string,
+): Promise<Facts | undefined> {
+  const facts = await observeCluster(session, hosts, outsider);
+  for (const host of facts.silentHosts) session.error(`${describeSilence(host)}; nothing was changed`);
+  return facts.silentHosts.length === 0 ? facts : undefined;
+}
+
+export async function performAction(session: Session, action: Action): Promise<ActionResult> {
+  if ('run' in action) return (await action.run(session)) ? OK : { kind: 'failed', lines: [] };
+  const { purpose, hosts, ...command } = action;
+  const results = await runOnHosts(session, hosts, { timeoutSeconds: ACTION_TIMEOUT_SECONDS, ...command });
+  const lines = results.flatMap((result, i) =>
+    result.status === 0 ? [] : `${hosts[i]?.name}: cannot ${purpose}: ${describeFailure(result)}`,
+  );
+  return lines.length === 0 ? OK : { kind: results.some(isUnknownResult) ? 'unknown' : 'failed', lines };
+}
+
+/** A missing answer must not count as a stopped node, or as a cluster without services. */
+function awaitAnswers(now: Situation, outsider: string | undefined): Next {
+  const hosts = now.hosts.filter(({ name }) => name !== outsider);
+  const isComplete =
+    now.silentHosts.length === 0 &&
+    (now.status !== undefined || !hosts.some(host => isActive(host, 'pacemaker'))) &&
+    now.hosts.every(host => host.votes !== undefined || !isActive(host, 'corosync'));
+  return isComplete ? undefined : waitAtMost(now, 'the state of the cluster', EFFECT_SECONDS * 1000);
+}
+
+/** Prints the errors. Returns the facts that show the goal. */
+export async function runSetup(
+  session: Session,
+  context: RunContext,
+  setup: Setup,
+): Promise<Facts | undefined> {
+  const { first, outsider, command, markHosts = first.hosts.filter(({ name }) => name !== outsider) } = setup;
+  let last = first;
+  let takenCount: number | undefined;
+  const observe = async (): Promise<Facts> => {
+    last = await observeCluster(session, first.hosts, outsider);
+    return last;
+  };
+  const decide = (facts: Facts, past: Past<Action>): Decision<Action> => {
+    const now = { ...facts, ...past };
+    return (
+      awaitAnswers(now, outsider) ??
+      refuseIf(now.silentHosts.map(describeSilence).join('; ')) ??
+      setup.decide(now) ??
+      done()
+    );
+  };
+  const giveBack = (facts: Facts, { attempts, waitedMs }: Past<Action>): Decision<Action> => {
+    takenCount ??= attempts.length;
+    const now = { ...facts, attempts: attempts.slice(takenCount), waitedMs };
+    const next =
+      awaitAnswers(now, outsider) ??
+      setup.giveBack?.(now, { attempts: attempts.slice(0, takenCount), waitedMs });
+    if (next?.kind === 'act') return { ...next, mayFail: true };
+    return next?.kind === 'wait' ? next : done(...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
+  };
+  const request = (message: ClientRequest) => writeMark(session, selectStates(last, markHosts), message);
+  const now = (): number => (session.io.clock?.hostTime ?? hostTime)().now;
+  const result = await withMark(showWaits(session, context), { command, request, now }, marked =>
+    runSteps(marked, { observe, decide, giveBack, perform: action => performAction(session, action) }),
+  );
+  return reportEnd(session, result) ? last : undefined;
+}
+
+/** Scripts read the standard output of these commands. */
+export const showWaits = (session: Session, context: RunContext): RunContext => ({
+  ...context,
+  report: text => session.info(text.trim()),
+});
+
+/** As in crmsh, each failure has the exit status 1. */
+export function reportEnd(session: Session, { outcome, lines }: RunResult): boolean {
+  if (outcome === 'done') return true;
+  if (outcome === 'interrupted') session.failureStatus = 130;
+  return session.error(`${lines.join('\nERROR: ')}${outcome === 'refused' ? '; nothing was changed' : ''}`);
+}
+
+/** The shell's own connection cannot do that: its node may join, leave or restart. */
+async function writeMark(
+  session: Session,
+  hosts: Facts['hosts'],
+  request: ClientRequest,
+): Promise<ClientReply> {
+  if (request.kind !== 'cib' || request.input === undefined) return { ok: true };
+  const script = `cibadmin --${request.operation} --scope status --xml-text ${quoteForShell(formatXml(request.input))}`;
+  for (const host of hosts.filter(
+    state => isActive(state, 'pacemaker') && (hasQuorum(state) || request.operation === 'delete'),
+  ))
+    if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status === 0) break;
+  return { ok: true };
+}
+
+/** What is down that ran at the begin, and what does not fit together. */
+function describeRest(first: Facts, now: Facts): readonly string[] {
+  const running = listIds(listServices(now));
+  const missing = listIds(listServices(first)).filter(id => !running.includes(id));
+  const nodes = now.hosts.filter(({ configuration }) => configuration !== '');
+  const stopped = selectStates(
+    now,
+    first.hosts.filter(host => isActive(host, 'pacemaker')),
+  ).filter(host => !isActive(host, 'pacemaker') && nodes.includes(host));
+  const unvoted = selectStates(
+    now,
+    first.hosts.filter(({ votes }) => votes?.device),
+  ).filter(({ votes }) => votes?.device === 0);
+  return [
+    ...now.silentHosts.map(describeSilence),
+    missing.length > 0 &&
+      `${now.status === undefined ? 'no node watches' : 'down now'}: ${missing.join(', ')}`,
+    stopped.length > 0 &&
+      `the cluster is stopped on ${listNames(stopped)}; "crm cluster start ${stopped.map(({ name }) => name).join(' ')}" starts it`,
+    unvoted.length > 0 && `the quorum device does not vote for ${listNames(unvoted)}`,
+    new Set(nodes.map(({ configuration }) => configuration)).size > 1 &&
+      'corosync.conf differs between the hosts; see "crm corosync diff"',
+  ].filter(line => line !== false);
+}
