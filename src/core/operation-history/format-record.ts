@@ -1,10 +1,10 @@
 import { type Duration, type Instant, milliseconds } from '../base/time.ts';
 import { type OperationParameters, operationDigests } from '../cib/operation-digests.ts';
 import { formatOperationKey } from '../model/operation-key.ts';
-import { EXECUTION, type ExecutionStatus } from '../model/operation-status.ts';
+import { EXECUTION, type ExecutionStatus, OCF } from '../model/operation-status.ts';
 import { FEATURE_SET } from '../model/version.ts';
 import { type AttributeValues, attribute, element, withAttributes, type XmlElement } from '../xml/element.ts';
-import { isFailure, isMigration, OperationRecord } from './operation-record.ts';
+import { isFailure, isLastFailure, isMigration, isPending, OperationRecord } from './operation-record.ts';
 import { formatTransitionMagic } from './transition-key.ts';
 
 /** An operation to be recorded, with its result or as pending. */
@@ -31,6 +31,8 @@ export interface OperationResult {
   /** Parameters that the agent received. Default: unknown, and no digest is recorded. */
   readonly parameters?: Readonly<Record<string, string>>;
   readonly reloadRules?: ReloadRules;
+  /** The records of the resource so far, from which a reload takes the role. */
+  readonly earlierRecords?: readonly OperationRecord[];
   /** Function of Pacemaker that writes such a record (`crm-debug-origin`). */
   readonly origin: string;
 }
@@ -79,12 +81,32 @@ export const isReload = (operation: string): boolean =>
   operation === 'reload' || operation === 'reload-agent';
 
 /**
- * A reload is recorded as a start, since the resource has the parameters of its last start. A reload that did not end is
- * recorded as a probe without a result.
+ * A reload is recorded as a start, since the resource has the parameters of its last start, or as a promotion if it has
+ * kept that role. A reload that did not end is recorded as a probe without a result.
  */
-function getRecordedOperation({ operation, executionStatus }: OperationResult): string {
+function getRecordedOperation(result: OperationResult): string {
+  const { operation, executionStatus, exitStatus } = result;
   if (!isReload(operation) || executionStatus === EXECUTION.pending) return operation;
-  return executionStatus === EXECUTION.done ? 'start' : 'monitor';
+  if (executionStatus !== EXECUTION.done) return 'monitor';
+  return exitStatus === OCF.ok && wasPromoted(result) ? 'promote' : 'start';
+}
+
+/** The record of a pending reload has replaced that of the promotion. */
+export const isReloadOfPromoted = (record: OperationRecord): boolean =>
+  isPending(record) && attribute(record.xml, 'was-promoted') === 'true';
+
+function wasPromoted({ earlierRecords = [] }: OperationResult): boolean {
+  const records = earlierRecords.filter(
+    record => record.interval === 0 && record.operation !== 'notify' && !isLastFailure(record),
+  );
+  if (records.some(isReloadOfPromoted)) return true;
+  if (records.some(record => isPending(record) && !isReload(record.operation ?? ''))) return false;
+  const last = records.sort((left, right) => left.call - right.call).at(-1);
+  if (last?.operation === 'promote') return !isFailure(last);
+  return (
+    last?.operation === 'monitor' &&
+    (last.exitStatus === OCF.runningPromoted || last.exitStatus === OCF.degradedPromoted)
+  );
 }
 
 /** Whether the operation was `superseded` when its result was recorded. */
@@ -113,6 +135,7 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'exec-time': hasTimes ? (result.executionTime ?? 0) : undefined,
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
+    'was-promoted': isReload(operation) && wasPromoted(result) ? 'true' : undefined,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

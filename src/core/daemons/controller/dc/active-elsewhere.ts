@@ -13,6 +13,7 @@ import { findNodeState, hasNeverJoined, isBanned } from '../../../cib/node-state
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { stripInstanceNumber } from '../../../model/names.ts';
 import { OCF } from '../../../model/operation-status.ts';
+import { isReloadOfPromoted } from '../../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
 import {
   isLastFailure,
@@ -86,7 +87,7 @@ export const mayHaveRole = (role: 'active' | 'promoted', records: readonly Opera
     const { operation, exitStatus } = record;
     if (role === 'promoted') {
       if (operation === 'demote') return exitStatus !== OCF.ok;
-      return operation === 'promote' || exitStatus === OCF.runningPromoted;
+      return operation === 'promote' || exitStatus === OCF.runningPromoted || isReloadOfPromoted(record);
     }
     if (operation === 'monitor') return exitStatus === OCF.ok || exitStatus === OCF.runningPromoted;
     return operation !== 'stop' || isPending(record) || exitStatus !== OCF.ok;
