@@ -67,6 +67,7 @@ export async function listFiles(role: Role, folders: HostFolders): Promise<reado
     // On Debian, the usual folder has Pacemaker's samples, which lack incidents and the webhook.
     ...listAlertSamples(`${PROGRAM_FOLDER}/alerts`),
     ...listCommonFiles(folders),
+    copyFile('packaging/needrestart.conf', `/etc/needrestart/conf.d/pacemaker-${role}.conf`),
     ...listDocuments(role),
   ];
   return files.sort((left, right) => (left.target < right.target ? -1 : 1));

@@ -8,6 +8,7 @@ import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { hostTime } from '../../system/clock.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { readHostFile } from '../../system/ssh/host-files.ts';
+import { describeAgentSettings, formatAgentSettingScript } from '../hosts/agent-settings.ts';
 import { type ClockOffset, findClockDifference, PRINT_TIME, runWithClock } from '../hosts/clock-offset.ts';
 import { type ClusterHost, findClusterHosts, getCorosyncPath } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -75,6 +76,7 @@ const CHECK_SCRIPT = `for unit in corosync pacemaker; do
   systemctl --quiet is-enabled $unit || echo "disabled $unit"
 done
 echo "configuration $(cat /etc/corosync/corosync.conf /etc/corosync/authkey 2>/dev/null | sha256sum)"
+${formatAgentSettingScript()}
 echo "version $(pacemakerd --version | head -n 1)"
 echo "disk $(df --output=pcent /var/lib/pacemaker | tail -n 1 | tr -dc 0-9)"
 corosync-cmapctl -m stats stats.schedmiss 2>/dev/null | sed -n 's/.*[.]delay .*= /pause /p'
@@ -133,6 +135,7 @@ function checkHost(session: Session, check: HostCheck, getNodeName: (id: string)
     const [id = '', link = ''] = text.split(' ');
     session.warn(`${name}: link ${link} to ${getNodeName(id)} is disconnected`);
   }
+  for (const warning of describeAgentSettings(name, check.lines)) session.warn(warning);
   const usedPercent = Number(listValues(check, 'disk')[0]);
   if (usedPercent > MAX_DISK_PERCENT) {
     ok = session.error(`${name}: the file system of /var/lib/pacemaker is ${usedPercent} % full`);
