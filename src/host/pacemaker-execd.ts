@@ -15,7 +15,6 @@ import { Loop, type Performers } from './loop.ts';
 import type { NodeConfiguration } from './node-configuration.ts';
 import { readRemotePort } from './remote-port.ts';
 import { CertificateWatch } from './tls/certificate-watch.ts';
-import { withMark } from './watch/process-mark.ts';
 import { ServiceParts, type ServicePartsOptions } from './watch/service-parts.ts';
 import { type Hint, ServiceWatch } from './watch/service-watch.ts';
 
@@ -140,9 +139,7 @@ export class PacemakerExecd {
 
   #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
     const awaitsRestart = this.#services.awaitsRestart(effect.resource);
-    this.#agents.spawn({ ...effect, awaitsRestart }, create =>
-      withMark(this.#parts.beginAgent(effect), create),
-    );
+    this.#agents.spawn({ ...effect, awaitsRestart }, create => this.#parts.runAgent(effect, create));
   }
 
   /**

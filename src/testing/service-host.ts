@@ -7,8 +7,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../core/daemons/contract.ts';
+import { trackOperation } from '../core/daemons/executor/options.ts';
 import { signalProcess } from '../host/watch/process-handle.ts';
-import { withMark } from '../host/watch/process-mark.ts';
 import { ServiceParts } from '../host/watch/service-parts.ts';
 import { ServiceWatch } from '../host/watch/service-watch.ts';
 import { type ProcessEntry, readProcess } from '../system/process-table.ts';
@@ -70,12 +70,8 @@ export class ServiceHost {
     const effect = ++this.#effect;
     // Times of processes have hundredths of a second.
     await wait(30);
-    const mark = this.parts.beginAgent({
-      ...{ kind: 'spawn', effect, action, listsParts: true, ...subject },
-      ...(action === 'start' && { startsService: true }),
-      ...(action === 'stop' && { stopsService: true }),
-    });
-    await withMark(mark, () => this.run(script));
+    const agent = { kind: 'spawn', effect, action, listsParts: true, ...subject } as const;
+    await this.parts.runAgent({ ...agent, ...trackOperation(action) }, () => this.run(script));
     return new Promise(resolve =>
       this.parts.passEvent({ kind: 'exited', effect, status: 0, stdout: '', stderr: '' }, event =>
         resolve(event.kind === 'exited' ? event.parts : undefined),

@@ -16,7 +16,7 @@ export const findIgnoredOptions = ({ cib, nodes }: ClusterStatus) =>
       kind: 'node-ignores-options',
       severity: 'note',
       subject: name,
-      text: `early-monitor, monitor-retries and stop-escalation have no effect on ${name}`,
+      text: `verify-stop, early-monitor, monitor-retries and stop-escalation have no effect on ${name}`,
       details: `Its pacemaker-remoted is Pacemaker's, or of an earlier release. They are set for ${ids.join(', ')}.`,
     } as const;
   });

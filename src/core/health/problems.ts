@@ -25,6 +25,7 @@ import type { ResourceRow, Viewpoint } from './rows.ts';
 import { findStalls } from './stalls.ts';
 import { findTicketProblems } from './tickets.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
+import { findUnverifiedStops } from './unverified-stops.ts';
 import { findWeaknesses } from './weaknesses.ts';
 
 export const PROBLEM_KINDS = [
@@ -48,6 +49,7 @@ export const PROBLEM_KINDS = [
   'internal-error',
   'node-certificate',
   'node-ignores-options',
+  'unverified-stop',
   'node-unfenceable',
   'no-fence-device',
   'fencing-disabled',
@@ -95,6 +97,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findStalls(input.status),
     ...findExpiringCertificates(input),
     ...findIgnoredOptions(input.status),
+    ...findUnverifiedStops(input.status),
     ...findDroppedChanges(input),
     ...findInternalErrors(input.status),
     ...findFailures(input),

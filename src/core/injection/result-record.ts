@@ -62,6 +62,7 @@ function recordElements(
     executionStatus: EXECUTION.done,
     exitReason: exitStatus === expected ? '' : (exitReason ?? ''),
     changedAt: result.completedAt,
+    earlierRecords,
     origin: 'crm_simulate',
   };
   if (notification !== undefined) {

@@ -72,6 +72,7 @@ function encodeReply({ code, call, daemon, clientId, registered, recurring = [] 
     node_start_state: daemon?.startState,
     lrmd_keeps_results: daemon?.keepsResults,
     lrmd_supports_options: daemon?.supportsOptions,
+    lrmd_verifies_stops: daemon?.verifiesStops,
     ...(registered && { lrmd_rsc_id: registered.resource, ...encodeAgent(registered.agent) }),
   };
   const resources = [...Map.groupBy(recurring, ({ resource }) => resource)].map(([resource, operations]) =>
@@ -171,6 +172,7 @@ function readDaemon(root: XmlElement): RemoteDaemon {
       startState: readOptionalName(root, 'node_start_state'),
       keepsResults: readFlag(root, 'lrmd_keeps_results'),
       supportsOptions: readFlag(root, 'lrmd_supports_options'),
+      verifiesStops: readFlag(root, 'lrmd_verifies_stops'),
     }),
   };
 }

@@ -115,6 +115,8 @@ export interface RemoteDaemon {
   readonly keepsResults?: true;
   /** The daemon acts on the `options` of an action. */
   readonly supportsOptions?: true;
+  /** Also on `verifiesStop`, which 0.3.0 ignores. */
+  readonly verifiesStops?: true;
 }
 
 /** Not in Pacemaker: the name of a `notification` with a hint that its resource has failed. */

@@ -20,6 +20,7 @@ import { withTemporaryFolder } from '../../system/temporary-folder.ts';
 import { tool as crmSimulate } from '../../tools/crm-simulate.ts';
 import { formatProblem } from '../../tools/shared/session.ts';
 import { executeTool } from '../../tools/shared/tool.ts';
+import { describeAgentSettings, formatAgentSettingScript } from '../hosts/agent-settings.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
@@ -33,6 +34,7 @@ const HOST_SCRIPT = `echo "host $(uname -n)"
 echo "node $(timeout 20 crm_node --name 2>/dev/null)"
 echo "pacemaker $(systemctl is-active pacemaker)"
 echo "free $(df -Pm /usr | awk 'NR == 2 { print $4 }')"
+${formatAgentSettingScript()}
 echo configuration
 cat ${COROSYNC_CONF}`;
 
@@ -53,6 +55,7 @@ export async function checkHosts(
     if (result.status !== 0) return [`${name}: ${describeFailure({ ...result, output: '' })}`];
     const [facts = '', configuration = ''] = result.output.split('\nconfiguration\n');
     const read = (key: string) => new RegExp(`^${key} (.*)`, 'm').exec(facts)?.[1] ?? '';
+    for (const warning of describeAgentSettings(name, facts.split('\n'))) session.warn(warning);
     const listedName = nodes[index]?.name ?? '';
     const nextName = isIpAddress(listedName) ? read('host') : listedName;
     return [

@@ -41,10 +41,12 @@ export function selectMembers(
   if (first.length === 0) return [];
   const family = addDescendants(processes, first);
   const candidates = processes.filter(entry => family.has(entry));
-  const ownLogin = readLogin(process.pid);
+  // A demo runs inside a login, which need not be that of this process.
+  const oldest = candidates.find(entry => recorded[0] !== undefined && isSame(entry, recorded[0]));
+  const ownLogins = [NO_LOGIN, readLogin(process.pid), oldest && readLogin(oldest.pid)];
   const isStranger = (entry: MarkedProcess): boolean =>
     (entry.mark ?? mark) !== mark ||
-    ![NO_LOGIN, ownLogin].includes(readLogin(entry.pid)) ||
+    !ownLogins.includes(readLogin(entry.pid)) ||
     isSshSession(candidates, entry);
   const strangers = addDescendants(candidates, candidates.filter(isStranger));
   return candidates.filter(entry => !strangers.has(entry));

@@ -17,8 +17,8 @@ export const computeMark = (stateFolder: string, resource: string): bigint =>
   FIRST_MARK | (createHash('sha256').update(`${stateFolder}\0${resource}`).digest().readBigUInt64BE() >> 2n);
 
 /** Processes that `start` creates have the mark, unless the hard limit is lower. */
-export const withMark = <Result>(mark: bigint | undefined, start: () => Result): Result =>
-  mark === undefined ? start() : withSoftLimit(linuxNumbers().RLIMIT_LOCKS, mark, start);
+export const withMark = <Result>(mark: bigint, start: () => Result): Result =>
+  withSoftLimit(linuxNumbers().RLIMIT_LOCKS, mark, start);
 
 export function readMark(pid: number): bigint | undefined {
   const limit = /^Max file locks +(\d+)/m.exec(readProcessFile(pid, 'limits') ?? '')?.[1];

@@ -113,7 +113,8 @@ for (const hasPidFile of [false, true])
     await host.act('start', web, `${SERVER}; ${launch('own')}`);
     await host.act('start', service('db', hasPidFile ? { pid: join(host.folder, 'db') } : {}), launch('db'));
     const processes = await host.find('own', 'web', 'db');
-    const { spared } = await host.parts.kill(web);
+    const { spared, problem } = await host.parts.kill(web);
+    assert.match(problem, /^its supervisor also runs/);
     assert.deepEqual(readStates(processes), ['ended', 'running', 'running']);
     assert.deepEqual(listIds(spared), idsOf(processes.slice(1)));
   });
@@ -127,7 +128,7 @@ test('a kill ends the terminal that the start has opened, and spares a later one
   await host.act('start', web, `${SERVER}; ${open('own')}`);
   await host.run(open('shell'));
   const processes = await host.find('web', 'own-holder', 'own', 'shell-holder', 'shell');
-  await host.parts.kill(web);
+  assert.equal((await host.parts.kill(web)).problem, undefined);
   assert.deepEqual(readStates(processes), ['ended', 'ended', 'ended', 'running', 'running']);
 });
 

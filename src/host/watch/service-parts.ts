@@ -6,6 +6,7 @@ import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
 import { isManagedBy, listNamedObjects, selectNamed } from './host-objects.ts';
 import { describeProcess, readUptimeTicks } from './process-handle.ts';
+import { withMark } from './process-mark.ts';
 import { ServiceProcesses, type Start } from './service-processes.ts';
 import { ServiceRecords } from './service-records.ts';
 import { ServiceUnits } from './service-units.ts';
@@ -15,6 +16,8 @@ type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
 export interface ServicePartsOptions {
   /** `HA_RSCTMP` of the agents. */
   readonly stateFolder: string;
+  /** Replaces `stateFolder` for the records. */
+  readonly recordFolder?: string | undefined;
   /** The name of the systemd unit, if the agent is one. */
   readonly findUnit: (agent: Service['agent']) => string | undefined;
   readonly log: Log['write'];
@@ -37,7 +40,9 @@ export class ServiceParts {
 
   constructor(options: ServicePartsOptions) {
     this.#options = options;
-    this.#records = new ServiceRecords(options.stateFolder, message => options.log('err', message));
+    this.#records = new ServiceRecords(options.recordFolder ?? options.stateFolder, message =>
+      options.log('err', message),
+    );
     this.processes = new ServiceProcesses(options.stateFolder, this.#records);
   }
 
@@ -46,8 +51,8 @@ export class ServiceParts {
     return this.#listings > 0;
   }
 
-  /** Called before each agent. Returns the mark that its process needs. */
-  beginAgent(agent: Spawn): bigint | undefined {
+  /** For each agent. `create` must create its process before it returns. */
+  runAgent<Result>(agent: Spawn, create: () => Result): Result {
     if (agent.listsParts || agent.action === 'stop') this.#agents.set(agent.effect, agent);
     try {
       if (agent.stopsService) this.processes.recordBeforeStop(agent.resource);
@@ -55,7 +60,7 @@ export class ServiceParts {
     } catch (error) {
       this.#warn(agent, error);
     }
-    return agent.startsService && this.processes.markOf(agent.resource);
+    return agent.startsService ? withMark(this.processes.markOf(agent.resource), create) : create();
   }
 
   #beginStart(service: Spawn): void {
@@ -89,7 +94,7 @@ export class ServiceParts {
     }
     this.#listings += 1;
     return Promise.resolve(recording)
-      .then(() => this.#list(agent))
+      .then(() => this.#list(agent, event.status))
       .catch((error: Error) => [`parts that cannot be listed (${error.message})`])
       .then(parts => {
         this.#listings -= 1;
@@ -116,10 +121,10 @@ export class ServiceParts {
     this.#records.update(resource, { objects: [] });
   }
 
-  async #list(agent: Spawn): Promise<readonly string[]> {
+  async #list(agent: Spawn, status: number | undefined): Promise<readonly string[]> {
     const { resource, action } = agent;
     const unit = this.#options.findUnit(agent.agent);
-    if (unit !== undefined && action !== 'stop') return [`unit ${unit}`];
+    if (unit !== undefined && action !== 'stop' && status === 0) return [`unit ${unit}`];
     const listOwn = () =>
       action === 'stop' ? this.processes.list(resource) : this.processes.listMain(resource);
     const processes = await (unit === undefined ? listOwn() : this.units.listProcesses(unit));

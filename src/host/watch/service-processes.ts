@@ -169,6 +169,14 @@ export class ServiceProcesses {
     // Children first: when a parent ends, the kernel can wake its stopped children.
     for (const entry of [...found.values()].reverse()) signalProcess(entry, 'SIGKILL');
     const kill = await waitForKilled([...found.values()]);
-    return spared.length === 0 ? kill : { ...kill, spared: spared.map(describeProcess) };
+    if (spared.length === 0) return kill;
+    // Unlike the holder of a terminal, a supervisor can start the killed programs again.
+    const guest = selectRoots(
+      spared.filter(entry => entry.terminal !== 0 || claimed.has(identify(entry))),
+    ).find(({ terminal }) => terminal === 0);
+    const shared = guest && {
+      problem: `its supervisor also runs ${describeProcess(guest)} for another resource`,
+    };
+    return { ...shared, ...kill, spared: spared.map(describeProcess) };
   }
 }

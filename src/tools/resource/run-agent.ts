@@ -2,6 +2,7 @@
 
 import type { Environment } from '../../client/open.ts';
 import type { AgentReference, FlightRecord } from '../../core/daemons/contract.ts';
+import { trackOperation } from '../../core/daemons/executor/options.ts';
 import { NODE_FOLDER_VARIABLE, NODE_PROCESS_VARIABLE, pathsOf } from '../../core/model/node-paths.ts';
 import type { Spawner } from '../../host/agents/agent-process.ts';
 import type { AgentEvent } from '../../host/agents/agent-runner.ts';
@@ -20,10 +21,18 @@ export interface AgentCall {
   readonly timeout: number;
   /** The program of an OCF agent that is not installed. */
   readonly program?: string;
+  /** A folder for the records of `verify-stop`. The outcome of a start or stop then has the parts of the service. */
+  readonly recordFolder?: string;
 }
 
 export type AgentOutcome =
-  | { readonly kind: 'ended'; readonly status: number; readonly stdout: string; readonly stderr: string }
+  | {
+      readonly kind: 'ended';
+      readonly status: number;
+      readonly stdout: string;
+      readonly stderr: string;
+      readonly parts?: readonly string[];
+    }
   | { readonly kind: 'timed-out'; readonly record?: FlightRecord }
   | { readonly kind: 'not-run'; readonly error: string; readonly signal?: string | undefined };
 
@@ -38,7 +47,18 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
   const root = findProjectFolder();
   const effect = 1;
   const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
+  const stateFolder = environment.HA_RSCTMP ?? pathsOf(folder).agentStateFolder;
+  const { recordFolder } = call;
+  const watch = recordFolder === undefined ? undefined : await import('../../host/watch/service-parts.ts');
   return new Promise(resolve => {
+    const parts =
+      watch &&
+      new watch.ServiceParts({
+        stateFolder,
+        recordFolder,
+        findUnit: agent => agents.findUnit(agent),
+        log: () => undefined,
+      });
     let hasTimedOut = false;
     const post = (event: AgentEvent) => {
       timer.cancel();
@@ -46,16 +66,16 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
       // The signal follows the record.
       setImmediate(resolve, outcome);
     };
-    const agents = new AgentRunner({
+    const agents: InstanceType<typeof AgentRunner> = new AgentRunner({
       folders: defaultAgentFolders(root, environment),
       commandFolder: findCommandFolder(),
-      stateFolder: environment.HA_RSCTMP ?? pathsOf(folder).agentStateFolder,
+      stateFolder,
       secretFolder: findLocalStores(environment)[0].folder,
       // A service that the agent starts belongs to the node.
       environment: folder === undefined ? environment : { ...environment, [NODE_PROCESS_VARIABLE]: folder },
       ...(spawner === undefined ? {} : { spawner }),
       ...(call.program === undefined ? {} : { program: call.program }),
-      post,
+      post: parts === undefined ? post : event => parts.passEvent(event, post),
     });
     const expire = (): void => {
       hasTimedOut = true;
@@ -63,7 +83,8 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
     };
     const timer = new DeadlineTimer(call.timeout, expire, () => agents.isReading);
     const { agent, action, parameters = {}, resource = 'undefined' } = call;
-    agents.spawn({ kind: 'spawn', effect, agent, action, parameters, resource });
+    const spawn = { kind: 'spawn', effect, agent, action, parameters, resource } as const;
+    agents.spawn(spawn, parts && (create => parts.runAgent({ ...spawn, ...trackOperation(action) }, create)));
   });
 }
 
@@ -80,8 +101,8 @@ const TIMED_OUT: AgentOutcome = { kind: 'timed-out' };
 function getOutcome(event: AgentEvent): AgentOutcome {
   if (event.kind === 'recorded') return { kind: 'timed-out', record: event.record };
   if (event.kind === 'spawn-failed') return { kind: 'not-run', error: event.error };
-  const { status, stdout, stderr, signal } = event;
+  const { status, stdout, stderr, signal, parts } = event;
   return status === undefined
     ? { kind: 'not-run', error: `killed by signal ${signal}`, signal }
-    : { kind: 'ended', status, stdout, stderr };
+    : { kind: 'ended', status, stdout, stderr, ...(parts && { parts }) };
 }

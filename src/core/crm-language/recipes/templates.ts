@@ -28,7 +28,7 @@ export const TEMPLATES: Readonly<Record<string, Template>> = {
     category: 'Basic',
     summary: 'an IP address that moves between the nodes',
     parameters: { ...ADDRESS, nic: optional('network interface') },
-    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} \\
+    text: `primitive {id} ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} nic={nic} meta verify-stop=true \\
   op start timeout=20s op stop timeout=20s op monitor interval=10s timeout=20s`,
   },
   gateway: {
@@ -59,7 +59,7 @@ location {resource}-needs-{id} {resource} rule -inf: not_defined {id} or {id} nu
       options: optional('mount options'),
     },
     text: `primitive {id} ocf:heartbeat:Filesystem \\
-  params device={device} directory={directory} fstype={fstype} options={options} \\
+  params device={device} directory={directory} fstype={fstype} options={options} meta verify-stop=true \\
   op start timeout=60s op stop timeout=60s op monitor interval=20s timeout=40s`,
   },
   lvm: {
@@ -90,15 +90,17 @@ clone {id}-clone {id} meta promotable=true promoted-max=1 clone-max=2 notify=tru
     text: `primitive {id}-daemon ocf:heartbeat:nfsserver op start timeout=40s op stop timeout=20s op monitor interval=10s timeout=20s
 primitive {id}-export ocf:heartbeat:exportfs params directory={directory} clientspec={clientspec} fsid={fsid} \\
   op start timeout=40s op stop timeout=120s op monitor interval=10s timeout=20s
-primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
+primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
 group {id} {id}-daemon {id}-export {id}-ip`,
   },
   apache: {
     category: 'Server',
     summary: 'the Apache web server with an address',
     parameters: { configfile: optional('path of httpd.conf'), ...ADDRESS },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
-primitive {id}-server ocf:heartbeat:apache params configfile={configfile} \\
+    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
+primitive {id}-server ocf:heartbeat:apache params configfile={configfile} meta verify-stop=true \\
   op start timeout=40s op stop timeout=60s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
@@ -106,7 +108,8 @@ group {id} {id}-ip {id}-server`,
     category: 'Server',
     summary: 'the web server nginx with an address',
     parameters: { configfile: optional('path of nginx.conf'), ...ADDRESS },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
+    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
 primitive {id}-server ocf:heartbeat:nginx params configfile={configfile} \\
   op start timeout=60s op stop timeout=60s op monitor interval=10s timeout=30s
 group {id} {id}-ip {id}-server`,
@@ -115,16 +118,19 @@ group {id} {id}-ip {id}-server`,
     category: 'Server',
     summary: 'the load balancer HAProxy with an address',
     parameters: ADDRESS,
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
-primitive {id}-server systemd:haproxy op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=20s
+    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
+primitive {id}-server systemd:haproxy meta verify-stop=true \\
+  op start timeout=100s op stop timeout=100s op monitor interval=10s timeout=20s
 group {id} {id}-ip {id}-server`,
   },
   database: {
     category: 'Database',
     summary: 'a MySQL or MariaDB server with an address',
     parameters: { datadir: optional('folder of the data'), config: optional('path of my.cnf'), ...ADDRESS },
-    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
-primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} \\
+    text: `primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
+primitive {id}-server ocf:heartbeat:mysql params datadir={datadir} config={config} meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op monitor interval=20s timeout=30s
 group {id} {id}-ip {id}-server`,
   },
@@ -144,11 +150,12 @@ clone {id} {id}-server meta promotable=true clone-max={count} promoted-max={coun
     category: 'Database',
     summary: 'Redis with one primary, and an address that follows it',
     parameters: ADDRESS,
-    text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true \\
+    text: `primitive {id}-server ocf:heartbeat:redis params wait_last_known_master=true meta verify-stop=true \\
   op start timeout=120s op stop timeout=120s op promote timeout=120s op demote timeout=120s op notify timeout=90s \\
   op monitor interval=10s role=Promoted timeout=60s op monitor interval=11s role=Unpromoted timeout=60s
 clone {id} {id}-server meta promotable=true notify=true
-primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} op monitor interval=10s timeout=20s
+primitive {id}-ip ocf:heartbeat:IPaddr2 params ip={ip} cidr_netmask={cidr_netmask} meta verify-stop=true \\
+  op monitor interval=10s timeout=20s
 colocation {id}-ip-with-primary inf: {id}-ip {id}:Promoted
 order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },

@@ -39,14 +39,19 @@ type Tracking = Pick<
   'startsService' | 'stopsService' | 'listsParts'
 >;
 
+/** With `verify-stop`. */
+export function trackOperation(operation: string): Tracking {
+  if (operation === 'stop') return { stopsService: true, listsParts: true };
+  if (STARTING.has(operation)) return { startsService: true, listsParts: true };
+  return operation === 'monitor' ? { listsParts: true } : {};
+}
+
 export function selectTracking(state: ExecutorState, action: ExecutorAction): Tracking {
   const { operation, agent } = action;
   const { monitorsEarly, killsService, verifiesStop } = getOptions(state, action);
-  const listing: Tracking = verifiesStop ? { listsParts: true } : {};
-  if (operation === 'monitor') return listing;
-  if (operation === 'stop') return killsService || verifiesStop ? { ...listing, stopsService: true } : {};
+  if (verifiesStop) return trackOperation(operation);
+  if (operation === 'stop' && killsService) return { stopsService: true };
   if (!STARTING.has(operation) || agent.standard === 'stonith') return {};
   // The kill of another resource must be able to spare the processes of this one.
-  const isTracked = monitorsEarly || killsService || verifiesStop || hasKills(state.options);
-  return isTracked ? { ...listing, startsService: true } : {};
+  return monitorsEarly || killsService || hasKills(state.options) ? { startsService: true } : {};
 }

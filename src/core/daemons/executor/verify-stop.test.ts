@@ -112,3 +112,17 @@ test('the start of a resource without options is tracked only if another one can
     assert.deepEqual([bench.lastSpawn.startsService, bench.lastSpawn.listsParts], [killsService, undefined]);
   }
 });
+
+test('a probe that misses a started service fails, so that a stop follows', () => {
+  const { bench, exit } = setUp('monitor');
+  const run = (call, operation, status, parts) => {
+    bench.request({ kind: 'execute', action: createAction(call, operation) });
+    exit(status, parts);
+    return bench.takeLog().at(-1);
+  };
+  exit(7, SERVER);
+  assert.deepEqual(bench.takeLog(), ['result 1 monitor 0/7']);
+  run(2, 'start', 0, SERVER);
+  assert.equal(run(3, 'monitor', 7, SERVER), `result 3 monitor 0/1 the agent has overlooked ${SERVER}`);
+  assert.equal(run(4, 'monitor', 7, []), 'result 4 monitor 0/7');
+});

@@ -4,6 +4,7 @@
  * 1. A stop that the agent reports as done is repeated while a part is left. All its runs share one timeout.
  * 2. A failure of the first run counts at once. That of a repetition does not: it may have met the service in a change.
  * 3. The result of an active service without any part has `NO_PARTS_REASON`, from which the health warns.
+ * 4. A probe does not take the place of the stop: it fails if it misses the parts of a service that this node has started.
  */
 import { addDuration, durationBetween, milliseconds } from '../../base/time.ts';
 import { NO_PARTS_REASON } from '../../model/executor-options.ts';
@@ -32,13 +33,8 @@ interface InspectedRun {
 export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun): Outcome | undefined {
   const { outcome, parts, errorOutput } = inspected;
   if (parts === undefined || run.ending !== undefined || outcome.status !== EXECUTION.done) return outcome;
-  if (run.action.operation !== 'stop') {
-    const isHidden = parts.length === 0 && REGULAR_STATUSES.includes(outcome.exitStatus);
-    // A change of the reason is a new result, and a failure must not count twice.
-    return isHidden && isExpected(run.action, outcome)
-      ? { exitReason: NO_PARTS_REASON, ...outcome }
-      : outcome;
-  }
+  if (run.action.operation !== 'stop')
+    return parts.length === 0 ? addNoPartsReason(run, outcome) : judgeProbe(turn, run, outcome, parts);
   const hasSucceeded = outcome.exitStatus === OCF.ok;
   if (hasSucceeded ? parts.length === 0 : run.remains === undefined) return outcome;
   if (!pauseStop(turn, run, parts))
@@ -47,6 +43,34 @@ export function judgeParts(turn: Turn, run: ActionRun, inspected: InspectedRun):
       : outcome;
   if (!hasSucceeded) logActionRun(turn, run, outcome, errorOutput);
   return undefined;
+}
+
+/** In `pacemaker-remoted`, only the parameter shows that a monitor recurs. */
+const isProbe = ({ operation, interval, parameters }: ActionRun['action']): boolean =>
+  operation === 'monitor' && interval === 0 && !Number(parameters.CRM_meta_interval);
+
+function judgeProbe(
+  { state }: Turn,
+  { action }: ActionRun,
+  outcome: Outcome,
+  parts: readonly string[],
+): Outcome {
+  if (
+    !isProbe(action) ||
+    outcome.exitStatus !== OCF.notRunning ||
+    !state.activeResources.has(action.resource)
+  )
+    return outcome;
+  const exitReason = `the agent has overlooked ${formatList(parts, MAX_NAMED_PARTS)}`;
+  return { ...outcome, exitStatus: OCF.unknownError, exitReason };
+}
+
+/** A change of this reason is a new result. So a failure does not get it: it would count twice. */
+export function addNoPartsReason({ action }: ActionRun, outcome: Outcome): Outcome {
+  const isActive = action.operation !== 'stop' && REGULAR_STATUSES.includes(outcome.exitStatus);
+  return isActive && (isProbe(action) || isExpected(action, outcome))
+    ? { ...outcome, exitReason: NO_PARTS_REASON }
+    : outcome;
 }
 
 /** Returns false if the timeout has no room for another run. */

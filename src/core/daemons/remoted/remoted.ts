@@ -261,7 +261,7 @@ function register(
     version: PROTOCOL_VERSION,
     uptimeSeconds: Math.floor((now - (startedAt ?? now)) / 1000),
     ...(startState === undefined ? {} : { startState }),
-    ...(keepsResults ? { keepsResults, supportsOptions: keepsResults } : {}),
+    ...(keepsResults ? { keepsResults, supportsOptions: keepsResults, verifiesStops: keepsResults } : {}),
   };
   reply({ code: CODES.ok, clientId: id, daemon });
   for (const result of turn.state.keptResults) send(turn, link, { ...result, isResent: true });

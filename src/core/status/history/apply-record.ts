@@ -4,6 +4,7 @@ import { readRemoteStates } from '../../cib/remote-states.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { compareRoles, type Role } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
+import { isReloadOfPromoted } from '../../operation-history/format-record.ts';
 import { reportsInterruption } from '../../operation-history/interruption.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import {
@@ -242,7 +243,7 @@ function applyPending(result: EvaluatedResult): void {
     // Without the need for a fencing, it may run elsewhere already. That start must not be repeated.
     if (!node.unclean || resource.flags.needsFencing) resource.flags.startPending = true;
     setActive(resource);
-  } else if (operation === 'promote') {
+  } else if (operation === 'promote' || isReloadOfPromoted(record)) {
     resource.role = 'Promoted';
   } else if ((operation === 'stop' || operation === 'demote') && lacksHolder(result)) {
     // No result will follow. Starts wait for the fencing of a lost cluster node, but a remote node need not be fenced.

@@ -1,4 +1,5 @@
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { isReloadOfPromoted } from '../../operation-history/format-record.ts';
 import { isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
 import {
   type Draft,
@@ -61,7 +62,8 @@ const STATE_OPERATIONS: ReadonlySet<string> = new Set([
 /** Whether a record says something about the resource's state, and is valid. */
 export function isStateRecord(record: OperationRecord): record is StateRecord {
   const { id, operation, executionStatus, exitStatus } = record;
-  if (id === undefined || operation === undefined || !STATE_OPERATIONS.has(operation)) return false;
+  if (id === undefined || operation === undefined) return false;
+  if (!STATE_OPERATIONS.has(operation)) return isReloadOfPromoted(record);
   if (executionStatus < EXECUTION.pending || executionStatus > EXECUTION.noSecrets) return false;
   return executionStatus !== EXECUTION.cancelled && exitStatus >= 0 && exitStatus <= 255;
 }

@@ -1,10 +1,11 @@
 /** The life of a resource, as the cluster can demand it from an agent. Whatever was started is stopped at the end. */
 import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
+import { describeRemains } from '../../../core/daemons/executor/verify-stop.ts';
 import { OCF } from '../../../core/model/operation-status.ts';
 import { attribute } from '../../../core/xml/element.ts';
 import type { Step, Trial } from './trial.ts';
-import type { VerdictList } from './verdicts.ts';
+import type { Verdict, VerdictList } from './verdicts.ts';
 
 /** How long the test waits for a late effect of an action, to name the mistake. */
 const LATE_EFFECT_MS = 3000;
@@ -44,6 +45,7 @@ const STOP = succeeds(
   'stop',
   'stop must exit 0 when the service has ended: after a failed stop, the node is fenced',
 );
+const VERIFIED_STOP: Step = { ...STOP, listsParts: true };
 
 export interface Run {
   readonly trial: Trial;
@@ -60,7 +62,7 @@ export async function runSteps(run: Run): Promise<void> {
   try {
     hasStarted = await testActiveService(run);
   } finally {
-    hasStarted = (await testStop(run)) && hasStarted;
+    hasStarted = (await testStop(run, { hasStarted })) && hasStarted;
   }
   if (hasStarted && !run.signal.aborted) await testRestart(run);
 }
@@ -105,7 +107,11 @@ async function testValidation(run: Run): Promise<boolean> {
 
 /** Returns whether the service has started. */
 async function testActiveService(run: Run): Promise<boolean> {
-  if (!(await check(run, 'start', START)) || !(await checkEffect(run, 'start', RUNNING))) return false;
+  if (
+    !(await check(run, 'start', { ...START, listsParts: true })) ||
+    !(await checkEffect(run, 'start', RUNNING))
+  )
+    return false;
   const isSound = await checkAll(run, {
     'probe while running': probe(
       RUNNING,
@@ -194,15 +200,31 @@ async function waitUntil(condition: () => boolean | Promise<boolean>, timeoutMs:
 }
 
 /** Also runs after an interruption. */
-async function testStop(run: Run): Promise<boolean> {
-  const isStopped = (await check(run, 'stop', STOP)) && (await checkEffect(run, 'stop', STOPPED));
+async function testStop(run: Run, { hasStarted }: { readonly hasStarted: boolean }): Promise<boolean> {
+  const { parts } = run.trial;
+  const isStopped = (await check(run, 'stop', VERIFIED_STOP)) && (await checkEffect(run, 'stop', STOPPED));
   if (!isStopped) return warnOfActiveService(run);
   const again = 'stop must exit 0 if the service is already stopped: after a failed stop, the node is fenced';
   const isRepeatable = await checkAll(run, {
     'stop again': succeeds('stop', again),
     'probe after stop': FIRST_PROBE,
   });
-  return (await checkProcesses(run)) && isRepeatable;
+  const helperEnd = performance.now() + HELPER_MS;
+  const isClean = await checkProcesses(run);
+  if (hasStarted && isRepeatable)
+    run.verdicts.add('verify-stop', await judgeVerifyStop(run, parts, helperEnd));
+  return isClean && isRepeatable;
+}
+
+/** `parts`: those of the running service. Repeats the stop as the executor would. */
+async function judgeVerifyStop({ trial }: Run, parts: readonly string[], end: number): Promise<Verdict> {
+  const stop = () => trial.run(VERIFIED_STOP).then(() => trial.parts.length === 0);
+  if (parts.length + trial.parts.length === 0)
+    return { grade: 'note', text: 'no effect: no process, address or mount of the service was found' };
+  if (trial.parts.length === 0 || (await waitUntil(stop, end - performance.now())))
+    return { grade: 'note', text: `fit: the stop has removed ${parts.join(', ')}` };
+  const remedy = 'do not set verify-stop for this agent: each stop would fail';
+  return { grade: 'note', text: `not fit: ${describeRemains(trial.parts)}`, remedy };
 }
 
 function warnOfActiveService({ verdicts }: Run): false {

@@ -295,3 +295,24 @@ test('the shell names the problem of an agent, and an agent that cannot write a 
   assert.ok(!(await crm('configure', 'primitive', 'c', 'ocf:test:Plain')));
   assert.match(takeErrors(), /ERROR: c: no permission to execute/);
 });
+
+describe('the verdict on verify-stop', { concurrency: true }, () => {
+  const START = 'is_running || { env -i sleep 100 >/dev/null 2>&1 & echo $! >>$HA_RSCTMP/ids; }';
+  const STOP = '! is_running || kill $(tail -n 1 $HA_RSCTMP/ids)';
+
+  test('an agent without processes gains nothing', async context => {
+    assert.match((await createHost(context).run('ocf:test:Agent')).text, /^note +verify-stop +no effect: /m);
+  });
+
+  test('an agent whose stop ends its daemon is fit', async context => {
+    const { run } = createHost(context, prepend('action_stop', STOP, prepend('action_start', START)));
+    assert.match((await run('ocf:test:Agent')).text, /^note +verify-stop +fit: .* process \d+ \(sleep\)/m);
+  });
+
+  test('an agent that leaves a helper is not fit', async context => {
+    const { run, root } = createHost(context, prepend('action_start', START));
+    const { text } = await run('ocf:test:Agent');
+    for (const id of readFileSync(join(root, 'run/ids'), 'utf8').trim().split('\n')) process.kill(Number(id));
+    assert.match(text, /^note +verify-stop +not fit: the stop has left process \d+ \(sleep\)/m);
+  });
+});

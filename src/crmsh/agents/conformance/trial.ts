@@ -36,6 +36,8 @@ export interface Step {
   readonly parameters?: Parameters;
   /** The exit statuses that are right. The first one is the usual one. */
   readonly expected: readonly number[];
+  /** Updates `Trial.parts`, which needs a search of all processes. */
+  readonly listsParts?: true;
   /** For a wrong exit status. */
   readonly remedy: string;
 }
@@ -48,6 +50,8 @@ export interface StepResult extends Verdict {
 export class Trial {
   /** Absent until the agent has printed them. */
   metadata: XmlElement | undefined;
+  /** The processes, addresses and mounts of the service, as `verify-stop` finds them. */
+  parts: readonly string[] = [];
   readonly #subject: Subject;
   readonly #folder = mkdtempSync(join(tmpdir(), 'ra-test-'));
   readonly #environment: Environment;
@@ -122,9 +126,13 @@ export class Trial {
     const action = isService(agent.standard) && step.action === 'monitor' ? 'status' : step.action;
     const call = { ...this.#subject, action, parameters, resource: TEST_RESOURCE, timeout };
     const startedAt = performance.now();
-    const outcome = await runAgent(call, this.#environment);
+    const outcome = await runAgent(
+      step.listsParts ? { ...call, recordFolder: this.#folder } : call,
+      this.#environment,
+    );
     const duration = Math.round(performance.now() - startedAt);
     if (outcome.kind !== 'ended') return judgeMissingExit(outcome, timeout);
+    this.parts = outcome.parts ?? this.parts;
     const { exitStatus, exitReason } = interpretExit(
       { agent, operation: step.action, asker: 'controller' },
       outcome,

@@ -2,7 +2,8 @@
 import type { Session } from '../../shell/session.ts';
 
 export interface Verdict {
-  readonly grade: 'ok' | 'warning' | 'FAILED';
+  /** A note is no step. */
+  readonly grade: 'ok' | 'warning' | 'FAILED' | 'note';
   readonly text: string;
   readonly remedy?: string | undefined;
   /** Output of the agent, or its flight record. */
@@ -22,7 +23,7 @@ export class VerdictList {
 
   /** Returns whether the step has passed. */
   add(step: string, { grade, text, remedy, details = [] }: Verdict): boolean {
-    this.#counts[grade] += 1;
+    if (grade !== 'note') this.#counts[grade] += 1;
     this.#session.writeLine(`${grade.padEnd(GRADE_WIDTH)}${`${step} `.padEnd(STEP_WIDTH)}${text}`);
     const lines = [
       ...details.map(line => `| ${line}`),

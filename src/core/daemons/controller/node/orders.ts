@@ -242,6 +242,7 @@ export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
     executionStatus: EXECUTION.pending,
     exitStatus: OCF.unknown,
     changedAt: changeTimeAfterPeers(turn, action, hostNow(turn.env)),
+    earlierRecords: listRecords(turn.state, action.resource),
     origin: 'record_pending_op',
   });
   addRecords(turn, action.resource, { agent: agentOf(action), records });

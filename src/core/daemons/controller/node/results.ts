@@ -142,6 +142,7 @@ function createOperationResult(turn: Turn, result: ExecutorResult): OperationRes
     queueTime: durationBetween(queuedAt, startedAt),
     ...(result.hintedAt !== undefined && { hintAge: durationBetween(result.hintedAt, endedAt) }),
     ...(reloadRules === undefined ? {} : { reloadRules }),
+    earlierRecords: listRecords(turn.state, action.resource),
     origin: 'do_update_resource',
   };
 }

@@ -30,6 +30,7 @@ import {
   type Run,
   type Turn,
 } from '../state.ts';
+import { addNoPartsReason } from '../verify-stop.ts';
 import { type Connection, changeWork, isRegistered, log, sendCommand } from './connection.ts';
 import type { Call } from './connection-state.ts';
 import { loseConnection } from './link.ts';
@@ -176,8 +177,11 @@ function finishCall(
 ): void {
   setCall(connection, run.effect, undefined);
   changeWork(turn, connection, inner => {
-    if (run.kind === 'action') endRun(inner, run, outcome, errorOutput);
-    else {
+    if (run.kind === 'action') {
+      const isUnverified =
+        getOptions(turn.state, run.action).verifiesStop && !connection.daemon?.verifiesStops;
+      endRun(inner, run, isUnverified ? addNoPartsReason(run, outcome) : outcome, errorOutput);
+    } else {
       // If the agent has printed to standard error, Pacemaker's daemon sends only that.
       const isXml = outcome.exitStatus === OCF.ok && outcome.output?.trimStart().startsWith('<');
       finishMetadataRun(inner, run, isXml ? outcome.output : undefined, outcome.exitReason);

@@ -1,0 +1,28 @@
+/** `verify-stop` protects nothing if the executor cannot find the service. Its last result has that as its reason. */
+import { NO_PARTS_REASON, readExecutorOptions } from '../model/executor-options.ts';
+import { isLastFailure } from '../operation-history/operation-record.ts';
+import { getDisplayId } from '../report/status/resource-properties.ts';
+import type { ClusterStatus, NodeStatus, ResourceStatus } from '../status/cluster-status.ts';
+import { listRecords } from '../status/history/doubts.ts';
+
+function isUnverified(status: ClusterStatus, resource: ResourceStatus, node: NodeStatus): boolean {
+  const records = listRecords(status, resource, node).filter(record => !isLastFailure(record));
+  const last = records.sort((left, right) => left.call - right.call).at(-1);
+  return last?.exitReason === NO_PARTS_REASON && readExecutorOptions(resource.meta).verifiesStop === true;
+}
+
+export const findUnverifiedStops = (status: ClusterStatus) =>
+  status.nodes.flatMap(node =>
+    node.activeResources
+      .filter(resource => node.online && isUnverified(status, resource, node))
+      .map(getDisplayId)
+      .map(id => ({
+        kind: 'unverified-stop' as const,
+        severity: 'note' as const,
+        subject: id,
+        text: `verify-stop finds no process, address or mount of ${id} on ${node.name}`,
+        details:
+          'Its stop counts as the agent reports it. If it was started by hand or before the option was set, restart it. ' +
+          `If its agent uses "su -", name its pid file in a parameter.${node.kind === 'cluster' ? '' : ' A pacemaker-remoted of 0.3.0 needs an upgrade.'}`,
+      })),
+  );

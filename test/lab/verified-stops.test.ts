@@ -1,0 +1,153 @@
+/** Agents that are wrong while the host changes, on a cluster node and on a remote node. The hosts are the judge. */
+import assert from 'node:assert/strict';
+import { testWithRemotes } from './remote-cluster.ts';
+
+const AGENT = '/usr/lib/ocf/resource.d/lab/Careless';
+/** Its monitor and its stop believe a file, as those of `mysql` do. `hidden` escapes as after `su -`. */
+const CARELESS = `#!/bin/bash
+file=/run/$OCF_RESOURCE_INSTANCE.id
+case $1 in
+  meta-data) echo '<resource-agent name="Careless"><version>1.1</version><parameters/><actions/></resource-agent>' ;;
+  start)
+    [[ $OCF_RESOURCE_INSTANCE != hidden* ]] || ulimit -S -x unlimited
+    setsid -f env -i sh -c "echo \\$\\$ >$file; exec sleep 7777" >/dev/null 2>&1
+    until [ -s $file ]; do sleep 0.05; done ;;
+  stop) [ ! -e $file ] || { kill $(cat $file); rm $file; } ;;
+  monitor) [ -e $file ] || exit 7 ;;
+  *) exit 3 ;;
+esac
+`;
+const UNITS = {
+  leaky: '[Service]\nExecStart=/bin/sh -c "sleep 7774 & exec sleep 7773"\nKillMode=process\n',
+  limited: '[Unit]\nStartLimitBurst=2\nStartLimitIntervalSec=1h\n[Service]\nExecStart=/bin/sleep 7772\n',
+};
+const SSHD = '/usr/sbin/sshd -o ListenAddress=127.0.0.1:2222 -o PidFile=/run/door.id';
+const HOSTS = ['node1', 'node2'];
+const LOG = '/var/log/pacemaker/pacemaker.log';
+
+const formatService = (name, host, agent) =>
+  `primitive ${name}-${host} ${agent} op monitor interval=1h timeout=60s op stop timeout=60s interval=0
+location ${name}-${host}-location ${name}-${host} resource-discovery=exclusive inf: ${host}`;
+
+const formatServices = host =>
+  Object.entries({
+    db: 'ocf:lab:Careless',
+    hidden: 'ocf:lab:Careless',
+    address: `ocf:heartbeat:IPaddr2 params ip=10.77.9.10${host.at(-1)}`,
+    leaky: 'systemd:leaky',
+  }).map(([name, agent]) => formatService(name, host, agent));
+
+testWithRemotes('verified stops', { kind: 'ours', members: 1, remotes: 1 }, async (cluster, context) => {
+  const { hosts } = cluster;
+  const until = (host, command) => cluster.waitFor(command, () => hosts.succeeds(host, command));
+  const run = command => hosts.execute('node1', command);
+  await hosts.writeFile(AGENT, CARELESS);
+  for (const [name, text] of Object.entries(UNITS))
+    await hosts.writeFile(`/etc/systemd/system/${name}.service`, text);
+  await hosts.executeOnAll(`chmod +x ${AGENT}; systemctl daemon-reload; ip link add front type veth peer name port
+    ip address add 10.77.9.1/24 dev front; ip link set port up; ip link set front up`);
+  await cluster.configure(`rsc_defaults verify-stop=true
+primitive node2 ocf:pacemaker:remote op monitor interval=30s
+${HOSTS.flatMap(formatServices).join('\n')}`);
+  await cluster.waitForNodes('node2');
+  await cluster.settle();
+
+  await cluster.check(context, 'the health names the services that cannot be found', async () => {
+    const notes = (await run('crm_mon -1 --include=health')).match(
+      /(?<=verify-stop finds no .* of )\S+(?= on)/g,
+    );
+    assert.deepEqual(notes, ['hidden-node1', 'hidden-node2']);
+  });
+
+  for (const host of HOSTS)
+    for (const [name, fault, repair, isLeft] of [
+      [
+        'db',
+        `mv /run/db-${host}.id /run/away`,
+        `cp /run/away /run/db-${host}.id`,
+        'kill -0 $(cat /run/away)',
+      ],
+      ['address', 'ip link set front down', 'ip link set front up', 'ip address | grep 10.77.9.10'],
+      ['leaky', ':', `kill $(pgrep -fx 'sleep 7774')`, `pgrep -fx 'sleep 7774'`],
+    ])
+      await cluster.check(
+        context,
+        `${host}: the stop of ${name} counts only when nothing is left`,
+        async () => {
+          await hosts.execute(host, fault);
+          await run(`crm_resource -r ${name}-${host} --meta -p target-role -v Stopped`);
+          await until(host, `grep 'stop of ${name}-${host} is repeated: the stop has left' ${LOG}`);
+          assert.ok(await hosts.succeeds(host, `${isLeft} && ! grep 'stop of ${name}-${host}: ok' ${LOG}`));
+          await hosts.execute(host, repair);
+          await cluster.settle();
+          assert.deepEqual([await hosts.succeeds(host, isLeft), await cluster.readFailures()], [false, []]);
+        },
+      );
+
+  await cluster.check(
+    context,
+    'only starts by hand use up the start limit, and the reason names it',
+    async () => {
+      const start = 'crm_resource --force-start --class systemd --agent limited 2>&1';
+      const crash =
+        'systemctl kill -s KILL limited; until systemctl -q is-failed limited; do sleep 0.1; done';
+      for (let i = 0; i < 3; i += 1) await run(`${start} && { ${crash}; }`);
+      for (let i = 0; i < 2; i += 1) await run(`systemctl start limited && { ${crash}; }`);
+      assert.match(await run(`${start} || true`), /limited.service has reached the start limit/);
+    },
+  );
+
+  for (const pam of ['yes', 'no'])
+    await cluster.check(context, `the kill of an sshd with UsePAM=${pam} spares its logins`, async () => {
+      const door = CARELESS.replace(/setsid.*/, `${SSHD} -o UsePAM=${pam}`).replace(
+        /^file=.*/m,
+        'file=/run/door.id',
+      );
+      await hosts.writeFile(`${AGENT}-${pam}`, door);
+      await run(`chmod +x ${AGENT}-${pam}; mkdir -p /run/sshd /root/.ssh; rm -f /run/key /run/nologin
+        ssh-keygen -q -t ed25519 -N '' -f /run/key; cat /run/key.pub >>/root/.ssh/authorized_keys`);
+      await cluster.configure(formatService(`door-${pam}`, 'node1', `ocf:lab:Careless-${pam}`));
+      await until('node1', 'test -s /run/door.id');
+      await cluster.settle();
+      await run(
+        `ssh -f -i /run/key -o StrictHostKeyChecking=no -p 2222 127.0.0.1 'exec -a login-${pam} sleep 7771' >/dev/null 2>&1`,
+      );
+      await until('node1', `pgrep -f ^login-${pam}`);
+      assert.match(await run(`crm_resource -r door-${pam}-node1 --force-kill`), /^Killed \d+ \(sshd\)\n$/);
+      await run(`crm resource stop door-${pam}-node1`);
+      await cluster.settle();
+      assert.deepEqual(
+        [await hosts.succeeds('node1', `pgrep -f ^login-${pam}`), await cluster.readFailures()],
+        [true, []],
+      );
+    });
+
+  await cluster.check(context, 'neither an OOM kill nor needrestart ends a unit with services', async () => {
+    for (const [host, unit] of [
+      ['node1', 'pacemaker-execd'],
+      ['node2', 'pacemaker_remote'],
+    ]) {
+      assert.equal(await hosts.execute(host, `systemctl show -P OOMPolicy ${unit}`), 'continue\n');
+      const rules = `do $_ for </etc/needrestart/conf.d/pacemaker*.conf>; %rules = %{$nrconf{override_rc}}`;
+      const query = `perl -e '${rules}; print @rules{grep { "${unit}.service" =~ $_ } keys %rules}'`;
+      assert.equal(await hosts.execute(host, query), '0');
+    }
+  });
+
+  await cluster.check(context, 'the health names a limit that the agents do not get', async () => {
+    await hosts.writeFile('/etc/systemd/system/pacemaker.service.d/db.conf', '[Service]\nLimitNOFILE=3000\n');
+    assert.match(await run('crm cluster health 2>&1 || true'), /do not get LimitNOFILE= from \S+db.conf/);
+  });
+
+  await cluster.check(context, 'a process that stays until the timeout gets its node fenced', async () => {
+    await cluster.configure(
+      formatService('lost', 'node2', 'ocf:lab:Careless').replace('stop timeout=60s', 'stop timeout=5s'),
+    );
+    await until('node2', 'test -s /run/lost-node2.id');
+    await cluster.settle();
+    const events = cluster.watch();
+    await hosts.execute('node2', 'rm /run/lost-node2.id');
+    await run('crm_resource -r lost-node2 --meta -p target-role -v Stopped');
+    await cluster.waitForFencing('node2', events);
+  });
+});
