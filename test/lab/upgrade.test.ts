@@ -1,4 +1,4 @@
-/** Upgrades from the package 0.2.0, which is built from git, to the package of this tree. */
+/** Upgrades from the package 0.3.0, which is built from git, to the package of this tree. */
 import assert from 'node:assert/strict';
 import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
@@ -8,8 +8,8 @@ import { ScriptedServices } from './scripted-services.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 /** The web server runs on node1, `db` on node2. */
-async function startOldCluster(hosts: Hosts) {
-  const oldPackage = sharePackage(hosts, buildReleasedPackage('0.2.0'));
+async function startOldCluster(hosts: Hosts, release = '0.3.0') {
+  const oldPackage = sharePackage(hosts, buildReleasedPackage(release));
   const newPackage = buildPresentPackage(hosts);
   const cluster = new Cluster(hosts);
   await cluster.start(oldPackage);
@@ -106,8 +106,9 @@ for (const count of [3, 2]) {
   );
 }
 
-testOnHosts('an upgrade during a live migration lets it complete', 2, async hosts => {
-  const { services, upgrade } = await startOldCluster(hosts);
+for (const version of ['0.2.0', '0.3.0'])
+testOnHosts(`an upgrade from ${version} during a live migration lets it complete`, 2, async hosts => {
+  const { services, upgrade } = await startOldCluster(hosts, version);
   const hold = `${hosts.sharedFolder}/services/hold-migration`;
   // The migration lasts longer than a reload may.
   await hosts.writeFile(
@@ -122,8 +123,8 @@ testOnHosts('an upgrade during a live migration lets it complete', 2, async host
   const earlierCount = services.readOperations().length;
   await hosts.execute('node1', 'crm_resource -r db --move --node node1');
   await waitUntil('db migrates', async () => services.readOperations().includes('db migrate_to node2'));
-  const release = `until journalctl -u pacemaker | grep -q 'waits for a live migration'; do sleep 1; done
-    sleep 25; rm ${hold}`;
+  const [line, seconds] = version === '0.2.0' ? ['waits for a live migration', 25] : ['Reloaded pacemaker', 5];
+  const release = `until journalctl -u pacemaker | grep -q '${line}'; do sleep 1; done; sleep ${seconds}; rm ${hold}`;
   await Promise.all([upgrade('node2'), hosts.execute('node2', release)]);
   assert.deepEqual(services.readOperations().slice(earlierCount), [
     'db migrate_to node2',
@@ -144,7 +145,7 @@ testOnHosts('the last running node is upgraded: no fencing, and its ticket stays
   await services.waitUntilActive('db', { on: 'node1' });
   await settle(hosts, 'node1');
   const operations = services.readOperations();
-  // From 0.2.0, and then from this release.
+  // From 0.3.0, and then from this release.
   for (let round = 0; round < 2; round += 1) {
     await upgrade('node1');
     assert.equal(await hosts.execute('node1', 'crm_ticket -t site -G granted'), 'true\n');

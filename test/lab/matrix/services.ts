@@ -64,7 +64,7 @@ innodb_buffer_pool_size=512M\ninnodb_log_file_size=400M\ninnodb_use_native_aio=0
   },
   create: 'mariadb-install-db --defaults-file=/etc/shop.cnf --user=mysql --datadir=/srv/mariadb/data',
   fill: `mariadb -e "create database shop; grant all on shop.* to shop identified by 'shop';
-    use shop; create table writes (id bigint);
+    use shop; create table writes (id bigint, text text);
     create table stock (id int primary key, text char(192)) select seq id, '' text from seq_1_to_250000"`,
   dirty: `mariadb shop -e "update stock set text = repeat(md5($$), 6)"`,
   listWrites: 'mariadb -N shop -e "select id from writes"',
@@ -90,7 +90,7 @@ const POSTGRESQL: Service = {
   create: `chown postgres /srv/postgresql; ${AS_POSTGRES}/initdb --no-sync --auth=trust /srv/postgresql/data
     cd /srv/postgresql/data; echo 'host all all all trust' >>pg_hba.conf
     printf "listen_addresses = '*'\\nautovacuum = off\\nmax_wal_size = 500MB\\n" >>postgresql.conf`,
-  fill: `${AS_POSTGRES}/psql -c 'create table writes (id bigint); create table stock (id int primary key)'`,
+  fill: `${AS_POSTGRES}/psql -c 'create table writes (id bigint, text text); create table stock (id int primary key)'`,
   dirty: `${AS_POSTGRES}/psql -c 'truncate stock; insert into stock select generate_series(1, 700000)'`,
   listWrites: `${AS_POSTGRES}/psql -Atc 'select id from writes'`,
   removeCopy: 'pkill -KILL -x postgres',
