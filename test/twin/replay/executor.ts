@@ -92,6 +92,11 @@ export class Executor {
       case 'log':
         host.log(effect.text);
         break;
+      // Only a restarted daemon would read this, and no replay has one.
+      case 'save-active-resource':
+        break;
+      default:
+        throw new Error(`the replay cannot perform the effect ${effect.kind}`);
     }
   }
 

@@ -126,6 +126,12 @@ export class Pacemakerd {
       case 'panic':
         host.reboot();
         break;
+      // Only a restarted daemon would read this, and no replay has one.
+      case 'save-attributes':
+      case 'save-status':
+        break;
+      default:
+        throw new Error(`the replay cannot perform the effect ${effect.kind}`);
     }
   }
 

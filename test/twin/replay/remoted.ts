@@ -83,6 +83,8 @@ export class Remoted {
         for (const link of this.#links) link.closeAtRemote();
         this.#host.endDaemon();
         break;
+      default:
+        throw new Error(`the replay cannot perform the effect ${effect.kind}`);
     }
   }
 
