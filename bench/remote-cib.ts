@@ -1,6 +1,6 @@
 /**
- * Creates the CIB of a cluster with many remote nodes and running resources, which the generator of the conformance
- * folder cannot create. Startup probes are disabled, because the history has each resource on one node only.
+ * Creates the CIB of a cluster with many remote nodes and running resources.
+ * Startup probes are disabled, because the history has each resource on one node only.
  */
 
 import { milliseconds } from '../src/core/base/time.ts';

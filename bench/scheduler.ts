@@ -7,7 +7,7 @@
  *
  * Then it prints how the time grows with the number of resources, as an exponent. A kind with a number has groups or
  * chains of that length: `groups:3000,colocated:3000,ordered:5000`. The kind `remote` has remote nodes. Builds the
- * project first; needs GNU time and the CIB generator of the conformance folder.
+ * project first; needs GNU time.
  *
  *   node bench/scheduler.ts [--sizes 3x10,16x250,16x1000] [--kinds primitives,…,remote] [--states stopped,running]
  *                           [--mode R|S] [--reference /usr/sbin/crm_simulate|none] [--rounds 12] [--timeout 60]
@@ -22,8 +22,9 @@ import { instant } from '../src/core/base/time.ts';
 import { schedule } from '../src/core/scheduler/schedule.ts';
 import { findPath, updateElementAt } from '../src/core/xml/edit.ts';
 import { attribute, withAttribute, type XmlElement } from '../src/core/xml/element.ts';
+import { formatXml } from '../src/core/xml/format.ts';
 import { parseXml } from '../src/core/xml/parse.ts';
-import { CONFORMANCE_FOLDER } from '../src/testing/reference-data.ts';
+import { createLargeCib } from '../src/testing/large-cib.ts';
 import { createRemoteCib } from './remote-cib.ts';
 
 const { values } = parseArgs({
@@ -38,7 +39,6 @@ const { values } = parseArgs({
   },
 });
 const fromRoot = (path: string): string => fileURLToPath(new URL(`../${path}`, import.meta.url));
-const generator = join(CONFORMANCE_FOLDER, 'scale-cib.mjs');
 /** Number of cluster nodes for the kind `remote`. */
 const HOSTS = 16;
 
@@ -110,7 +110,13 @@ function measure(size: string, kind: string, state: string): Row {
   const file = join(folder, 'cib.xml');
   try {
     if (kind === 'remote') writeFileSync(file, createRemoteCib({ hosts: HOSTS, remotes: nodes, resources }));
-    else generateCib(file, { nodes, resources, state, ...parseKind(kind) });
+    else
+      writeFileSync(
+        file,
+        formatXml(createLargeCib({ nodes, resources, isRunning: state === 'running', ...parseKind(kind) }), {
+          pretty: true,
+        }),
+      );
     const reference = values.reference === 'none' ? undefined : measureCommand(values.reference, file);
     const own = measureCommand(fromRoot('bin/crm_simulate'), file);
     const parse = parseXml(readFileSync(file, 'utf8'));
@@ -128,18 +134,9 @@ function measure(size: string, kind: string, state: string): Row {
   }
 }
 
-function parseKind(kind: string): Readonly<Record<string, string>> {
-  const [name = kind, length] = kind.split(':');
-  return { kind: name, ...(length === undefined ? {} : { chain: length, 'group-size': length }) };
-}
-
-function generateCib(file: string, options: Readonly<Record<string, string | number>>): void {
-  const words = Object.entries({ ...options, out: file }).flatMap(([name, value]) => [
-    `--${name}`,
-    String(value),
-  ]);
-  const result = spawnSync(process.execPath, [generator, ...words], { encoding: 'utf8' });
-  if (result.status !== 0) throw new Error(result.stderr);
+function parseKind(text: string): { readonly kind: string; readonly length?: number } {
+  const [kind = text, length] = text.split(':');
+  return { kind, ...(length === undefined ? {} : { length: Number(length) }) };
 }
 
 const formatColumn = (value: number | undefined, digits: number, width = 8): string =>

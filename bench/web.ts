@@ -1,5 +1,5 @@
 /**
- * Measures the budgets of the web page on a generated cluster. Needs Chromium and the CIB generator of the conformance folder.
+ * Measures the budgets of the web page on a generated cluster. Needs Chromium.
  *
  *   node bench/web.ts [NODES RESOURCES]
  */

@@ -1,5 +1,5 @@
 /** The real `pacemaker-web`, on a socket that serves a generated CIB and changes its results. */
-import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,11 +12,9 @@ import { elementAt, updateElementAt } from '../../src/core/xml/edit.ts';
 import { attribute, element, idOf, withAttributes, type XmlElement } from '../../src/core/xml/element.ts';
 import { select, type TreePath } from '../../src/core/xml/select.ts';
 import { ClientListener } from '../../src/host/ipc/client-listener.ts';
-import { readXml } from '../../src/planning/planner.ts';
-import { CONFORMANCE_FOLDER } from '../../src/testing/reference-data.ts';
+import { createLargeCib } from '../../src/testing/large-cib.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
-const GENERATOR = join(CONFORMANCE_FOLDER, 'scale-cib.mjs');
 
 export class LargeCluster {
   cib: XmlElement;
@@ -33,13 +31,8 @@ export class LargeCluster {
   });
   #server: ChildProcess | undefined;
 
-  /** 1,000 resources on 16 nodes are 1,087 with their groups and clones. */
   constructor({ nodes = 16, resources = 1000 } = {}) {
-    const args = [
-      GENERATOR,
-      ...`--nodes ${nodes} --resources ${resources} --kind mixed --state running`.split(' '),
-    ];
-    this.cib = readXml(execFileSync(process.execPath, args, { encoding: 'utf8', maxBuffer: 2 ** 26 }));
+    this.cib = createLargeCib({ nodes, resources, kind: 'mixed', isRunning: true });
     const selection = select(this.cib, "/cib/status/*/lrm/*/*/*[@operation='start']");
     this.#starts = selection.ok ? selection.matches.map(({ path }) => path) : [];
   }

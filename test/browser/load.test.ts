@@ -4,7 +4,6 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { brotliCompressSync } from 'node:zlib';
-import { skipWithoutConformance } from '../../src/testing/reference-data.ts';
 import { createPageFolder, inspect, launchBrowser, openPage, skip } from './browsing.ts';
 import { LargeCluster } from './large-cluster.ts';
 
@@ -12,12 +11,12 @@ const SECONDS = Number(process.env.WEB_SOAK_SECONDS ?? 10);
 const MAX_SCRIPT_BYTES = 150_000;
 const MAX_GROWTH_MIB = 5;
 const options = {
-  skip: skip || skipWithoutConformance,
+  skip,
   timeout: (SECONDS + 600) * 1000,
 };
 
 test(
-  'the page follows 50 changes a second of 1,087 resources, and its memory does not grow',
+  'the page follows 50 changes a second of 1,000 resources, and its memory does not grow',
   options,
   async context => {
     const [folder, cluster] = [await createPageFolder(), new LargeCluster()];

@@ -6,7 +6,12 @@ import { join } from 'node:path';
 const PROJECT = join(import.meta.dirname, '..', '..');
 
 /** The first has only the local bus. A running cluster of 0.2.0 or later can be upgraded. */
-export const RELEASES = { first: 'f0cb519', '0.1.0': '97dc9e3', '0.2.0': '19510635', '0.3.0': '046eacae' } as const;
+export const RELEASES = {
+  first: 'f0cb519',
+  '0.1.0': '97dc9e3',
+  '0.2.0': '19510635',
+  '0.3.0': '046eacae',
+} as const;
 
 /** Returns the folder of the release, with its bundles. It uses the installed dependencies of the project. */
 export function buildRelease(commit: string): string {
@@ -25,7 +30,10 @@ export function buildRelease(commit: string): string {
 }
 
 /** Returns the path of the package. */
-export function buildReleasedPackage(version: '0.1.0' | '0.2.0' | '0.3.0', format: 'deb' | 'rpm' = 'deb'): string {
+export function buildReleasedPackage(
+  version: '0.1.0' | '0.2.0' | '0.3.0',
+  format: 'deb' | 'rpm' = 'deb',
+): string {
   const folder = buildRelease(RELEASES[version]);
   const find = () => globSync(join(folder, `packages/pacemaker-ts?${version}*.${format}`))[0];
   if (find() === undefined)

@@ -107,32 +107,33 @@ for (const count of [3, 2]) {
 }
 
 for (const version of ['0.2.0', '0.3.0'])
-testOnHosts(`an upgrade from ${version} during a live migration lets it complete`, 2, async hosts => {
-  const { services, upgrade } = await startOldCluster(hosts, version);
-  const hold = `${hosts.sharedFolder}/services/hold-migration`;
-  // The migration lasts longer than a reload may.
-  await hosts.writeFile(
-    '/etc/systemd/system/pacemaker.service.d/test.conf',
-    '[Service]\nTimeoutStartSec=20\n',
-  );
-  await hosts.execute(
-    'node1',
-    `touch ${hold}; crm_attribute -t op_defaults -n timeout -v 300s &&
+  testOnHosts(`an upgrade from ${version} during a live migration lets it complete`, 2, async hosts => {
+    const { services, upgrade } = await startOldCluster(hosts, version);
+    const hold = `${hosts.sharedFolder}/services/hold-migration`;
+    // The migration lasts longer than a reload may.
+    await hosts.writeFile(
+      '/etc/systemd/system/pacemaker.service.d/test.conf',
+      '[Service]\nTimeoutStartSec=20\n',
+    );
+    await hosts.execute(
+      'node1',
+      `touch ${hold}; crm_attribute -t op_defaults -n timeout -v 300s &&
      crm_resource -r db --meta -p allow-migrate -v true && crm_resource --wait --timeout 120s`,
-  );
-  const earlierCount = services.readOperations().length;
-  await hosts.execute('node1', 'crm_resource -r db --move --node node1');
-  await waitUntil('db migrates', async () => services.readOperations().includes('db migrate_to node2'));
-  const [line, seconds] = version === '0.2.0' ? ['waits for a live migration', 25] : ['Reloaded pacemaker', 5];
-  const release = `until journalctl -u pacemaker | grep -q '${line}'; do sleep 1; done; sleep ${seconds}; rm ${hold}`;
-  await Promise.all([upgrade('node2'), hosts.execute('node2', release)]);
-  assert.deepEqual(services.readOperations().slice(earlierCount), [
-    'db migrate_to node2',
-    'db migrate_from node1',
-    'db stop node2',
-  ]);
-  assert.deepEqual([services.findHost('db'), hosts.readFencedHosts()], ['node1', []]);
-});
+    );
+    const earlierCount = services.readOperations().length;
+    await hosts.execute('node1', 'crm_resource -r db --move --node node1');
+    await waitUntil('db migrates', async () => services.readOperations().includes('db migrate_to node2'));
+    const [line, seconds] =
+      version === '0.2.0' ? ['waits for a live migration', 25] : ['Reloaded pacemaker', 5];
+    const release = `until journalctl -u pacemaker | grep -q '${line}'; do sleep 1; done; sleep ${seconds}; rm ${hold}`;
+    await Promise.all([upgrade('node2'), hosts.execute('node2', release)]);
+    assert.deepEqual(services.readOperations().slice(earlierCount), [
+      'db migrate_to node2',
+      'db migrate_from node1',
+      'db stop node2',
+    ]);
+    assert.deepEqual([services.findHost('db'), hosts.readFencedHosts()], ['node1', []]);
+  });
 
 testOnHosts('the last running node is upgraded: no fencing, and its ticket stays', 2, async hosts => {
   const { cluster, services, upgrade } = await startOldCluster(hosts);
