@@ -1,4 +1,4 @@
-/** Real services in their everyday life, with all three options of the executor: no alarm, and few early monitors. */
+/** Real services in their everyday life, with all options of the executor: no alarm, and few early monitors. */
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { Cluster } from './cluster.ts';
@@ -19,7 +19,7 @@ exec /usr/lib/ocf/resource.d/heartbeat/${agent} "$@"
 
 const MONITOR = 'op monitor interval=10s timeout=60s op start timeout=120s interval=0';
 const CONFIGURATION = `property stonith-enabled=false load-threshold=10000%
-rsc_defaults early-monitor=true monitor-retries=1 stop-escalation=kill
+rsc_defaults early-monitor=true monitor-retries=1 stop-escalation=kill verify-stop=true
 primitive db ocf:lab:pgsql params pgctl=${POSTGRES}/pg_ctl psql=${POSTGRES}/psql pgdata=/srv/db ${MONITOR}
 primitive web ocf:lab:nginx params configfile=/etc/web.conf ${MONITOR}
 primitive shop systemd:shop ${MONITOR}
@@ -73,7 +73,9 @@ testOnHosts(
     assert.ok(early <= counted / 10);
 
     // The services were watched all the time.
-    await run('kill -9 $(head -qn 1 /srv/db/postmaster.pid /run/web.pid) $(systemctl show -P MainPID shop)');
+    await run(
+      'kill -9 $(head -n 1 /srv/db/postmaster.pid) $(pgrep -x nginx) $(systemctl show -P MainPID shop)',
+    );
     for (const hint of [
       'db: the process .*postgres',
       'web: the process .*nginx',

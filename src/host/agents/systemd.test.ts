@@ -274,3 +274,32 @@ test('a call is repeated after an error of the bus, and after the loss of the co
   await startBus();
   assert.equal(await result, 0);
 });
+
+test('a start clears the count of the start limit, and a refusal by that limit is named', {
+  skip,
+}, async context => {
+  const calls = [];
+  const { unit, run, status } = await startFake(context, (message, bus) => {
+    calls.push(message.member);
+    if (message.member !== 'StartUnit' || unit.state !== 'failed') return false;
+    const sender = ['/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'];
+    const end = Message.newSignal(...sender, 'JobRemoved', 'uoss', [2, '/job/2', 'web.service', 'failed']);
+    bus.send(Object.assign(end, { destination: message.sender }));
+    bus.send(Message.newMethodReturn(message, 'o', ['/job/2']));
+    return true;
+  });
+  assert.deepEqual([await status('start'), calls.at(-1)], [0, 'ResetFailedUnit']);
+  for (const [lastStartMs, reason] of [
+    [1, /reached the start limit/],
+    [Date.now() + 3_600_000, /has failed \(timeout/],
+  ]) {
+    const InactiveExitTimestamp = new Variant('t', BigInt(lastStartMs) * 1000n);
+    const properties = {
+      Result: new Variant('s', 'timeout'),
+      NeedDaemonReload: new Variant('b', false),
+      InactiveExitTimestamp,
+    };
+    Object.assign(unit, { state: 'failed', properties });
+    assert.match((await run('start')).stderr, reason);
+  }
+});

@@ -54,9 +54,12 @@ export function signalProcess(process: ProcessIdentity, signal: 'SIGSTOP' | 'SIG
 }
 
 /** SIGKILL does not end a process that waits for a disk. */
-export async function waitForKilled(killed: readonly ProcessEntry[]): Promise<Kill> {
+export async function waitForKilled(
+  killed: readonly ProcessEntry[],
+  limitMs: number = MAX_END_MS,
+): Promise<Kill> {
   let left = killed.filter(isRunning);
-  for (const end = performance.now() + MAX_END_MS; left.length > 0 && performance.now() < end; ) {
+  for (const end = performance.now() + limitMs; left.length > 0 && performance.now() < end; ) {
     await wait(END_POLL_MS);
     left = left.filter(isRunning);
   }

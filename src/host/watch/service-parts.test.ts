@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { readProcess } from '../../system/process-table.ts';
 import { awaitFile, daemon, ServiceHost, service, until } from '../../testing/service-host.ts';
-import { isRunning, signalProcess } from './process-handle.ts';
+import { isRunning, signalProcess, waitForKilled } from './process-handle.ts';
 
 /** As `su` does. */
 const RESET_LIMITS = 'ulimit -S -x unlimited;';
@@ -68,6 +68,11 @@ test('a process with a reused id gets no signal', async context => {
   const [entry] = await host.find('pid');
   assert.equal(signalProcess({ pid: entry.pid, startTime: '1' }, 'SIGKILL'), false);
   assert.ok(isRunning(entry));
+});
+
+test('a process that does not end is the problem of a kill', async () => {
+  const { problem } = await waitForKilled([readProcess(process.pid)], 20);
+  assert.match(problem, new RegExp(`^${process.pid} .* did not end$`));
 });
 
 test('a daemon after su - and without a pid file has no parts', async context => {
