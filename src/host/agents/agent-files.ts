@@ -12,17 +12,29 @@ import { readHeader } from './script-header.ts';
 
 /** More than the resources of a node. */
 const MAX_WAITING = 10_000;
+/** So long, one check that the disk still answers replaces the five calls of a search. */
+const RECENT_MS = 5000;
+const MAX_RECENT_PROGRAMS = 500;
 const STOP_PATIENCE_MS = 5000;
 
 const programQueue = new BlockingQueue('', { threads: 6, maxWaiting: MAX_WAITING });
 const secretQueue = new BlockingQueue('', { maxWaiting: MAX_WAITING });
+/** When each program was last found and read, by the paths of its agent. */
+const recentPrograms = new Map<string, { readonly path: string; readonly time: number }>();
 const programReads = new SharedReads<ProgramState>();
 
 export const readProgram = <Result>(path: string, read: (path: string) => Promise<Result>): Promise<Result> =>
   programQueue.run(() => read(path), diskOf(dirname(path)));
 
+const checkProgram = (path: string): Promise<ProgramState> =>
+  programReads.read(`check ${path}`, () => readProgram(path, readState));
+
 export const prepareProgram = (path: string): Promise<ProgramState> =>
-  programReads.read(path, () => readProgram(path, loadProgram));
+  programReads.read(`load ${path}`, async () => {
+    const state = await checkProgram(path);
+    if (state === 'executable') await readProgram(path, readHeader);
+    return state;
+  });
 
 /** Calls `resolve` twice: for the paths that it would check, and with their states. */
 export async function findAgent(resolve: (check: ProgramCheck) => ResolvedAgent): Promise<ResolvedAgent> {
@@ -31,16 +43,36 @@ export async function findAgent(resolve: (check: ProgramCheck) => ResolvedAgent)
     paths.push(path);
     return 'missing';
   });
-  for (const path of paths) {
-    const state = await prepareProgram(path);
-    if (state !== 'missing') return resolve(candidate => (candidate === path ? state : 'missing'));
-  }
-  return withoutProgram;
+  const found = await findProgram(paths);
+  return found === undefined
+    ? withoutProgram
+    : resolve(path => (path === found.path ? found.state : 'missing'));
 }
 
-async function loadProgram(path: string): Promise<ProgramState> {
+async function findProgram(
+  paths: readonly string[],
+): Promise<{ readonly path: string; readonly state: ProgramState } | undefined> {
+  const [key, time] = [paths.join(), performance.now()];
+  const recent = recentPrograms.get(key);
+  if (
+    recent !== undefined &&
+    time - recent.time < RECENT_MS &&
+    (await checkProgram(recent.path)) === 'executable'
+  )
+    return { path: recent.path, state: 'executable' };
+  if (recentPrograms.size >= MAX_RECENT_PROGRAMS) recentPrograms.clear();
+  for (const path of paths) {
+    const state = await prepareProgram(path);
+    if (state === 'executable') recentPrograms.set(key, { path, time });
+    if (state !== 'missing') return { path, state };
+  }
+  return undefined;
+}
+
+async function readState(path: string): Promise<ProgramState> {
   try {
     await access(path, constants.X_OK);
+    return 'executable';
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EACCES') return 'missing';
     return access(path).then(
@@ -48,8 +80,6 @@ async function loadProgram(path: string): Promise<ProgramState> {
       () => 'missing',
     );
   }
-  await readHeader(path);
-  return 'executable';
 }
 
 interface SecretRequest {

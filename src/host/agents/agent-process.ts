@@ -2,7 +2,6 @@
 
 import type { ChildProcess } from 'node:child_process';
 import type { EventEmitter } from 'node:events';
-import type { Readable } from 'node:stream';
 import { sendSignal } from '../../system/process-table.ts';
 import { signalGroup } from './process-records.ts';
 
@@ -39,7 +38,12 @@ export interface ExitHandlers {
 }
 
 /** A started process. It emits `exit` and `error` as a child process of Node.js does. */
-export type Child = Pick<ChildProcess, 'pid' | 'stdin' | 'stdout' | 'stderr'> & EventEmitter;
+export type Child = Pick<ChildProcess, 'pid' | 'stdin'> &
+  Readonly<Record<'stdout' | 'stderr', Output | null>> &
+  EventEmitter;
+
+/** It emits `data` and `end` as a stream does. */
+type Output = EventEmitter & { readonly readable: boolean; readonly destroy: () => unknown };
 
 /** Starts processes in the place of Node.js, see `posix-spawn.ts`. */
 export interface Spawner {
@@ -156,13 +160,13 @@ const exitStatusOf = (status: number | null, signal: string | null): Pick<ExitRe
   status === null ? { signal: signal ?? 'unknown' } : { status };
 
 class OutputBuffer {
-  readonly #stream: Readable | null | undefined;
+  readonly #stream: Output | null | undefined;
   readonly #chunks: Buffer[] = [];
   #size = 0;
   #end = Buffer.alloc(0);
   #hasGap = false;
 
-  constructor(stream: Readable | null | undefined, maxBytes = MAX_OUTPUT_BYTES) {
+  constructor(stream: Output | null | undefined, maxBytes = MAX_OUTPUT_BYTES) {
     this.#stream = stream;
     stream?.on('data', (chunk: Buffer) => {
       const part = chunk.subarray(0, maxBytes - END_BYTES - this.#size);
@@ -176,6 +180,7 @@ class OutputBuffer {
   }
 
   text(): string {
+    if (this.#size === 0) return '';
     const end = this.#hasGap ? [Buffer.from(GAP), this.#end.subarray(GAP.length)] : [this.#end];
     return Buffer.concat([...this.#chunks, ...end]).toString('utf8');
   }

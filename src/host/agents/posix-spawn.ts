@@ -14,6 +14,9 @@ import { withInitialFileLimit } from './open-files.ts';
 const SIGNAL_SET_BYTES = 128;
 /** More than `posix_spawnattr_t` and `posix_spawn_file_actions_t` need. */
 const STRUCTURE_BYTES = 512;
+/** An agent with more output than a pipe holds waits so long. */
+const READ_DELAY_MS = 100;
+const [POLLIN, POLLHUP] = [1, 16];
 
 function load() {
   const library = koffi.load('libc.so.6');
@@ -43,6 +46,7 @@ function load() {
       'int posix_spawn(_Out_ int *pid, str path, void *actions, void *attributes, str *words, str *variables)',
     ),
     pipe: library.func('int pipe2(_Out_ int *ends, int flags)'),
+    poll: library.func('int poll(void *descriptors, size_t count, int timeout)'),
     waitpid: library.func('int waitpid(int pid, _Out_ int *status, int options)'),
   };
 }
@@ -54,6 +58,39 @@ interface Pipe {
   readonly stream: number;
   readonly childEnd: number;
   readonly parentEnd: number;
+}
+
+/** Most monitors end soon and print nothing. Their pipes need no stream. */
+class PipeOutput extends EventEmitter {
+  readable = true;
+  readonly #descriptor: number;
+  #stream: Socket | undefined;
+
+  constructor(descriptor: number) {
+    super();
+    this.#descriptor = descriptor;
+  }
+
+  read({ poll }: Library): void {
+    if (!this.readable || this.#stream !== undefined) return;
+    // `struct pollfd`: the result is in the upper half of the second number.
+    const request = Int32Array.of(this.#descriptor, POLLIN);
+    if (poll(request, 1, 0) === 1 && (request[1] ?? 0) >> 16 === POLLHUP) {
+      closeSync(this.#descriptor);
+      this.readable = false;
+      return;
+    }
+    this.#stream = new Socket({ fd: this.#descriptor, readable: true, writable: false })
+      .on('data', data => this.emit('data', data))
+      .once('end', () => {
+        this.readable = false;
+        this.emit('end');
+      });
+  }
+
+  destroy(): void {
+    this.#stream?.destroy();
+  }
 }
 
 export class PosixSpawner {
@@ -85,10 +122,18 @@ export class PosixSpawner {
       for (const { parentEnd } of pipes) closeSync(parentEnd);
       return undefined;
     }
-    const [stdout = null, stderr = null, stdin = null] = pipes.map(
-      ({ stream, parentEnd }) => new Socket({ fd: parentEnd, readable: stream > 0, writable: stream === 0 }),
-    );
+    const [stdout = null, stderr = null] = pipes
+      .slice(0, 2)
+      .map(({ parentEnd }) => new PipeOutput(parentEnd));
+    const stdin =
+      pipes[2] === undefined ? null : new Socket({ fd: pipes[2].parentEnd, readable: false, writable: true });
     const child = Object.assign(new EventEmitter(), { pid, stdin, stdout, stderr });
+    const read = (): void => {
+      clearTimeout(timer);
+      for (const output of [stdout, stderr]) output?.read(library);
+    };
+    const timer = setTimeout(read, READ_DELAY_MS);
+    child.once('exit', read);
     this.#children.set(pid, child);
     return child;
   }
