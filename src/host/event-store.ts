@@ -80,15 +80,15 @@ export class EventStore {
     if (this.#condition === 'refused') return;
     this.#all = all;
     if (this.#unsaved.length < MAX_UNSAVED_EVENTS) this.#unsaved = [...this.#unsaved, ...added];
-    this.#timer ??= setTimeout(() => void this.#flush(), WRITE_DELAY_MS).unref();
+    this.#timer ??= setTimeout(() => void this.flush(), WRITE_DELAY_MS).unref();
   }
 
   /** Before the process ends. Does not wait long for a stalled disk: the peers have the events, too. */
   close(): Promise<void> {
-    return waitAtMost(this.#flush(), CLOSE_PATIENCE_MS);
+    return waitAtMost(this.flush(), CLOSE_PATIENCE_MS);
   }
 
-  #flush(): Promise<void> {
+  flush(): Promise<void> {
     return this.#queue.add(() => this.#write());
   }
 

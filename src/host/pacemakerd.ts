@@ -18,6 +18,7 @@ import * as supervisor from '../core/daemons/supervisor/supervisor.ts';
 import { formatPeerMessage, parsePeerMessage } from '../core/messages/peer-codec.ts';
 import { isRepeatable } from '../core/messages/repeatable.ts';
 import type { NodeName } from '../core/model/names.ts';
+import { waitForDisks } from '../system/blocking-queue.ts';
 import { createClockOffsetMeter, localNow, now } from '../system/clock.ts';
 import { AttributeStore } from './attribute-store.ts';
 import type { Cluster, ClusterLayer } from './cluster-layer.ts';
@@ -231,6 +232,13 @@ export class Pacemakerd {
     this.#isShuttingDown = true;
     if (this.#isSbdOverdue) this.#exit('stopped', 'this node has not joined the cluster');
     else this.#loop.post({ kind: 'shut-down' });
+  }
+
+  /** Precedes a hand-over. A process cannot end while a thread waits for a stalled disk, and the peers would miss its successor. */
+  testDisks(): Promise<void> {
+    this.#options.log.write('info', 'the hand-over begins when the disks have answered');
+    void this.#events.flush();
+    return waitForDisks();
   }
 
   /**

@@ -16,10 +16,9 @@ import { join } from 'node:path';
 import type { Shape } from '../core/base/shape.ts';
 import { checkShape, decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
 import type { Format } from '../core/model/formats.ts';
+import { replaceFileSync, TEMPORARY_SUFFIX } from '../system/replace-file.ts';
 
 const RETRY_MS = 5000;
-/** A resource id can end with `.new`, but has no `+`. */
-const TEMPORARY_SUFFIX = '+new';
 const REFUSED_FOLDER = '+refused';
 
 export interface RecordFolderOptions {
@@ -130,18 +129,17 @@ export class RecordFolder<T extends object> {
       return;
     }
     mkdirSync(this.#options.path, { recursive: true, mode: 0o700 });
-    const temporary = `${file}${TEMPORARY_SUFFIX}`;
     try {
-      writeFileSync(temporary, text, { mode: 0o600 });
-      renameSync(temporary, file);
+      replaceFileSync(file, text, { flush: false });
     } catch (error) {
-      if (!reuseSpace({ file, temporary }, text)) throw error;
+      if (!reuseSpace(file, text)) throw error;
     }
   }
 }
 
 /** On a full file system, the blocks of the old record often suffice for the new one. Otherwise the record is deleted. */
-function reuseSpace({ file, temporary }: Record<'file' | 'temporary', string>, text: string): boolean {
+function reuseSpace(file: string, text: string): boolean {
+  const temporary = `${file}${TEMPORARY_SUFFIX}`;
   try {
     renameSync(file, temporary);
     writeFileSync(temporary, text, { flag: 'r+' });

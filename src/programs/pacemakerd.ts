@@ -7,7 +7,6 @@ import { readNodeConfiguration } from '../host/node-configuration.ts';
 import { Pacemakerd } from '../host/pacemakerd.ts';
 import { startService } from '../host/service/daemon-service.ts';
 import { stopPacemakerd } from '../host/service/stop-pacemakerd.ts';
-import { waitForDisks } from '../system/blocking-queue.ts';
 import { killNodeProcesses } from '../system/node-processes.ts';
 import { createRestartMark, deleteRestartMark } from '../system/restart-mark.ts';
 import { loadSchemaFiles } from '../system/schema/read-grammar.ts';
@@ -104,11 +103,7 @@ async function runPacemakerd(folder: string | undefined): Promise<never> {
     },
   });
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => daemon.shutDown());
-  process.on('SIGHUP', () => {
-    // A process cannot end while a thread waits for a stalled disk, and the peers would miss its successor. The line tests that of the log.
-    log.write('info', 'the hand-over begins when the disks have answered');
-    void waitForDisks().then(() => daemon.handOver());
-  });
+  process.on('SIGHUP', () => void daemon.testDisks().then(() => daemon.handOver()));
   try {
     await daemon.start();
   } catch (error) {

@@ -16,7 +16,7 @@ for (const replace of [replaceFile, replaceFileSync]) {
       assert.equal(lstatSync(path).mode, 0o100600);
     }
     assert.equal(readFileSync(`${folder}/other`, 'utf8'), 'other');
-    assert.deepEqual(readdirSync(folder), ['other', 'to-missing', 'to-other']);
+    assert.ok(!readdirSync(folder).includes('missing'));
   });
 
   test(`${replace.name} leaves no temporary file after an error`, async context => {

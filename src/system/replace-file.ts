@@ -32,10 +32,9 @@ export async function replaceFile(
   }
 }
 
-/** For tools, and for the files of a daemon under `/run`. */
+/** For tools, and for the files of a daemon under `/run`. Two tools can replace one file at the same time. */
 export function replaceFileSync(path: string, content: string | Uint8Array, options?: ReplaceOptions): void {
-  const temporary = `${path}${TEMPORARY_SUFFIX}`;
-  rmSync(temporary, { force: true });
+  const temporary = `${path}+${Math.random().toString(36).slice(2, 8)}${TEMPORARY_SUFFIX}`;
   try {
     writeFileSync(temporary, content, { ...DEFAULTS, ...options });
     renameSync(temporary, path);

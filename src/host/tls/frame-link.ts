@@ -2,6 +2,7 @@
 import type { Socket } from 'node:net';
 import { getSystemErrorMessage } from 'node:util';
 import { encodeFrame, FrameReader, MAX_FRAME_BYTES } from '../../core/messages/remote-frame.ts';
+import { DeadlineTimer } from '../../system/deadline-timer.ts';
 import type { TlsRole } from './credentials.ts';
 import { TlsSession } from './tls-session.ts';
 import { formatAuthenticationAdvice, type TlsSettings } from './tls-settings.ts';
@@ -32,7 +33,7 @@ export class FrameLink {
   readonly #session: TlsSession;
   readonly #reader = new FrameReader();
   #handlers: FrameHandlers | undefined;
-  #timer: NodeJS.Timeout | undefined;
+  #timer: DeadlineTimer | undefined;
   #isEnded = false;
   #isConnected: boolean;
   #hasReceivedFrame = false;
@@ -54,7 +55,9 @@ export class FrameLink {
       this.#receive(Buffer.alloc(0));
     });
     if (role === 'server')
-      this.#timer = setTimeout(() => this.#end('the TLS handshake took too long'), HANDSHAKE_TIMEOUT_MS);
+      this.#timer = new DeadlineTimer(HANDSHAKE_TIMEOUT_MS, () =>
+        this.#end('the TLS handshake took too long'),
+      );
   }
 
   /** Only after `opened`. */
@@ -87,7 +90,7 @@ export class FrameLink {
     const wasEstablished = this.#session.isEstablished;
     const { records, end } = this.#session.receive(bytes);
     if (!wasEstablished && this.#session.isEstablished) {
-      clearTimeout(this.#timer);
+      this.#timer?.cancel();
       this.#handlers?.opened(
         this.#settings.kind === 'certificate' ? this.#session.readPeerExpiry() : undefined,
       );
@@ -110,7 +113,7 @@ export class FrameLink {
   #end(reason: string): void {
     if (this.#isEnded) return;
     this.#isEnded = true;
-    clearTimeout(this.#timer);
+    this.#timer?.cancel();
     this.#session.free();
     if (this.#isConnected && !this.#socket.destroyed) {
       this.#socket.end();
