@@ -89,7 +89,7 @@ export class PacemakerExecd {
           .kill(service)
           .then(kill => this.#loop.post({ kind: 'service-killed', effect, ...kill })),
       'save-active-resource': ({ resource, action }) => this.#activeResources.save(resource, action),
-      'spawn-alert': effect => this.#alerts.spawn(effect),
+      'spawn-alert': effect => void this.#alerts.spawn(effect),
       'kill-group': ({ effect, signal, isTimeout }) => {
         if (isTimeout) this.#agents.signalAfterRecord(effect, signal);
         else this.#agents.signal(effect, signal);
@@ -139,7 +139,7 @@ export class PacemakerExecd {
 
   #spawn(effect: Extract<ExecutorEffect, { readonly kind: 'spawn' }>): void {
     const awaitsRestart = this.#services.awaitsRestart(effect.resource);
-    this.#agents.spawn({ ...effect, awaitsRestart }, create => this.#parts.runAgent(effect, create));
+    void this.#agents.spawn({ ...effect, awaitsRestart }, create => this.#parts.runAgent(effect, create));
   }
 
   /**

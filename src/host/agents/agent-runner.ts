@@ -107,8 +107,8 @@ export class AgentRunner {
     return this.#processRecords?.killLeftovers(reportUnreadable) ?? 0;
   }
 
-  /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */
-  spawn(request: Spawn, around: AroundCreation = create => create()): void {
+  /** Runs an agent, and resolves when it has begun. Later, one event `exited` or `spawn-failed` is posted. */
+  spawn(request: Spawn, around: AroundCreation = create => create()): Promise<unknown> {
     const { effect, action } = request;
     const kill = (signal: 'TERM' | 'KILL'): void => {
       this.#running.delete(effect);
@@ -120,14 +120,16 @@ export class AgentRunner {
       kill(signal);
     };
     this.#running.set(effect, { kill, killAfterRecord });
-    void this.#prepare(request)
-      .catch(
-        ({ message }: Error) =>
-          () =>
-            this.#postFailure(request, { reason: 'failed', error: message }),
-      )
-      // A killed action must not begin when the disk answers again.
-      .then(begin => this.#running.delete(effect) && around(begin));
+    return (
+      this.#prepare(request)
+        .catch(
+          ({ message }: Error) =>
+            () =>
+              this.#postFailure(request, { reason: 'failed', error: message }),
+        )
+        // A killed action must not begin when the disk answers again.
+        .then(begin => this.#running.delete(effect) && around(begin))
+    );
   }
 
   /** Reads the files of an action. Returns the function that begins it. */

@@ -28,8 +28,8 @@ export class AlertRunner {
     this.#post = post;
   }
 
-  /** Runs an agent. Later (never during this call), one event `exited` or `spawn-failed` is posted. */
-  spawn(alert: AlertEffect): void {
+  /** Runs an agent, and resolves when it has begun. Later, one event `exited` or `spawn-failed` is posted. */
+  spawn(alert: AlertEffect): Promise<unknown> {
     const { effect, path } = alert;
     const kill = (signal: 'TERM' | 'KILL'): void => {
       this.#running.delete(effect);
@@ -39,7 +39,7 @@ export class AlertRunner {
     };
     this.#running.set(effect, { kill, hasEnded: false });
     const begin = (): unknown => this.#running.has(effect) && this.#start(alert);
-    void prepareProgram(path).then(begin, begin);
+    return prepareProgram(path).then(begin, begin);
   }
 
   /** Whether an agent has exited, and its event is not posted yet. */

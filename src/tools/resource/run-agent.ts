@@ -84,7 +84,10 @@ export async function runAgent(call: AgentCall, toolEnvironment: Environment): P
     const timer = new DeadlineTimer(call.timeout, expire, () => agents.isReading);
     const { agent, action, parameters = {}, resource = 'undefined' } = call;
     const spawn = { kind: 'spawn', effect, agent, action, parameters, resource } as const;
-    agents.spawn(spawn, parts && (create => parts.runAgent({ ...spawn, ...trackOperation(action) }, create)));
+    void agents.spawn(
+      spawn,
+      parts && (create => parts.runAgent({ ...spawn, ...trackOperation(action) }, create)),
+    );
   });
 }
 

@@ -14,6 +14,9 @@ import { runStandIn } from './stand-in.ts';
 
 const OCF_ROOT = '/usr/lib/ocf';
 
+/** The runners look for programs in threads. One search at a time keeps the order of the agents. */
+let lastSpawn: Promise<unknown> = Promise.resolve();
+
 export class Executor {
   readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
   readonly #host: Host;
@@ -100,18 +103,25 @@ export class Executor {
     }
   }
 
-  /** A runner passes the program to its spawner at once, or it reports later that there is none. */
-  #spawn(effect: number, callRunner: () => void): void {
+  #spawn(effect: number, callRunner: () => Promise<unknown>): void {
+    this.#running.add(effect);
+    const spawn = lastSpawn.then(() => this.#runProgram(effect, callRunner));
+    lastSpawn = spawn.catch(() => undefined);
+    void this.#host.world.time.track(spawn);
+  }
+
+  /** A runner passes the program to its spawner, or it reports in the next turn that there is none. */
+  async #runProgram(effect: number, callRunner: () => Promise<unknown>): Promise<void> {
     const host = this.#host;
     this.#program = undefined;
-    callRunner();
+    await callRunner();
     const program = this.#program as Program | undefined;
     if (program === undefined) {
-      void host.world.time.track(new Promise(resolve => setImmediate(resolve)));
-      return;
+      this.#running.delete(effect);
+      return new Promise(resolve => setImmediate(resolve));
     }
+    if (!this.#running.has(effect)) return;
     const environment = { ...program.environment, ...('OCF_ROOT' in program.environment && { OCF_ROOT }) };
-    this.#running.add(effect);
     runStandIn({
       host,
       program: host.world.alterProgram({ ...program, environment }),
