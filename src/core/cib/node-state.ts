@@ -40,3 +40,6 @@ export const MANUAL_ORIGIN = 'manual_confirmation';
 /** Whether an administrator has confirmed that the node is off, and the node has not been seen since. */
 export const isConfirmedManually = (nodeState: XmlElement | undefined): boolean =>
   nodeState !== undefined && attribute(nodeState, 'crm-debug-origin') === MANUAL_ORIGIN;
+
+/** A field of the DC's `node_state`: the actions of its last transition, if none of them could begin. */
+export const STALLED_ACTIONS = 'stalled_actions';

@@ -25,6 +25,7 @@ export interface SimulatedResult {
  */
 export function recordResult(history: XmlElement, result: SimulatedResult): XmlElement {
   let { children } = history;
+  if (result.operation === 'stop') children = children.filter(child => !isAnnouncedArrival(child));
   for (const record of recordElements(result, readOperationRecords(history))) {
     const id = attribute(record, 'id');
     const position = children.findIndex(child => attribute(child, 'id') === id);
@@ -34,6 +35,11 @@ export function recordResult(history: XmlElement, result: SimulatedResult): XmlE
   }
   return withChildren(history, children);
 }
+
+/** The target of a migration deletes this record after a stop: see `controller/migration/target.ts`. */
+const isAnnouncedArrival = (record: XmlElement): boolean =>
+  attribute(record, 'operation') === 'migrate_from' &&
+  attribute(record, 'crm-debug-origin') === 'record_pending_op';
 
 /** Attributes that the new record does not have stay, as in Pacemaker. */
 const merge = (earlier: XmlElement, record: XmlElement): XmlElement => ({

@@ -7,7 +7,14 @@ import { parseTransitionMagic } from './transition-key.ts';
  * one operation is pending, times and transitions decide.
  */
 export function compareCalls(left: OperationRecord, right: OperationRecord): number {
-  const isSameNode = left.node?.toLowerCase() === right.node?.toLowerCase();
+  return compareRecords(left, right, left.node?.toLowerCase() === right.node?.toLowerCase());
+}
+
+/** For records of two histories. Those of a remote node name its holder, but their calls are numbered apart. */
+export const compareAcrossNodes = (left: OperationRecord, right: OperationRecord): number =>
+  compareRecords(left, right, false);
+
+function compareRecords(left: OperationRecord, right: OperationRecord, isSameNode: boolean): number {
   if (isSameNode && left.id === right.id) return 0;
   const [leftCall, rightCall] = [left.call, right.call];
   if (leftCall === -1 && rightCall === -1) return 0;

@@ -30,6 +30,8 @@ export interface SimulationInput {
   readonly lastStep: 'status' | 'schedule' | 'execute';
   /** Whether private parameters have been removed from the CIB, as in a cluster report. */
   readonly sanitized: boolean;
+  /** Replaces the value that follows from the CIB. */
+  readonly hasOwnStatus?: boolean;
 }
 
 export interface SimulationRun {
@@ -48,7 +50,7 @@ export interface SimulationRun {
 export function runSimulation(input: SimulationInput): SimulationRun {
   const { cib: originalCib, currentTime, lastStep, failures, sanitized, timeZone = UTC } = input;
   const { now, isRecordedTime } = getEffectiveTime(originalCib, input);
-  const settings = { now, timeZone, sanitized };
+  const settings = { now, timeZone, sanitized, hasOwnStatus: input.hasOwnStatus };
   // Without injections, the status before the transition is the one that the scheduler reads.
   const injects = hasInjections(input.injections);
   const originalStatus =

@@ -99,20 +99,24 @@ test('the failure of a lost connection expires only after its recovery', () => {
   assert.equal(isCleared(record('r', 'stop', { call: 3 })), true);
 });
 
-test('a monitor on a remote node is cancelled before the connection moves', () => {
-  const { edges } = plan({
-    resource: REMOTE_NODE,
-    onA: { vm: absent('vm').vm, r: record('r', 'start') },
-    onRemote: {
-      vm:
-        record('vm', 'start') + record('vm', 'monitor', { call: 2, interval: 5000, key: 'vm_monitor_5000' }),
-    },
-    constraints: '<rsc_location id="n" rsc="r" node="b" score="INFINITY"/>',
-  });
-  assert.deepEqual(
-    edges.filter(edge => edge.includes('Cancel')),
-    ['Cancel vm_monitor_5000 r > r_stop_0 a'],
-  );
+test('a monitor on a remote node is cancelled before a restart of the connection, and beside a handover', () => {
+  const listOrderings = resource => {
+    const { edges, keys } = plan({
+      resource,
+      onA: { vm: absent('vm').vm, r: record('r', 'start') },
+      onRemote: {
+        vm:
+          record('vm', 'start') +
+          record('vm', 'monitor', { call: 2, interval: 5000, key: 'vm_monitor_5000' }),
+      },
+      constraints: '<rsc_location id="n" rsc="r" node="b" score="INFINITY"/>',
+    });
+    assert.ok(keys.includes('vm_monitor_5000') && keys.includes('r_stop_0'), keys.join());
+    return edges.filter(edge => edge.includes('Cancel'));
+  };
+  const unmigratable = `<primitive id="r" ${REMOTE}>${meta('u', 'allow-migrate', false)}</primitive>`;
+  assert.deepEqual(listOrderings(unmigratable), ['Cancel vm_monitor_5000 r > r_stop_0 a']);
+  assert.deepEqual(listOrderings(REMOTE_NODE), []);
 });
 
 test('after a new connection, the monitor of a service waits for its probe', () => {

@@ -7,7 +7,7 @@ import { clearFailures, handleConfigurationChanges, handleDeferredChecks } from 
 import { scheduleFencingAndShutdowns } from './actions/fencing-and-shutdowns.ts';
 import { applyFindings } from './actions/findings.ts';
 import { scheduleProbes } from './actions/probes.ts';
-import { orderRemoteActions } from './actions/remote.ts';
+import { findLostGuests, orderRemoteActions } from './actions/remote.ts';
 import { assignAll } from './assign/assign-all.ts';
 import { applyHealth, applyNodeCriteria } from './constraints/node-criteria.ts';
 import { unpackConstraints } from './constraints/unpack.ts';
@@ -95,7 +95,10 @@ export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule 
   scheduleFencingAndShutdowns(cluster);
   applyOrderings(cluster);
   for (const resource of cluster.resources) correctRoles(resource);
-  return new Schedule(cluster, selectActions(cluster), transition);
+  const actions = selectActions(cluster);
+  const lostGuests = findLostGuests(cluster, actions);
+  if (lostGuests.length === 0) return new Schedule(cluster, actions, transition);
+  return schedule({ ...input, transition, lostGuests: [...(input.lostGuests ?? []), ...lostGuests] });
 }
 
 function scheduleResourceActions(cluster: Cluster): void {

@@ -16,6 +16,10 @@ export interface ClusterStatusInput {
   readonly timeZone?: TimeZone;
   /** Private parameters were removed from the CIB, as `crm_report` does. */
   readonly sanitized?: boolean;
+  /** Replaces the value that follows from the CIB. */
+  readonly hasOwnStatus?: boolean | undefined;
+  /** Guests without a holder that the scheduler cannot connect again. They are fenced. */
+  readonly lostGuests?: readonly string[];
   /** `nodeHistories` of an earlier CIB. Histories that have not changed since are not read again. */
   readonly previousHistories?: ClusterStatus['nodeHistories'] | undefined;
 }
@@ -30,6 +34,8 @@ export interface ClusterStatus {
   readonly timeZone: TimeZone;
   readonly options: ClusterOptions;
   readonly quorate: boolean;
+  /** The daemons of this project have written the status. For one of Pacemaker, the decisions stay those of Pacemaker. */
+  readonly hasOwnStatus: boolean;
   readonly dc?: NodeStatus | undefined;
   /** All nodes, also guest and remote nodes, sorted by name (`node2` before `node10`). */
   readonly nodes: readonly NodeStatus[];
@@ -146,7 +152,9 @@ export interface NodeStatus {
   readonly remoteMaintenance: boolean;
   readonly remoteReset: boolean;
   /** The cluster node that gives the orders for a remote node. Pacemaker does not record it. */
-  readonly holder: string | undefined;
+  readonly holder: NodeStatus | undefined;
+  /** `expected_up`, for `getConnectionState`. */
+  readonly isConnectionExpected: boolean;
   readonly isHistoryRead: boolean;
   readonly attributes: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, string>;
@@ -208,6 +216,10 @@ export interface ResourceStatus {
   readonly partialMigration?: { readonly source: NodeStatus; readonly target: NodeStatus } | undefined;
   /** Sources of migrations that did not complete. The resource may still be active there. */
   readonly danglingMigrations: readonly NodeStatus[];
+  /** A `migrate_to` has no success, and its source is not stopped yet: the resource can still arrive on the target. */
+  readonly openMigration?: { readonly source: NodeStatus; readonly target: NodeStatus } | undefined;
+  /** The holder of this connection has run `migrate_to`, and that node expects its `migrate_from`. */
+  readonly nextHolder?: NodeStatus | undefined;
   readonly flags: ResourceFlags;
   readonly priority: number;
   readonly stickiness: number;

@@ -58,7 +58,8 @@ export class NodeDraft implements NodeStatus {
   remoteFenced = false;
   remoteMaintenance = false;
   remoteReset = false;
-  holder: string | undefined = undefined;
+  holder: NodeDraft | undefined = undefined;
+  isConnectionExpected = false;
   isHistoryRead = false;
   readonly attributes: Map<string, string>;
   readonly utilization = new Map<string, string>();
@@ -140,6 +141,8 @@ export class ResourceDraft implements ResourceStatus {
   pendingNode: NodeDraft | undefined = undefined;
   partialMigration: { source: NodeDraft; target: NodeDraft } | undefined = undefined;
   readonly danglingMigrations: NodeDraft[] = [];
+  openMigration: { source: NodeDraft; target: NodeDraft } | undefined = undefined;
+  nextHolder: NodeDraft | undefined = undefined;
   readonly flags: Flags;
   readonly priority: number;
   readonly stickiness: number;
@@ -199,6 +202,8 @@ export class Draft implements ClusterStatus {
   readonly timeZone: TimeZone;
   readonly sanitized: boolean;
   readonly quorate: boolean;
+  readonly hasOwnStatus: boolean;
+  readonly lostGuests: readonly string[];
   readonly rules: RuleReader;
   readonly options: Mutable<ClusterOptions>;
   readonly resourceDefaults: XmlElement | undefined;
@@ -239,6 +244,8 @@ export class Draft implements ClusterStatus {
     this.timeZone = timeZone;
     this.sanitized = sanitized;
     this.quorate = isTrue(attribute(cib, 'have-quorum'));
+    this.hasOwnStatus = input.hasOwnStatus ?? hasIncarnations(cib);
+    this.lostGuests = input.lostGuests ?? [];
     const onNextChange = (at: Instant): void => addRecheckTime(this, Math.floor(at / 1000));
     this.rules = { now, zoneOffset: timeZone(now), ids: idIndexOf(cib), onNextChange };
     this.options = readSchedulerOptions(this.rules, cib, sectionOf(cib, 'crm_config'), this.quorate);
@@ -247,6 +254,11 @@ export class Draft implements ClusterStatus {
     this.resourceSection = sectionOf(cib, 'resources');
   }
 }
+
+/** Pacemaker does not write this field. */
+const hasIncarnations = (cib: XmlElement): boolean =>
+  sectionOf(cib, 'status')?.children.some(nodeState => attribute(nodeState, 'incarnation') !== undefined) ===
+  true;
 
 /** Finds a resource by its id, or by the id that its history has. */
 export const findResource = (draft: Draft, id: string): ResourceDraft | undefined =>

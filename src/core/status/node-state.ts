@@ -3,6 +3,7 @@ import { readRemoteState } from '../cib/remote-states.ts';
 import { isTrue, parseBoolean } from '../model/boolean.ts';
 import { attribute, type XmlElement } from '../xml/element.ts';
 import type { NodeStatus } from './cluster-status.ts';
+import { getConnectionState } from './connection-state.ts';
 import { addRecheckTime, type Draft, getEpochSeconds, type NodeDraft } from './draft.ts';
 import { fenceNode, isGuestNode } from './fencing.ts';
 import { excludeNode, readNodeAttributes } from './nodes.ts';
@@ -28,14 +29,17 @@ function getPeerTime(state: XmlElement): number {
 export const isShutdownRequested = ({ attributes }: Pick<NodeStatus, 'attributes'>): boolean =>
   (attributes.get('shutdown') ?? '0') !== '0';
 
-/** Reads the `node_state` of a cluster node. For a remote node it reads only whether the node has been fenced. */
+/** Reads the `node_state` of a cluster node. For a remote node it reads only the fields of its connection. */
 export function readNodeState(draft: Draft, nodeState: XmlElement): void {
   const id = attribute(nodeState, 'id');
   if (id === undefined) return;
   const node = draft.nodeById.get(id) ?? draft.nodeByName.get(attribute(nodeState, 'uname') ?? '');
   if (node === undefined) return;
   if (node.kind !== 'cluster') {
-    node.remoteFenced = (parseInteger(attribute(nodeState, 'node_fenced')) ?? 0) > 0;
+    const { isFenced, isExpectedUp, holder } = readRemoteState(nodeState);
+    node.remoteFenced = isFenced;
+    node.isConnectionExpected = isExpectedUp;
+    node.holder = holder && draft.nodeByName.get(holder);
     return;
   }
   node.nodeState = nodeState;
@@ -138,7 +142,7 @@ function isFencingRequested(node: NodeDraft): boolean {
 }
 
 /** Sets the state of a remote or guest node, which follows from that of its connection. */
-export function updateRemoteNode(node: NodeDraft): void {
+export function updateRemoteNode(draft: Draft, node: NodeDraft): void {
   const { connection } = node;
   if (connection === undefined) {
     node.online = false;
@@ -155,6 +159,8 @@ export function updateRemoteNode(node: NodeDraft): void {
     node.remoteReset = true;
   } else if (connection.flags.failed) {
     node.online = false;
+  } else if (awaitsReconnection(draft, node)) {
+    node.online = true;
   } else if (connection.role === 'Stopped' || launcher?.role === 'Stopped') {
     // A clean stop has ended the services first, so no fencing is needed.
     node.online = false;
@@ -166,10 +172,26 @@ export function updateRemoteNode(node: NodeDraft): void {
   }
 }
 
+/** A guest whose connection has ended with the holder's executor. Nothing has failed, so its machine continues. */
+export function awaitsReconnection({ failures, lostGuests }: Draft, node: NodeDraft): boolean {
+  const { connection, name } = node;
+  const hosts = connection?.launcher?.activeOn ?? [];
+  if (hosts.length === 0 || connection?.role !== 'Stopped' || !connection.flags.managed) return false;
+  return (
+    getConnectionState(node) === 'unheld' &&
+    !lostGuests.includes(name) &&
+    hosts.every(
+      host =>
+        host.online &&
+        !host.unclean &&
+        !failures.some(failure => failure.resource === name && failure.node === host),
+    )
+  );
+}
+
 /** Reads the `node_state` of a remote or guest node. */
 export function readRemoteNodeState(draft: Draft, node: NodeDraft, nodeState: XmlElement): void {
   node.nodeState = nodeState;
-  node.holder = readRemoteState(nodeState).holder;
   node.remoteMaintenance = (parseInteger(attribute(nodeState, 'node_in_maintenance')) ?? 0) > 0;
   if (!node.remoteReset) {
     node.unclean = false;
@@ -185,7 +207,7 @@ export function readRemoteNodeState(draft: Draft, node: NodeDraft, nodeState: Xm
   if (discovery !== undefined && !isTrue(discovery) && (isGuestNode(node) || draft.options.fencingEnabled)) {
     node.probesAllowed = false;
   }
-  if (hasLostConnection(draft, node, nodeState)) {
+  if (hasLostConnection(draft, node)) {
     node.seen = false;
     fenceNode(
       draft,
@@ -196,28 +218,22 @@ export function readRemoteNodeState(draft: Draft, node: NodeDraft, nodeState: Xm
 }
 
 /** The history of such a node can lack active resources: it is deleted before they are probed. */
-function hasLostConnection(
-  draft: Draft,
-  { kind, online, maintenance, connection }: NodeDraft,
-  nodeState: XmlElement,
-): boolean {
+function hasLostConnection(draft: Draft, node: NodeDraft): boolean {
+  const { kind, online, maintenance, connection } = node;
   if (kind !== 'remote' || online || maintenance || !draft.options.fencingEnabled) return false;
-  const { isExpectedUp, holder } = readRemoteState(nodeState);
-  return isExpectedUp && holder === undefined && connection?.flags.failed === false;
+  return (
+    getConnectionState(node) === 'unheld' && node.holder === undefined && connection?.flags.failed === false
+  );
 }
-
-/** Only this project writes the field. For a status that Pacemaker has written, the decisions stay those of Pacemaker. */
-export const hasOwnStatus = ({ nodeState }: Pick<NodeStatus, 'nodeState'>): boolean =>
-  nodeState !== undefined && attribute(nodeState, 'incarnation') !== undefined;
 
 /**
  * For the scheduler a remote node is online as soon as the start of its connection is pending, so that its services are
  * ordered after that start. But the host may be off.
  */
 export function isShownOnline({ online, connection, holder }: NodeStatus): boolean {
-  const host = connection?.flags.startPending === true ? connection.pendingNode : undefined;
-  return online && (host === undefined || holder !== undefined || !hasOwnStatus(host));
+  const host = connection?.flags.startPending === true ? connection.pendingNode?.nodeState : undefined;
+  // Only a host with this field records itself as the holder.
+  return (
+    online && (host === undefined || holder !== undefined || attribute(host, 'incarnation') === undefined)
+  );
 }
-
-export const isExpectedRemote = ({ kind, nodeState }: Pick<NodeStatus, 'kind' | 'nodeState'>): boolean =>
-  kind !== 'cluster' && nodeState !== undefined && readRemoteState(nodeState).isExpectedUp;

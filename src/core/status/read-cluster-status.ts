@@ -13,10 +13,12 @@ import { attribute, child, type XmlElement } from '../xml/element.ts';
 import type { ClusterStatus, ClusterStatusInput } from './cluster-status.ts';
 import { createGuestConnection } from './configuration/connection-element.ts';
 import { readResources } from './configuration/resources.ts';
+import { getConnectionState } from './connection-state.ts';
 import { Draft, type NodeDraft } from './draft.ts';
 import { addStop, isGuestNode } from './fencing.ts';
+import { addActiveNode } from './history/active-nodes.ts';
 import { applyNodeHistory } from './history/apply-history.ts';
-import { readNodeState, readRemoteNodeState, updateRemoteNode } from './node-state.ts';
+import { awaitsReconnection, readNodeState, readRemoteNodeState, updateRemoteNode } from './node-state.ts';
 import { createNode, readNodes } from './nodes.ts';
 import { readTickets } from './tickets.ts';
 
@@ -27,6 +29,7 @@ export function readClusterStatus(input: ClusterStatusInput): ClusterStatus {
   const resources = sectionOf(cib, 'resources');
   readNodes(draft, sectionOf(cib, 'nodes'));
   readResources(draft, resources, createRemoteNodes(draft, resources));
+  if (draft.hasOwnStatus) allowGuestHandovers(draft);
   readTags(draft, sectionOf(cib, 'tags'));
   readStatus(draft, sectionOf(cib, 'status'), input.previousHistories);
   return draft;
@@ -51,6 +54,14 @@ function createRemoteNodes(draft: Draft, section: XmlElement | undefined): reado
 
 function createRemoteNode(draft: Draft, id: string | undefined): void {
   if (id !== undefined && !draft.nodeByName.has(id)) createNode(draft, { id, name: id, type: 'remote' });
+}
+
+/** The default of `remote-allow-migrate`. Between a stop and a start of its connection, a guest would count as lost. */
+function allowGuestHandovers({ nodes }: Draft): void {
+  for (const { connection } of nodes) {
+    if (connection?.launcher?.flags.migratable === true && connection.meta.get('allow-migrate') === undefined)
+      connection.flags.migratable = true;
+  }
 }
 
 function readTags(draft: Draft, section: XmlElement | undefined): void {
@@ -80,8 +91,13 @@ function readStatus(
   }
   // With shutdown locks, the history of a remote node is applied at once. It needs that of its holder first.
   if (draft.options.shutdownLock) nodeStates.sort((left, right) => rankByHolder(left) - rankByHolder(right));
-  while (applyHistories(draft, nodeStates, { includeUnknown: false }));
-  applyHistories(draft, nodeStates, { includeUnknown: draft.options.fencingEnabled });
+  const isKnown = (node: NodeDraft): boolean => isStateKnown(draft, node);
+  while (applyHistories(draft, nodeStates, isKnown) || addUnrecordedConnections(draft));
+  applyHistories(
+    draft,
+    nodeStates,
+    node => draft.options.fencingEnabled || isKnown(node) || awaitsReconnection(draft, node),
+  );
   for (const container of draft.containersToStop) {
     const node = container.activeOn[0];
     if (node !== undefined) addStop(draft, container, node);
@@ -89,8 +105,22 @@ function readStatus(
   for (const node of draft.nodes) {
     if (node.kind === 'cluster') continue;
     if (node.shutdown && node.connection !== undefined) node.connection.nextRole = 'Stopped';
-    if (!node.isHistoryRead) updateRemoteNode(node);
+    if (!node.isHistoryRead) updateRemoteNode(draft, node);
   }
+}
+
+/** A cleanup deletes the records of a connection, but its holder keeps it. Returns whether there were any. */
+function addUnrecordedConnections(draft: Draft): boolean {
+  let hasAdded = false;
+  for (const node of draft.nodes) {
+    const { connection, holder } = node;
+    if (connection === undefined || holder === undefined || getConnectionState(node) !== 'held') continue;
+    if (node.isHistoryRead || connection.activeOn.length > 0 || connection.knownOn.has(holder)) continue;
+    connection.role = 'Started';
+    addActiveNode(draft, connection, holder, { failed: false });
+    hasAdded = true;
+  }
+  return hasAdded;
 }
 
 const rankByHolder = (nodeState: XmlElement): number =>
@@ -123,13 +153,13 @@ function addNodeHistory(
 }
 
 /**
- * Applies the histories of the nodes whose state is known. The state of a remote or guest node follows from the
+ * Applies the histories of the selected nodes. The state of a remote or guest node follows from the
  * histories of other nodes, so this is repeated as long as it returns true: it has applied at least one history.
  */
 function applyHistories(
   draft: Draft,
   nodeStates: readonly XmlElement[],
-  { includeUnknown }: { readonly includeUnknown: boolean },
+  isSelected: (node: NodeDraft) => boolean,
 ): boolean {
   let hasApplied = false;
   for (const nodeState of nodeStates) {
@@ -137,9 +167,9 @@ function applyHistories(
     const name = attribute(nodeState, 'uname');
     if (id === undefined || name === undefined) continue;
     const node = draft.nodeById.get(id) ?? draft.nodeByName.get(name);
-    if (node === undefined || node.isHistoryRead || (!includeUnknown && !isStateKnown(draft, node))) continue;
+    if (node === undefined || node.isHistoryRead || !isSelected(node)) continue;
     if (node.kind !== 'cluster') {
-      updateRemoteNode(node);
+      updateRemoteNode(draft, node);
       readRemoteNodeState(draft, node, nodeState);
     }
     node.isHistoryRead = true;

@@ -9,6 +9,7 @@
  *
  * The times in the record are not checked. They come from several clocks, and the record marks those that are not exact.
  */
+
 import { INTERRUPTION_REASON } from '../../core/daemons/controller/remote/takeover.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
@@ -17,6 +18,7 @@ import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
+import { LOST_MIGRATION_REASON } from '../../core/operation-history/migration.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
@@ -175,6 +177,7 @@ export class HistoryChecker extends Checker {
 
   /** The next holder records an operation on a remote node that has no result as a failed probe. */
   #isInterruption({ node, operation, exitReason }: EventOfKind<'result'>): boolean {
+    if (operation === 'migrate_to') return exitReason === LOST_MIGRATION_REASON;
     return (
       operation === 'probe' &&
       exitReason === INTERRUPTION_REASON &&

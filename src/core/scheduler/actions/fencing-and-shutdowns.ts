@@ -1,5 +1,4 @@
 import { isTrue } from '../../model/boolean.ts';
-import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { findActions, findNewestAction } from '../model/action-index.ts';
 import { is, isRecurring, requireAction, setFlag } from '../model/action-state.ts';
@@ -59,7 +58,7 @@ function orderStarts(resource: Resource, fencing: Action): void {
  */
 function continuesBesideGuest({ flags, cluster }: Resource, start: Action, target: Node): boolean {
   const isHarmless = is(start, ACTION.optional) || flags.remoteConnection || flags.fenceDevice;
-  return isHarmless && isGuestNode(target) && cluster.status.nodes.some(hasOwnStatus);
+  return isHarmless && isGuestNode(target) && cluster.status.hasOwnStatus;
 }
 
 function orderStops(resource: Resource, fencing: Action): void {
@@ -164,7 +163,7 @@ function scheduleShutdown(cluster: Cluster, node: Node): Action {
  */
 function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   const launcher = node.connection?.launcher;
-  const stops = launcher === undefined ? [] : listFencingStops(launcher, node);
+  const stops = launcher === undefined ? [] : listFencingStops(launcher);
   const isRestart = launcher !== undefined && findNewestAction(launcher, 'start') !== undefined;
   const fencing = ensureFencing(cluster, node, {
     action: isRestart ? 'reboot' : 'off',
@@ -181,12 +180,7 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
   if (stops.length === 0 && node.connection !== undefined)
     relate(findNewestAction(node.connection, 'stop'), fencing, ORDER.ordered, 'connection-last');
   // Only the probes prove that the host resource has ended without a stop, and that it has not migrated before its stop.
-  // A guest can lack a node_state, so the other nodes show who has written the status.
-  const needsProbes =
-    stops.length === 0
-      ? cluster.status.nodes.some(hasOwnStatus)
-      : hasOwnStatus(node.status) && isTrue(launcher?.meta.get('allow-migrate'));
-  if (needsProbes) {
+  if (cluster.status.hasOwnStatus && (stops.length === 0 || isTrue(launcher?.meta.get('allow-migrate')))) {
     for (const action of launcher?.actions ?? []) {
       if (action.task === 'monitor' && !isRecurring(action) && action.node?.status.kind === 'cluster')
         relate(action, fencing, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'probe-before-change');
@@ -196,10 +190,9 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
 }
 
 /** After an incomplete migration, the host resource can be active on either node. Pacemaker waits for one stop only. */
-function listFencingStops(launcher: Resource, guest: Node): readonly Action[] {
+function listFencingStops(launcher: Resource): readonly Action[] {
   const newest = findNewestAction(launcher, 'stop');
   if (newest === undefined) return [];
-  if (!hasOwnStatus(guest.status)) return [newest];
   return launcher.actions.filter(
     action => action === newest || (action.task === 'stop' && action.node !== undefined),
   );

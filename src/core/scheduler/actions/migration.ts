@@ -1,9 +1,10 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
+import { getConnectionState } from '../../status/connection-state.ts';
 import type { Action } from '../model/action.ts';
 import { setFlag } from '../model/action-state.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
 import { orderTasks } from '../model/ordering.ts';
+import { relate } from '../model/relation.ts';
 import type { Resource } from '../model/resource.ts';
 import { ensureStart, ensureStop, ensureTask } from './resource-actions.ts';
 
@@ -11,13 +12,15 @@ export function canMigrate(resource: Resource, current: Node | undefined): boole
   const { flags, assignedNode } = resource;
   if (!flags.migratable || !flags.managed || flags.failed || flags.startPending) return false;
   if (current === undefined || current.unclean || assignedNode === undefined) return false;
+  if (resource.status.openMigration !== undefined) return false;
   return !assignedNode.unclean && !isEndingGuest(assignedNode);
 }
 
 /** `migrate_from` precedes the stop of the guest's machine, which would end the service that has just arrived. */
 function isEndingGuest(node: Node): boolean {
   const machine = node.connection?.launcher;
-  if (machine === undefined || machine.activeOn.length === 0 || !hasOwnStatus(node.status)) return false;
+  if (machine === undefined || machine.activeOn.length === 0 || getConnectionState(node.status) === 'down')
+    return false;
   const stays = machine.flags.migratable || machine.activeOn.some(host => host === machine.assignedNode);
   return !stays || machine.flags.failed || node.remoteReset;
 }
@@ -29,7 +32,7 @@ function isEndingGuest(node: Node): boolean {
 export function scheduleMigration(resource: Resource, current: Node): void {
   const target = resource.assignedNode;
   if (target === undefined) return;
-  const isPartial = resource.partialMigration !== undefined;
+  const isPartial = resource.partialMigration !== undefined || resource.status.nextHolder === target.status;
   const start = ensureStart(resource, target, 'optional');
   const stop = ensureStop(resource, current, 'optional');
   const migrateTo = isPartial ? undefined : ensureTask(resource, 'migrate_to', current, 'optional');
@@ -61,6 +64,18 @@ export function scheduleMigration(resource: Resource, current: Node): void {
     if (!resource.flags.remoteConnection) migrateTo.meta.set('record-pending', 'true');
   }
   setMigrationNodes(migrateFrom, current, target);
+}
+
+/** The resource can arrive on the target until the source is stopped or fenced. An earlier stop there would prove nothing. */
+export function orderStopsOfOpenMigration(resource: Resource): void {
+  const { cluster, status, flags } = resource;
+  if (status.openMigration === undefined || !cluster.status.hasOwnStatus || !flags.managed) return;
+  const { source, target } = status.openMigration;
+  const [first, second] = [source, target].map(({ id }) => {
+    const node = cluster.nodeById.get(id);
+    return node && ensureStop(resource, node, 'migration-failed');
+  });
+  relate(first, second, ORDER.ordered | ORDER.unrunnableFirstBlocks, 'migration-steps');
 }
 
 function setMigrationNodes(action: Action, source: Node, target: Node): void {

@@ -1,6 +1,6 @@
 import { OCF } from '../../model/operation-status.ts';
 import { compareRoles } from '../../model/role.ts';
-import { isExpectedRemote } from '../../status/node-state.ts';
+import { mayRunServices } from '../../status/connection-state.ts';
 import type { Action } from '../model/action.ts';
 import { findActions } from '../model/action-index.ts';
 import { is, requireAction, setExpectedStatus } from '../model/action-state.ts';
@@ -96,7 +96,8 @@ function scheduleProbe(resource: Resource, node: Node): void {
   addOrdering(cluster, probe, { resource: started, task: 'start' }, flags, 'probe-before-change');
   for (const reload of findActions(started, 'reload-agent'))
     addOrdering(cluster, probe, reload, ORDER.ordered, 'probe-before-change');
-  if (isExpectedRemote(node.status) && !node.status.online) requireProbe(probe, resource, started);
+  if (mayRunServices(cluster.status, node.status) && !node.status.online)
+    requireProbe(probe, resource, started);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { OCF } from '../../model/operation-status.ts';
 import { parseRole, type Role } from '../../model/role.ts';
 import type { ConfiguredOperation } from '../../status/cluster-status.ts';
-import { isExpectedRemote } from '../../status/node-state.ts';
+import { getConnectionState } from '../../status/connection-state.ts';
 import { attribute } from '../../xml/element.ts';
 import type { Action } from '../model/action.ts';
 import {
@@ -12,6 +12,7 @@ import {
 } from '../model/action-index.ts';
 import { blockAction, is, setExpectedStatus, setFlag } from '../model/action-state.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
+import { hasHolder } from '../model/handover.ts';
 import type { Node } from '../model/node.ts';
 import { addOrdering } from '../model/ordering.ts';
 import { relate } from '../model/relation.ts';
@@ -108,7 +109,12 @@ function scheduleForActiveRole(resource: Resource, start: Action, recurring: Rec
   if (resource.nextRole === 'Promoted') setExpectedStatus(action, OCF.runningPromoted);
   if (node === undefined || resource.flags.managed) orderAfterStart(resource, action);
   // After a new connection, the service may be gone. With `on-fail=ignore`, a failed monitor would hide the probe's result.
-  if (node !== undefined && isExpectedRemote(node.status) && is(start, ACTION.optional))
+  // And the failed monitor of a connection that the probe has closed would have its node fenced.
+  if (
+    node !== undefined &&
+    (getConnectionState(node.status) !== 'down' || hasHolder(resource)) &&
+    is(start, ACTION.optional)
+  )
     for (const probe of findActionsOnNode(resource, 'monitor', node))
       addOrdering(resource.cluster, probe, action, ORDER.ordered, 'probe-before-change');
 }

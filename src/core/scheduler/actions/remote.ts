@@ -1,18 +1,19 @@
-import { hasOwnStatus, isExpectedRemote } from '../../status/node-state.ts';
+import { getConnectionState } from '../../status/connection-state.ts';
 import type { Action } from '../model/action.ts';
 import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
+import { hasHolder } from '../model/handover.ts';
 import type { Node } from '../model/node.ts';
 import { addOrdering } from '../model/ordering.ts';
 import type { Resource } from '../model/resource.ts';
 import { findCurrentNode } from '../model/tree.ts';
 import { fenceNode } from './fencing.ts';
 
-/** State of a remote connection. `resting`: its host has failed or the connection is migrating. */
-type ConnectionState = 'unknown' | 'alive' | 'resting' | 'failed' | 'stopped';
+/** What the transition does with a connection. `resting`: its host has failed or the connection is migrating. */
+type Outlook = 'unknown' | 'alive' | 'resting' | 'failed' | 'stopped';
 
-function getConnectionState(node: Node, connection: Resource): ConnectionState {
+function getOutlook(node: Node, connection: Resource): Outlook {
   const host = findCurrentNode(connection);
   if (connection.nextRole === 'Stopped' || connection.assignedNode === undefined) {
     if (host?.unclean === true) return 'failed';
@@ -26,7 +27,7 @@ function getConnectionState(node: Node, connection: Resource): ConnectionState {
   }
   if (host === undefined) return 'unknown';
   // Without a holder no action runs, whatever the history of the connection shows.
-  const hasEnded = isExpectedRemote(node.status) && node.status.holder === undefined;
+  const hasEnded = getConnectionState(node.status) === 'unheld';
   if (host.unclean || !host.online || hasEnded) return 'resting';
   return connection.activeOn.length > 1 && connection.partialMigration !== undefined ? 'resting' : 'alive';
 }
@@ -34,7 +35,7 @@ function getConnectionState(node: Node, connection: Resource): ConnectionState {
 export const isFailedRemote = (node: Node): boolean =>
   node.status.kind === 'remote' &&
   node.connection !== undefined &&
-  getConnectionState(node, node.connection) === 'failed';
+  getOutlook(node, node.connection) === 'failed';
 
 /** Orders the actions on remote and guest nodes after the start and before the stop of the remote connection. */
 export function orderRemoteActions(cluster: Cluster): void {
@@ -70,8 +71,7 @@ function orderStopsAfterConnection(resource: Resource, node: Node, connection: R
 
 /** The source refuses a migration to a node without a holder. That would abort each transition before the connection starts. */
 function orderMigrationAfterConnection(resource: Resource, connection: Resource): void {
-  if (connection.activeOn.some(host => host.online) || !resource.cluster.status.nodes.some(hasOwnStatus))
-    return;
+  if (connection.activeOn.some(host => host.online) || !resource.cluster.status.hasOwnStatus) return;
   const first = { resource: connection, task: 'start' };
   addOrdering(resource.cluster, first, { resource, task: 'migrate_to' }, ORDER.ordered, 'connection-first');
 }
@@ -101,14 +101,15 @@ const getOrderedTask = (action: Action): string =>
   action.task === 'migrate_to' || action.task === 'migrate_from' ? 'stop' : action.task;
 
 function orderOnRemote(action: Action, node: Node, connection: Resource): void {
-  const state = getConnectionState(node, connection);
+  const state = getOutlook(node, connection);
   switch (getOrderedTask(action)) {
     case 'start':
     case 'promote':
       orderAfterStart(connection, action, state === 'failed' ? ORDER.firstImpliesThen : 0);
       break;
     case 'stop':
-      if (state === 'alive' && isBlockedStop(action, node)) break;
+      // A blocked resource would keep the connection from moving, and the other services of the node would stop.
+      if (state === 'alive' && hasHolder(connection) && action.resource?.flags.blocked === true) break;
       if (state === 'alive') orderBeforeStop(action, connection, ORDER.thenImpliesFirst);
       else if (state === 'failed') {
         fenceNode(connection.cluster, node, {
@@ -126,17 +127,13 @@ function orderOnRemote(action: Action, node: Node, connection: Resource): void {
   }
 }
 
-/** A connection that moves must not wait for it: the other services of the node would stop, and could not start again. */
-const isBlockedStop = ({ resource }: Action, node: Node): boolean =>
-  resource?.flags.blocked === true && !resource.flags.managed && hasOwnStatus(node.status);
-
 function orderOther(
   action: Action,
   node: Node,
-  { connection, state }: { readonly connection: Resource; readonly state: ConnectionState },
+  { connection, state }: { readonly connection: Resource; readonly state: Outlook },
 ): void {
   // The present holder cancels a monitor. After the start of a moving connection, that would be too late for the demotion.
-  if (action.task === 'cancel' && state === 'alive' && hasOwnStatus(node.status)) {
+  if (action.task === 'cancel' && state === 'alive' && hasHolder(connection)) {
     orderBeforeStop(action, connection, ORDER.ordered);
     return;
   }
@@ -164,7 +161,7 @@ export function findProbingHolder(action: Action): Node | undefined {
   if (action.task !== 'monitor' || isRecurring(action) || status?.kind !== 'remote') return undefined;
   if (connection === undefined || connection.flags.failed || connection.partialMigration !== undefined)
     return undefined;
-  return connection.activeOn.find(host => host.name === status.holder && host.online && !host.unclean);
+  return connection.activeOn.find(host => host.status === status.holder && host.online && !host.unclean);
 }
 
 /** Tasks that Pacemaker defines. Recurring operations with other names have no ordering on guest nodes. */
@@ -180,6 +177,26 @@ const STANDARD_TASKS: ReadonlySet<string> = new Set([
   'stonith',
 ]);
 
+const isReconnecting = ({ status }: Node): boolean =>
+  status.kind === 'guest' &&
+  status.online &&
+  getConnectionState(status) === 'unheld' &&
+  status.connection?.activeOn.length === 0;
+
+/** The guests that have counted as online, although these actions do not connect them while their machines continue. */
+export function findLostGuests({ nodes }: Cluster, actions: readonly Action[]): readonly string[] {
+  const isLost = ({ connection }: Node): boolean =>
+    !actions.some(({ resource, task }) => resource === connection && task === 'start') ||
+    actions.some(
+      action =>
+        action.resource === connection?.launcher &&
+        action.task === 'stop' &&
+        !is(action, ACTION.migratable) &&
+        !is(action, ACTION.migrationAbort),
+    );
+  return nodes.filter(node => isReconnecting(node) && isLost(node)).map(({ name }) => name);
+}
+
 function orderOnGuest(
   action: Action,
   node: Node,
@@ -194,7 +211,8 @@ function orderOnGuest(
       break;
     case 'stop':
     case 'demote':
-      if (!launcher.flags.failed) orderBeforeStop(action, connection, 0);
+      if (isReconnecting(node)) orderAfterStart(connection, action, 0);
+      else if (!launcher.flags.failed) orderBeforeStop(action, connection, 0);
       break;
     default:
       if (!isRecurring(action)) orderAfterStart(connection, action, 0);

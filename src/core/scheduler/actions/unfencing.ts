@@ -1,4 +1,3 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { ORDER } from '../model/flags.ts';
 import type { Node } from '../model/node.ts';
@@ -30,7 +29,7 @@ export function triggerUnfencing(
   const cluster = device?.cluster ?? node?.cluster;
   if (cluster?.status.options.unfencing !== true) return;
   // A node that has not joined can keep no record of its unfencing, and may be a fenced one that has not rebooted.
-  const mustJoin = (node: Node): boolean => node.status.pending && cluster.status.nodes.some(hasOwnStatus);
+  const mustJoin = (node: Node): boolean => node.status.pending && cluster.status.hasOwnStatus;
   const isUp = (node: Node): boolean => node.online && !node.unclean && !node.shutdown && !mustJoin(node);
   if (node !== undefined && isUp(node)) {
     ensureFencing(cluster, node, { action: 'on', optional: false, reason });

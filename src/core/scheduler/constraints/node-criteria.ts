@@ -1,7 +1,7 @@
 import { isTrue } from '../../model/boolean.ts';
 import { MINUS_INFINITY, parseScore } from '../../model/score.ts';
+import { getConnectionState } from '../../status/connection-state.ts';
 import { getFailCount, hasFailures } from '../../status/history/fail-counts.ts';
-import { isExpectedRemote } from '../../status/node-state.ts';
 import { addNodeScore, banCandidate, sumScores } from '../assign/node-scores.ts';
 import { findActionsOnNode } from '../model/action-index.ts';
 import type { Cluster } from '../model/cluster.ts';
@@ -69,7 +69,9 @@ export function applyNodeCriteria(cluster: Cluster): void {
 function banNewRemoteNodes({ nodes, resources }: Cluster): void {
   const isActiveOn = (resource: Resource, node: Node): boolean =>
     resource.activeOn.includes(node) || resource.children.some(child => isActiveOn(child, node));
-  for (const node of nodes.filter(({ status }) => status.kind === 'remote' && isExpectedRemote(status)))
+  for (const node of nodes.filter(
+    ({ status }) => status.kind === 'remote' && getConnectionState(status) !== 'down',
+  ))
     for (const resource of resources)
       if (!isActiveOn(resource, node)) addNodeScore(resource, node, MINUS_INFINITY, 'frozen-partition');
 }

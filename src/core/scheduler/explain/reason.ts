@@ -124,6 +124,7 @@ export interface Facts {
   'not-opted-in': OfResourceOnNode;
   'exclusive-discovery': ScorePart & { readonly constraint: string };
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };
+  'partial-migration': ScorePart;
   'no-capacity': ScorePart & {
     /** `free` is what the plan leaves. Without `needed`, the resource alone would fit. */
     readonly amounts: readonly {

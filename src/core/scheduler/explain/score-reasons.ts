@@ -161,8 +161,9 @@ function ruleReasons(place: Place, rule: ScoreRule, part: ScorePart): readonly R
       const undo = setOption('placement-strategy', 'default');
       return [{ kind: 'no-capacity', ...part, amounts: listAmounts(place), undo: [undo] }];
     }
+    case 'partial-migration':
     case 'promotion-score':
-      return [{ kind: 'promotion-score', ...part }];
+      return [{ kind: rule, ...part }];
     case 'all-instances-placed':
       return [{ kind: 'all-instances-placed', ...part, clone: getTopResource(resource).id }];
     case 'node-full':

@@ -1,4 +1,3 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Synapse, TransitionGraph } from '../../transition/graph.ts';
 import { ensurePseudoAction } from '../actions/cluster-actions.ts';
 import type { Action } from '../model/action.ts';
@@ -27,7 +26,7 @@ export function selectActions(cluster: Cluster): readonly Action[] {
     setFlag(ensurePseudoAction(cluster, 'maintenance_nodes'), ACTION.alwaysInGraph);
   }
   for (let i = cluster.actions.length - 1; i >= 0; i -= 1) graph.add(cluster.actions[i] as Action);
-  if (!cluster.status.nodes.some(hasOwnStatus)) return graph.actions;
+  if (!cluster.status.hasOwnStatus) return graph.actions;
   addLateInputs(graph.actions);
   const completion = waitForProbes(cluster, graph.actions);
   return completion === undefined ? graph.actions : [...graph.actions, completion];

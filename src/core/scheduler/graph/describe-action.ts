@@ -3,9 +3,10 @@ import type { ActionKind, GraphAction, GraphInput, GraphResource } from '../../t
 import { findProbingHolder } from '../actions/remote.ts';
 import type { Action } from '../model/action.ts';
 import { formatActionKey, formatNotifyKey } from '../model/action-index.ts';
-import { is } from '../model/action-state.ts';
+import { is, isRecurring } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION } from '../model/flags.ts';
+import { isHandedOver } from '../model/handover.ts';
 import { isGuestNode, type Node } from '../model/node.ts';
 import { resolveParameters } from '../model/parameters.ts';
 import type { Resource } from '../model/resource.ts';
@@ -33,6 +34,7 @@ function findRouterNode(action: Action): Node | undefined {
   const nextHost = connection.assignedNode;
   if (currentHost === undefined || nextHost === undefined || currentHost === nextHost)
     return currentHost ?? nextHost;
+  if (isHandedOver(connection) && !isRecurring(action)) return currentHost;
   const task = action.task === 'notify' ? (action.meta.get('notify_operation') ?? '') : action.task;
   const isPartialMigration = connection.launcher === undefined && connection.partialMigration !== undefined;
   return TASKS_BEFORE_MOVE.has(task) && !isPartialMigration ? currentHost : nextHost;

@@ -27,6 +27,8 @@ export type ScoreRule =
   | 'frozen-partition'
   /** The target role is Stopped. */
   | 'target-role'
+  /** A live migration to another node has begun. */
+  | 'partial-migration'
   | 'no-capacity'
   | 'promotion-score'
   | 'all-instances-placed'

@@ -4,6 +4,7 @@ import { findActions } from '../model/action-index.ts';
 import { blockAction, is } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
+import { isOrderedAgainstHandover } from '../model/handover.ts';
 import type { Node } from '../model/node.ts';
 import type { Ordering } from '../model/ordering.ts';
 import type { OrderOrigin } from '../model/origins.ts';
@@ -100,6 +101,7 @@ function disableInvalidInputs(cluster: Cluster): void {
 function isInvalidInput(action: Action, input: Relation): boolean {
   const { resource } = action;
   if (resource === undefined) return false;
+  if (isOrderedAgainstHandover(input)) return true;
   if (!has(input.flags, ORDER.guestAllowed) && input.first.resource !== undefined) {
     if (hostsGuest(resource, input.first.node)) return true;
   }

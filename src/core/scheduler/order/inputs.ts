@@ -1,4 +1,3 @@
-import { hasOwnStatus } from '../../status/node-state.ts';
 import type { Action } from '../model/action.ts';
 import { is } from '../model/action-state.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
@@ -28,7 +27,7 @@ function isLastSignOfFailure({ resource, node, outputs }: Action): boolean {
     other.node === node &&
     !is(other, ACTION.optional) &&
     !is(other, ACTION.runnable);
-  return node.online && hasOwnStatus(node.status) && resource.actions.some(isBlockedStop);
+  return node.online && resource.cluster.status.hasOwnStatus && resource.actions.some(isBlockedStop);
 }
 
 const GRAPH_ONLY_FLAGS = ORDER.thenImpliesFirstGraphed | ORDER.firstImpliesThenGraphed | ORDER.ordered;

@@ -2,6 +2,7 @@ import { compareRoles } from '../../model/role.ts';
 import type { Action } from '../model/action.ts';
 import { blockAction, clearFlag, is, requireAction, setReason } from '../model/action-state.ts';
 import { ACTION, has, ORDER } from '../model/flags.ts';
+import { hasHolder } from '../model/handover.ts';
 import type { OrderingUpdate } from '../model/methods.ts';
 import type { ActionCause, OrderOrigin } from '../model/origins.ts';
 import { getHighestRole } from '../model/tree.ts';
@@ -77,6 +78,8 @@ function clearFlagBecauseOf(action: Action, flag: number, cause: Action, origin:
 
 function applyThenImpliesFirst(first: Action, second: Action, flags: number, origin: OrderOrigin): void {
   if (is(second, ACTION.optional)) return;
+  // The stop on the source of a completed handover, or of a guest that has arrived, ends nothing.
+  if (is(second, ACTION.migrationAbort) && (hasHolder(first.resource) || hasHolder(second.resource))) return;
   if (!has(flags, ACTION.optional)) clearFlagBecauseOf(first, ACTION.optional, second, origin);
   if (has(flags, ACTION.migratable) && !is(second, ACTION.migratable)) {
     clearFlagBecauseOf(first, ACTION.migratable, second, origin);

@@ -1,7 +1,7 @@
 import { compareRoles, type Role } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import { ensureFencing } from '../actions/fencing.ts';
-import { canMigrate, scheduleMigration } from '../actions/migration.ts';
+import { canMigrate, orderStopsOfOpenMigration, scheduleMigration } from '../actions/migration.ts';
 import { createProbe } from '../actions/probes.ts';
 import { createRecurringActions } from '../actions/recurring.ts';
 import {
@@ -122,6 +122,7 @@ function assignToBestNode(resource: Resource, requested: Node | undefined, stopI
   const largest = banInsufficientCapacity(resource);
   const preferred = requested ?? largest;
   if (resource.isAssigned) return;
+  keepMigrationTarget(resource);
   const best = findBestCandidate(resource, findCurrentNode(resource));
   let chosen =
     preferred === undefined || best === undefined ? undefined : resource.allowedNodes.get(preferred);
@@ -130,6 +131,18 @@ function assignToBestNode(resource: Resource, requested: Node | undefined, stopI
   }
   if (chosen === undefined && best !== undefined) chosen = preferCurrentNode(resource, best);
   assignTo(resource, chosen, { force: false, stopIfFail });
+}
+
+/** Any other node would turn a half-done migration into a restart. The next transition can migrate the resource again. */
+function keepMigrationTarget(resource: Resource): void {
+  const { partialMigration, allowedNodes, flags, cluster } = resource;
+  if (partialMigration === undefined || flags.failed || !cluster.status.hasOwnStatus) return;
+  const { source, target } = partialMigration;
+  const candidate = allowedNodes.get(target);
+  if (candidate === undefined || !isEligible(candidate) || source.unclean) return;
+  for (const { node, score } of [...allowedNodes.values()])
+    if (node !== target && score >= candidate.score)
+      addNodeScore(resource, node, MINUS_INFINITY, 'partial-migration');
 }
 
 /** The current node instead of the best one, if its score is the same. */
@@ -275,6 +288,7 @@ function createActions(resource: Resource): void {
   const restart = getRestartNeeds(resource, { isMoving, current });
   scheduleRestart(resource, current, { stop: needStop ?? restart.stop, promote: restart.promote });
   scheduleRoleChanges(resource);
+  orderStopsOfOpenMigration(resource);
   createRecurringActions(resource);
   if (mayMigrate && current !== undefined) scheduleMigration(resource, current);
 }

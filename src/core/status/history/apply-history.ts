@@ -1,6 +1,5 @@
 import { parseInteger } from '../../base/integer.ts';
 import { instant, milliseconds } from '../../base/time.ts';
-import { readRemoteStates } from '../../cib/remote-states.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { compareRoles } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
@@ -14,6 +13,7 @@ import {
 import { attribute, type XmlElement } from '../../xml/element.ts';
 import { addNodeScore } from '../configuration/allowed-nodes.ts';
 import { createRemovedResource } from '../configuration/resources.ts';
+import { findConnectedNode } from '../connection-state.ts';
 import {
   type Draft,
   findResource,
@@ -25,7 +25,6 @@ import {
   type ResourceOnNode,
 } from '../draft.ts';
 import { addStop, fenceNode, isGuestNode, markFailed } from '../fencing.ts';
-import { hasOwnStatus } from '../node-state.ts';
 import { isMoreSevere, type OnFail } from '../operations.ts';
 import { addActiveNode, blockResource } from './active-nodes.ts';
 import { applyRecord } from './apply-record.ts';
@@ -66,13 +65,16 @@ function applyResourceHistory(
 ): ResourceDraft | undefined {
   const { id, xml, records } = history;
   if (records.length === 0 && !draft.options.shutdownLock) return undefined;
-  if (node.pending && mayBeActive(records) && isFormerConnection(draft, node, id)) return undefined;
   let resource = resourceOfHistory(draft, node, id);
   if (resource === undefined) {
     if (records.length === 0) return undefined;
     resource = addRemovedResource(draft, xml);
     if (resource === undefined) return undefined;
   }
+  // The history of a joining node is from before its absence, and only the holder has the connection. The record of a
+  // stopped one counts: without it, each start would wait for a probe on that node.
+  const remote = node.pending ? findConnectedNode(draft, resource) : undefined;
+  if (remote?.kind === 'remote' && remote.holder !== node && mayBeActive(records)) return undefined;
   const place: ResourceOnNode = { resource, node };
   if (draft.options.shutdownLock) readShutdownLock(draft, xml, place);
   const roleElsewhere = resource.role;
@@ -94,16 +96,6 @@ function applyResourceHistory(
   }
   if (compareRoles(roleElsewhere, resource.role) > 0) resource.role = roleElsewhere;
   return resource;
-}
-
-/**
- * The history of a node that is joining is from before its absence. A connection in it would count as a second one, and
- * both would be stopped with all services of the remote node. Only the holder gives orders. The record of a stopped
- * connection counts: without it, each start would wait for a probe on that node.
- */
-function isFormerConnection({ cib, nodeByName }: Draft, node: NodeDraft, id: string): boolean {
-  const remote = nodeByName.get(id)?.kind === 'remote' ? readRemoteStates(cib).get(id) : undefined;
-  return remote?.isExpectedUp === true && remote.holder !== node.name;
 }
 
 /** Returns the reaction to the failures that still count. */
@@ -183,7 +175,7 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
   if (isActive && !node.online && !node.maintenance && resource.flags.managed) {
     fenceForActiveResource(draft, place);
   }
-  const effective = node.unclean ? getReactionBeforeFencing(node, onFail) : onFail;
+  const effective = node.unclean ? getReactionBeforeFencing(draft, node, onFail) : onFail;
   applyOnFail(draft, place, { onFail: effective, isActive });
   if (resource.flags.failed && resource.flags.remoteConnection) {
     const remote = draft.nodeByName.get(resource.id);
@@ -208,8 +200,8 @@ function applyState(draft: Draft, place: ResourceOnNode, onFail: OnFail, { isKno
 }
 
 /** The fencing replaces every reaction. But a new connection revokes the fencing of a remote node, and the failure remains. */
-function getReactionBeforeFencing(node: NodeDraft, onFail: OnFail): OnFail {
-  const isRevocable = node.kind === 'remote' && !node.seen && hasOwnStatus(node);
+function getReactionBeforeFencing(draft: Draft, node: NodeDraft, onFail: OnFail): OnFail {
+  const isRevocable = node.kind === 'remote' && !node.seen && draft.hasOwnStatus;
   return isRevocable && onFail !== 'block' && isMoreSevere(onFail, 'demote') ? 'restart' : 'ignore';
 }
 

@@ -1,13 +1,14 @@
 import { lookUp } from '../../base/table.ts';
 import { equalsIgnoringCase } from '../../base/text.ts';
-import { readRemoteStates } from '../../cib/remote-states.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
 import { compareRoles, type Role } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
 import { isReloadOfPromoted } from '../../operation-history/format-record.ts';
 import { reportsInterruption } from '../../operation-history/interruption.ts';
+import { isLostMigration } from '../../operation-history/migration.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import {
+  isFailure,
   isLastFailure,
   isProbe,
   mayBeActive,
@@ -15,6 +16,7 @@ import {
 } from '../../operation-history/operation-record.ts';
 import { addNodeScore, banAllNodes } from '../configuration/allowed-nodes.ts';
 import { readParameters } from '../configuration/attribute-sets.ts';
+import { findConnectedNode, getConnectionState, mayRunServices } from '../connection-state.ts';
 import {
   addRecheckTime,
   type Draft,
@@ -26,7 +28,6 @@ import {
   type ResourceOnNode,
 } from '../draft.ts';
 import { addStop, markFailed } from '../fencing.ts';
-import { hasOwnStatus, isExpectedRemote } from '../node-state.ts';
 import {
   findOperation,
   getRoleAfterFailure,
@@ -49,10 +50,10 @@ import { blocksOnFailure, getFailCount } from './fail-counts.ts';
 import {
   failedToArrive,
   failedToLeave,
+  hasChangedSince,
   isTargetUnresolved,
+  mayHaveArrived,
   migratedAway,
-  sourceMovedOn,
-  wasTargetOverlooked,
 } from './migrations.ts';
 
 const isBelow = (left: Role, right: Role): boolean => compareRoles(left, right) < 0;
@@ -66,6 +67,7 @@ export function applyRecord(
 ): void {
   if (!isStateRecord(record)) return;
   const result = new EvaluatedResult(draft, place, record, failures);
+  if (isFailedHandover(result)) return void applyFailedHandover(result);
   const expired = !isTargetUnresolved(result) && hasExpired(result);
   interpretResult(result, { expired });
   if (expired && ignoreExpiredFailure(result)) return;
@@ -100,6 +102,27 @@ export function applyRecord(
   handleFailure(result);
 }
 
+const isFailedHandover = ({ draft, resource, record }: EvaluatedResult): boolean =>
+  record.operation === 'migrate_from' &&
+  isFailure(record) &&
+  draft.nodeByName.get(resource.id)?.kind === 'remote' &&
+  draft.hasOwnStatus;
+
+/** The holder still has the connection. As after a failed start, this node gets it only after `reconnect_interval` or a cleanup. */
+function applyFailedHandover(result: EvaluatedResult): void {
+  const { draft, resource, node, record } = result;
+  resource.role = 'Stopped';
+  if (hasChangedSince(draft, resource.id, node.name, record)) return;
+  if (resource.failureTimeout > 0) {
+    const expiresAt =
+      (record.lastChange ?? 0) + Math.round(((record.executionTime ?? 0) + resource.failureTimeout) / 1000);
+    if (getEpochSeconds(draft) >= expiresAt) return;
+    addRecheckTime(draft, expiresAt);
+  }
+  addFailure(result);
+  addNodeScore(draft, resource, node, MINUS_INFINITY);
+}
+
 /** If an instance of an anonymous clone cannot run on a node, no other instance can. */
 const resourceToBan = ({ resource }: EvaluatedResult): ResourceDraft =>
   resource.flags.unique ? resource : getTopResource(resource);
@@ -127,7 +150,9 @@ function failurePolicy({ draft, resource, node, record }: EvaluatedResult): {
   readonly onFail: OnFail;
   readonly role: Role;
 } {
-  const { operation: name, interval } = record;
+  const { interval } = record;
+  // No agent has failed, so the reaction is that to the probe after any other interrupted action.
+  const name = isLostMigration(record) ? 'monitor' : record.operation;
   const config = findOperation(resource, name, interval, { includeDisabled: true })?.xml;
   const parameters = () => readParameters(draft, resource, node);
   const meta = readOperationMeta(draft, resource, { name, interval, config, parameters });
@@ -219,13 +244,12 @@ const ROLE_AFTER: Readonly<Record<string, Role>> = {
 /** Reactions that stay in force until the failure is cleaned up or expires. */
 const LASTING_REACTIONS: ReadonlySet<OnFail> = new Set(['stop', 'ban', 'standby', 'fence']);
 
-function cancelFailures({ resource, node, record, failures }: EvaluatedResult): void {
+function cancelFailures({ draft, resource, record, failures }: EvaluatedResult): void {
   // `stop` is the reaction of every unmanaged connection, also to a failure from which it had recovered before.
   const hasReconnected =
-    resource.flags.remoteConnection &&
     !resource.flags.managed &&
     record.operation === 'start' &&
-    hasOwnStatus(node);
+    findConnectedNode(draft, resource) !== undefined;
   if (LASTING_REACTIONS.has(failures.onFail) && !hasReconnected) return;
   if (failures.onFail === 'reset-remote' && resource.reconnectInterval !== 0) return;
   failures.onFail = 'ignore';
@@ -237,9 +261,7 @@ function applyPending(result: EvaluatedResult): void {
   const { operation } = record;
   if (isOlderThanLastFailure(result)) return;
   // Dependent resources wait for a start, which the executor runs after the pending operation.
-  const mayHaveArrived =
-    operation === 'migrate_from' && (sourceMovedOn(result) || wasTargetOverlooked(result));
-  if (operation === 'start' || mayHaveArrived) {
+  if (operation === 'start' || (operation === 'migrate_from' && mayHaveArrived(result))) {
     // Without the need for a fencing, it may run elsewhere already. That start must not be repeated.
     if (!node.unclean || resource.flags.needsFencing) resource.flags.startPending = true;
     setActive(resource);
@@ -251,20 +273,25 @@ function applyPending(result: EvaluatedResult): void {
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
     const target = draft.nodeByName.get(record.migrationTarget ?? '');
-    if (target !== undefined && !wasFenced(draft, target)) addStop(draft, resource, target);
+    if (target !== undefined && !wasFenced(draft, target)) {
+      resource.openMigration = { source: node, target };
+      // A remote node counts as offline until its history is read, and `addStop` would have it fenced.
+      if (getConnectionState(target) === 'down') addStop(draft, resource, target);
+    }
   }
   if (resource.pendingAction !== undefined || isProbe(record)) return;
   resource.pendingAction = operation;
   resource.pendingNode = node;
 }
 
-/** The node has joined once, and has lost its history since. A stop there would have it fenced again. */
-const wasFenced = ({ nodeHistories }: Draft, node: NodeDraft): boolean =>
-  hasOwnStatus(node) && !node.online && !node.unclean && !nodeHistories.has(node.name);
+/** A stop there would have the node fenced again. */
+const wasFenced = (draft: Draft, node: NodeDraft): boolean =>
+  !mayRunServices(draft, node) &&
+  (node.remoteFenced || (!node.unclean && !draft.nodeHistories.has(node.name)));
 
-function lacksHolder({ draft, node }: EvaluatedResult): boolean {
-  const holder = draft.nodeByName.get(node.holder ?? '');
-  return isExpectedRemote(node) && (!node.online || holder?.online !== true || holder.unclean);
+function lacksHolder({ node }: EvaluatedResult): boolean {
+  const state = getConnectionState(node);
+  return state === 'unheld' || (state === 'held' && !node.online);
 }
 
 /** Whether the same operation has failed since this pending record was written. */
@@ -301,7 +328,7 @@ function hasExpired(result: EvaluatedResult): boolean {
 
 /** A probe takes the place of an expired record. It cannot judge a running action, or reach a node without a holder. */
 const mayHideService = (result: EvaluatedResult): boolean =>
-  hasOwnStatus(result.node) && (result.executionStatus === EXECUTION.pending || lacksHolder(result));
+  lacksHolder(result) || (result.draft.hasOwnStatus && result.executionStatus === EXECUTION.pending);
 
 /** Another probe would fail again. If the node's clock is behind, that failure would expire at once, and so on. */
 const needsStop = ({ record }: EvaluatedResult): boolean =>
@@ -364,8 +391,8 @@ function needsFencingFirst({ draft, resource, record }: EvaluatedResult): boolea
 
 /** Without its failure, a lost connection that was not stopped yet would count as working. */
 function isUnrecoveredConnection({ draft, resource, node }: EvaluatedResult): boolean {
-  const remote = resource.flags.remoteConnection ? readRemoteStates(draft.cib).get(resource.id) : undefined;
-  if (remote?.isExpectedUp !== true || remote.holder !== undefined) return false;
+  const remote = findConnectedNode(draft, resource);
+  if (remote === undefined || remote.holder !== undefined) return false;
   const records = findResourceHistory(draft.nodeHistories.get(node.name), resource.id)?.records ?? [];
   return mayBeActive(records.filter(record => !isLastFailure(record)));
 }

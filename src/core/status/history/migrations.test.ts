@@ -88,11 +88,11 @@ for (const [kind, resource] of [
   });
 }
 
-test('a connection whose move was interrupted has not failed while its source is the holder', () => {
+test('a connection whose move was interrupted is active on its source while that is the holder', () => {
   const left = record('migrate_to', 'migrate_to', 20, 0, 'migrate_source="b" migrate_target="a"');
   const probe = record('last', 'monitor', 21, 7).replaceAll('1:1:0:run', '1:1:7:run');
   const member = 'in_ccm="true" crmd="online" join="member" expected="member" incarnation="0/1"';
-  const hasFailed = holder => {
+  const locate = holder => {
     const text = `<cib have-quorum="1" dc-uuid="1"><configuration><crm_config/>
       <nodes><node id="1" uname="a"/><node id="2" uname="b"/></nodes><resources>${VM}</resources><constraints/>
       </configuration><status>
@@ -103,7 +103,10 @@ test('a connection whose move was interrupted has not failed while its source is
     const { root } = parseXml(
       text.replaceAll('provider="test" type="Vm"', 'provider="pacemaker" type="remote"'),
     );
-    return schedule({ cib: root, now: 100_000 }).status.resourceById.get('vm').flags.failed;
+    const { flags, activeOn } = schedule({ cib: root, now: 100_000 }).status.resourceById.get('vm');
+    assert.equal(flags.failed, false);
+    return activeOn.map(({ name }) => name);
   };
-  assert.deepEqual(['b', ''].map(hasFailed), [false, true]);
+  assert.deepEqual(locate('b'), ['b']);
+  assert.deepEqual(locate(''), []);
 });

@@ -1,13 +1,14 @@
 import { equalsIgnoringCase } from '../../base/text.ts';
-import { readRemoteStates } from '../../cib/remote-states.ts';
 import { isSameNodeName } from '../../model/names.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
-import { compareCalls } from '../../operation-history/call-order.ts';
+import { compareAcrossNodes, compareCalls } from '../../operation-history/call-order.ts';
+import { findOpenMigration } from '../../operation-history/migration.ts';
 import { findResourceHistory } from '../../operation-history/node-history.ts';
 import { isPending, isProbe, type OperationRecord } from '../../operation-history/operation-record.ts';
+import type { NodeStatus } from '../cluster-status.ts';
+import { findConnectedNode, getConnectionState, mayRunServices } from '../connection-state.ts';
 import type { Draft } from '../draft.ts';
 import { markFailed } from '../fencing.ts';
-import { hasOwnStatus, isExpectedRemote } from '../node-state.ts';
 import { addActiveNode } from './active-nodes.ts';
 import type { EvaluatedResult } from './evaluated-result.ts';
 
@@ -62,18 +63,30 @@ const isUnknownOn = (draft: Draft, resource: string, node: string): boolean =>
 
 const CHANGES_STATE: ReadonlySet<string> = new Set(['start', 'stop', 'migrate_to', 'migrate_from']);
 
-const hasChangedSince = (draft: Draft, resource: string, node: string, since: OperationRecord): boolean =>
+/** Whether one of the `records` of a node is later than a record of any node. */
+function isLater(
+  record: OperationRecord,
+  since: OperationRecord,
+  records: readonly OperationRecord[],
+): boolean {
+  const isOfOtherNode = record.node !== undefined && !records.some(({ xml }) => xml === since.xml);
+  return (isOfOtherNode ? compareAcrossNodes : compareCalls)(record, since) > 0;
+}
+
+export const hasChangedSince = (
+  draft: Draft,
+  resource: string,
+  node: string,
+  since: OperationRecord,
+): boolean =>
   recordsOn(draft, resource, node).some(
-    record =>
-      record.xml !== since.xml &&
-      CHANGES_STATE.has(record.operation ?? '') &&
-      compareCalls(record, since) > 0,
+    (record, _, records) => CHANGES_STATE.has(record.operation ?? '') && isLater(record, since, records),
   );
 
 function wasFoundStoppedSince(draft: Draft, resource: string, node: string, since: OperationRecord): boolean {
   const records = recordsOn(draft, resource, node);
   const monitor = findOnlyRecord(records, ({ operation }) => operation === 'monitor');
-  return monitor !== undefined && hasResult(monitor, OCF.notRunning) && compareCalls(monitor, since) > 0;
+  return monitor !== undefined && hasResult(monitor, OCF.notRunning) && isLater(monitor, since, records);
 }
 
 /** Whether the history of a node shows the state of the resource after the migration. */
@@ -98,24 +111,26 @@ function migrationOf({ record, node }: EvaluatedResult, end: 'source' | 'target'
 }
 
 /** The target deletes its record of the migration only for a probe or a stop. With two clocks, that can have the same second. */
-function wasResolvedOn({ draft, resource, node, record }: EvaluatedResult, target: string): boolean {
+function wasResolvedOn({ draft, resource, record }: EvaluatedResult, target: string): boolean {
   return (
-    hasOwnStatus(node) &&
+    draft.hasOwnStatus &&
     recordsOn(draft, resource.id, target).some(
       later =>
         (isProbe(later) || later.operation === 'stop') &&
         !isPending(later) &&
-        compareCalls(later, record) >= 0,
+        compareAcrossNodes(later, record) >= 0,
     )
   );
 }
 
 /** After a successful `migrate_to`: the resource has left this node. The target's history shows the result. */
 export function migratedAway(result: EvaluatedResult): void {
-  const { resource, node } = result;
+  const { draft, resource } = result;
   const migration = migrationOf(result, 'source');
   if (migration === undefined) return;
-  if (resource.historyId !== undefined && hasOwnStatus(node))
+  const remote = findConnectedNode(draft, resource);
+  if (remote !== undefined) connectionMigratedAway(result, remote, migration);
+  else if (resource.historyId !== undefined && draft.hasOwnStatus)
     instanceMigratedAway(result, resource.historyId, migration);
   else resourceMigratedAway(result, migration);
 }
@@ -136,27 +151,53 @@ function resourceMigratedAway(result: EvaluatedResult, migration: Migration): vo
     resource.danglingMigrations.unshift(node);
     return;
   }
+  applyIncompleteMigration(result, migration, {
+    hasFailed: executionStatus !== EXECUTION.pending,
+    hasSourceChanged,
+    hasTargetChanged,
+  });
+}
+
+type Progress = Readonly<Record<'hasFailed' | 'hasSourceChanged' | 'hasTargetChanged', boolean>>;
+
+/** `migrate_to` has succeeded, and `migrate_from` has failed or has no result. */
+function applyIncompleteMigration(
+  result: EvaluatedResult,
+  migration: Migration,
+  { hasFailed, hasSourceChanged, hasTargetChanged }: Progress,
+): void {
+  const { draft, resource } = result;
   resource.role = 'Started';
   const target = draft.nodeByName.get(migration.target);
-  const isOnTarget = !hasTargetChanged && target?.online === true;
-  if (executionStatus !== EXECUTION.pending) {
-    if (isOnTarget && target !== undefined) addActiveNode(draft, resource, target, { failed: true });
+  const isTargetUp = target !== undefined && mayRunServices(draft, target);
+  const isOnTarget = isTargetUp && !hasTargetChanged;
+  if (hasFailed) {
+    if (isOnTarget) addActiveNode(draft, resource, target, { failed: true });
     else requireRestart(result);
     return;
   }
-  if (target?.online === true && isUnknownOn(draft, resource.id, migration.target)) return;
-  if (isOnTarget && target !== undefined) {
+  const awaitsProbe = isTargetUp && (hasSourceChanged || getConnectionState(target) !== 'unheld');
+  if (awaitsProbe && isUnknownOn(draft, resource.id, migration.target)) return;
+  if (isOnTarget) {
     const source = draft.nodeByName.get(migration.source);
     addActiveNode(draft, resource, target, { failed: false });
-    if (source?.online === true) resource.partialMigration = { source, target };
-  } else if (!hasSourceChanged && !isStillConnected(result)) {
+    if (source !== undefined && mayRunServices(draft, source)) resource.partialMigration = { source, target };
+  } else if (!hasSourceChanged) {
     requireRestart(result);
   }
 }
 
-/** The `migrate_to` of a connection ends only its monitor. As a failure, it would have the remote node fenced. */
-const isStillConnected = ({ draft, resource, node }: EvaluatedResult): boolean =>
-  resource.flags.remoteConnection && readRemoteStates(draft.cib).get(resource.id)?.holder === node.name;
+/** The `migrate_to` of a connection ends only the monitors. The source keeps it until it has a successor. */
+function connectionMigratedAway(result: EvaluatedResult, { holder }: NodeStatus, migration: Migration): void {
+  const { draft, resource, node, record } = result;
+  const from = findMigrateFrom(draft, resource.id, migration);
+  const hasLeft = holder !== node || (from !== undefined && hasResult(from, OCF.ok));
+  resource.role = hasLeft ? 'Stopped' : 'Started';
+  if (hasChangedSince(draft, resource.id, migration.source, record)) return;
+  if (hasLeft) resource.danglingMigrations.unshift(node);
+  else if (from !== undefined && isPending(from))
+    resource.nextHolder = draft.nodeByName.get(migration.target);
+}
 
 /**
  * An anonymous clone has another instance for the history of the target, so the migration cannot continue. The source
@@ -177,7 +218,7 @@ function instanceMigratedAway(result: EvaluatedResult, id: string, migration: Mi
  * For a pending `migrate_from`: whether the source's history does not show the migration any more, because it was
  * deleted or the source has stopped the resource since. Then only the target shows that the resource may be there.
  */
-export function sourceMovedOn(result: EvaluatedResult): boolean {
+function sourceMovedOn(result: EvaluatedResult): boolean {
   const migration = migrationOf(result, 'target');
   if (migration === undefined) return true;
   const { draft, resource } = result;
@@ -185,14 +226,14 @@ export function sourceMovedOn(result: EvaluatedResult): boolean {
   return to === undefined || hasChangedSince(draft, resource.id, migration.source, to);
 }
 
-/** For a pending `migrate_from`: whether the source was read before it was known that this remote node is online. */
-export function wasTargetOverlooked(result: EvaluatedResult): boolean {
+/** For a pending `migrate_from`. A connection arrives only by the result. */
+export function mayHaveArrived(result: EvaluatedResult): boolean {
   const { draft, resource, node } = result;
-  const migration = migrationOf(result, 'target');
-  if (migration === undefined || !isExpectedRemote(node) || resource.activeOn.includes(node)) return false;
-  const to = findMigrateTo(draft, resource.historyId ?? resource.id, migration);
-  const isSourceRead = draft.nodeByName.get(migration.source)?.isHistoryRead === true;
-  return isSourceRead && to !== undefined && to.executionStatus !== EXECUTION.pending;
+  // The target deletes the pending record a moment after it has recorded that start.
+  const isStarted = recordsOn(draft, resource.historyId ?? resource.id, node.name).some(
+    record => record.operation === 'start' && hasResult(record, OCF.ok),
+  );
+  return !isStarted && findConnectedNode(draft, resource) === undefined && sourceMovedOn(result);
 }
 
 /**
@@ -205,6 +246,7 @@ export function isTargetUnresolved(result: EvaluatedResult): boolean {
     return record.executionStatus === EXECUTION.pending ? sourceMovedOn(result) : isLoneFailure(result);
   const migration = record.operation === 'migrate_to' ? migrationOf(result, 'source') : undefined;
   const from = migration && findMigrateFrom(draft, resource.historyId ?? resource.id, migration);
+  if (migration !== undefined && !isPending(record) && isOpen(result)) return true;
   return from?.executionStatus === EXECUTION.pending && from.transitionKey === record.transitionKey;
 }
 
@@ -227,10 +269,13 @@ function requireRestart({ draft, resource, node, record }: EvaluatedResult): voi
   const isEmpty = recordsOn(draft, resource.historyId ?? resource.id, node.name).some(
     later => isProbe(later) && hasResult(later, OCF.notRunning) && compareCalls(later, record) > 0,
   );
-  if (isEmpty && hasOwnStatus(node)) return;
+  if (isEmpty) return;
   markFailed(resource);
   resource.flags.migratable = false;
 }
+
+const isOpen = ({ draft, resource, node }: EvaluatedResult): boolean =>
+  findOpenMigration(recordsOn(draft, resource.historyId ?? resource.id, node.name)) !== undefined;
 
 /** After a failed `migrate_to`: the resource may be active on both nodes. */
 export function failedToLeave(result: EvaluatedResult): void {
@@ -239,17 +284,30 @@ export function failedToLeave(result: EvaluatedResult): void {
   if (migration === undefined) return;
   resource.role = 'Started';
   const from = findMigrateFrom(draft, resource.id, migration);
-  // The target records a pending `migrate_from` before the source starts `migrate_to`. It is older than this failure.
-  const counts =
-    from !== undefined && (hasResult(from, OCF.ok) || from.executionStatus === EXECUTION.pending);
-  const records = { to: record, from: counts ? from : undefined };
+  const target = draft.nodeByName.get(migration.target);
+  const isTargetUp = target !== undefined && mayRunServices(draft, target);
+  if (isTargetUp && isOpen(result)) resource.openMigration = { source: node, target };
+  // The target keeps its pending record until it has a result from after the stop on the source.
+  const isAwaited = from !== undefined && isPending(from) && from.transitionKey === record.transitionKey;
+  if (isAwaited || (isOpen(result) && resource.historyId === undefined)) {
+    if (isTargetUp && !resource.flags.remoteConnection)
+      addActiveNode(draft, resource, target, { failed: false });
+    return;
+  }
+  const hasSourceChanged = hasChangedSince(
+    draft,
+    resource.historyId ?? resource.id,
+    migration.source,
+    record,
+  );
+  const records = { to: record, from: from !== undefined && hasResult(from, OCF.ok) ? from : undefined };
   if (
     !isUnknownOn(draft, resource.id, migration.target) &&
-    !isSupersededOn(draft, resource.id, migration.target, records)
+    !isSupersededOn(draft, resource.id, migration.target, records) &&
+    !(hasSourceChanged && wasResolvedOn(result, migration.target))
   ) {
-    const target = draft.nodeByName.get(migration.target);
     if (target?.online === true) addActiveNode(draft, resource, target, { failed: false });
-  } else if (!hasChangedSince(draft, resource.historyId ?? resource.id, migration.source, record)) {
+  } else if (!hasSourceChanged) {
     resource.danglingMigrations.unshift(node);
   }
 }
@@ -267,6 +325,7 @@ export function failedToArrive(result: EvaluatedResult): void {
     !isSupersededOn(draft, resource.id, migration.source, records)
   ) {
     const source = draft.nodeByName.get(migration.source);
-    if (source?.online === true) addActiveNode(draft, resource, source, { failed: true });
+    if (source !== undefined && mayRunServices(draft, source))
+      addActiveNode(draft, resource, source, { failed: true });
   }
 }

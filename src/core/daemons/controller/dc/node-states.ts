@@ -166,15 +166,38 @@ const hasFields = (nodeState: XmlElement | undefined, fields: MembershipFields):
     ([name, value]) => value === undefined || attribute(nodeState, name) === value,
   );
 
+/** A quorum device can pass the quorum between two partitions without a common node. */
+const mayHaveMissedQuorum = ({ view, configuredNodes }: ControllerState, cib: XmlElement): boolean =>
+  view.quorate && attribute(cib, 'have-quorum') === '0' && !hasMajority(view.members.keys(), configuredNodes);
+
 /**
- * A quorum device can pass the quorum between two partitions without a common node. A node that this CIB has as stopped may
- * then run services in the other one, so it counts as never seen, unless an administrator has confirmed that it is
- * off. Must run before the CIB has the new quorum.
+ * A node can join a majority while this `pacemakerd` restarts. Only a node of that majority could report it, and one that is
+ * known only from the saved status is about to count as lost.
+ */
+function mayHaveMissedJoin(turn: Turn, cib: XmlElement): boolean {
+  const { view, configuredNodes } = turn.state;
+  if (hasMajority(view.peers, configuredNodes)) return false;
+  return listNodes(turn.state, cib).some(node => {
+    const { name, nodeState } = node;
+    if (nodeState === undefined || view.peers.has(name) || child(nodeState, 'lrm') !== undefined)
+      return false;
+    const isSaved = hasFields(nodeState, {
+      in_ccm: 'true',
+      crmd: 'online',
+      join: 'down',
+      expected: 'member',
+    });
+    return isSaved && computeFields(turn, node)?.crmd === 'offline';
+  });
+}
+
+/**
+ * In these two cases a node that this CIB has as stopped may run services. So it counts as never seen, unless an administrator
+ * has confirmed that it is off. Must run before the CIB has the new quorum and the new node states.
  */
 export function deleteOutdatedNodeStates(turn: Turn, cib: XmlElement): boolean {
-  const { view, configuredNodes } = turn.state;
-  if (!view.quorate || attribute(cib, 'have-quorum') !== '0') return false;
-  if (hasMajority(view.members.keys(), configuredNodes)) return false;
+  const { view } = turn.state;
+  if (!mayHaveMissedQuorum(turn.state, cib) && !mayHaveMissedJoin(turn, cib)) return false;
   const stoppedNodes = listNodes(turn.state, cib).filter(({ name, nodeState }) => {
     if (view.members.has(name) || nodeState === undefined || isConfirmedManually(nodeState)) return false;
     return attribute(nodeState, 'expected') === 'down';

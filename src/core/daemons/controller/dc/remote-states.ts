@@ -20,7 +20,11 @@ import {
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
-import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
+import {
+  type ActiveTransition,
+  getActionPhase,
+  getRunningActions,
+} from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import { attribute, child, element, idOf, type XmlElement } from '../../../xml/element.ts';
 import { quoteXPath } from '../../../xml/xpath/quote.ts';
@@ -39,7 +43,9 @@ import {
   writeCib,
   writeClusterState,
 } from '../turn.ts';
+import { isOpen } from './carried-actions.ts';
 import { addFencedNode } from './fenced-instances.ts';
+import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
 
 export function writeRemoteStates(turn: Turn, cib: XmlElement): void {
@@ -154,10 +160,26 @@ export function handleRemoteStateChanges(
       sendAlerts(turn, { kind: 'node', node: name, nodeId: nodeId(name), state });
     const isSame = incarnation === previous?.incarnation && holder === previous?.holder;
     if (isSame && isExpectedUp === previous?.isExpectedUp) continue;
-    // The running transition continues: it has usually caused the change.
+    endOutdatedActions(turn, remote);
+    // Otherwise the running transition continues: it has usually caused the change.
     const { transitionRequest = `the connection to ${name} has changed` } = turn.state.dcState ?? {};
     updateDcState(turn, { transitionRequest });
   }
+}
+
+/** No result comes from a fenced node. And the DC follows an action by the holder for which it was planned. */
+function endOutdatedActions(turn: Turn, { name, holder, isFenced }: RemoteState): void {
+  const transition = turn.state.dcState?.activeTransition;
+  if (transition === undefined) return;
+  const isOnNode = ({ kind, node }: GraphAction): boolean => kind === 'rsc_op' && node?.name === name;
+  for (const { id } of isFenced ? getRunningActions(transition).filter(isOnNode) : []) {
+    completeAction(turn, id, { failed: true });
+    requestTransition(turn, `${name} was fenced`);
+  }
+  const isMisrouted = (action: GraphAction): boolean =>
+    isOnNode(action) && action.routerNode !== holder && isOpen(transition, action.id);
+  if (holder !== undefined && !isFenced && transition.index.actions.some(isMisrouted))
+    requestTransition(turn, `${holder} has the connection to ${name}`);
 }
 
 /** A CIB whose nodes have all rebooted can prevail. Without its field and history, a node with services would count as never used. */

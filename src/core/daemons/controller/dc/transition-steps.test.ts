@@ -308,7 +308,7 @@ test('the scheduler runs at the time that the graph names, also during a long ac
   }
 });
 
-test('no further run follows a final graph, a graph of pseudo events or an invalid one', () => {
+test('no further run follows a final graph, a graph of pseudo events or one without progress', () => {
   const count = (...plan) =>
     countRuns(
       startDc()
@@ -320,7 +320,8 @@ test('no further run follows a final graph, a graph of pseudo events or an inval
   assert.equal(count(['running r b kind=pseudo_event']), 1);
   assert.equal(count(['start r b after=9']), 1);
   const loop = ['clear_failcount r b', 'start r b after=3', 'start s b after=2'];
-  assert.equal(count(loop), 1);
+  assert.equal(count(loop), 2);
+  assert.equal(count(['start r b after=2', 'start s b after=1']), 1);
   assert.match(
     startDc()
       .plan(loop)

@@ -14,6 +14,7 @@ import { withEntry } from '../../../base/map-edits.ts';
 import { addDuration, earliest, type Instant, instant, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { addFencedInstances } from '../../../cib/fenced-instances.ts';
+import { STALLED_ACTIONS } from '../../../cib/node-state.ts';
 import {
   type ActiveTransition,
   beginTransition,
@@ -23,12 +24,13 @@ import {
   selectActions,
 } from '../../../transition/active-transition.ts';
 import { listActions, listOpenSynapses } from '../../../transition/continuation.ts';
-import type { TransitionGraph } from '../../../transition/graph.ts';
+import type { GraphAction, TransitionGraph } from '../../../transition/graph.ts';
 import { element, withAttribute, type XmlElement } from '../../../xml/element.ts';
 import type { ComputedTransition } from '../../contract.ts';
 import { hostNow, toDeadline } from '../../host-clock.ts';
 import { assertCurrentCib } from '../assertions.ts';
 import { isDelayedAction } from '../long-delay.ts';
+import { readNodeField } from '../node/history.ts';
 import { type ControllerState, type DcState, NO_TRANSITION } from '../state.ts';
 import {
   areSameInputs,
@@ -40,6 +42,7 @@ import {
   send,
   type Turn,
   updateDcState,
+  writeCib,
 } from '../turn.ts';
 import { type Continuation, carryActions, getConfiguration } from './carried-actions.ts';
 import { writeClusterProperties, writeRootAttributes } from './cluster-properties.ts';
@@ -168,9 +171,25 @@ function finishTransition(turn: Turn, verdict: 'complete' | 'incomplete' | 'term
   if (activeTransition.completion === 'restart')
     requestTransition(turn, activeTransition.reason ?? 'the transition was aborted');
   else if (hasHeldActions) requestTransition(turn, 'the long actions have ended');
-  else if (verdict !== 'terminated' && hasRunActions(activeTransition) && !activeTransition.graph.isFinal)
-    requestFollowUp(turn);
+  else if (hasRunActions(activeTransition) && !activeTransition.graph.isFinal) requestFollowUp(turn);
   scheduleRecheck(turn, activeTransition);
+  const isStalled = verdict === 'terminated' && !hasRunActions(activeTransition);
+  if (verdict !== 'incomplete') recordStalledActions(turn, isStalled ? activeTransition.index.actions : []);
+}
+
+const MAX_NAMED_ACTIONS = 5;
+
+/** For the health. Without a change in the cluster, each further transition would end likewise. */
+function recordStalledActions(turn: Turn, actions: readonly GraphAction[]): void {
+  const { id } = turn.env.node;
+  const text = actions
+    .filter(({ kind }) => kind !== 'pseudo_event')
+    .slice(0, MAX_NAMED_ACTIONS)
+    .map(({ operation, resource, node }) => `${operation} of ${resource?.id ?? node?.name}`)
+    .join(', ');
+  if (text === (readNodeField(turn.state.cib, id, STALLED_ACTIONS) ?? '')) return;
+  const input = element('status', {}, [element('node_state', { id, [STALLED_ACTIONS]: text })]);
+  writeCib(turn, { operation: 'modify', section: 'status', input }, { kind: 'other' });
 }
 
 /** A graph can consist of pseudo events such as `load_stopped_NODE`, and of actions that wait for an impossible one. */

@@ -48,7 +48,12 @@ test('without an answer of the target the migration does not start, and its reco
   assert.ok(!bench.node('b').agentRuns.includes('r migrate_to'));
 });
 
-test("the target deletes the history of the resource when the source's record is gone", () => {
+function stopOnSource(bench: Bench): void {
+  bench.startTransition(createAction(1, 'b', 'stop'));
+  bench.run(5000);
+}
+
+test('a migration whose executor has ended stays recorded on both nodes, also after a refresh', () => {
   const bench = createBench();
   bench.startTransition(migrateTo);
   bench.run(2000);
@@ -57,7 +62,10 @@ test("the target deletes the history of the resource when the source's record is
   bench.startExecutor('b');
   bench.startSupervisor('b');
   bench.run(5000);
-  assert.deepEqual(bench.history('c'), []);
+  bench.request('a', { kind: 'controller', operation: 'refresh' });
+  bench.run(1000);
+  assert.deepEqual(bench.history('b'), ['r_migrate_to_0 0:1']);
+  assert.deepEqual(bench.history('c'), ['r_migrate_from_0 -1:193']);
 });
 
 test('for a resource that is not configured any more, the target keeps its pending record until the resource is stopped', () => {
@@ -71,7 +79,8 @@ test('for a resource that is not configured any more, the target keeps its pendi
   bench.startExecutor('b');
   bench.startSupervisor('b');
   bench.run(5000);
-  assert.deepEqual(bench.history('c'), ['r_migrate_from_0 -1:193']);
+  stopOnSource(bench);
+  assert.deepEqual(bench.history('c'), ['r_last_0 0:7', 'r_migrate_from_0 -1:193']);
   bench.startTransition(createAction(1, 'c', 'stop'));
   bench.run(5000);
   assert.deepEqual(bench.history('c'), ['r_last_0 0:0']);
@@ -92,7 +101,7 @@ test('a refresh during a migration keeps the records of the migration', () => {
   assert.deepEqual(bench.history('c'), ['r_migrate_from_0 -1:193']);
 });
 
-test('the target deletes the result of a probe during the migration when migrate_to has ended', () => {
+test('the target deletes the result of a probe during a failed migration when the source is stopped', () => {
   const bench = createBench();
   bench.startTransition(migrateTo);
   bench.run(2000);
@@ -104,6 +113,8 @@ test('the target deletes the result of a probe during the migration when migrate
   assert.deepEqual(bench.history('c', 'b'), ['r_last_0 0:7', 'r_migrate_from_0 -1:193']);
   bench.run(10_000);
   assert.deepEqual(bench.history('b', 'b'), ['r_last_0 0:0', 'r_migrate_to_0 2:1']);
+  assert.deepEqual(bench.history('c', 'b'), ['r_last_0 0:7', 'r_migrate_from_0 -1:193']);
+  stopOnSource(bench);
   assert.deepEqual(bench.history('c', 'b'), []);
 });
 

@@ -10,6 +10,7 @@
  *    when `migrate_to` has ended, or when its record is gone, the target deletes the results that it recorded during the
  *    migration. The DC then probes the resource there. It does not probe resources that are not configured any more: for
  *    such a resource the pending `migrate_from` stays, and makes the scheduler stop it.
+ *    A `migrate_to` without success ends only with the stop on the source, which keeps its record until then.
  * 3. A record of a resource that migrates has a later time than all records of other nodes. The scheduler compares these
  *    times, and the nodes' clocks may differ.
  *
@@ -22,8 +23,14 @@ import { sectionOf } from '../../../cib/sections.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
+import { findOpenMigration, markAsLost } from '../../../operation-history/migration.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
-import { isMigration, isPending, OperationRecord } from '../../../operation-history/operation-record.ts';
+import {
+  isMigration,
+  isPending,
+  OperationRecord,
+  readOperationRecords,
+} from '../../../operation-history/operation-record.ts';
 import { attribute, child, idOf, type XmlElement } from '../../../xml/element.ts';
 import { readAgent, readRecords } from '../node/history.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';
@@ -44,6 +51,8 @@ export interface OutgoingMigration {
   readonly transitionKey: string;
   /** Whether `migrate_to` has ended. */
   readonly hasEnded: boolean;
+  /** Whether the resource can still arrive. */
+  readonly isOpen: boolean;
 }
 
 const listStatus = (cib: XmlElement | undefined): readonly XmlElement[] =>
@@ -67,10 +76,21 @@ export function findMigrationsTo(
         source,
         transitionKey: record.transitionKey,
         hasEnded: !isPending(record),
+        isOpen: hasOpenMigration(resource),
       });
     }
   }
   return migrations;
+}
+
+const hasOpenMigration = memoize(
+  (resource: XmlElement): boolean => findOpenMigration(readOperationRecords(resource)) !== undefined,
+);
+
+/** What must stay of an outdated history, because a migration may continue without its agent. */
+export function selectLostMigration({ agent, records }: ResourceHistory): ResourceHistory | undefined {
+  const migration = findOpenMigration([...records.values()]);
+  return migration && { agent, records: new Map([[migration.id ?? '', markAsLost(migration)]]) };
 }
 
 interface MigrateToRecord {

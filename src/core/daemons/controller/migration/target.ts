@@ -2,7 +2,9 @@
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
 import { milliseconds } from '../../../base/time.ts';
+import { isRemoteNode } from '../../../cib/remote-nodes.ts';
 import { sectionOf } from '../../../cib/sections.ts';
+import { nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords } from '../../../operation-history/format-record.ts';
 import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
@@ -37,9 +39,12 @@ export function trackIncomingMigrations(turn: Turn): void {
 }
 
 function followMigration(turn: Turn, key: string, migration: OutgoingMigration): void {
-  const { resource, transitionKey, hasEnded } = migration;
+  const { resource, transitionKey, hasEnded, isOpen } = migration;
   const incoming = turn.state.local.incomingMigrations.get(key);
-  if (!hasEnded) {
+  // With `on-fail=ignore`, a `migrate_from` follows the failure.
+  const isContinued =
+    hasEnded && (migrateFromRecord(turn, resource)?.transitionKey ?? transitionKey) !== transitionKey;
+  if (isOpen && !isContinued) {
     const isRecorded = incoming?.transitionKey === transitionKey && hasPendingRecord(turn, resource);
     if (isRecorded) return;
     const firstCall = incoming?.firstCall ?? turn.state.local.nextCall;
@@ -108,7 +113,12 @@ function discardResults(turn: Turn, key: string, migration: IncomingMigration): 
   const { cib, local } = turn.state;
   const { resource } = migration;
   const isMigrateFrom = ({ id }: OperationRecord) => id === migrateFromKey(resource);
-  if (isConfigured(cib, resource) || !hasPendingRecord(turn, resource)) {
+  // The connection of a guest has no element in the configuration.
+  if (
+    isConfigured(cib, resource) ||
+    isRemoteNode(cib, nodeName(resource)) ||
+    !hasPendingRecord(turn, resource)
+  ) {
     const others = [...local.incomingMigrations].filter(([, incoming]) => incoming.resource !== resource);
     updateLocal(turn, { incomingMigrations: new Map(others) });
     deleteRecords(turn, resource, isMigrateFrom);

@@ -9,6 +9,7 @@ import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords, isReload } from '../../../operation-history/format-record.ts';
+import { findOpenMigration, isLostMigration } from '../../../operation-history/migration.ts';
 import {
   isLastFailure,
   isMigration,
@@ -68,20 +69,20 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
  * active, the executor reports that, and `local-probes.ts` handles the report.
  */
 export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
-  const { history, runningParameters } = turn.state.local;
+  const { runningParameters } = turn.state.local;
   sendToExecutor(turn, { kind: 'forget', resource });
   // A stop that the DC has already planned needs the parameters of the active service.
   if (!mayBeActive(listRecords(turn.state, resource)))
     updateLocal(turn, { runningParameters: withoutEntry(runningParameters, resource) });
   const erasedOrders = listUnwrittenOrders(turn, resource);
-  setResourceHistory(turn, resource, remainder ?? selectPendingMigration(history?.get(resource)));
+  setResourceHistory(turn, resource, remainder ?? selectPendingMigration(turn, resource));
   writeResourceHistory(turn, resource, [], { erasedOrders });
   // With the history, the executor drops recurring operations without a result. The DC may still wait for the first one.
   dropOperations(turn, action => action.resource === resource && action.interval > 0, HISTORY_DELETED);
 }
 
 /** A result can share a message with the deletion of its record. Then no CIB ever shows it, and the DC would wait for its timeout. */
-function listUnwrittenOrders({ state }: Turn, resource: string): readonly string[] {
+export function listUnwrittenOrders({ state }: Turn, resource: string): readonly string[] {
   const isUnwritten = [...state.pendingWrites.values()].some(
     write => write.kind === 'history' && write.resource === resource && write.results.length > 0,
   );
@@ -89,9 +90,13 @@ function listUnwrittenOrders({ state }: Turn, resource: string): readonly string
   return [...new Set(records.flatMap(record => (isPending(record) ? [] : record.transitionKey)))];
 }
 
-function selectPendingMigration(history: ResourceHistory | undefined): ResourceHistory | undefined {
+/** A failed migration that the cluster does not recover, as with `on-fail=block`, is left to the administrator. */
+function selectPendingMigration(turn: Turn, resource: string): ResourceHistory | undefined {
+  const history = turn.state.local.history?.get(resource);
+  const open = findOpenMigration(listRecords(turn.state, resource));
+  const kept = open !== undefined && (isLostMigration(open) || isStopping(turn, resource)) ? open : undefined;
   const records = [...(history?.records ?? [])].filter(
-    ([, record]) => isPending(record) && isMigration(record),
+    ([, record]) => record === kept || (isPending(record) && isMigration(record)),
   );
   return history && records.length > 0 ? { agent: history.agent, records: new Map(records) } : undefined;
 }

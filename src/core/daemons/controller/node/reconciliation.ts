@@ -7,6 +7,7 @@
  *    b. A pending operation is neither running nor finished: its result is lost.
  *    c. The history has the resource as stopped, but the executor has started it: newer records are lost, for example
  *       because the older CIB of another partition has prevailed.
+ *    A migration that may continue keeps its record, as a failure (`migration/protocol.ts`).
  * 2. A result that the history already has is acknowledged and not recorded again, so that no failure counts twice.
  * 3. The history has the operations that the executor has. A running or queued one gets a pending record. The record of a
  *    recurring one that is missing is deleted, so that the DC schedules it again. A recurring one without a record is
@@ -16,6 +17,7 @@
  */
 
 import type { ExecutorAction, ExecutorResult } from '../../../messages/executor.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey, parseOperationKey } from '../../../model/operation-key.ts';
 import { lastRecordId, replacesLastRecord } from '../../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
@@ -27,7 +29,8 @@ import {
   type OperationRecord,
 } from '../../../operation-history/operation-record.ts';
 import { formatTransitionMagic } from '../../../operation-history/transition-key.ts';
-import type { History, Listing } from '../state.ts';
+import { migrateToKey, selectLostMigration } from '../migration/protocol.ts';
+import type { History, Listing, ResourceHistory } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
 import { deleteRecords, listRecords, nodeStateOf, setResourceHistory } from './history.ts';
@@ -137,16 +140,35 @@ function deleteOutdatedRecords(turn: Turn, listing: Listing, results: readonly E
     isPending(record) && !isRecurring(record) && !currentOperations.has(record.operationKey);
   const isDropped = (record: OperationRecord) =>
     isRecurring(record) && !isLastFailure(record) && !recurringOperations.has(record.operationKey);
-  for (const [resource, { records, lock }] of turn.state.local.history ?? []) {
+  for (const [resource, history] of turn.state.local.history ?? []) {
+    const { records, lock } = history;
     if (lock !== undefined) continue;
     const resourceRecords = [...records.values()];
     const isOutdated =
       (turn.holder === undefined && !executorResources.has(resource)) ||
       (possiblyActive.has(resource) && !mayBeActive(resourceRecords)) ||
       resourceRecords.some(isLost);
-    if (isOutdated) setResourceHistory(turn, resource, undefined);
-    else deleteRecords(turn, resource, isDropped);
+    if (!isOutdated) deleteRecords(turn, resource, isDropped);
+    else
+      setResourceHistory(
+        turn,
+        resource,
+        hasBegunMigration(resource, history, listing) ? selectLostMigration(history) : undefined,
+      );
   }
+}
+
+/** The pending record precedes the agent, which may never have run. A host that has rebooted has no active resources. */
+function hasBegunMigration(
+  resource: string,
+  { records }: ResourceHistory,
+  { begun, running }: Listing,
+): boolean {
+  const migration = records.get(migrateToKey(resource));
+  const action = migration && begun.find(active => active.resource === resource);
+  if (migration === undefined || action === undefined || isConnectionAgent(action.agent)) return false;
+  if (!isPending(migration)) return true;
+  return action.unfinished === 'migrate_to' && !running.some(other => other.resource === resource);
 }
 
 const operationKeyOf = ({ resource, operation, interval }: ExecutorAction): string =>

@@ -3,6 +3,7 @@
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { durationBetween, type Instant, instant } from '../../../base/time.ts';
 import { type ExecutorAction, type ExecutorResult, setsParameters } from '../../../messages/executor.ts';
+import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import {
@@ -11,7 +12,8 @@ import {
   type OperationResult,
   replacesLastRecord,
 } from '../../../operation-history/format-record.ts';
-import { isFailure, isProbe } from '../../../operation-history/operation-record.ts';
+import { needsStop, setNeedsStop } from '../../../operation-history/migration.ts';
+import { isFailure, isProbe, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { changeTimeAfterPeers } from '../migration/protocol.ts';
 import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
@@ -19,7 +21,7 @@ import { addRecords, deleteRecords, listRecords } from './history.ts';
 import { acknowledgeResults, writeResourceHistory } from './history-writes.ts';
 import { reloadRulesOf } from './metadata.ts';
 import { expireOrderQueue } from './order-queue.ts';
-import { agentOf, SUCCESS } from './orders.ts';
+import { agentOf, listUnwrittenOrders, SUCCESS } from './orders.ts';
 import { findShutdownTime } from './shutdown.ts';
 
 export function handleResult(turn: Turn, result: ExecutorResult): void {
@@ -67,17 +69,41 @@ function recordResult(turn: Turn, result: ExecutorResult): void {
   }
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
-  if (endsMigration(result)) deleteRecords(turn, resource, ({ operation }) => operation === 'migrate_to');
+  const ended = endsMigration(result)
+    ? listRecords(turn.state, resource).find(({ operation }) => operation === 'migrate_to')
+    : undefined;
+  const erasedOrders =
+    ended && listUnwrittenOrders(turn, resource).filter(key => key === ended.transitionKey);
+  if (ended !== undefined) deleteRecords(turn, resource, record => record === ended);
   if (replacesLastRecord(action) && !superseded) {
     // `addRecords` may have set the record of a promotion aside for this demotion.
     const kept = action.operation === 'demote' ? 'promote' : undefined;
     deleteRecords(turn, resource, record => isSuperseded(record) && record.operation !== kept);
   }
   const lock = findShutdownLock(turn, result);
-  addRecords(turn, resource, { agent: agentOf(action), records, ...(lock && { lock }) });
+  addRecords(turn, resource, {
+    agent: agentOf(action),
+    records: [...records, ...markMigration(turn, result, records)],
+    ...(lock && { lock }),
+  });
   if (records.some(isFailure)) expireOrderQueue(turn);
   const sendBy = records.some(isFailure) ? undefined : findSendTime(turn, action);
-  writeResourceHistory(turn, resource, [result.result], { sendBy });
+  writeResourceHistory(turn, resource, [result.result], { sendBy, ...(erasedOrders && { erasedOrders }) });
+}
+
+/** The record of a failed `migrate_to`, if this result sets or ends its need for a stop. */
+function markMigration(
+  { state }: Turn,
+  result: ExecutorResult,
+  added: readonly OperationRecord[],
+): readonly OperationRecord[] {
+  const { operation, resource, agent } = result.action;
+  if (operation === 'migrate_to' && !isConnectionAgent(agent))
+    return added.filter(isFailure).map(record => setNeedsStop(record, 'true'));
+  if (operation !== 'stop' || !isSuccess(result)) return [];
+  return listRecords(state, resource)
+    .filter(needsStop)
+    .map(record => setNeedsStop(record, undefined));
 }
 
 const isSuccess = ({ status, exitStatus }: ExecutorResult): boolean =>

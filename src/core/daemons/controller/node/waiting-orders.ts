@@ -12,7 +12,7 @@ import { nodeName } from '../../../model/names.ts';
 import { isReload } from '../../../operation-history/format-record.ts';
 import { NO_DC } from '../../../operation-history/transition-key.ts';
 import { isRecordedByTarget } from '../migration/protocol.ts';
-import { findServingPeer, isConnectionBusy } from '../remote/conditions.ts';
+import { findServingPeer, isConnectionBusy, isOutdatedHandover } from '../remote/conditions.ts';
 import type { WaitingOrder } from '../state.ts';
 import { acknowledgeOrder, type Turn, updateLocal } from '../turn.ts';
 import { nodeStateOf } from './history.ts';
@@ -48,6 +48,8 @@ function startOrder(turn: Turn, waitingOrder: WaitingOrder): WaitingOrder | unde
   const { order, record } = waitingOrder;
   // The end of a connection would make a running action on its node fail.
   if (isConnectionBusy(turn.state, order)) return waitingOrder;
+  if (isOutdatedHandover(turn.state, order))
+    return void rejectOrder(turn, waitingOrder, 'the connection has ended');
   if (isWrittenAhead(order.operation)) {
     const target = checkMigrationTarget(turn, order);
     // The service would arrive on a node that cannot record it.

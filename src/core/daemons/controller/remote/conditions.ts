@@ -1,9 +1,11 @@
 /** Conditions on remote nodes for the orders of the DC. */
 
+import { memoize } from '../../../base/memoize.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
+import { type ActiveTransition, getActionPhase } from '../../../transition/active-transition.ts';
 import type { GraphAction } from '../../../transition/graph.ts';
 import type { ControllerState } from '../state.ts';
 import { getServedNode } from './served-node.ts';
@@ -31,9 +33,16 @@ export const isConnectionBusy = (state: ControllerState, { resource, operation }
   endsConnection(operation) &&
   hasRunningOperation(state, nodeName(resource.id));
 
+/** The order was planned before the connection ended with the executor. Its failure would have the node fenced. */
+export const isOutdatedHandover = (state: ControllerState, { resource, operation }: ResourceOrder): boolean =>
+  operation === 'migrate_to' &&
+  isConnectionAgent({ ...resource, standard: resource.class }) &&
+  getServedNode(state, nodeName(resource.id)).connection === undefined;
+
 /**
  * An action on a remote node waits until the node has a holder. It does not run during the `migrate_from` of the connection:
- * a daemon may refuse the orders of its holder once the next one has connected.
+ * a daemon may refuse the orders of its holder once the next one has connected. If it was planned for the last holder, it then waits
+ * for the next transition, which the change of the holder causes.
  */
 export function waitsForConnection(
   state: ControllerState,
@@ -46,6 +55,17 @@ export function waitsForConnection(
     return action.operation === 'migrate_from' && running.some(other => isMoveOf(action, other));
   return (
     findServingPeer(state, nodeName(action.node?.name ?? '')) === undefined ||
-    running.some(other => isMoveOf(other, action))
+    running.some(other => isMoveOf(other, action)) ||
+    listEndedMoves(state).some(move => isMoveOf(move, action) && move.node?.name !== action.routerNode)
   );
 }
+
+function listEndedMoves({ dcState }: ControllerState): readonly GraphAction[] {
+  const transition = dcState?.activeTransition;
+  if (transition === undefined) return [];
+  return listMoves(transition.index).filter(({ id }) => getActionPhase(transition, id) === 'confirmed');
+}
+
+const listMoves = memoize(({ actions }: ActiveTransition['index']): readonly GraphAction[] =>
+  actions.filter(({ operation }) => operation === 'migrate_from'),
+);

@@ -1,7 +1,8 @@
 import { sectionOf } from '../../../cib/sections.ts';
 import { parseBoolean } from '../../../model/boolean.ts';
+import { parseInterval } from '../../../model/interval.ts';
 import { isSameNodeName, type NodeName, stripInstanceNumber } from '../../../model/names.ts';
-import { attribute, idOf, walk, type XmlElement } from '../../../xml/element.ts';
+import { attribute, child, idOf, walk, type XmlElement } from '../../../xml/element.ts';
 import { nodeStateOf } from '../node/history.ts';
 
 /**
@@ -24,6 +25,19 @@ export function isProbeCertain(cib: XmlElement, resource: string, node: NodeName
     attribute(xml, 'rsc') === idOf(top) && isSameNodeName(attribute(xml, 'node'), node);
   const exclusive = select('exclusive');
   return !select('never').some(mayApply) && (exclusive.length === 0 || exclusive.some(applies));
+}
+
+/** Whether the primitive itself defines an enabled recurring operation. */
+export function hasMonitor(cib: XmlElement, resource: string): boolean {
+  const id = stripInstanceNumber(resource);
+  const primitive = [...walk(sectionOf(cib, 'resources') ?? cib)].find(xml => idOf(xml) === id);
+  const operations = (primitive && child(primitive, 'operations'))?.children ?? [];
+  return operations.some(
+    xml =>
+      (parseInterval(attribute(xml, 'interval') ?? '') ?? 0) > 0 &&
+      attribute(xml, 'role') !== 'Stopped' &&
+      parseBoolean(attribute(xml, 'enabled')) !== false,
+  );
 }
 
 const SWITCHES: ReadonlySet<string | undefined> = new Set([

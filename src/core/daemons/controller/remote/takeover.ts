@@ -22,6 +22,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { child, withAttribute, withChildren, type XmlElement } from '../../../xml/element.ts';
 import { hostNow } from '../../host-clock.ts';
+import { findMigrationsTo, selectLostMigration } from '../migration/protocol.ts';
 import { readResources, withOnlyLock } from '../node/history.ts';
 import { acknowledgeResults } from '../node/history-writes.ts';
 import { formatLocalKey, isConfigured } from '../node/local-probes.ts';
@@ -30,7 +31,7 @@ import { saveHistory } from '../node/saved-history.ts';
 import { rejectOrders } from '../node/waiting-orders.ts';
 import { type History, INITIAL_STATE, type Listing, type ResourceHistory } from '../state.ts';
 import { acknowledgeOrder, executingNode, type Turn, updateLocal } from '../turn.ts';
-import { isProbeCertain } from './discovery.ts';
+import { hasMonitor, isProbeCertain } from './discovery.ts';
 import { hasFailedSince, selectRunningRecord } from './running-history.ts';
 import { onServedNode, updateServedNode } from './served-node.ts';
 
@@ -57,7 +58,10 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
     const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
     const recorded = readResources(resources.map(resource => adoptRecords(resource, turn.env.node.name)));
     updateLocal(inner, {
-      history: takeover === 'moved' ? recorded : selectKeptHistory(inner, cib, recorded),
+      history:
+        takeover === 'moved'
+          ? requestParameters(inner, cib, recorded)
+          : selectKeptHistory(inner, cib, recorded),
     });
   });
 }
@@ -70,8 +74,25 @@ function adoptRecords(resource: XmlElement, holder: string): XmlElement {
   );
 }
 
+/** The stop of a changed or deleted service needs its old parameters. A new holder gets them by a monitor, or else by a probe. */
+function requestParameters({ env }: Turn, cib: XmlElement, recorded: History): History {
+  const lacksParameters = (resource: string, { records }: ResourceHistory): boolean =>
+    mayBeActive([...records.values()]) &&
+    !hasMonitor(cib, resource) &&
+    isProbeCertain(cib, resource, env.node.name);
+  return new Map(
+    [...recorded].map(([resource, history]) => [
+      resource,
+      lacksParameters(resource, history) ? { ...history, needsProbe: true } : history,
+    ]),
+  );
+}
+
 function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): History {
   const kept = new Map<string, ResourceHistory>();
+  const arrivals = new Set(
+    [...findMigrationsTo(turn.env.node.name, cib).values()].map(({ transitionKey }) => transitionKey),
+  );
   for (const [resource, history] of recorded) {
     const records = [...history.records.values()];
     const needsRecord = mayBeActive(records) && !isProbeCertain(cib, resource, turn.env.node.name);
@@ -79,11 +100,13 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
     const pending = needsRecord ? records.find(isPendingAction) : undefined;
     // The DC repeats a probe that it has requested.
     const isProbeRepeated = pending?.operation === 'monitor' && isConfigured(cib, resource);
-    const cause = findInterruption(resource, history) ?? (isProbeRepeated ? undefined : pending);
+    const cause = findInterruption(resource, history, arrivals) ?? (isProbeRepeated ? undefined : pending);
     const running =
       needsRecord && hasFailedSince(resource, history) ? undefined : selectRunningRecord(resource, history);
     // Only a resource that is certainly stopped, or will certainly be probed, may lose its history (invariants 2 and 3).
-    if (cause !== undefined)
+    const lostMigration = selectLostMigration(history);
+    if (lostMigration !== undefined) kept.set(resource, lostMigration);
+    else if (cause !== undefined)
       kept.set(resource, { agent: history.agent, records: createFailure(turn, resource, cause) });
     else if (history.lock !== undefined) kept.set(resource, withOnlyLock(history));
     else if (running !== undefined) kept.set(resource, running);
@@ -98,8 +121,13 @@ export const INTERRUPTION_REASON =
   'The connection to the node ended during an operation: the resource must be stopped';
 
 /** The operation without a result, or the failure that an earlier holder has made of it while no stop has ended since. */
-function findInterruption(resource: string, { records }: ResourceHistory): OperationRecord | undefined {
-  const all = [...records.values()];
+function findInterruption(
+  resource: string,
+  { records }: ResourceHistory,
+  arrivals: ReadonlySet<string>,
+): OperationRecord | undefined {
+  // A record with the key of the source's `migrate_to` only announces the migration: no agent has run for it.
+  const all = [...records.values()].filter(({ transitionKey }) => !arrivals.has(transitionKey));
   const pending = all.find(
     record =>
       (isPending(record) || record.executionStatus === EXECUTION.notConnected) &&
