@@ -88,7 +88,7 @@ export function readInput(testCase: TestCase): ScheduleInput {
 
 export const scheduleCase = (testCase: TestCase): Schedule => schedule(readInput(testCase));
 
-export function simulateCase(testCase: TestCase): Simulation {
+export function simulateCase(testCase: TestCase, { hasOwnStatus = false } = {}): Simulation {
   const cib = readCib(testCase.name);
   const now = findTime(testCase, cib);
   const dateIndex = testCase.args.indexOf('-t');
@@ -100,6 +100,7 @@ export function simulateCase(testCase: TestCase): Simulation {
     injections: NO_INJECTIONS,
     failures: [],
     lastStep: 'execute',
+    hasOwnStatus,
     sanitized: true,
   });
   assert.ok(result.schedule);
