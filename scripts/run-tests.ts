@@ -21,6 +21,7 @@ const LONG_FILES = [
   'src/sim/drills.test.ts',
   'src/sim/faults.test.ts',
   'src/sim/remote/seeds.test.ts',
+  'src/sim/sweep/sweep.test.ts',
   'test/browser/load.test.ts',
   'test/browser/page.test.ts',
   'test/corpus/random.test.ts',
@@ -35,7 +36,7 @@ const LONG_FILES = [
 /** Files with both kinds, and the titles of their long tests. They run in parallel, and have no subtests. */
 const LONG_TITLES = new Map([
   ['src/planning/plan.test.ts', /^for \d+ random changes/],
-  ['src/sim/run.test.ts', /^(seeds that failed once|new seeds do not fail|the bug \S+ is detected)/],
+  ['src/sim/run.test.ts', /^(new seeds do not fail|the bug \S+ is detected)/],
   ['test/models/cib-terms.test.ts', /: (three-nodes|pairs-of-three|two-nodes 2|tickets) /],
   ['test/twin/replay.test.ts', /^(?!primitive-)\S+ runs as on Pacemaker$/],
 ]);

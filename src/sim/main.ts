@@ -4,11 +4,17 @@ import process from 'node:process';
 import { BUGS } from './bugs.ts';
 import { runInParallel } from './parallel.ts';
 import { type Outcome, run } from './run.ts';
+import { runSweep } from './sweep/command.ts';
+import { OPERATION_NAMES } from './sweep/operations.ts';
 import { formatVerdicts } from './world/verdicts.ts';
 
 const HELP = `Simulates clusters with random faults and checks that services and data stay safe.
 
 Usage: npm run sim -- OPTION...
+
+  --sweep NAMES   repeat these operations, or "all", with each fault at each step
+  --pairs N       with --sweep: draw N pairs of faults instead, from --seed
+  --inject STEP=FAULT,...  with --sweep: run one trial, and print its steps
 
   --seed N        simulate one cluster and print its settings
   --seeds A..B    simulate the seeds A to B; stop at the first failure
@@ -23,6 +29,9 @@ Usage: npm run sim -- OPTION...
   --bug NAME      add a deliberate bug to the daemons
   --bugs          for each deliberate bug, print the first seed that detects it
 
+Operations:
+  ${OPERATION_NAMES.join('\n  ')}
+
 Deliberate bugs:
 ${BUGS.map(({ name, description }) => `  ${name.padEnd(30)}${description}`).join('\n')}
 `;
@@ -30,10 +39,22 @@ ${BUGS.map(({ name, description }) => `  ${name.padEnd(30)}${description}`).join
 function parseOptions(words: readonly string[]): Map<string, string> {
   const options = new Map<string, string>();
   for (let i = 0; i < words.length; i += 1) {
-    const [name = '', inline] = (words[i] ?? '').split('=', 2);
+    const [name = '', inline] = (words[i] ?? '').split(/=(.*)/);
     if (['--verbose', '--help', '--bugs', '--keep-going', '--remotes', '--executor-options'].includes(name))
       options.set(name, '');
-    else if (['--seed', '--seeds', '--hours', '--nodes', '--bug', '--jobs'].includes(name)) {
+    else if (
+      [
+        '--seed',
+        '--seeds',
+        '--hours',
+        '--nodes',
+        '--bug',
+        '--jobs',
+        '--sweep',
+        '--pairs',
+        '--inject',
+      ].includes(name)
+    ) {
       const value = inline ?? words[++i];
       if (value === undefined) throw new Error(`${name} requires a value`);
       options.set(name, value);
@@ -84,6 +105,7 @@ async function main(): Promise<boolean> {
     print(HELP);
     return true;
   }
+  if (options.has('--sweep')) return runSweep(options, print);
   if (options.has('--bugs')) return testBugs();
   const bugName = options.get('--bug');
   const bug = BUGS.find(({ name }) => name === bugName);

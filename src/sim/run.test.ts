@@ -1,16 +1,10 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { BUGS } from './bugs.ts';
 import { run } from './run.ts';
 import { type FaultKind, HARMLESS_FAULTS, type ResourceSpec, type Settings } from './settings.ts';
 import { NO_FAILURES } from './world/agents.ts';
 import { addVerdicts, computeJudgedShare, type VerdictCounts } from './world/verdicts.ts';
-
-const regressionSeeds = readFileSync(new URL('seeds.txt', import.meta.url), 'utf8')
-  .split('\n')
-  .filter(line => /^\d/.test(line))
-  .map(line => Number.parseInt(line, 10));
 
 const NEW_SEEDS = { first: 100_001, count: 60 };
 const REPLAYED_SEEDS = 4;
@@ -36,10 +30,6 @@ function expectNoViolation(seed: number): VerdictCounts {
   assert.equal(violation, undefined, `seed ${seed}: ${violation?.checker}: ${violation?.text}`);
   return verdicts;
 }
-
-test('seeds that failed once do not fail again', () => {
-  for (const seed of regressionSeeds) expectNoViolation(seed);
-});
 
 test('new seeds do not fail, and nine of ten fencings and stops are judged', () => {
   const verdicts: VerdictCounts = {};

@@ -20,7 +20,7 @@ export class SteeredCluster {
   constructor(seed: number, cib?: XmlElement) {
     const cluster = cib && { cib, members: listMembers(cib) };
     this.world = new World({
-      settings: createSettings(seed, cluster?.members.length),
+      settings: createCalmSettings(seed, cluster?.members.length),
       ...(cluster && { cluster }),
     });
     for (const node of this.world.nodes) node.powerOn();
@@ -59,7 +59,7 @@ const listMembers = (cib: XmlElement) =>
     .filter(node => attribute(node, 'type') !== 'remote')
     .map(node => ({ id: nodeId(idOf(node) ?? ''), name: nodeName(attribute(node, 'uname') ?? '') }));
 
-function createSettings(seed: number, nodes: number | undefined): Settings {
+export function createCalmSettings(seed: number, nodes: number | undefined): Settings {
   const drawn = drawSettings(seed, nodes);
   return {
     ...drawn,

@@ -22,6 +22,7 @@ import { findIgnoredOptions } from './ignored-options.ts';
 import { findInternalErrors } from './internal-errors.ts';
 import { findLostConnections, findLostRedundancy } from './redundancy.ts';
 import type { ResourceRow, Viewpoint } from './rows.ts';
+import { findStalledActions } from './stalled-actions.ts';
 import { findStalls } from './stalls.ts';
 import { findTicketProblems } from './tickets.ts';
 import { listUnfenceableNodes } from './unfenceable-nodes.ts';
@@ -39,6 +40,7 @@ export const PROBLEM_KINDS = [
   'running-procedure',
   'unfinished-procedure',
   'lost-connection',
+  'stalled-transition',
   'node-lost',
   'node-offline',
   'node-unreachable',
@@ -102,6 +104,7 @@ export function findProblems(input: ProblemInput): readonly Problem[] {
     ...findInternalErrors(input.status),
     ...findFailures(input),
     ...findLostConnections(input.status),
+    ...findStalledActions(input.status),
     ...(listUnreachable(input).length > 0 ? [] : findLostRedundancy(input.status)),
     ...(input.isSimulated ? [] : findWeaknesses(input.status)),
     ...findFencingSettings(input),

@@ -46,7 +46,7 @@ export class SettledChecker {
   }
 
   /** Returns the reasons why the cluster has not settled. Empty if it has. */
-  findProblems({ cibs, dcs }: NodeReplies): readonly string[] {
+  findProblems({ cibs, dcs }: NodeReplies, mayBeOffline?: (node: string) => boolean): readonly string[] {
     const [cib] = cibs;
     const [dc] = dcs;
     if (cib === undefined) return ['n1 did not return its CIB'];
@@ -60,7 +60,10 @@ export class SettledChecker {
       }
     }
     const { status, problems } = this.#runScheduler(cib);
-    if (problems.length > 0) return problems;
+    const offline = status.nodes
+      .filter(({ name, online, unclean }) => unclean || !(online || mayBeOffline?.(name)))
+      .map(({ name }) => `${name} is not online`);
+    if (offline.length + problems.length > 0) return [...offline, ...problems];
     return [...findRunningActions(this.#world), ...compareWithGroundTruth(this.#world, status)];
   }
 
@@ -81,10 +84,7 @@ export class SettledChecker {
     if (this.#lastResult?.text === text) return this.#lastResult;
     const now = instant(Math.max(...this.#world.nodes.map(node => node.clock())));
     const { graph, status } = schedule({ cib, now });
-    const offline = status.nodes
-      .filter(({ online, unclean }) => !online || unclean)
-      .map(({ name }) => `${name} is not online`);
-    const problems = [...offline, ...findPlannedActions(graph)];
+    const problems = findPlannedActions(graph);
     this.#lastResult = { text, status, problems };
     return this.#lastResult;
   }

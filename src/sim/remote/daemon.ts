@@ -173,10 +173,16 @@ export class RemoteDaemon {
     if (plan.takesEffectAfter !== undefined)
       whileRunning(plan.takesEffectAfter, () => this.#applyEffect(call));
     const duration = Math.min(plan.exitsAfter ?? action.timeout, action.timeout);
-    whileRunning(duration, () => this.#finish(call, duration < action.timeout ? plan.outcome() : undefined));
+    whileRunning(duration, () => {
+      const outcome = duration < action.timeout ? plan.outcome() : undefined;
+      if (outcome === undefined && run.action === 'migrate_to')
+        host.orphans.adopt(run, 0, () => this.#applyEffect(call));
+      this.#finish(call, outcome);
+    });
   }
 
   #applyEffect({ child, run }: Call): void {
+    if (run.action === 'stop') this.#host.orphans.finishMigration(run.service);
     child?.plan.effect?.();
     this.#host.world.notifyCheckers(checker => checker.serviceChanged(run.service));
   }

@@ -124,3 +124,24 @@ test('a node in maintenance whose daemon is killed is connected again, and fence
   for (const { index } of cluster.world.nodes) cluster.host().cuts.set(index, Number.POSITIVE_INFINITY);
   assert.equal(cluster.run(150)[0], 'fenced r1');
 });
+
+test('the health names actions that wait for each other, until their constraints are gone', () => {
+  const cluster = new RemoteCluster();
+  const listTexts = () => {
+    cluster.run(5);
+    return readOverview(cluster).problems.flatMap(({ kind, text }) =>
+      kind === 'stalled-transition' ? text : [],
+    );
+  };
+  const primitives = ['x', 'y'].map(
+    id => `<primitive id="${id}" class="ocf" provider="sim" type="Service"/>`,
+  );
+  const orders = '<rsc_order id="xy" first="x" then="y"/><rsc_order id="yx" first="y" then="x"/>';
+  cluster.configure(
+    'configuration',
+    `<resources>${primitives.join('')}</resources><constraints>${orders}</constraints>`,
+  );
+  assert.deepEqual(listTexts(), ['The cluster cannot begin its next actions: start of x, start of y']);
+  cluster.request({ kind: 'cib', operation: 'delete', xpath: '//rsc_order[@id="yx"]' });
+  assert.deepEqual(listTexts(), []);
+});

@@ -12,6 +12,7 @@ import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
 import { findDc, REMOTE_INJECTORS, readCibOfDc, setConnectionRole } from './faults.ts';
+import { Guests } from './guests.ts';
 import { REMOTE_FAULTS, type RemoteSettings, residentOf } from './settings.ts';
 import { StatusAge } from './status-age.ts';
 
@@ -39,6 +40,7 @@ export class RemoteScenario extends Checker {
     this.#random = new Random(world.settings.seed ^ 0x4e3fa17);
     for (const host of this.#remoteHosts) host.powerOn();
     world.addChecker(new StatusAge(world));
+    world.addChecker(new Guests(world));
     this.#visitPeriodically();
     if (settings.isHarmless) this.#samplePeriodically();
   }
@@ -149,25 +151,11 @@ export class RemoteScenario extends Checker {
     });
   }
 
-  override serviceChanged(): void {
-    this.hostChanged();
-  }
-
-  override hostChanged(): void {
-    for (const host of this.#world.remoteHosts) host.followLauncher();
-  }
-
   override actionEnded({ service, node }: AgentRun): void {
     if (service.startsWith('extra-')) this.#lastRuns.set(`${service} ${node}`, this.#world.now);
   }
 
-  /** Runs before `ExclusivityChecker`. The proven end of a container or machine proves that of all services in it. */
   override actionStarted({ node, service, action }: AgentRun): void {
-    const { truth, remoteHosts } = this.#world;
-    for (const { name, launcher } of remoteHosts) {
-      if (launcher !== undefined && truth.possiblyActiveOn(launcher).size === 0)
-        truth.confirmAllStopped(name);
-    }
     if (action === 'stop' && service === residentOf(node)) this.#checkOutage(node, `${service} is stopped`);
   }
 

@@ -168,13 +168,15 @@ function planMigration(
 ): RunPlan {
   const { node, service } = run;
   const target = nodeName(run.parameters.CRM_meta_migrate_target ?? '');
+  const powerLosses = truth.countPowerLosses(target);
   let moved = false;
   return drawPlan(random, behaviour, {
     typicalDuration: behaviour.start,
     failureShare: behaviour.migrateFailureShare,
     effect: () => {
       const now = truth.roleOn(service, node);
-      if (now === undefined || !canMigrate(node, target)) return;
+      if (now === undefined || !canMigrate(node, target) || truth.countPowerLosses(target) > powerLosses)
+        return;
       truth.set(service, node, undefined);
       truth.set(service, target, now);
       moved = true;

@@ -173,6 +173,7 @@ export class ExecutorProcess {
   #applyEffect({ plan, run, fencing }: AgentChild): void {
     const { world, isCutOff } = this.#node;
     if (isCutOff && !fencing) return;
+    if (run.action === 'stop') this.#node.orphans.finishMigration(run.service);
     plan.effect?.();
     if (!fencing) world.notifyCheckers(checker => checker.serviceChanged(run.service));
   }
@@ -183,6 +184,8 @@ export class ExecutorProcess {
     this.#scheduleForChild(child, this.#node.random.within(1, 30), () => {
       this.#children.delete(effect);
       this.#reportEnd(child, undefined);
+      if (child.action === 'migrate_to')
+        this.#node.orphans.adopt(child.run, 0, () => this.#applyEffect(child));
       this.handle({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
     });
   }

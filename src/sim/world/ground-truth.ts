@@ -21,6 +21,11 @@ export class GroundTruth {
   readonly #possiblyActive = new Map<string, Map<NodeName, ActiveRole>>();
   /** For each node, the services that were possibly active at its last power loss and not started or probed since. */
   readonly #beforePowerLoss = new Map<NodeName, Set<string>>();
+  readonly #powerLosses = new Map<NodeName, number>();
+
+  countPowerLosses(node: NodeName): number {
+    return this.#powerLosses.get(node) ?? 0;
+  }
 
   roleOn(service: string, node: NodeName): ActiveRole | undefined {
     return this.#active.get(service)?.get(node);
@@ -53,6 +58,7 @@ export class GroundTruth {
 
   /** Stops all services of the node. They stay possibly active, because the cluster does not know it yet. */
   handlePowerLoss(node: NodeName): void {
+    this.#powerLosses.set(node, this.countPowerLosses(node) + 1);
     for (const nodes of this.#active.values()) nodes.delete(node);
     const claimed = [...this.#possiblyActive]
       .filter(([, nodes]) => nodes.has(node))

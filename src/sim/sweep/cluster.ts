@@ -1,0 +1,110 @@
+/** The cluster of the sweep, and the commands of its administrator. Nothing in it fails by chance. */
+import { assert } from '../../core/base/assert.ts';
+import { memoize } from '../../core/base/memoize.ts';
+import { emptyCib } from '../../core/cib/empty.ts';
+import { Draft } from '../../core/crm-language/draft.ts';
+import type { ClientRequest } from '../../core/messages/client.ts';
+import { nodeId, nodeName } from '../../core/model/names.ts';
+import { createAttributeSet } from '../../core/status/configuration/connection-element.ts';
+import { element, type XmlElement } from '../../core/xml/element.ts';
+import { createObject, sendToNode } from '../clients.ts';
+import { findDc } from '../remote/faults.ts';
+import type { RemoteSettings } from '../remote/settings.ts';
+import type { Settings } from '../settings.ts';
+import { createCalmSettings } from '../steered-cluster.ts';
+import type { AgentBehaviour, AgentRun } from '../world/agents.ts';
+import { World } from '../world/world.ts';
+
+/** n1 is the first DC. An operation begins on n2, and has n3 as its target. */
+export const MEMBERS = ['n1', 'n2', 'n3'] as const;
+export type MemberName = (typeof MEMBERS)[number];
+
+export interface Layout {
+  /** In the syntax of `crm configure`. */
+  readonly configuration: string;
+  /** The node without Corosync, if there is one: a remote node, a guest, or the first of a bundle's two nodes. */
+  readonly remote?: 'r1' | 'guest' | 'cell-0';
+}
+
+const BASE = `${MEMBERS.map((name, i) => `node ${i + 1}: ${name} attributes master-db=10`).join('\n')}
+primitive power stonith:fence_sim params pcmk_host_list="${MEMBERS.join(' ')} r1"
+property dc-deadtime=3s load-threshold=10000%
+rsc_defaults resource-stickiness=100
+`;
+
+const createCib = memoize(({ configuration }: Layout): XmlElement => {
+  const draft = new Draft(emptyCib({ epoch: 1 }));
+  const [problem] = draft.load(BASE + configuration, 'replace');
+  assert(problem === undefined, `the configuration is valid: ${problem?.message}`);
+  return draft.cib;
+});
+
+function createSettings({ remote }: Layout): Settings {
+  const remotes: RemoteSettings = {
+    remoteNodes: remote === 'r1' ? [remote] : [],
+    hasGuest: remote === 'guest',
+    replicas: remote === 'cell-0' ? 2 : 0,
+    ...{ isGuestMigratable: false, reconnectInterval: 0, release: '3.0', clockOffset: 0 },
+    ...{ isHarmless: false, faults: {} },
+  };
+  const calm = createCalmSettings(1, MEMBERS.length);
+  return { ...calm, remotes, resources: [], constraints: [], unfencing: false, noQuorumPolicy: 'stop' };
+}
+
+const RETRY_MS = 1000;
+/** A hypervisor ends a migration before it stops the machine. */
+const STOP_DURING_MIGRATION_MS = 6000;
+
+export class SweptCluster extends World {
+  /** Changes the next run of an agent that is no recurring monitor. */
+  nextRun: Partial<AgentBehaviour> | undefined;
+  /** Until this virtual time a fault lasts, or a command is repeated. */
+  disturbedUntil = 0;
+
+  constructor(layout: Layout) {
+    const members = MEMBERS.map((name, i) => ({ id: nodeId(String(i + 1)), name: nodeName(name) }));
+    super({ settings: createSettings(layout), cluster: { cib: createCib(layout), members } });
+  }
+
+  /** The digest of a trace would take much of the time. */
+  override note(): void {}
+
+  override agentBehaviour(run: AgentRun): AgentBehaviour {
+    const { agents } = this.settings;
+    if (run.action === 'meta-data' || Number(run.parameters.CRM_meta_interval ?? 0) > 0) return agents;
+    const isDelayed = run.action === 'stop' && this.findHost(run.node)?.orphans.isMigrating(run.service);
+    const behaviour = {
+      ...agents,
+      ...(isDelayed && { duration: STOP_DURING_MIGRATION_MS }),
+      ...this.nextRun,
+    };
+    this.nextRun = undefined;
+    return behaviour;
+  }
+
+  after(delayMs: number, action: () => void): void {
+    this.disturbedUntil = Math.max(this.disturbedUntil, this.now + delayMs);
+    this.queue.schedule(delayMs, action);
+  }
+
+  /** Repeats the request until a node has accepted it. */
+  request(request: ClientRequest): void {
+    sendToNode(findDc(this) ?? this.node(0), request, reply => {
+      if (reply === 'lost' || !reply.ok) this.after(RETRY_MS, () => this.request(request));
+    });
+  }
+
+  /** Replaces the constraint `at-RESOURCE`. */
+  move(rsc: string, node: string): void {
+    this.request(
+      createObject('constraints', element('rsc_location', { id: `at-${rsc}`, rsc, node, score: 500 })),
+    );
+  }
+
+  setStandby(uname: string): void {
+    const id = this.findNode(uname)?.member.id;
+    const set = createAttributeSet('instance_attributes', `node-${uname}`, [['standby', 'on']]);
+    const identity = id === undefined ? { id: uname, uname, type: 'remote' } : { id, uname };
+    this.request(createObject('nodes', element('node', identity, [set])));
+  }
+}

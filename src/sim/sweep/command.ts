@@ -1,0 +1,56 @@
+/** `npm run sim -- --sweep` */
+import { listFaults } from './faults.ts';
+import { OPERATION_NAMES, OPERATIONS, type OperationName } from './operations.ts';
+import { drawPairs, type Finding, sweepSingleFaults } from './sweep.ts';
+import { type Injection, runTrial } from './trial.ts';
+
+type Print = (line: string) => void;
+
+/** Returns whether no trial has a violation. */
+export function runSweep(options: ReadonlyMap<string, string>, print: Print): boolean {
+  const [list = '', injections, pairs] = ['--sweep', '--inject', '--pairs'].map(name => options.get(name));
+  const names = list === 'all' ? OPERATION_NAMES : list.split(',').map(name => choose(name, OPERATION_NAMES));
+  if (injections !== undefined) return names.every(name => showTrial(name, injections, print));
+  if (pairs === undefined)
+    return names.map(name => report(name, sweepSingleFaults(name), print)).every(Boolean);
+  const seed = parseNumber('--seed', options.get('--seed') ?? '1');
+  return report('pairs', drawPairs(names, { seed, count: parseNumber('--pairs', pairs) }), print);
+}
+
+function choose<Word extends string>(word: string, choices: readonly Word[]): Word {
+  const choice = choices.find(candidate => candidate === word);
+  if (choice === undefined) throw new Error(`'${word}' is none of: ${choices.join(', ')}`);
+  return choice;
+}
+
+function parseNumber(option: string, text: string): number {
+  if (!/^\d+$/.test(text)) throw new Error(`${option}: '${text}' is no number`);
+  return Number(text);
+}
+
+function showTrial(name: OperationName, text: string, print: Print): boolean {
+  const injections = text
+    .split(',')
+    .filter(Boolean)
+    .map((word): Injection => {
+      const [step = '', fault = ''] = word.split('=');
+      return [parseNumber('--inject', step), choose(fault, listFaults(OPERATIONS[name]))];
+    });
+  const { violation, missed } = runTrial(OPERATIONS[name], injections, print);
+  if (violation === undefined && missed[0] !== undefined)
+    throw new Error(`--inject: ${name} has not reached step ${missed[0][0]}`);
+  print(violation === undefined ? 'no violation found' : `FAILED ${violation}`);
+  return violation === undefined;
+}
+
+function report(title: string, findings: Iterable<Finding>, print: Print): boolean {
+  let [trials, failures] = [0, 0];
+  for (const { options, violation } of findings) {
+    trials += 1;
+    if (violation === undefined) continue;
+    failures += 1;
+    print(`FAILED ${options}: ${violation}`);
+  }
+  print(`${title}: ${failures} of ${trials} trials failed`);
+  return failures === 0;
+}

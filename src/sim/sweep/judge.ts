@@ -1,0 +1,144 @@
+/**
+ * Requires a cause for each fencing, and for each stop of a running service. It accepts no exception.
+ *
+ * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it.
+ * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
+ *    the node that requests the stop has been without quorum.
+ * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there.
+ * 4. A guest shares the fate of its machine or container.
+ */
+import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
+import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import type { NodeName } from '../../core/model/names.ts';
+import { isFailedResult } from '../checkers/operations.ts';
+import type { AgentRun } from '../world/agents.ts';
+import { Checker } from '../world/checker.ts';
+import type { World } from '../world/world.ts';
+
+const MAX_TRANSITIONS = 100;
+/** From the result of an action until the CIB has it. */
+const RECORDING_MS = 30;
+
+interface Action {
+  readonly service: string;
+  readonly executor: string;
+  endedAt?: number;
+}
+
+export interface Expectations {
+  /** The services that the operation itself stops. */
+  readonly stops: readonly string[];
+  readonly migratable: readonly string[];
+}
+
+function changesService(operation: string): boolean {
+  return operation !== 'monitor' && operation !== 'meta-data';
+}
+
+export class Judge extends Checker {
+  readonly #world: World;
+  readonly #migratable: readonly string[];
+  readonly #damagedHosts = new Set<string>();
+  readonly #evacuatedHosts = new Set<string>();
+  readonly #nodesWithoutQuorum = new Set<string>();
+  readonly #stoppable: Set<string>;
+  /** By service: the hosts on which it has run, with the action that has brought it there. */
+  readonly #hosts = new Map<string, Map<string, 'start' | 'migrate_to'>>();
+  /** The actions that change a service, by their transition key. */
+  readonly #actions = new Map<string | undefined, Action>();
+  #transitions = 0;
+
+  constructor(world: World, { stops, migratable }: Expectations) {
+    super();
+    this.#world = world;
+    this.#migratable = migratable;
+    this.#stoppable = new Set(stops);
+    for (const service of world.truth.services())
+      for (const node of world.truth.activeOn(service).keys()) this.#addHost(service, node, 'start');
+  }
+
+  damage(host: string): void {
+    this.#damagedHosts.add(host);
+    this.loseResults(host);
+    const launcher = this.#world.findRemoteHost(host)?.launcher;
+    if (launcher !== undefined) this.#stoppable.add(launcher);
+  }
+
+  /** The member will not record the results of its present actions, also on remote nodes. */
+  loseResults(member: string): void {
+    // For the next holder, an action has begun with its pending record.
+    const served =
+      this.#world.findNode(member)?.supervisor?.process.state.controller.servedNodes.values() ?? [];
+    for (const { order, record } of [...served].flatMap(({ local }) => local.waitingOrders))
+      if (record !== undefined) this.#stoppable.add(this.#world.serviceOf(order.resource.id));
+    for (const { service, executor, endedAt = this.#world.now } of this.#actions.values())
+      if (executor === member && this.#world.now - endedAt < RECORDING_MS) this.#stoppable.add(service);
+  }
+
+  evacuate(host: string): void {
+    this.#evacuatedHosts.add(host);
+  }
+
+  override membershipReported({ quorate }: EventOf<'membership'>, node: NodeName): void {
+    if (!quorate) this.#nodesWithoutQuorum.add(node);
+  }
+
+  override executorRequested(index: number, request: ExecutorRequest): void {
+    if (request.kind !== 'execute') return;
+    const { operation, resource, userData } = request.action;
+    const [service, executor] = [this.#world.serviceOf(resource), this.#world.node(index).member.name];
+    if (changesService(operation)) this.#actions.set(userData, { service, executor });
+    if (operation === 'stop' && this.#nodesWithoutQuorum.has(executor)) this.#stoppable.add(service);
+  }
+
+  override actionStarted({ node, service, action, parameters }: AgentRun): void {
+    if (action === 'start') this.#addHost(service, node, action);
+    if (action === 'migrate_to') this.#addHost(service, parameters.CRM_meta_migrate_target ?? '', action);
+    if (action === 'stop' && this.#world.truth.roleOn(service, node) && !this.#mayStop(service))
+      this.#world.fail('needless-stop', `the healthy ${service} is stopped on ${node}`);
+  }
+
+  override actionInterrupted({ service, action }: AgentRun): void {
+    if (changesService(action)) this.#stoppable.add(service);
+  }
+
+  override resultReported(node: NodeName, result: ExecutorResult): void {
+    const action = this.#actions.get(result.action.userData);
+    if (action !== undefined) action.endedAt ??= this.#world.now;
+    if (!isFailedResult(result)) return;
+    this.#stoppable.add(this.#world.serviceOf(result.action.resource));
+    if (result.action.operation === 'stop') this.damage(node);
+  }
+
+  override powerSwitchedOff(target: NodeName): void {
+    if (!this.#damagedHosts.has(target))
+      this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
+  }
+
+  override transitionComputed(): void {
+    this.#transitions += 1;
+    if (this.#transitions > MAX_TRANSITIONS)
+      this.#world.fail('progress', `over ${MAX_TRANSITIONS} transitions`);
+  }
+
+  override logged(_node: NodeName, { text }: EffectOf<'log'>): void {
+    if (/^transition \d+ is terminated|has stalled|: no result from/.test(text))
+      this.#world.fail('progress', text);
+  }
+
+  #addHost(service: string, host: string, action: 'start' | 'migrate_to'): void {
+    this.#hosts.set(service, new Map(this.#hosts.get(service)).set(host, action));
+  }
+
+  #mayStop(service: string): boolean {
+    if (this.#stoppable.has(service)) return true;
+    return [...(this.#hosts.get(service) ?? [])].some(([host, arrival]) => {
+      const launcher = this.#world.findRemoteHost(host)?.launcher;
+      if (this.#damagedHosts.has(host) || (launcher !== undefined && this.#mayStop(launcher))) return true;
+      // A migration cannot be completed on a node that must run nothing.
+      return (
+        this.#evacuatedHosts.has(host) && (arrival === 'migrate_to' || !this.#migratable.includes(service))
+      );
+    });
+  }
+}

@@ -1,0 +1,321 @@
+/** Accidents that need a certain configuration or several faults. Each test fails if its situation does not arise. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { injectFault, type Scene } from './faults.ts';
+import { OPERATIONS, type Operation, service, withRemote } from './operations.ts';
+import { type Injection, runTrial } from './trial.ts';
+
+/** Returns the steps. `expected` must occur among them in this order. */
+function play(
+  operation: Operation,
+  injections: readonly Injection[],
+  expected: readonly string[],
+): readonly string[] {
+  const { steps, missed, violation } = runTrial(operation, injections);
+  const story = steps.join(', ');
+  assert.equal(violation, undefined, `${violation}: ${story}`);
+  assert.equal(missed[0]?.[0], undefined, `no step "${missed[0]?.[0]}": ${story}`);
+  let position = -1;
+  for (const step of expected) {
+    position = steps.indexOf(step, position + 1);
+    assert.notEqual(position, -1, `"${step}" is missing or early: ${story}`);
+  }
+  return steps;
+}
+
+const configure = (operation: Operation, text: string): Operation => ({
+  ...operation,
+  configuration: `${operation.configuration}${text}\n`,
+});
+const withMeta = (operation: Operation, meta: string): Operation => ({
+  ...operation,
+  configuration: operation.configuration.replace('allow-migrate=true', `$& ${meta}`),
+});
+const move =
+  (id: string, node: string) =>
+  ({ cluster }: Scene) =>
+    cluster.move(id, node);
+const remove =
+  (id: string) =>
+  ({ cluster }: Scene) => {
+    for (const xpath of [`//rsc_location[@rsc="${id}"]`, `//primitive[@id="${id}"]`])
+      cluster.request({ kind: 'cib', operation: 'delete', xpath });
+  };
+
+test('the judge reports the stop of a healthy service, and the fencing of a host without a fault', () => {
+  assert.match(runTrial({ ...OPERATIONS.move, stops: [] }, []).violation ?? '', /^needless-stop/);
+  const { violation } = runTrial(OPERATIONS.move, [[0, ({ cluster }) => cluster.node(2).reset()]]);
+  assert.match(violation ?? '', /^needless-fencing/);
+});
+
+for (const [name, source, target, fault] of [
+  ['migrate', 'n2', 'n3', 'executor:n2'],
+  ['migrate', 'n2', 'n3', 'agent-hangs'],
+  ['migrate-to-remote', 'n3', 'r1', 'executor:n3'],
+  ['migrate-from-remote', 'r1', 'n3', 'executor:n2'],
+  ['migrate-from-remote', 'r1', 'n3', 'agent-hangs'],
+] as const) {
+  test(`${name}, ${fault}: the target is stopped after the source, before the machine starts again`, () => {
+    const step = `begin migrate_to vm ${source}`;
+    play(
+      OPERATIONS[name],
+      [
+        [step, fault],
+        [step, move('vm', source)],
+      ],
+      [`end stop vm ${source}`, `begin stop vm ${target}`, `begin start vm ${source}`],
+    );
+  });
+}
+
+for (const first of ['executor:n2', 'agent-hangs'] as const) {
+  for (const second of ['attribute', 'refresh', 'reload-all', 'executor:n2', 'executor:n3'] as const) {
+    test(`a machine that migrates without its agent runs once: ${first}, then ${second} in the stop on the source`, () => {
+      const step = 'begin migrate_to vm n2';
+      play(
+        OPERATIONS.migrate,
+        [
+          [step, first],
+          [step, move('vm', 'n1')],
+          ['begin stop vm n2', second],
+        ],
+        ['end stop vm n2'],
+      );
+    });
+  }
+}
+
+test('the target of a migration is stopped only after the fencing of a source that is cut off', () => {
+  play(OPERATIONS.migrate, [['begin migrate_to vm n2', 'isolate:n2']], ['fence n2', 'begin stop vm n3']);
+});
+
+test('a failed migration does not expire before both nodes are stopped', () => {
+  play(
+    withMeta(OPERATIONS.migrate, 'failure-timeout=1s'),
+    [
+      ['begin migrate_to vm n2', 'agent-hangs'],
+      ['begin stop vm n2', move('vm', 'n1')],
+    ],
+    ['end stop vm n2', 'end stop vm n3'],
+  );
+});
+
+test('a probe from before a migration does not count as later because the clock of the target is ahead', () => {
+  const begin = (scene: Scene): void => {
+    scene.cluster.node(2).setClock(3_600_000);
+    scene.cluster.after(2000, () => injectFault(scene, 'refresh'));
+    scene.cluster.after(5000, () => scene.cluster.move('vm', 'n3'));
+  };
+  play(
+    { ...OPERATIONS.migrate, begin },
+    [['begin migrate_to vm n2', 'attribute']],
+    ['end probe vm n3', 'end migrate_from vm n3'],
+  );
+});
+
+for (const fault of ['attribute', 'standby:n2', 'power:n2'] as const) {
+  test(`a migration to a remote node is completed after ${fault}`, () => {
+    const steps = play(
+      OPERATIONS['migrate-to-remote'],
+      [['begin migrate_to vm n3', fault]],
+      ['end migrate_from vm r1'],
+    );
+    assert.ok(!steps.includes('begin stop vm r1'));
+  });
+}
+
+test('a move that is taken back during the migration completes it, and migrates back', () => {
+  play(
+    OPERATIONS.migrate,
+    [['begin migrate_to vm n2', move('vm', 'n2')]],
+    ['end migrate_from vm n3', 'end migrate_from vm n2'],
+  );
+});
+
+test('an old migration from the holder to its remote node does not count as unfinished', () => {
+  play(
+    { ...OPERATIONS['drain-holder'], begin: scene => injectFault(scene, 'shutdown:n2') },
+    [['end migrate_to vm n2', 'power:remote']],
+    ['fence r1', 'end migrate_from vm n2', 'end start r1 n2'],
+  );
+});
+
+test('the connection of a guest follows its machine, also after an aborted transition', () => {
+  for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
+    play(
+      OPERATIONS['migrate-guest'],
+      [[step, 'attribute']],
+      ['end migrate_from guest n3', 'end stop machine n2'],
+    );
+});
+
+test('a guest is connected again after the executor of its holder has ended', () => {
+  play(
+    OPERATIONS['migrate-guest'],
+    [['end stop machine n2', 'executor:n3']],
+    ['end start guest n3', 'end probe app guest'],
+  );
+});
+
+test('a guest without a connection is fenced if its machine has to move', () => {
+  const begin = (scene: Scene): void => {
+    injectFault(scene, 'executor:n2');
+    scene.cluster.move('machine', 'n3');
+  };
+  const steps = play(
+    { ...OPERATIONS['move-guest'], begin },
+    [],
+    ['end stop machine n2', 'end start machine n3'],
+  );
+  assert.ok(!steps.includes('begin stop app guest'));
+});
+
+test('the holder keeps a connection that the target cannot open, and tries again after reconnect_interval', () => {
+  const cut = ({ cluster }: Scene): void => {
+    cluster.findRemoteHost('r1')?.cuts.set(2, cluster.now + 40_000);
+    cluster.disturbedUntil = cluster.now + 60_000;
+    cluster.move('r1', 'n3');
+  };
+  const steps = play(
+    { ...OPERATIONS.handover, begin: cut },
+    [],
+    ['end migrate_from r1 n3', 'end migrate_from r1 n3', 'end stop r1 n2'],
+  );
+  assert.equal(steps.filter(step => step === 'begin migrate_from r1 n3').length, 2);
+});
+
+test('a new holder probes only the services without a monitor, for their parameters', () => {
+  const operation = configure(
+    OPERATIONS.handover,
+    'primitive job ocf:sim:Service\nlocation at-job job 500: r1',
+  );
+  const steps = play(
+    { ...operation, stops: ['job'] },
+    [['end probe job r1', remove('job')]],
+    ['end stop job r1'],
+  );
+  assert.ok(!steps.includes('begin probe app r1'));
+});
+
+for (const [name, node, fault] of [
+  ['move', 'n3', 'executor:n3'],
+  ['move', 'n3', 'refresh'],
+  ['move', 'n3', 'reload-all'],
+  ['move-to-remote', 'r1', 'power:n2'],
+] as const) {
+  test(`a service that is deleted during its start on ${node} is stopped after ${fault}`, () => {
+    const step = `begin start web ${node}`;
+    play(
+      OPERATIONS[name],
+      [
+        [step, remove('web')],
+        [step, fault],
+      ],
+      [`end stop web ${node}`],
+    );
+  });
+}
+
+test('a service that is deleted between a new connection and its probe is stopped', () => {
+  play({ ...OPERATIONS['lose-holder'], stops: ['app'] }, [['fence n2', remove('app')]], ['end stop app r1']);
+});
+
+test('a node that shuts down first stops the services that its crashed executor has left', () => {
+  const begin = (scene: Scene): void => {
+    injectFault(scene, 'executor:n2');
+    injectFault(scene, 'shutdown:n2');
+  };
+  play({ ...OPERATIONS.move, begin }, [], ['end probe web n2', 'end stop web n2']);
+});
+
+test('a lost node is fenced although a cleanup has deleted its failed stop', () => {
+  play(
+    OPERATIONS.move,
+    [
+      ['begin stop web n2', 'agent-fails'],
+      ['end stop web n2', 'refresh'],
+      ['end stop web n2', 'isolate:n2'],
+    ],
+    ['fence n2', 'begin start web n3'],
+  );
+});
+
+test('a new DC starts no service during the pending start of one that it depends on', () => {
+  const operation = configure(OPERATIONS.move, `${service('shop', 'n2')}order web-first Mandatory: web shop`);
+  play(
+    { ...operation, stops: ['web', 'shop'] },
+    [['begin start web n3', 'reload:n1']],
+    ['end start web n3', 'begin start shop n2'],
+  );
+});
+
+test('a pending start on a remote node without a holder does not expire', () => {
+  const operation = {
+    ...OPERATIONS['move-to-remote'],
+    ...withRemote(service('web', 'n3', 'failure-timeout=1s')),
+  };
+  const step = 'begin start web r1';
+  play(
+    operation,
+    [
+      [step, 'power:n2'],
+      [step, move('web', 'n3')],
+    ],
+    ['end stop web r1', 'begin start web n3'],
+  );
+});
+
+test('the services of a remote node continue when its holder returns before the end of its fencing', () => {
+  const begin = ({ cluster, judge }: Scene): void => {
+    cluster.fencingDuration = 20_000;
+    judge.damage('n2');
+    cluster.node(1).reset(4000);
+  };
+  play({ ...OPERATIONS['lose-holder'], begin }, [], ['end probe app r1', 'fence n2']);
+});
+
+test('with shutdown-lock, a handover stops no service', () => {
+  play(
+    configure(OPERATIONS.handover, 'property locks: shutdown-lock=true'),
+    [['begin migrate_from r1 n3', 'attribute']],
+    ['end stop r1 n2'],
+  );
+});
+
+test('a guest counts as fenced only after the stops on both nodes of a failed migration', () => {
+  play(
+    OPERATIONS['migrate-guest'],
+    [
+      ['begin migrate_to machine n2', 'agent-hangs'],
+      ['begin stop machine n2', move('app', 'n1')],
+    ],
+    ['end stop machine n3', 'begin start app n1'],
+  );
+});
+
+test('a restarted pacemakerd without peers fences a node that has joined and was cut off meanwhile', () => {
+  const restartAlone = ({ cluster }: Scene): void =>
+    cluster.after(3000, () => {
+      assert.ok(cluster.node(1).isStopped);
+      cluster.node(2).endSupervisorForGood();
+      cluster.node(1).startSupervisor();
+    });
+  const loseOthers = (scene: Scene): void => {
+    const { cluster, judge } = scene;
+    judge.damage('n1');
+    judge.damage('n2');
+    cluster.node(0).endSupervisorForGood();
+    cluster.node(1).freeze();
+    cluster.node(2).startSupervisor();
+    cluster.after(60_000, () => cluster.node(1).thaw());
+  };
+  const operation = configure(OPERATIONS.move, 'location second web 50: n1');
+  play(
+    { ...operation, begin: scene => injectFault(scene, 'shutdown:n2') },
+    [
+      ['end start web n1', restartAlone],
+      ['end start web n2', loseOthers],
+    ],
+    ['end start web n2', 'fence n2'],
+  );
+});

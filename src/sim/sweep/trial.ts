@@ -1,0 +1,182 @@
+/** One run of the sweep: an operation, with faults at some of its steps. No administrator cleans up. */
+import { expectDefined } from '../../core/base/assert.ts';
+import { isConfigured } from '../../core/daemons/controller/node/local-probes.ts';
+import type { EffectOf } from '../../core/daemons/daemon-messages.ts';
+import type { ExecutorAction, ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
+import type { NodeName } from '../../core/model/names.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { ExclusivityChecker } from '../checkers/exclusivity.ts';
+import { MonitorChecker } from '../checkers/operations.ts';
+import { SettledChecker } from '../checkers/settled.ts';
+import { findDc, readCibOfDc } from '../remote/faults.ts';
+import { Guests } from '../remote/guests.ts';
+import { Checker } from '../world/checker.ts';
+import type { CopyLimit } from '../world/ground-truth.ts';
+import { CheckFailure } from '../world/world.ts';
+import { SweptCluster } from './cluster.ts';
+import { type Fault, injectFault, type Scene } from './faults.ts';
+import { Judge } from './judge.ts';
+import type { Operation } from './operations.ts';
+
+/** The step is its number from 0, or its text, such as `begin migrate_to vm n2`. */
+export type Injection = readonly [step: number | string, fault: Fault | ((scene: Scene) => void)];
+
+export interface TrialResult {
+  /** The beginning and the end of each action that does not recur, and each fencing. */
+  readonly steps: readonly string[];
+  /** The injections whose step has not occurred. */
+  readonly missed: readonly Injection[];
+  readonly violation: string | undefined;
+}
+
+type Print = (line: string) => void;
+
+const COPY_LIMITS: ReadonlyMap<string, CopyLimit> = new Map([
+  ['db', { copies: 4, promoted: 1 }],
+  ['store', { copies: 2, promoted: 1 }],
+]);
+/** From a request to the executor until its agent runs, also on a remote node. */
+const SPAWN_MS = 15;
+const MONITOR_INTERVAL_MS = 10_000;
+/** Long enough to show that a monitor is missing. */
+const REST_MS = 13_000;
+/** Far below `cluster-recheck-interval`, which would hide a missing transition. */
+const MAX_DURATION_MS = 300_000;
+
+export function runTrial(operation: Operation, injections: readonly Injection[], print?: Print): TrialResult {
+  const trial = new Trial(operation, injections, print);
+  const { steps, missed } = trial;
+  try {
+    trial.run();
+    return { steps, missed, violation: undefined };
+  } catch (error) {
+    if (!(error instanceof CheckFailure)) throw error;
+    return { steps, missed, violation: `${error.checker}: ${error.message}` };
+  }
+}
+
+class Trial extends Checker {
+  readonly steps: string[] = [];
+  readonly missed: Injection[];
+  readonly #operation: Operation;
+  readonly #cluster: SweptCluster;
+  readonly #monitors: MonitorChecker;
+  readonly #settled: SettledChecker;
+  readonly #print: Print | undefined;
+  /** Present from the beginning of the operation. */
+  #scene: Scene | undefined;
+  #lastStepAt = Number.POSITIVE_INFINITY;
+
+  constructor(operation: Operation, injections: readonly Injection[], print: Print | undefined) {
+    super();
+    const cluster = new SweptCluster(operation);
+    this.missed = [...injections];
+    this.#operation = operation;
+    this.#cluster = cluster;
+    this.#monitors = new MonitorChecker(cluster);
+    this.#settled = new SettledChecker(cluster);
+    this.#print = print && (line => print(`${(cluster.now / 1000).toFixed(3)} ${line}`));
+    for (const checker of [
+      this,
+      new Guests(cluster),
+      this.#monitors,
+      new ExclusivityChecker(cluster, COPY_LIMITS),
+    ])
+      cluster.addChecker(checker);
+  }
+
+  run(): void {
+    const cluster = this.#cluster;
+    for (const node of cluster.nodes) node.powerOn();
+    cluster.findRemoteHost('r1')?.powerOn();
+    cluster.queue.runFor(MAX_DURATION_MS, () => cluster.now - this.#lastStepAt > 5000);
+    const cib = expectDefined(readCibOfDc(cluster), 'the CIB of the DC');
+    const { resources } = readClusterStatus({ cib, now: cluster.node(0).clock() });
+    const migratable = resources.filter(({ flags }) => flags.migratable).map(({ id }) => id);
+    const judge = new Judge(cluster, { stops: this.#operation.stops ?? [], migratable });
+    cluster.addChecker(judge);
+    this.#scene = { cluster, judge };
+    this.#lastStepAt = cluster.now;
+    this.#operation.begin(this.#scene);
+    this.#runUntilSettled();
+  }
+
+  #runUntilSettled(): void {
+    const cluster = this.#cluster;
+    let problem: string | undefined = 'the actions do not end';
+    for (const end = cluster.now + MAX_DURATION_MS; problem !== undefined; ) {
+      if (cluster.now > end) cluster.fail('settling', problem);
+      cluster.queue.runFor(REST_MS / 3);
+      if (cluster.now - this.#lastStepAt < REST_MS || cluster.now < cluster.disturbedUntil) continue;
+      for (const node of cluster.nodes) if (node.isStopped) node.startSupervisor();
+      [problem] = this.#findProblems();
+    }
+  }
+
+  #findProblems(): readonly string[] {
+    const { truth, queue } = this.#cluster;
+    const replies = this.#settled.queryNodes();
+    queue.runFor(100);
+    // Neither deleted services, nor the containers and addresses of a bundle, which need not all have a place.
+    const services = truth.services().filter(id => isConfigured(replies.cibs[0], id));
+    const isServing = (id: string): boolean =>
+      [...truth.activeOn(id).values()].includes(COPY_LIMITS.has(id) ? 'promoted' : 'started');
+    return [
+      ...services.filter(id => !isServing(id)).map(id => `${id} is down`),
+      ...this.#settled.findProblems(
+        replies,
+        name => name === this.#operation.disconnects || name.startsWith('cell-'),
+      ),
+      ...this.#monitors.findUnmonitored(new Map(services.map(id => [id, MONITOR_INTERVAL_MS]))),
+    ];
+  }
+
+  override executorRequested(index: number, request: ExecutorRequest): void {
+    if (request.kind === 'execute')
+      this.#addAction('begin', request.action, this.#cluster.node(index).member.name);
+  }
+
+  override resultReported(node: NodeName, { action }: ExecutorResult): void {
+    this.#addAction('end', action, node);
+  }
+
+  override powerSwitchedOff(target: NodeName): void {
+    this.#addStep(`fence ${target}`);
+  }
+
+  override logged(node: NodeName, { level, text }: EffectOf<'log'>): void {
+    if (this.#print === undefined || this.#scene === undefined || level === 'debug') return;
+    if (node === findDc(this.#cluster)?.member.name) this.#print(`    ${node}: ${text}`);
+  }
+
+  #addAction(phase: 'begin' | 'end', action: ExecutorAction, member: NodeName): void {
+    const { asker, interval, operation, resource, agent, node = member } = action;
+    if (asker !== 'controller' || interval > 0 || operation === 'meta-data' || agent.standard === 'stonith')
+      return;
+    this.#addStep(`${phase} ${operation === 'monitor' ? 'probe' : operation} ${resource} ${node}`);
+  }
+
+  #addStep(step: string): void {
+    const scene = this.#scene;
+    this.#lastStepAt = this.#cluster.now;
+    if (scene === undefined) return;
+    this.#print?.(`step ${this.steps.length}: ${step}`);
+    for (
+      let [next] = this.missed;
+      next?.[0] === step || next?.[0] === this.steps.length;
+      [next] = this.missed
+    ) {
+      const [, fault] = next;
+      this.missed.shift();
+      scene.cluster.after(
+        step.startsWith('begin') && !String(fault).startsWith('agent') ? SPAWN_MS : 0,
+        () => {
+          this.#print?.(`fault ${fault}`);
+          if (typeof fault === 'string') injectFault(scene, fault);
+          else fault(scene);
+        },
+      );
+    }
+    this.steps.push(step);
+  }
+}
