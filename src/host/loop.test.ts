@@ -17,10 +17,11 @@ interface State {
 /** Records how long after its deadline each tick arrives. */
 function createLoop(isReading?: () => boolean) {
   const delays: number[] = [];
-  const loop = new Loop<State, Event, never, undefined>({
+  const loop = new Loop<State, Event, never, boolean>({
     machine: {
       initial: {},
-      step: (state, event) => {
+      step: (state, event, isReading) => {
+        assert.equal(isReading, event.kind !== 'tick');
         if (event.kind === 'set-deadline') return [{ deadline: event.deadline }, []];
         delays.push(now() - (state.deadline ?? Number.NaN));
         return [{}, []];
@@ -29,7 +30,7 @@ function createLoop(isReading?: () => boolean) {
     },
     performers: {},
     isReading,
-    env: () => undefined,
+    env: isReading => isReading,
   });
   const setDeadline = (delay: number): void =>
     loop.post({ kind: 'set-deadline', deadline: addDuration(now(), milliseconds(delay)) });

@@ -1,6 +1,6 @@
 /**
  * Event loop of a daemon: passes each event to the machine, then performs the effects that the machine returned.
- * Results of effects are posted as new events. Events are handled one at a time. A machine enforces its deadlines
+ * Results of effects are posted as new events. Events are handled one at a time. A machine enforces its timeouts
  * at a tick, which follows the results that have already arrived.
  */
 import type { Machine } from '../core/daemons/contract.ts';
@@ -16,6 +16,8 @@ interface Tick {
   readonly kind: 'tick';
 }
 
+const TIMER_TICK: Tick = { kind: 'tick' };
+
 /** Longest delay that `setTimeout` supports. For a later deadline the timer is set again. */
 const MAX_TIMER_MS = 0x7fff_ffff;
 
@@ -27,7 +29,7 @@ export class Loop<
 > {
   readonly #machine: Machine<State, Event | Tick, Effect, Env>;
   readonly #performers: Performers<Effect>;
-  readonly #env: () => Env;
+  readonly #env: (isReading: boolean) => Env;
   readonly #isReading: (() => boolean) | undefined;
   readonly #queue: (Event | Tick)[] = [];
   #state: State;
@@ -40,7 +42,8 @@ export class Loop<
   constructor(options: {
     readonly machine: Machine<State, Event | Tick, Effect, Env>;
     readonly performers: Performers<Effect>;
-    readonly env: () => Env;
+    /** `isReading`: see `StepTime`. */
+    readonly env: (isReading: boolean) => Env;
     /** Whether a result has arrived whose event is not posted yet. The tick waits for it. */
     readonly isReading?: () => boolean;
   }) {
@@ -76,7 +79,7 @@ export class Loop<
   }
 
   #handle(event: Event | Tick): void {
-    const [state, effects] = this.#machine.step(this.#state, event, this.#env());
+    const [state, effects] = this.#machine.step(this.#state, event, this.#env(event !== TIMER_TICK));
     this.#state = state;
     for (const effect of effects) {
       if (this.#stopped) return;
@@ -103,7 +106,7 @@ export class Loop<
   #handleTimer(): void {
     this.#timerAt = Number.POSITIVE_INFINITY;
     const deadline = this.#machine.deadline(this.#state);
-    if (deadline !== undefined && now() >= deadline) this.post({ kind: 'tick' });
+    if (deadline !== undefined && now() >= deadline) this.post(TIMER_TICK);
     else this.#setTimer();
   }
 }

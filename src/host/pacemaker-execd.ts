@@ -120,7 +120,12 @@ export class PacemakerExecd {
       machine: executor,
       performers,
       isReading: () => this.#agents.isReading || this.#alerts.isReading || this.#parts.isListing,
-      env: (): executor.Env => ({ now: now(), clockOffset: this.#measureClockOffset(), remotePort }),
+      env: (isReading): executor.Env => ({
+        now: now(),
+        isReading,
+        clockOffset: this.#measureClockOffset(),
+        remotePort,
+      }),
     });
     this.#listener =
       createListener?.(event => this.#loop.post(event)) ??

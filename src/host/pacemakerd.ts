@@ -111,7 +111,7 @@ export class Pacemakerd {
     this.#loop = new Loop({
       machine: { ...supervisor, step: stepContainingErrors },
       performers: this.#performers(),
-      env: (): SupervisorEnv => {
+      env: (isReading): SupervisorEnv => {
         // Several nodes on one host cannot share its watchdog.
         const watchdogTimeout =
           infrastructure === 'corosync' ? this.#sbdStatus.readWatchdogTimeout() : undefined;
@@ -125,7 +125,7 @@ export class Pacemakerd {
           zoneOffset,
           clockOffset: this.#measureClockOffset(),
         };
-        return { now: now(), node, host, random, validate, protocolOf };
+        return { now: now(), isReading, node, host, random, validate, protocolOf };
       },
     });
     const { attributeFolder, statusFolder } = configuration.paths;

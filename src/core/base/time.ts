@@ -20,3 +20,14 @@ export function earliest(...deadlines: readonly (Instant | undefined)[]): Instan
   }
   return result;
 }
+
+/** The time of a machine's step. */
+export interface StepTime {
+  readonly now: Instant;
+  /** Further results can have arrived, as after a pause of the process. A tick without this mark follows them. */
+  readonly isReading?: boolean;
+}
+
+/** Whether the wait for a result has failed. */
+export const hasTimedOut = ({ now, isReading }: StepTime, deadline: Instant): boolean =>
+  deadline <= now && isReading !== true;

@@ -7,7 +7,7 @@
  * number. The time is `Env.now`, which is monotonic; at the time that `deadline(state)` returns, the machine gets a `tick`.
  */
 import type { Random } from '../base/random.ts';
-import type { Duration, Instant } from '../base/time.ts';
+import type { Duration, Instant, StepTime } from '../base/time.ts';
 import type { Problem } from '../cib/call.ts';
 import type { Lineage } from '../cib/lineage.ts';
 import type { HostLoad } from '../cluster/load.ts';
@@ -33,8 +33,7 @@ export interface Machine<State, Event, Effect, Env> {
 }
 
 /** Inputs for a step of the supervisor. */
-export interface SupervisorEnv extends PeerProtocols {
-  readonly now: Instant;
+export interface SupervisorEnv extends PeerProtocols, StepTime {
   /** This node. */
   readonly node: Member;
   readonly random: Random;

@@ -15,7 +15,7 @@ import type { ClientId, SupervisorEffect, SupervisorEnv, SupervisorEvent } from 
 export type DaemonName = 'cib' | 'attributes' | 'controller' | 'fencer';
 
 /** Inputs for a step of a daemon. */
-export type DaemonEnv = Pick<SupervisorEnv, 'now' | 'node' | 'random' | 'host' | 'protocolOf'>;
+export type DaemonEnv = Pick<SupervisorEnv, 'now' | 'isReading' | 'node' | 'random' | 'host' | 'protocolOf'>;
 
 /** The events of `pacemakerd` with the given kinds; likewise the effects. */
 export type EventOf<Kind extends SupervisorEvent['kind']> = Extract<SupervisorEvent, { readonly kind: Kind }>;

@@ -1,6 +1,6 @@
 /** `cluster backup`. */
 
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { BUILD } from '../../core/model/version.ts';
@@ -11,6 +11,7 @@ import { getConfiguration } from '../../planning/change.ts';
 import { takeCensus } from '../../planning/procedures/census.ts';
 import { listServices } from '../../planning/procedures/copies.ts';
 import { describeFileError } from '../../system/input-file.ts';
+import { replaceFileSync } from '../../system/replace-file.ts';
 import { SECRET_MARK } from '../../system/secrets/secret-store.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
@@ -119,18 +120,9 @@ function describeContent(session: Session, cib: XmlElement, { hosts }: Backup): 
 
 /** An earlier backup stays whole until the new one is on the disk. Returns the error. */
 function replaceFile(path: string, text: string): string | undefined {
-  const newPath = `${path}.${process.pid}.new`;
   try {
     if (statSync(path, { throwIfNoEntry: false })?.isFile() === false) return 'it is not a regular file';
-    const file = openSync(newPath, 'wx', 0o600);
-    try {
-      writeFileSync(file, text);
-      fsyncSync(file);
-      renameSync(newPath, path);
-    } finally {
-      closeSync(file);
-      rmSync(newPath, { force: true });
-    }
+    replaceFileSync(path, text);
     return undefined;
   } catch (error) {
     return describeFileError((error as NodeJS.ErrnoException).code ?? 'EIO');

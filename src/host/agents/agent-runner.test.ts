@@ -34,6 +34,7 @@ class RunnerUnderTest {
         PATH: process.env.PATH,
         HOME: '/root',
         NODE_OPTIONS: '--no-warnings',
+        UV_THREADPOOL_SIZE: '32',
         LC_ALL: 'de_DE',
         OCF_TRACE_RA: '1',
         OCF_RESKEY_other: '1',
@@ -71,7 +72,7 @@ const output = async (run: Promise<AgentEvent>): Promise<string> => {
 };
 
 test('an OCF agent gets the variables of the OCF standard, and none of Node.js', async () => {
-  script('ocf/resource.d/test/Env', 'echo "action=$1"; env | sort');
+  script('ocf/resource.d/test/Env', '[ -z "$UV_THREADPOOL_SIZE" ] || exit; echo "action=$1"; env | sort');
   const runner = new RunnerUnderTest();
   const text = await output(
     runner.run(1, 'ocf', 'Env', 'monitor', {

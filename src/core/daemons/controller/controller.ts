@@ -129,7 +129,11 @@ const WRITE_RETRY_DELAY = seconds(1);
 export function step(state: State, event: Event, env: Env): readonly [State, readonly Effect[]] {
   if (state.stopped) return [state, []];
   const turn: Turn = { state, effects: [], env, messagesToSelf: [] };
-  updateState(turn, { lastStepAt: env.now, startedAt: state.startedAt ?? env.now });
+  // A step that enforces no timeout leaves the passed deadlines for the tick.
+  updateState(turn, {
+    lastStepAt: env.isReading ? state.lastStepAt : env.now,
+    startedAt: state.startedAt ?? env.now,
+  });
   handleEvent(turn, event);
   continueWork(turn);
   for (let count = 0; turn.messagesToSelf.length > 0 && count < MAX_MESSAGES_TO_SELF; count += 1) {

@@ -16,7 +16,7 @@
  *    `verify-stop.ts`.
  */
 import { unreachable } from '../../base/assert.ts';
-import { addDuration, earliest, type Instant, seconds } from '../../base/time.ts';
+import { addDuration, earliest, type Instant, type StepTime, seconds } from '../../base/time.ts';
 import type { ExecutorRequest } from '../../messages/executor.ts';
 import { REMOTE_PORT } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
@@ -44,8 +44,7 @@ import { takeOver } from './takeover.ts';
 export type State = ExecutorState;
 export type Event = ExecutorEvent;
 export type Effect = ExecutorEffect;
-export interface Env {
-  readonly now: Instant;
+export interface Env extends StepTime {
   /** See `HostProperties.clockOffset`. */
   readonly clockOffset?: number;
   /** `PCMK_remote_port`: for a connection without the parameter `port`. */
@@ -60,9 +59,9 @@ const MAX_EXIT_DELAY = seconds(30);
 export function step(
   state: State,
   event: Event,
-  { now, clockOffset = 0, remotePort = REMOTE_PORT }: Env,
+  { now, isReading = false, clockOffset = 0, remotePort = REMOTE_PORT }: Env,
 ): readonly [State, readonly Effect[]] {
-  const turn: Turn = { state, effects: [], env: { now, clockOffset, remotePort } };
+  const turn: Turn = { state, effects: [], env: { now, isReading, clockOffset, remotePort } };
   handleEvent(turn, event);
   for (const name of turn.state.queues.keys()) startNextAction(turn, name);
   continueConnections(turn, state.runs);

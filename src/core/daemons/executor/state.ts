@@ -1,7 +1,7 @@
 /** State of the executor; see `executor.ts` for its invariants. */
 
 import { withEntry } from '../../base/map-edits.ts';
-import type { Duration, Instant } from '../../base/time.ts';
+import type { Duration, Instant, StepTime } from '../../base/time.ts';
 import type { Turn as MachineTurn } from '../../base/turn.ts';
 import type { AlertCall, ExecutorAction, ExecutorClient, ExecutorResult } from '../../messages/executor.ts';
 import { isConnectionAgent } from '../../messages/executor-remote.ts';
@@ -163,7 +163,7 @@ export const INITIAL_STATE: ExecutorState = {
 export type Turn = MachineTurn<
   ExecutorState,
   ExecutorEffect,
-  { readonly now: Instant; readonly clockOffset: number; readonly remotePort: number }
+  StepTime & { readonly clockOffset: number; readonly remotePort: number }
 >;
 
 const EMPTY_QUEUE: Queue = { waiting: [], delayed: [], recurring: new Map() };

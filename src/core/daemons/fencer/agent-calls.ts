@@ -12,6 +12,7 @@ import {
   addDuration,
   type Duration,
   durationBetween,
+  hasTimedOut,
   type Instant,
   milliseconds,
   seconds,
@@ -68,7 +69,7 @@ function findFailure(
   const fail = (message: string) => ({ ok: false, refusal: 'failed', message }) as const;
   if (phase.kind === 'running') {
     if (!state.executorConnected) return fail('the connection to the executor was lost');
-    return phase.until <= env.now
+    return hasTimedOut(env, phase.until)
       ? { ...fail('no result from the executor in time'), refusal: 'timeout' }
       : undefined;
   }

@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../base/assert.ts';
-import { addDuration, milliseconds, seconds } from '../../base/time.ts';
+import { addDuration, hasTimedOut, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
 import type { FenceOffer, FenceRunResult } from '../../messages/fencer.ts';
@@ -68,7 +68,7 @@ export function advanceFencings(turn: Turn): void {
 function dropOverdueOffers(turn: Turn, fencing: CoordinatedFencing): CoordinatedFencing {
   const { peers } = turn.state;
   const awaited = [...fencing.awaitedOffers].filter(
-    ([peer, until]) => until > turn.env.now && peers.includes(peer),
+    ([peer, until]) => !hasTimedOut(turn.env, until) && peers.includes(peer),
   );
   if (awaited.length === fencing.awaitedOffers.size) return fencing;
   const updated = { ...fencing, awaitedOffers: new Map(awaited) };
@@ -108,7 +108,7 @@ function checkRun(
   operation: FencingOperation,
 ): void {
   const isPeerLost = !turn.state.peers.includes(peer);
-  if (!isPeerLost && until > turn.env.now) return;
+  if (!isPeerLost && !hasTimedOut(turn.env, until)) return;
   const lastFailure: Failure = isPeerLost
     ? { refusal: 'failed', reason: `${peer} left the cluster` }
     : { refusal: 'timeout', reason: `no result from ${peer} in time` };

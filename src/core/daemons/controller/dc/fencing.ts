@@ -7,7 +7,7 @@
  */
 
 import { withEntry, withoutEntry } from '../../../base/map-edits.ts';
-import { addDuration, milliseconds, seconds } from '../../../base/time.ts';
+import { addDuration, hasTimedOut, milliseconds, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { findNodeState, isConfirmedManually } from '../../../cib/node-state.ts';
 import { isRemoteState, readRemoteState } from '../../../cib/remote-states.ts';
@@ -95,7 +95,7 @@ export function handleFencingOutcome(turn: Turn, outcome: FenceOutcome): void {
 /** Fails the requests that the fencer has not answered in time. */
 export function enforceFencingTimeouts(turn: Turn): void {
   for (const [request, { target, deadline }] of turn.state.dcState?.fencingRequests ?? []) {
-    if (deadline > turn.env.now) continue;
+    if (!hasTimedOut(turn.env, deadline)) continue;
     const failure = { ok: false, refusal: 'timeout', message: 'no answer from the fencer' } as const;
     handleFencingOutcome(turn, { kind: 'fence-outcome', request, target, ...failure });
   }

@@ -11,7 +11,7 @@
 import { assert } from '../../../base/assert.ts';
 import { formatDuration } from '../../../base/duration-text.ts';
 import { withoutEntry } from '../../../base/map-edits.ts';
-import { addDuration, type Instant, seconds } from '../../../base/time.ts';
+import { addDuration, hasTimedOut, type Instant, seconds } from '../../../base/time.ts';
 import { updateState } from '../../../base/turn.ts';
 import { compareFeatureSets } from '../../../cluster/election.ts';
 import { peerCan } from '../../../cluster/protocol.ts';
@@ -148,7 +148,11 @@ export function resumeJoinLimits(turn: Turn, nodes = [...turn.state.joinLimits.k
 export function enforceJoinLimits(turn: Turn): void {
   if (!turn.state.cibAgreed) return;
   for (const [name, limit] of turn.state.joinLimits) {
-    if (limit === 'overdue' || limit > turn.env.now || turn.state.dcState?.joins.get(name)?.isDeferred)
+    if (
+      limit === 'overdue' ||
+      !hasTimedOut(turn.env, limit) ||
+      turn.state.dcState?.joins.get(name)?.isDeferred
+    )
       continue;
     const reason = `${name} has not joined within ${formatDuration(turn.state.options.joinLimit)}`;
     log(turn, 'err', `${reason}: its pacemakerd or its pacemaker-execd does not work`);

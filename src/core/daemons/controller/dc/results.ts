@@ -8,7 +8,7 @@
 
 import { withoutEntry } from '../../../base/map-edits.ts';
 import { memoize } from '../../../base/memoize.ts';
-import { earliest, type Instant } from '../../../base/time.ts';
+import { earliest, hasTimedOut, type Instant } from '../../../base/time.ts';
 import type { OrderOutcome } from '../../../messages/controller.ts';
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION } from '../../../model/operation-status.ts';
@@ -200,7 +200,7 @@ export const findFirstDeadline = memoize(
 export function enforceActionTimeouts(turn: Turn): void {
   const { actionDeadlines } = getDcState(turn);
   const first = findFirstDeadline(actionDeadlines).at;
-  if (first === undefined || first > turn.env.now) return;
+  if (first === undefined || !hasTimedOut(turn.env, first)) return;
   for (const [id, deadline] of actionDeadlines) {
     const action = findAction(getTransition(turn), id);
     if (deadline > turn.env.now || action === undefined) continue;

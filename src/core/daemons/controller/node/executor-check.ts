@@ -2,7 +2,7 @@
  * Finds out whether the executor hangs. It then neither runs monitors nor stops services, while the node seems to work.
  * Its successor continues with the services and their monitors, so a hanging executor is killed.
  */
-import { addDuration, seconds } from '../../../base/time.ts';
+import { addDuration, hasTimedOut, seconds } from '../../../base/time.ts';
 import { log, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 
 const PING_INTERVAL = seconds(10);
@@ -25,7 +25,7 @@ export const handleAnswer = (turn: Turn): void =>
 export function checkExecutor(turn: Turn): void {
   const { executorCheck } = turn.state.local;
   const { now } = turn.env;
-  if (executorCheck === undefined || executorCheck.until > now) return;
+  if (executorCheck === undefined || !hasTimedOut(turn.env, executorCheck.until)) return;
   if (!executorCheck.isWaiting) sendToExecutor(turn, { kind: 'ping' });
   else if (now - executorCheck.until <= MAX_DELAY) {
     const reason = `pacemaker-execd has not answered for ${ANSWER_TIMEOUT / 1000} s`;

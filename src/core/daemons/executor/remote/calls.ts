@@ -6,6 +6,7 @@ import {
   addDuration,
   type Duration,
   earliest,
+  hasTimedOut,
   type Instant,
   milliseconds,
   seconds,
@@ -192,13 +193,13 @@ function finishCall(
 function checkOverdueCalls(turn: Turn, connection: Connection): void {
   const { silenceDeadline, calls } = connection;
   if (silenceDeadline !== undefined) {
-    if (silenceDeadline <= turn.env.now)
+    if (hasTimedOut(turn.env, silenceDeadline))
       loseConnection(turn, connection, 'a result is overdue, and the daemon does not answer');
     return;
   }
   for (const [effect, call] of isRegistered(connection) ? calls : []) {
     const run = findRun(connection, effect);
-    if (run === undefined || call.checkAt > turn.env.now) continue;
+    if (run === undefined || !hasTimedOut(turn.env, call.checkAt)) continue;
     if (call.isOverdue) {
       finishCall(turn, connection, run, createTimeout(getTimeout(run)));
       continue;

@@ -1,5 +1,5 @@
 /** The actions of the resource `ocf:pacemaker:remote`; `messages/executor-remote.ts` describes them. */
-import { addDuration, durationBetween, milliseconds } from '../../../base/time.ts';
+import { addDuration, durationBetween, hasTimedOut, milliseconds } from '../../../base/time.ts';
 import type { ExecutorResult } from '../../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import type { EffectId } from '../../contract.ts';
@@ -129,7 +129,7 @@ function continueMonitor(turn: Turn, connection: Connection, run: ActionRun): Ou
       : createError(describeLoss(turn, connection));
   }
   if (!isUp(connection)) return NOT_RUNNING;
-  if (run.deadline <= turn.env.now) {
+  if (hasTimedOut(turn.env, run.deadline)) {
     loseConnection(turn, connection, `no answer within ${(run.deadline - run.startedAt) / 1000} s`);
     return { ...createError(describeLoss(turn, connection)), status: EXECUTION.timeout };
   }

@@ -1,5 +1,5 @@
 /** Opens the link of a connection, registers on it, and handles its end. */
-import { addDuration, type Duration, earliest, seconds } from '../../../base/time.ts';
+import { addDuration, type Duration, earliest, hasTimedOut, seconds } from '../../../base/time.ts';
 import type { ExecutorAction } from '../../../messages/executor.ts';
 import { parsePort, type RemoteReply } from '../../../messages/remote.ts';
 import { enqueueDueActions } from '../queue.ts';
@@ -44,6 +44,7 @@ export function continueAttempts(turn: Turn, connection: Connection): void {
   const { attempts, link, openedBy } = connection;
   const address = openedBy && readAddress(turn, openedBy);
   if (attempts === undefined || attempts.nextAt > turn.env.now || address === undefined) return;
+  if (link !== undefined && !hasTimedOut(turn.env, attempts.nextAt)) return;
   if (link !== undefined || attempts.until <= turn.env.now) {
     // An attempt that was cut short has less to report than the one before it.
     const earlier = attempts.until <= turn.env.now ? connection.problem : undefined;
