@@ -6,8 +6,10 @@ import { requireConfiguration } from '../core/cib/patchset/apply.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
+import type { SyntaxProblem } from '../core/crm-language/parse/statement.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { nodeName, resourceId } from '../core/model/names.ts';
+import { hideInText } from '../core/model/secrets.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';
 import { child, element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { parseXml } from '../core/xml/parse.ts';
@@ -91,12 +93,13 @@ function replaceText(draft: Draft, text: string): readonly ChangeProblem[] {
   return isEdit && draft.load(changed.join(''), 'edit').length === 0 ? [] : loadText(draft, text, 'replace');
 }
 
+export const describeSyntaxProblem = ({ line, word, message }: SyntaxProblem): ChangeProblem => ({
+  line,
+  message: word === undefined ? message : `"${hideInText(word)}": ${message}`,
+});
+
 function loadText(draft: Draft, text: string, method: 'update' | 'replace'): readonly ChangeProblem[] {
-  if (!text.trimStart().startsWith('<'))
-    return draft.load(text, method).map(({ line, word, message }) => ({
-      line,
-      message: word === undefined ? message : `"${word}": ${message}`,
-    }));
+  if (!text.trimStart().startsWith('<')) return draft.load(text, method).map(describeSyntaxProblem);
   const parsed = parseXml(text);
   if (!parsed.ok) return [{ message: parsed.message }];
   const configuration =
@@ -112,6 +115,12 @@ export function createWrite(cib: XmlElement, changed: XmlElement): ClientRequest
   });
   return patchset && { kind: 'cib', operation: 'patch', input: requireConfiguration(patchset, cib) };
 }
+
+/** The same write for the CIB after the stop of the resources that it deletes. */
+export const rebaseWrite = (write: ClientRequest, cib: XmlElement): ClientRequest =>
+  write.kind === 'cib' && write.input !== undefined
+    ? { ...write, input: requireConfiguration(write.input, cib) }
+    : write;
 
 /** Nothing for a step that is not a single request. */
 export function createRequest({ verb, subject, node }: Step, now: Instant): ClientRequest | undefined {

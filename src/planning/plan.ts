@@ -3,6 +3,7 @@
 import { memoize } from '../core/base/memoize.ts';
 import { md5Of } from '../core/cib/digest.ts';
 import { assumeRestart } from '../core/cib/restart-request.ts';
+import { sectionOf } from '../core/cib/sections.ts';
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { formatConfiguration } from '../core/crm-language/format/format-configuration.ts';
@@ -29,6 +30,7 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import type { XmlElement } from '../core/xml/element.ts';
 import { listMembers, resolveStep } from './apply-step.ts';
 import { type ChangeProblem, getConfiguration, withConfiguration } from './change.ts';
+import { assumeStops, listDeletedResources, selectDueStops } from './deletion-stops.ts';
 import { listChangedObjects } from './intents.ts';
 import { listUncertainties, type Uncertainty } from './primaries.ts';
 import { listRisks } from './risks/check.ts';
@@ -85,7 +87,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
     options.assumptions &&
     checkAssumptions(readClusterStatus({ ...input, cib: changed }), options.assumptions);
   if (unknownNames?.length) return createFailedPlan(input.cib, unknownNames);
-  const first = scheduleChange({ ...input, cib: changed }, options);
+  const first = scheduleAfterStops(input, changed, options);
   const transitions = options.isQuick ? first : settle(input, { begun: first }).transitions;
   const actions = collectActions(transitions, options.durations);
   const allEffects = collectEffects(transitions);
@@ -158,6 +160,31 @@ function checkChange(
 
 function toProblem({ object, message }: ChangeProblem): ChangeProblem {
   return { object, message };
+}
+
+/** The resources that a change deletes, and that must stop before it. */
+export function listStopsBefore(input: ScheduleInput, changed: XmlElement): readonly string[] {
+  if (sectionOf(input.cib, 'resources') === sectionOf(changed, 'resources')) return [];
+  const deleted = listDeletedResources({ before: input.cib, after: changed });
+  return deleted.length === 0 ? [] : selectDueStops(readClusterStatus(input), deleted);
+}
+
+/** These stops also interrupt the services that depend on a deleted resource in the old configuration. */
+function scheduleAfterStops(
+  input: ScheduleInput,
+  changed: XmlElement,
+  options: PlanOptions,
+): readonly [Schedule, ...Schedule[]] {
+  const stops = listStopsBefore(input, changed);
+  if (stops.length === 0) return scheduleChange({ ...input, cib: changed }, options);
+  const first = schedule({ ...input, cib: assumeStops(input.cib, stops) });
+  return [
+    first,
+    ...scheduleChange(
+      { ...input, cib: withConfiguration(executePossible(first), getConfiguration(changed)) },
+      options,
+    ),
+  ];
 }
 
 /** The transition for a changed CIB after the requests among the steps. A restart has a second one. */

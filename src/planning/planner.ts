@@ -1,4 +1,5 @@
 /** Answers questions about a CIB. Runs in a worker of the browser, in a thread of `pacemaker-web`, and in the playground. */
+
 import { formatConfigurationVersion } from '../core/cib/version.ts';
 import { createOverview } from '../core/health/overview.ts';
 import { listEffects } from '../core/rehearsal/effects.ts';
@@ -20,6 +21,8 @@ import type { XmlElement } from '../core/xml/element.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { parseXml } from '../core/xml/parse.ts';
 import { listAgentChanges } from './agents/changed-agents.ts';
+import { planApplication } from './apply/application.ts';
+import { exportFile } from './apply/merge-file.ts';
 import {
   applyChange,
   type Change,
@@ -170,8 +173,18 @@ export class Planner {
     return {
       plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
       write: createWrite(this.#input.cib, cib),
+      stops: listStopsBefore(this.#input, cib),
       agents: listAgentChanges(this.#input, cib),
     };
+  }
+
+  application({ text, ...options }: { readonly text: string } & PlanOptions) {
+    const { cib, ...application } = planApplication(this.#input, { text }, options);
+    return { ...application, agents: listAgentChanges(this.#input, cib) };
+  }
+
+  exportFile(_: null): string {
+    return exportFile(this.#input.cib);
   }
 
   /** The cluster after its recovery from assumed events. */

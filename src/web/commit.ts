@@ -1,6 +1,7 @@
 /** Plans a change, and sends it to `pacemakerd` in the name of the user. */
 
 import { awaitRestartStop, checkRestart } from '../client/restart.ts';
+import { stopBeforeDeletion } from '../client/stop-before-deletion.ts';
 import { performCall } from '../core/cib/perform-call.ts';
 import { createRestartCall } from '../core/cib/restart-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
@@ -10,7 +11,7 @@ import { findBooth, listBoothWords } from '../core/status/booth.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
-import { type Change, createRequest } from '../planning/change.ts';
+import { type Change, createRequest, rebaseWrite } from '../planning/change.ts';
 import { formatNames } from '../planning/names.ts';
 import type { Plan, PlanOptions } from '../planning/plan.ts';
 import { repeatAsWarnings } from '../planning/risks/risk.ts';
@@ -26,6 +27,7 @@ import {
 } from './access.ts';
 import { checkAgents } from './agent-checks.ts';
 import { ApiError, expectSuccess } from './errors.ts';
+import { createWebClient } from './procedure-client.ts';
 
 export interface CommitOptions {
   /** If present, the change is only checked. */
@@ -41,7 +43,7 @@ export async function prepareChange(caller: Caller, change: Change & PlanOptions
 }
 
 /** Adds the findings of the agents. Throws the errors of the change. */
-async function completePlan(
+export async function completePlan(
   caller: Caller,
   { plan, agents }: { readonly plan: Plan; readonly agents: AgentChanges },
 ): Promise<Plan> {
@@ -57,23 +59,18 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   const { steps = [] } = change;
   // A user who can only read must not fill the history with refused requests.
   requireAnyWriteAccess(caller);
-  const { plan, write } = await prepareChange(caller, change);
+  const { plan, write, stops } = await prepareChange(caller, change);
   refuseHiddenValues(caller, write);
   if (options.plan !== undefined) {
     checkWrite(caller, write);
     return { isCommitted: false, plan };
   }
-  if (options.token !== undefined && options.token !== plan.token)
-    throw new ApiError(
-      409,
-      'plan-differs',
-      'The cluster has changed since the plan was made: look at the new plan',
-    );
+  requireToken(plan, options.token);
   // The record precedes the requests: fencing can end this server.
   await recordCommit(caller, { plan, steps, reason: options.reason });
   const warnings: (string | undefined)[] = [];
   try {
-    warnings.push(await send(caller, write));
+    warnings.push(await writeAfterStops(caller, write, stops));
     for (const step of steps)
       if (!(await sendToBooth(caller, step)))
         warnings.push(await send(caller, createRequest(step, caller.cluster.clock().now)));
@@ -91,6 +88,28 @@ export async function commitChange(caller: Caller, change: Change, options: Comm
   return { isCommitted: true, plan, ...(provisional && { provisional }) };
 }
 
+export function requireToken(plan: Plan, token: string | undefined): void {
+  if (token !== undefined && token !== plan.token)
+    throw new ApiError(
+      409,
+      'plan-differs',
+      'The cluster has changed since the plan was made: look at the new plan',
+    );
+}
+
+async function writeAfterStops(
+  caller: Caller,
+  write: ClientRequest | undefined,
+  stops: readonly string[],
+): Promise<string | undefined> {
+  if (write === undefined || stops.length === 0) return send(caller, write);
+  // Nothing may stop for a change that the cluster then refuses.
+  checkWrite(caller, write);
+  const failure = await stopBeforeDeletion(createWebClient(caller), stops);
+  if (failure !== undefined) throw new ApiError(409, 'failed', failure);
+  return send(caller, rebaseWrite(write, requireCib(caller)));
+}
+
 /** The write of a user who may not use secrets is computed without them. It must not replace them by asterisks. */
 function refuseHiddenValues(caller: Caller, write: ClientRequest | undefined): void {
   if (write?.kind !== 'cib' || write.input === undefined || mayUseSecrets(caller)) return;
@@ -99,7 +118,7 @@ function refuseHiddenValues(caller: Caller, write: ClientRequest | undefined): v
 }
 
 /** Predicts a refusal for the schema or the ACLs. At the commit, `pacemakerd` decides. */
-function checkWrite({ cluster, user, validate }: Caller, write: ClientRequest | undefined): void {
+export function checkWrite({ cluster, user, validate }: Caller, write: ClientRequest | undefined): void {
   if (write?.kind !== 'cib' || cluster.cib === undefined) return;
   const writer = { user: { name: user.user, groups: user.groups }, now: cluster.clock().now };
   expectSuccess(performCall(cluster.cib, write, { validate }, writer));
@@ -140,7 +159,7 @@ interface CommitRecord {
   readonly reason: string | undefined;
 }
 
-async function recordCommit(caller: Caller, { plan, steps, reason }: CommitRecord): Promise<void> {
+export async function recordCommit(caller: Caller, { plan, steps, reason }: CommitRecord): Promise<void> {
   const { history, user, context } = caller;
   const ids = plan.differences.map(({ id }) => id);
   if (ids.length + steps.length === 0) return;

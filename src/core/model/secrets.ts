@@ -33,7 +33,7 @@ const toGroup = (pattern: string): string =>
 
 const EMBEDDED_SECRET = new RegExp(
   [
-    String.raw`${toGroup(SECRET_PREFIXES)}("[^"]*"|'[^']*'|[^\s,;&]*[^\s,;&"'])`,
+    String.raw`${toGroup(SECRET_PREFIXES)}(\\?"[^"]*"|'[^']*'|[^\s,;&]*[^\s,;&"'])`,
     String.raw`${toGroup(URL_USER)}([^\s/]+)(?=@)`,
     String.raw`(/)(?<=${toGroup(WEBHOOK_PATH).slice(1, -1)})(${WEBHOOK_KEY}|\*{6})`,
   ].join('|'),
@@ -53,9 +53,10 @@ const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 /** For crm syntax, commands and lines of a log. A text whose secrets are hidden stays the same. */
 export function hideInText(text: string, mark = HIDDEN_VALUE): string {
   const hide = (secret: string): string => (/^"?\*{6}/.test(secret) ? secret : mark);
-  return replaceEmbedded(text, hide).replace(ASSIGNMENT, (whole, name: string, value: string) =>
-    isSecret(name) && !value.startsWith(mark) ? `${name}=${hide(value)}` : whole,
+  const named = text.replace(ASSIGNMENT, (whole, name: string, value: string) =>
+    isSecret(name) ? `${name}=${hide(value)}` : whole,
   );
+  return replaceEmbedded(named, hide);
 }
 
 /** A shorter value is hidden only as a whole word. */
@@ -82,3 +83,7 @@ export function hideInOutput(
 /** The passwords inside a value. */
 export const listSecrets = (value: string): readonly string[] =>
   [...value.matchAll(EMBEDDED_SECRET)].map(match => match[2] ?? match[4] ?? match[6] ?? '');
+
+/** A name and its value can also be separate words, as in `resource param db set api_key X`. */
+export const hasSecret = (line: string): boolean =>
+  hideInText(line) !== line || line.split(/[\s=."']/).some(isSecret);

@@ -1,4 +1,5 @@
 import { lookUp } from '../../core/base/table.ts';
+import { RISK_KINDS } from '../../planning/risks/risk.ts';
 import type { Level } from '../shell/command.ts';
 import { ROOT } from '../shell/levels.ts';
 import type { Session } from '../shell/session.ts';
@@ -89,6 +90,25 @@ export const ROOT_LEVEL: Level = {
         const { Shell } = await import('../shell/shell.ts');
         return new Shell(session).executeWords(['configure', 'load', method, file, '--plan']);
       },
+    },
+    apply: {
+      usage: '{FILE | -} [--check | --offline] [--json] [--allow RISK,…]',
+      summary: 'make the configuration match a file, and keep what operators and agents have written',
+      hasPlan: false,
+      isProcedure: true,
+      help: `It deletes only objects and attributes that an earlier "apply" has set, and stops a resource before its deletion.
+--check    change nothing; exit with 0 for no difference, 2 for a difference, 1 for an error
+--offline  without a cluster: exit with 0 if the file is valid, and its services survive the loss of any node
+--json     print "changed" and the plan as JSON
+--allow    accept risks of these kinds: ${RISK_KINDS.join(', ')}`,
+      run: async (session, { words }) => (await import('./apply.ts')).runApply(session, words.slice(1)),
+    },
+    export: {
+      usage: '[FILE]',
+      summary: 'write the configuration as a file for "apply", without state and without secrets',
+      hasPlan: false,
+      run: async (session, { words: [, file = '-'] }) =>
+        (await import('./apply.ts')).runExport(session, file),
     },
     sweep: {
       usage: '[pairs]',

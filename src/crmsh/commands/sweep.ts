@@ -23,10 +23,13 @@ export function sweepNodes(session: Session, cib: XmlElement, lost: 'node' | 'pa
     return session.error(
       `nothing was simulated: too few nodes are ${hasNodeStates(cib) ? 'online' : 'configured; add a line "node NAME" for each'}`,
     );
-  const down = [...new Set(losses.flatMap(({ inactive }) => inactive))];
+  // A node that cannot be fenced can have the services on another day.
+  const fatal = losses
+    .filter(({ inactive, obstacles }) => inactive.length > 0 || obstacles !== undefined)
+    .map(({ nodes }) => nodes.join(' and '));
   return (
     hasNodeStates(cib) ||
-    down.length === 0 ||
-    session.error(`${formatList(down)} would not survive each loss`)
+    fatal.length === 0 ||
+    session.error(`the cluster would not recover all services without ${formatList(fatal)}`)
   );
 }

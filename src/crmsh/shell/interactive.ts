@@ -9,7 +9,7 @@ import {
   MAX_INPUT_BYTES,
 } from '../../core/base/encoding.ts';
 import { type JoinedLine, LineJoiner, splitLines } from '../../core/crm-language/parse/continued-lines.ts';
-import { hideInText, isSecret } from '../../core/model/secrets.ts';
+import { hasSecret } from '../../core/model/secrets.ts';
 import { type InputText, readInputFile, readInputStream } from '../../system/input-file.ts';
 import { isProcedureRunning } from '../procedures/interruption.ts';
 import { completeLine } from './completion.ts';
@@ -108,10 +108,6 @@ async function runLines(
 }
 
 /** A reader with completion, and with the lines of earlier sessions. */
-/** A name and its value can also be separate words, as in `resource param db set api_key X`. */
-const hasSecret = (line: string): boolean =>
-  hideInText(line) !== line || line.split(/[\s=."']/).some(isSecret);
-
 function createTerminalReader(shell: Shell, input: NodeJS.ReadableStream): Interface {
   const historyPath = getUserPath(shell.session.environment, 'history');
   const reader = createInterface({

@@ -10,11 +10,12 @@ import type { Effect } from '../../core/rehearsal/effects.ts';
 import { formatForecast } from '../../core/rehearsal/forecast.ts';
 import { type Durations, isChanging } from '../../core/rehearsal/timeline.ts';
 import { child } from '../../core/xml/element.ts';
-import { createWrite } from '../../planning/change.ts';
-import { createPlan, type Plan } from '../../planning/plan.ts';
+import { createWrite, rebaseWrite } from '../../planning/change.ts';
+import { createPlan, listStopsBefore, type Plan } from '../../planning/plan.ts';
 import type { Difference } from '../../planning/statements.ts';
 import { hostTime } from '../../system/clock.ts';
 import { listRejections } from '../agents/before-write.ts';
+import { stopBeforeDelete } from '../commands/stop-before-delete.ts';
 import { waitIfRequested } from '../commands/tool.ts';
 import { type RunCommand, runOnCopy } from './copy.ts';
 import type { Session } from './session.ts';
@@ -49,7 +50,11 @@ export async function planCommand(
     );
   }
   if (write === undefined) return session.error('--token is only for changes of the configuration');
-  const reply = await session.request(write);
+  const hasStops = listStopsBefore({ cib, ...hostTime() }, changed).length > 0;
+  if (hasStops && !(await stopBeforeDelete(session, { original: cib, cib: changed }))) return false;
+  const reply = await session.request(
+    hasStops ? rebaseWrite(write, (await session.queryCib()) ?? cib) : write,
+  );
   if (!reply.ok) return session.error(`the cluster refused the change: ${reply.message}`);
   session.draft = undefined;
   return waitIfRequested(session);

@@ -9,6 +9,7 @@ import { type ChangeResult, getObjectKey } from '../../core/crm-language/objects
 import { hasModernSchema } from '../../core/crm-language/parse/modernize.ts';
 import { parseConfiguration } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { isAgentConstraint, isAgentNote } from '../../core/model/agent-notes.ts';
 import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import {
@@ -24,7 +25,6 @@ import { listChangedObjects } from '../intents.ts';
 import { formatNames } from '../names.ts';
 import { hideSecrets } from '../secrets.ts';
 import type { Difference } from '../statements.ts';
-import { isAgentConstraint, isAgentNote } from './agent-notes.ts';
 import { isTemporaryObject } from './holds.ts';
 import { isSameElement, revertElement } from './merge.ts';
 

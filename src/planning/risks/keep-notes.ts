@@ -4,9 +4,9 @@ import { applyStatements } from '../../core/crm-language/edit/apply-statements.t
 import { setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { ObjectTable } from '../../core/crm-language/object-table.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
+import { isAgentConstraint } from '../../core/model/agent-notes.ts';
 import { attribute, element, type XmlElement } from '../../core/xml/element.ts';
 import { listChangedObjects } from '../intents.ts';
-import { isAgentConstraint } from '../procedures/agent-notes.ts';
 import { getStateSet, listChangedNotes, nameNote } from './state.ts';
 
 /** `kept` names the notes that differ from the file afterwards. */

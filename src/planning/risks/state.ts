@@ -2,10 +2,10 @@
 
 import { ROLL_SET } from '../../core/cib/procedure-records.ts';
 import { type CrmObject, isAttributeSet, type ObjectKind } from '../../core/crm-language/objects.ts';
+import { isAgentConstraint, isAgentNote } from '../../core/model/agent-notes.ts';
 import { isTrue } from '../../core/model/boolean.ts';
 import { attribute, childrenNamed } from '../../core/xml/element.ts';
 import type { ChangedObject } from '../intents.ts';
-import { isAgentConstraint, isAgentNote } from '../procedures/agent-notes.ts';
 import type { Comparison } from './comparison.ts';
 import type { Risk } from './risk.ts';
 

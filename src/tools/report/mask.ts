@@ -16,7 +16,7 @@ const QUOTED = [
   '&quot;([^&"]|&[^q])*&quot;',
   '&apos;([^&"]|&[^a]|&am)*&apos;',
   `'[^'"]*'`,
-  '"[^] />,}"][^"]*"',
+  String.raw`"[^] />,}"]([^"\\]|\\.)*"`,
 ].join('|');
 const VALUE = String.raw`(${QUOTED}|([^ ,;&"\\]|&[lg]t;|\\\\|\\[^"nt\\])+)`;
 const WHOLE_VALUE = String.raw`(${QUOTED}|([^ "\\]|\\\\)+)`;

@@ -1,4 +1,5 @@
 /** Plans and changes. All of them are the same operation in different forms. */
+
 import { z } from 'zod';
 import { formatConfigurationVersion } from '../../core/cib/version.ts';
 import type { Change } from '../../planning/change.ts';
@@ -6,6 +7,7 @@ import { NODE_VERBS, RESOURCE_VERBS, TICKET_VERBS } from '../../planning/steps.t
 import { type Caller, requireCib } from '../access.ts';
 import { type CommitOptions, commitChange, prepareChange } from '../commit.ts';
 import { ApiError } from '../errors.ts';
+import { APPLY_ROUTES } from './apply.ts';
 import { defineRoute } from './route.ts';
 import { CHANGE, COMMIT, COMMIT_OPTIONS, LIFETIME, NAME, PLAN, ROLE } from './schemas.ts';
 import { parseTag } from './status.ts';
@@ -19,6 +21,7 @@ const ASSUMPTIONS = z.strictObject({
 });
 
 export const CHANGE_ROUTES = [
+  ...APPLY_ROUTES,
   defineRoute({
     method: 'post',
     path: '/plan',

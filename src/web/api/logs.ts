@@ -1,6 +1,8 @@
 /** The log of this node, and its part of a report. */
+
 import { z } from 'zod';
 import { instant } from '../../core/base/time.ts';
+import { hideInText } from '../../core/model/secrets.ts';
 import { type Caller, requireWriteAccess } from '../access.ts';
 import { ApiError } from '../errors.ts';
 import type { TimeSpan } from '../services.ts';
@@ -23,7 +25,8 @@ export const LOG_ROUTES = [
     reply: z.strictObject({ node: z.string(), lines: NAMES, omitted: z.int() }),
     handle: async (caller, span) => {
       const { node, ...times } = await admit(caller, span);
-      return { node, ...(await caller.files.readLog(times)) };
+      const { lines, omitted } = await caller.files.readLog(times);
+      return { node, lines: lines.map(line => hideInText(line)), omitted };
     },
   }),
   defineRoute({

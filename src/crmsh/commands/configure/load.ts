@@ -89,7 +89,7 @@ async function loadSource(session: Session, words: readonly string[]): Promise<b
   return reportProblems(session, problems, name);
 }
 
-async function readSource(session: Session, source: string): Promise<InputText> {
+export async function readSource(session: Session, source: string): Promise<InputText> {
   if (source === '-') return session.io.readStandardInput();
   if (!/^https?:/.test(source)) return readInputFile(source.replace(/^file:(\/\/)?/, ''));
   try {

@@ -107,7 +107,12 @@ async function saveObjects(session: Session, words: readonly string[]): Promise<
   return text !== undefined && saveText(session, file, text, writePrivateFile);
 }
 
-function saveText(session: Session, file: string, text: string, write: typeof writePrivateFile): boolean {
+export function saveText(
+  session: Session,
+  file: string,
+  text: string,
+  write: typeof writePrivateFile,
+): boolean {
   try {
     if (file === '-') session.write(text);
     else write(file, text);

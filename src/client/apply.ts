@@ -1,0 +1,61 @@
+/** Applies a file, for the shell and the API. */
+
+import type { ScheduleInput } from '../core/scheduler/schedule.ts';
+import type { Application } from '../planning/apply/application.ts';
+import type { Plan } from '../planning/plan.ts';
+import type { Risk, RiskKind } from '../planning/risks/risk.ts';
+import type { ProcedureClient } from './procedure.ts';
+import { stopBeforeDeletion } from './stop-before-deletion.ts';
+
+export interface ApplyRequest {
+  /** Plans the application for a CIB, with the findings of the schema and of the agents. */
+  readonly prepare: (input: ScheduleInput) => Promise<Application>;
+  readonly allowed: readonly RiskKind[];
+  readonly isCheck: boolean;
+}
+
+export interface ApplyOutcome extends Pick<Application, 'plan' | 'kept'> {
+  /** Whether the configuration has been changed; for a check, whether it differs. */
+  readonly changed: boolean;
+  /** The risks that are not allowed. */
+  readonly refused: readonly Risk[];
+  readonly failure?: string | undefined;
+  readonly provisional?: string | undefined;
+}
+
+/** Agents write to the configuration, too, so a write can find another version than it was made for. */
+const MAX_ATTEMPTS = 20;
+
+/** Each attempt merges and checks again, so it neither overwrites a concurrent change nor commits an unchecked risk. */
+export async function applyFile(
+  client: ProcedureClient,
+  { prepare, allowed, isCheck }: ApplyRequest,
+): Promise<ApplyOutcome> {
+  let planWithStops: Plan | undefined;
+  for (let attempt = 1; ; attempt += 1) {
+    const { plan, kept, write, stops } = await prepare(await client.readInput());
+    const refused = plan.risks.filter(({ kind }) => !allowed.includes(kind));
+    const differs = plan.differences.length > 0;
+    const outcome = { changed: planWithStops !== undefined, plan, kept, refused };
+    if (plan.problems.length > 0) return outcome;
+    if (isCheck) return { ...outcome, changed: differs };
+    if (refused.length > 0 || write === undefined) return outcome;
+    if (client.isInterrupted()) return { ...outcome, failure: 'interrupted' };
+    if (attempt > MAX_ATTEMPTS)
+      return { ...outcome, failure: 'other clients keep changing the configuration' };
+    if (stops.length > 0) {
+      planWithStops ??= plan;
+      const failure = await stopBeforeDeletion(client, stops);
+      if (failure !== undefined) return { ...outcome, changed: true, failure };
+      continue;
+    }
+    const reply = await client.request(write);
+    if (reply.ok)
+      return { ...outcome, changed: differs, plan: planWithStops ?? plan, provisional: reply.provisional };
+    if (reply.refusal !== 'old-data')
+      return { ...outcome, failure: `the cluster refused the change: ${reply.message}` };
+  }
+}
+
+export const listRefusedKinds = ({ refused }: ApplyOutcome): string =>
+  [...new Set(refused.map(({ kind }) => kind))].join();

@@ -1,0 +1,267 @@
+import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { applyFile } from '../../client/apply.ts';
+import { performCall } from '../../core/cib/perform-call.ts';
+import { planApplication } from '../../planning/apply/application.ts';
+import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
+import { applyChange, createWrite, formatText } from '../../planning/change.ts';
+import { createCib } from '../../playground/example.ts';
+import { createProcedureBench, SERVICES } from '../../testing/procedure-fixture.ts';
+import { createBench } from '../../testing/shell-fixture.ts';
+import { startServer } from '../../testing/simulated-server.ts';
+
+const toLines = (text: string): string => text.replaceAll('; ', '\n');
+const A = 'primitive a Dummy';
+const ABC = `${A}; primitive b Dummy; primitive c Dummy`;
+
+for (const [title, first, byHand, second, expected] of [
+  [
+    'deletes its own object, and no other',
+    `${A}; primitive b Dummy`,
+    'primitive c Dummy',
+    A,
+    `${A}; primitive c Dummy`,
+  ],
+  ['deletes its own attribute, and no other', `${A} params x=1`, `${A} params x=1 y=2`, A, `${A} params y=2`],
+  ['corrects a changed value', `${A} params x=1`, `${A} params x=2`, `${A} params x=1`, `${A} params x=1`],
+  [
+    'keeps a stop',
+    `${A} meta target-role=Started`,
+    `${A} meta target-role=Stopped`,
+    `${A} meta target-role=Started`,
+    `${A} meta target-role=Stopped`,
+  ],
+  [
+    'keeps a stop when the file drops its role',
+    `${A} meta target-role=Started`,
+    `${A} meta target-role=Stopped`,
+    A,
+    `${A} meta target-role=Stopped`,
+  ],
+  ['ends its own stop', `${A} meta target-role=Stopped`, '', A, A],
+  [
+    'replaces its own operation',
+    `${A} op monitor interval=5s`,
+    '',
+    `${A} op monitor interval=9s`,
+    `${A} op monitor interval=9s`,
+  ],
+  [
+    'keeps a disabled monitor',
+    `${A} op monitor interval=5s timeout=1s`,
+    `${A} op monitor interval=5s timeout=1s enabled=false`,
+    `${A} op monitor interval=5s`,
+    `${A} op monitor interval=5s enabled=false`,
+  ],
+  [
+    'reorders a group, and keeps a further member',
+    `${ABC}; group g a b`,
+    'group g a b c',
+    `${ABC}; group g b a`,
+    `${ABC}; group g b a c`,
+  ],
+  [
+    'moves a member to another group',
+    `${ABC}; group g a`,
+    'group g a c',
+    `${ABC}; group g a; group h c`,
+    `${ABC}; group g a; group h c`,
+  ],
+  [
+    'keeps the options of others',
+    `${A}; property batch-limit=3`,
+    'property maintenance-mode=true',
+    A,
+    `${A}; property maintenance-mode=true`,
+  ],
+  [
+    'writes no option to the set of an agent',
+    A,
+    'property r: a_REPL_INFO=n',
+    'property batch-limit=3',
+    'property batch-limit=3; property r: a_REPL_INFO=n',
+  ],
+  [
+    'ignores the state in a file',
+    A,
+    'property r: a_REPL_INFO=new',
+    `${A}; property r: a_REPL_INFO=old; location cli-ban-a-on-n a -inf: n`,
+    `${A}; property r: a_REPL_INFO=new`,
+  ],
+  ['deletes no node', `${A}; node 1: n attributes rack=1`, '', A, `${A}; node 1: n`],
+  ['deletes the ban of a deleted resource', ABC, 'location cli-ban-b-on-n b -inf: n', A, A],
+  [
+    'keeps a hidden password',
+    `${A} params passwd=p`,
+    '',
+    `${A} params passwd="******"`,
+    `${A} params passwd=p`,
+  ],
+  [
+    'ignores comments and the order of attributes',
+    `${A} params x=1 y=2`,
+    '',
+    `# generated today; ${A} params y=2 x=1`,
+    `${A} params x=1 y=2`,
+  ],
+  ['records an id with two dashes', `${A}; primitive b---c Dummy`, '', A, A],
+  [
+    'follows a shared set',
+    `${A} params $id=s x=1; primitive b Dummy params $id-ref=s`,
+    '',
+    `${A} params $id=s x=2; primitive b Dummy params $id-ref=s`,
+    `${A} params $id=s x=2; primitive b Dummy params $id-ref=s`,
+  ],
+])
+  test(`apply ${title}`, () => {
+    const apply = (cib, text) => {
+      const merged = mergeFile(cib, { text: toLines(text) });
+      assert.deepEqual(merged.problems, []);
+      return merged.cib;
+    };
+    const cib = apply(applyChange(apply(createCib(''), first), { update: toLines(byHand) }, 0).cib, second);
+    assert.equal(formatText(cib), formatText(createCib(toLines(expected))));
+    assert.equal(apply(cib, second), cib);
+    assert.equal(formatText(apply(cib, exportFile(cib))), formatText(cib));
+  });
+
+function openCluster(context) {
+  const fixture = createProcedureBench(context, SERVICES);
+  const file = `${createBench(context).file}.crm`;
+  const apply = async (text: string, options = '') => {
+    writeFileSync(file, toLines(text));
+    const result = await fixture.crm(`apply ${file} ${options}`);
+    fixture.cluster.run(20_000);
+    return result;
+  };
+  return { ...fixture, apply };
+}
+
+const SHOP = 'primitive front ocf:pacemaker:Dummy; primitive back ocf:pacemaker:Dummy; group shop back front';
+
+test('the exit status of a check, and "changed", follow the difference', async context => {
+  const { apply, crm, readConfiguration } = openCluster(context);
+  const before = readConfiguration();
+  const { output: exported } = await crm('export');
+  assert.equal(JSON.parse((await apply(exported, '--json')).output).changed, false);
+  const check = await apply(exported + SHOP, '--check --json');
+  assert.deepEqual([check.status, readConfiguration()], [2, before]);
+  assert.deepEqual(JSON.parse((await apply(exported + SHOP, '--json')).output), JSON.parse(check.output));
+  await crm('node standby c');
+  const repeated = await apply(exported + SHOP, '--check');
+  assert.equal(repeated.status, 0);
+  assert.match(repeated.output, /and kept:\n.*master-store of a\n.*standby=on of c\n/s);
+});
+
+test('a wrong file changes nothing, and its error names the place', async context => {
+  const { apply, crm, readConfiguration } = openCluster(context);
+  await apply(`${SHOP}; primitive solo ocf:pacemaker:Dummy`);
+  await crm('configure location by-hand shop 5: a');
+  await crm('resource unmanage solo');
+  const before = readConfiguration();
+  for (const [text, error] of [
+    ['# nothing', /has no statement/],
+    [`${SHOP}; primitve x Dummy`, /crm:4: "primitve"/],
+    [`${SHOP}; node ghost`, /crm:4: "ghost": the cluster has no such node/],
+    [`${SHOP}; primitive x Dummy params passwd="******"`, /crm:4: "passwd": the value is hidden/],
+    [`${SHOP}; monitor web 7s`, /must define this primitive/],
+    [`${SHOP}; group loop loop`, /contains itself/],
+    [A, /by-hand: it refers to shop/],
+    [SHOP, /solo: .* unmanaged/],
+  ])
+    for (const options of ['--check', '--allow interruption']) {
+      const { status, errors } = await apply(text, options);
+      assert.match(errors, error);
+      assert.deepEqual([status, readConfiguration()], [1, before]);
+    }
+});
+
+test('a risk needs its own kind, and a deleted resource stops in the order of its group', async context => {
+  const { apply, cluster, readConfiguration } = openCluster(context);
+  await apply(SHOP);
+  const text = 'primitive front ocf:pacemaker:Dummy; group shop front';
+  cluster.runs.length = 0;
+  const refusal = await apply(text, '--allow protection');
+  assert.equal(refusal.status, 1);
+  assert.match(refusal.errors, /this interrupts front, this stops back.*--allow interruption/);
+  const listActions = () => cluster.runs.map(({ action, service }) => `${action} ${service}`);
+  assert.deepEqual(listActions(), []);
+  assert.equal((await apply(text, '--allow interruption')).status, 0);
+  assert.deepEqual(listActions(), ['stop front', 'stop back', 'start front']);
+  assert.doesNotMatch(readConfiguration(), /back|Stopped/);
+});
+
+test('a note that an agent writes during an application stays', async () => {
+  let cib = createCib('node 1: n');
+  const send = write => {
+    const outcome = performCall(cib, write, { validate: () => [] });
+    cib = outcome.cib ?? cib;
+    return outcome;
+  };
+  const concurrent = [
+    createWrite(cib, applyChange(cib, { update: 'node 1: n attributes master-a=5' }, 0).cib),
+  ];
+  const request = async write => [...concurrent.splice(0), write].map(send).at(-1);
+  const client = { readInput: async () => ({ cib, now: 0 }), request, isInterrupted: () => false };
+  const prepare = async input => planApplication(input, { text: 'node n attributes rack=1' });
+  assert.equal((await applyFile(client, { prepare, allowed: [], isCheck: false })).changed, true);
+  assert.match(formatText(cib), /master-a=5 rack=1/);
+});
+
+const PAIR = `node ash; node elm; primitive power stonith:fence_apc params pcmk_host_list="ash elm" passwd="******"
+primitive store ocf:pacemaker:Stateful; clone db store meta promotable=true; ${A}; colocation c inf: a db:Promoted
+primitive gateway ocf:pacemaker:ping params host_list=g; clone gateways gateway
+location connected a rule -inf: not_defined pingd or pingd lte 0; rsc_ticket t east: a`;
+
+test('without a cluster, the exit status shows whether the services of a file survive each node', async context => {
+  const { createShell, takeOutput, takeErrors } = createBench(context, {
+    connect: () => assert.fail('connected'),
+  });
+  for (const [text, ok, expected] of [
+    [PAIR, true, /^without ash: all run\nwithout elm: all run\n/],
+    [`${PAIR}; location l a -inf: elm`, false, /without ash: a down/],
+    [`${PAIR}; location l db role=Promoted -inf: elm`, false, /without ash: a, the primary of db down/],
+    [PAIR.replace('"ash elm"', 'elm'), false, /ash cannot be fenced/],
+    [`${PAIR}; order o Mandatory: a ghost`, false, /ERROR: .*ghost/],
+    [A, false, /too few nodes/],
+  ]) {
+    const shell = createShell(toLines(text));
+    shell.session.options.checkFrequency = 'never';
+    const result = await shell.executeLine('apply --offline -');
+    assert.match(takeOutput() + takeErrors(), expected);
+    assert.equal(result, ok);
+  }
+});
+
+test('the sweep of a CIB file without a status fails if a service does not survive', async context => {
+  const { crm, createShell, takeOutput, file } = createBench(context);
+  assert.ok(
+    await createShell(
+      toLines(`node ash; node elm; ${A}; location l a -inf: elm; property stonith-enabled=false`),
+    ).executeLine('apply -'),
+  );
+  const before = readFileSync(file, 'utf8');
+  assert.ok(!(await crm('sweep')));
+  assert.match(takeOutput(), /without ash: a down/);
+  assert.equal(readFileSync(file, 'utf8'), before);
+});
+
+test('the API exports, checks, refuses and applies', async context => {
+  const { call, settle } = await startServer(context);
+  const { body: token } = await call('POST tokens', {
+    body: { name: 'ci', role: 'view', expires: '2100-01-01T00:00:00Z' },
+  });
+  const { body: exported } = await call('GET export');
+  assert.doesNotMatch(exported, /token-ci/);
+  const larger = { body: exported + toLines(SHOP) };
+  const asReader = { ...larger, headers: { Authorization: `Bearer ${token.secret}` } };
+  assert.equal((await call('POST apply?plan', asReader)).body.changed, true);
+  assert.equal((await call('POST apply', asReader)).status, 403);
+  assert.equal((await call('POST apply?token=old', larger)).body.code, 'plan-differs');
+  for (const changed of [true, false]) assert.equal((await call('POST apply', larger)).body.changed, changed);
+  await settle();
+  assert.equal((await call('POST apply', { body: exported })).body.code, 'risk');
+  assert.equal((await call('POST apply?allow=interruption', { body: exported })).body.changed, true);
+  assert.equal((await call('GET export')).body, exported);
+});

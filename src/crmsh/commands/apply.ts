@@ -1,0 +1,166 @@
+/** `apply` makes the configuration match a file, and `export` writes such a file. */
+
+import { type ApplyOutcome, type ApplyRequest, applyFile, listRefusedKinds } from '../../client/apply.ts';
+import { formatInputProblem } from '../../core/base/encoding.ts';
+import { formatList } from '../../core/base/text.ts';
+import { emptyCib } from '../../core/cib/empty.ts';
+import { HIDDEN_VALUE } from '../../core/model/secrets.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { planApplication } from '../../planning/apply/application.ts';
+import { exportFile } from '../../planning/apply/merge-file.ts';
+import type { ChangeProblem } from '../../planning/change.ts';
+import { createFailedPlan, type Plan, type PlanOptions } from '../../planning/plan.ts';
+import { RISK_KINDS } from '../../planning/risks/risk.ts';
+import { hostTime } from '../../system/clock.ts';
+import { writePrivateFile } from '../../system/private-file.ts';
+import { listRejections } from '../agents/before-write.ts';
+import { checkChangedAgents } from '../agents/check.ts';
+import { findDefaultProvider } from '../agents/installed.ts';
+import { withClient } from '../procedures/client.ts';
+import { parseOptions } from '../setup/arguments.ts';
+import { printPlan, queryDurations } from '../shell/plan.ts';
+import type { Session } from '../shell/session.ts';
+import { readSource } from './configure/load.ts';
+import { saveText } from './configure/show.ts';
+import { sweepNodes } from './sweep.ts';
+import { waitIfRequested } from './tool.ts';
+
+const OPTIONS = {
+  check: { type: 'boolean' },
+  plan: { type: 'boolean' },
+  offline: { type: 'boolean' },
+  json: { type: 'boolean' },
+  allow: { type: 'string', multiple: true },
+} as const;
+
+const DIFFERENCE_STATUS = 2;
+
+interface Source {
+  /** For messages. */
+  readonly name: string;
+  readonly text: string;
+}
+
+export async function runApply(session: Session, words: readonly string[]): Promise<boolean> {
+  const parsed = parseOptions(session, words, OPTIONS);
+  if (parsed === undefined) return false;
+  const { check = false, plan = false, offline, json, allow = [] } = parsed.values;
+  const [file, ...others] = parsed.positionals;
+  if (file === undefined || others.length > 0)
+    return session.error('apply needs one file; "help apply" shows the options');
+  if (offline && json) return session.error('--offline has no plan for --json');
+  const kinds = allow.flatMap(list => list.split(','));
+  const unknown = kinds.find(word => !RISK_KINDS.some(kind => kind === word));
+  if (unknown !== undefined)
+    return session.error(`--allow: unknown risk "${unknown}"; valid: ${RISK_KINDS.join(', ')}`);
+  const [name, input] = [file === '-' ? 'standard input' : file, await readSource(session, file)];
+  if (!input.ok) return session.error(formatInputProblem(name, input));
+  const source = { name, text: input.text };
+  if (offline) return checkOffline(session, source);
+  const isCheck = check || plan;
+  const outcome = await applyToCluster(session, source, {
+    isCheck,
+    allowed: RISK_KINDS.filter(kind => kinds.includes(kind)),
+  });
+  if (outcome === undefined) return false;
+  if (json) session.writeLine(JSON.stringify(outcome, undefined, 2));
+  else if (outcome.plan.problems.length === 0) printOutcome(session, outcome, isCheck);
+  if (!reportFindings(session, source, outcome.plan) || !reportRefusal(session, outcome, isCheck))
+    return false;
+  if (check && outcome.changed) session.failureStatus = DIFFERENCE_STATUS;
+  return isCheck ? !(check && outcome.changed) : waitIfRequested(session);
+}
+
+async function applyToCluster(
+  session: Session,
+  { text }: Source,
+  options: Omit<ApplyRequest, 'prepare'>,
+): Promise<ApplyOutcome | undefined> {
+  let outcome: ApplyOutcome | undefined;
+  await withClient(session, async client => {
+    const durations = await queryDurations(session);
+    const request = {
+      ...options,
+      prepare: (input: ScheduleInput) => prepare(session, input, { text, durations }),
+    };
+    outcome = await applyFile({ ...client, report: line => session.info(line.trim()) }, request);
+    return true;
+  });
+  // A lost connection must not look like a difference.
+  session.failureStatus = 1;
+  return outcome;
+}
+
+async function prepare(
+  session: Session,
+  input: ScheduleInput,
+  { text, ...options }: Pick<Source, 'text'> & PlanOptions,
+): Promise<ReturnType<typeof planApplication>> {
+  const application = planApplication(
+    input,
+    { text, findProvider: type => findDefaultProvider(session, type) },
+    options,
+  );
+  const { plan, cib, stops } = application;
+  if (plan.differences.length === 0) return application;
+  const problems = (await session.validate(cib)).map(message => ({ message }));
+  if (problems.length > 0) return { ...application, plan: createFailedPlan(input.cib, problems) };
+  const change = { before: input.cib, after: cib };
+  await checkChangedAgents(session, change, 'warning');
+  const risks = [...(await listRejections(session, change)), ...plan.risks];
+  return { ...application, plan: { ...plan, risks }, stops: session.usesCibFile ? [] : stops };
+}
+
+async function checkOffline(session: Session, source: Source): Promise<boolean> {
+  // Only a cluster has the hidden values.
+  const text = source.text.replaceAll(HIDDEN_VALUE, 'hidden');
+  const { plan, cib } = await prepare(session, { cib: emptyCib(), ...hostTime() }, { text });
+  return reportFindings(session, source, plan) && sweepNodes(session, cib, 'node');
+}
+
+/** Returns whether there is no error. */
+function reportFindings(session: Session, { name }: Source, { problems, warnings }: Plan): boolean {
+  const format = ({ line, object, message }: ChangeProblem): string =>
+    [line === undefined ? name : `${name}:${line}`, object, message].filter(Boolean).join(': ');
+  for (const warning of warnings) session.warn(format(warning));
+  for (const problem of problems) session.error(format(problem));
+  return problems.length === 0;
+}
+
+function reportRefusal(session: Session, outcome: ApplyOutcome, isCheck: boolean): boolean {
+  if (outcome.failure !== undefined) return session.error(outcome.failure);
+  if (outcome.refused.length === 0) return true;
+  const advice = `--allow ${listRefusedKinds(outcome)}`;
+  if (isCheck) session.warn(`to be applied, the file needs ${advice}`);
+  return (
+    isCheck ||
+    session.error(
+      `the file was not applied: ${formatList(outcome.refused.map(({ message }) => message))}. To accept that: ${advice}`,
+    )
+  );
+}
+
+function printOutcome(
+  session: Session,
+  { plan, kept, changed, failure, refused }: ApplyOutcome,
+  isCheck: boolean,
+): void {
+  const printSection = (title: string, lines: readonly string[]) =>
+    lines.length > 0 && session.writeLine([`${title}:`, ...lines].join('\n  '));
+  printSection(
+    'Risks',
+    plan.risks.map(({ kind, message }) => `${kind}: ${message}`),
+  );
+  if (plan.differences.length > 0) printPlan(session, plan);
+  printSection('Not from the file, and kept', kept);
+  if (plan.differences.length === 0) session.writeLine('The configuration matches the file.');
+  else if (isCheck) session.writeLine('The cluster has not been changed.');
+  else if (changed && failure === undefined && refused.length === 0)
+    session.writeLine('The file is applied.');
+}
+
+export async function runExport(session: Session, file: string): Promise<boolean> {
+  if (/^-./.test(file)) return session.error(`export has no option ${file}`);
+  const cib = await session.queryCib();
+  return cib !== undefined && saveText(session, file, exportFile(cib), writePrivateFile);
+}

@@ -1,0 +1,56 @@
+/** The plan of `apply`. */
+
+import type { ClientRequest } from '../../core/messages/client.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
+import { idOf, type XmlElement } from '../../core/xml/element.ts';
+import { type ChangeProblem, createWrite } from '../change.ts';
+import { listDeletedResources, selectActive } from '../deletion-stops.ts';
+import { createFailedPlan, createPlan, listStopsBefore, type Plan, type PlanOptions } from '../plan.ts';
+import { mergeFile } from './merge-file.ts';
+import type { DeclaredFile } from './read-file.ts';
+
+export interface Application {
+  readonly plan: Plan;
+  /** Names what the configuration has besides the file. */
+  readonly kept: readonly string[];
+  /** Without a difference in the plan, it only changes the record. */
+  readonly write: ClientRequest | undefined;
+  /** These resources must stop before the write. */
+  readonly stops: readonly string[];
+}
+
+export function planApplication(
+  input: ScheduleInput,
+  file: DeclaredFile,
+  options: PlanOptions = {},
+): Application & { readonly cib: XmlElement } {
+  const { cib, kept, ignored, ...merged } = mergeFile(input.cib, file);
+  const problems = [...merged.problems, ...listUnstoppable(input, cib)];
+  const plan = problems.length > 0 ? createFailedPlan(input.cib, problems) : createPlan(input, cib, options);
+  const warnings =
+    ignored.length === 0 ? [] : [{ message: `this state in the file is ignored: ${ignored.join(', ')}` }];
+  return {
+    cib,
+    kept,
+    plan: { ...plan, warnings: [...warnings, ...plan.warnings] },
+    write: createWrite(input.cib, cib),
+    stops: listStopsBefore(input, cib),
+  };
+}
+
+function listUnstoppable(input: ScheduleInput, after: XmlElement): readonly ChangeProblem[] {
+  const deleted = listDeletedResources({ before: input.cib, after });
+  if (deleted.length === 0) return [];
+  const status = readClusterStatus(input);
+  const unmanaged = [...status.resourceById.values()].flatMap(({ xml, flags }) =>
+    flags.managed ? [] : (idOf(xml) ?? []),
+  );
+  return selectActive(status, deleted)
+    .filter(id => unmanaged.includes(id))
+    .map(object => ({
+      object,
+      message:
+        'the file deletes it, but it is active, and unmanaged or in maintenance, so the cluster cannot stop it',
+    }));
+}

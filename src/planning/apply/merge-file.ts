@@ -1,0 +1,181 @@
+/** The configuration after the application of a file, and the file of a configuration. */
+
+import { assignIds, createUniqueId, hasUniqueId } from '../../core/crm-language/edit/assign-ids.ts';
+import {
+  createFormatContext,
+  formatConfiguration,
+} from '../../core/crm-language/format/format-configuration.ts';
+import { ObjectTable } from '../../core/crm-language/object-table.ts';
+import {
+  type CrmObject,
+  DEFAULT_SET_IDS,
+  getMemberIds,
+  getObjectKey,
+  isAttributeSet,
+  listObjects,
+  MEMBER_REFERENCE,
+  type ObjectKind,
+  replaceEntries,
+} from '../../core/crm-language/objects.ts';
+import { hasModernSchema, modernizeElement } from '../../core/crm-language/parse/modernize.ts';
+import { mapElements } from '../../core/crm-language/references.ts';
+import { findOption } from '../../core/model/options/registry.ts';
+import { isEqualTree, reuseEqualBranches } from '../../core/xml/edit.ts';
+import { attribute, idOf, withAttribute, type XmlElement } from '../../core/xml/element.ts';
+import type { ChangeProblem } from '../change.ts';
+import { hideSecrets } from '../secrets.ts';
+import { type MergeRules, mergeObject } from './merge-object.ts';
+import {
+  describePath,
+  dropParts,
+  getRecordedPath,
+  hasParts,
+  isNoteSpot,
+  isOfDaemons,
+  isStateObject,
+  isSwitchSpot,
+  listParts,
+  listRecordedPaths,
+  type Spot,
+  toSpot,
+} from './parts.ts';
+import { type Declaration, type DeclaredFile, readDeclaration } from './read-file.ts';
+import { type ApplyRecord, readApplyRecord, withApplyRecord } from './record.ts';
+
+export interface MergedFile {
+  /** With the new record. With problems, the unchanged CIB. */
+  readonly cib: XmlElement;
+  readonly problems: readonly ChangeProblem[];
+  /** Names the objects and parts that the configuration has besides those of the file. */
+  readonly kept: readonly string[];
+  readonly ignored: readonly string[];
+}
+
+interface Merge {
+  readonly table: ObjectTable;
+  readonly record: ApplyRecord;
+  readonly file: Declaration;
+  /** The file puts these resources into a group, a clone or a bundle. */
+  readonly members: ReadonlySet<string>;
+  readonly isModern: boolean;
+}
+
+export function mergeFile(cib: XmlElement, declared: DeclaredFile): MergedFile {
+  const file = readDeclaration(cib, declared);
+  if ('problems' in file) return { cib, problems: file.problems, kept: [], ignored: [] };
+  const [table, record] = [new ObjectTable(cib), readApplyRecord(cib)];
+  const merge = {
+    table,
+    record,
+    file,
+    members: new Set(file.objects.flatMap(getMemberIds)),
+    isModern: hasModernSchema(cib),
+  };
+  const newRecord = new Map(file.objects.map(object => [getObjectKey(object), listRecordedPaths(object)]));
+  const dropped = [...record.keys()].flatMap(key => (newRecord.has(key) ? [] : (table.get(key) ?? [])));
+  for (const object of dropped) dropObject(merge, object);
+  for (const object of file.objects) putObject(merge, object);
+  const problems = dropped.flatMap(object => releaseReferences(table, object));
+  if (problems.length > 0) return { cib, problems, kept: [], ignored: [] };
+  const merged = reuseEqualBranches(cib, withApplyRecord(table.toCib(), newRecord));
+  return { cib: merged, problems, kept: listKept(merged, newRecord), ignored: file.ignored };
+}
+
+/** Such an object only holds parts, of which others can have written some. */
+const isShared = (kind: ObjectKind): boolean =>
+  isAttributeSet(kind) || kind === 'node' || kind === 'fencing_topology';
+
+function dropObject({ table, record }: Merge, object: CrmObject): void {
+  const paths = record.get(getObjectKey(object)) ?? [];
+  const element = dropParts(toSpot(object), spot => paths.includes(getRecordedPath(spot)), new Set());
+  const isClusterNode = object.kind === 'node' && attribute(element, 'type') !== 'remote';
+  if (isClusterNode || (isShared(object.kind) && hasParts(element))) table.put({ ...object, element });
+  else table.delete(object);
+}
+
+/** The moves and bans of a deleted resource go with it. Any other reference is an error. */
+function releaseReferences(table: ObjectTable, deleted: CrmObject): readonly ChangeProblem[] {
+  if (table.get(deleted.id) !== undefined) return [];
+  for (const referrer of table.listReferrers(deleted.id).filter(isStateObject)) table.delete(referrer);
+  return table.listReferrers(deleted.id).map(({ id }) => ({
+    object: id,
+    message: `it refers to ${deleted.id}, which the file no longer has; change or delete ${id} first`,
+  }));
+}
+
+function putObject(merge: Merge, object: CrmObject): void {
+  const { table, file } = merge;
+  const present = table.get(getObjectKey(object));
+  const renewId = (part: XmlElement): XmlElement => {
+    const id = idOf(part);
+    if (id === undefined || part === object.element || !hasUniqueId(part) || file.referencedIds.has(id))
+      return part;
+    const newId = file.givenIds.has(id) ? createUniqueId(id, table.usedIds) : undefined;
+    if (newId !== undefined) table.usedIds.add(newId);
+    return withAttribute(part, 'id', newId);
+  };
+  const renew = (element: XmlElement): XmlElement => mapElements(element, renewId);
+  const element =
+    present === undefined ? renew(object.element) : mergePresent(merge, { object, present, renew });
+  if (element !== present?.element)
+    table.put({ ...object, element: assignIds(element, { usedIds: table.usedIds }) });
+}
+
+function mergePresent(
+  { record, file: { referencedIds }, members, isModern }: Merge,
+  { object, present, renew }: Readonly<Record<'object' | 'present', CrmObject>> & Pick<MergeRules, 'renew'>,
+): XmlElement {
+  const current = isModern ? modernizeElement(present.element) : present.element;
+  const recordedPaths = new Set(record.get(getObjectKey(object)));
+  const presentPaths = new Set(listRecordedPaths({ ...present, element: current }));
+  const isRecorded = (spot: Spot): boolean => recordedPaths.has(getRecordedPath(spot));
+  // The file has set this switch before, and an operator has changed it since.
+  const isOverruled = (spot: Spot): boolean =>
+    isSwitchSpot(spot) && isRecorded(spot) && !presentPaths.has(getRecordedPath(spot));
+  const desired = toSpot({ ...object, element: dropParts(toSpot(object), isOverruled, referencedIds) });
+  // A value in another set could override the file's.
+  const newPaths = new Set(listParts(desired).flatMap(spot => (isRecorded(spot) ? [] : spot.path)));
+  const isOwned = (spot: Spot): boolean =>
+    isRecorded(spot) ||
+    newPaths.has(spot.path) ||
+    (spot.element.name === MEMBER_REFERENCE && members.has(idOf(spot.element) ?? ''));
+  const merged = mergeObject(desired, current, { isOwned, recordedPaths, referencedIds, renew });
+  return isEqualTree(merged, current) ? present.element : merged;
+}
+
+const listKept = (cib: XmlElement, record: ApplyRecord): readonly string[] =>
+  listObjects(cib).flatMap(object => {
+    const paths = record.get(getObjectKey(object));
+    if (paths === undefined && (!isShared(object.kind) || isStateObject(object)))
+      return `${object.kind} ${object.id}`;
+    const known = new Set([
+      ...(paths ?? []),
+      ...listParts(toSpot(object))
+        .filter(isOfDaemons)
+        .map(({ path }) => path),
+    ]);
+    const others = [...new Set(listRecordedPaths(object))].filter(path => !known.has(path));
+    return others
+      .filter(path => !others.some(parent => path.startsWith(`${parent}/`)))
+      .map(path => describePath(object, path));
+  });
+
+/** A file without state and without secrets, whose application changes nothing. */
+export function exportFile(cib: XmlElement): string {
+  const [record, { referencedIds }] = [readApplyRecord(cib), createFormatContext(cib)];
+  const objects = listObjects(cib).flatMap(object => {
+    // An agent that this project does not know can keep a note in a set of its own.
+    const isUnknown = ({ path }: Spot): boolean =>
+      object.kind === 'property' && object.id !== DEFAULT_SET_IDS.property && !findOption('cluster', path);
+    const isState = (spot: Spot): boolean =>
+      isNoteSpot(spot) ||
+      ((isSwitchSpot(spot) || isUnknown(spot)) &&
+        !record.get(getObjectKey(object))?.includes(getRecordedPath(spot)));
+    const element = dropParts(toSpot(object), isState, referencedIds);
+    return isStateObject(object) || (isAttributeSet(object.kind) && !hasParts(element))
+      ? []
+      : { ...object, element };
+  });
+  // The order of resources decides between equal placements, so a new cluster must get the same one.
+  return formatConfiguration(hideSecrets(replaceEntries(cib, objects)), { isSorted: false });
+}

@@ -1,0 +1,89 @@
+/** `crm apply` and `crm export`. */
+
+import { z } from 'zod';
+import { type ApplyOutcome, applyFile, listRefusedKinds } from '../../client/apply.ts';
+import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
+import type { Application } from '../../planning/apply/application.ts';
+import { RISK_KINDS } from '../../planning/risks/risk.ts';
+import { type Caller, mayUseSecrets, readWholeState, requireWriteAccess } from '../access.ts';
+import { checkWrite, completePlan, recordCommit, requireToken } from '../commit.ts';
+import { ApiError } from '../errors.ts';
+import { createWebClient } from '../procedure-client.ts';
+import { defineRoute } from './route.ts';
+import { COMMIT, COMMIT_OPTIONS, NAMES, PLAN } from './schemas.ts';
+
+const KIND = `(?:${RISK_KINDS.join('|')})`;
+const OPTIONS = COMMIT_OPTIONS.extend({
+  allow: z
+    .string()
+    .regex(new RegExp(`^${KIND}(?:,${KIND})*$`))
+    .optional()
+    .describe('The accepted kinds of risks, with commas'),
+});
+
+export const APPLY_ROUTES = [
+  defineRoute({
+    method: 'post',
+    path: '/apply',
+    summary:
+      'Make the configuration match a file in crm syntax. What operators and agents have written stays',
+    parameters: OPTIONS,
+    body: z.string(),
+    reply: COMMIT.omit({ isCommitted: true }).extend({
+      changed: z.boolean().describe('With ?plan: whether the file differs'),
+      kept: NAMES.describe('What the configuration has besides the file'),
+      refused: PLAN.shape.risks.describe(
+        'The risks that are not allowed. Without ?plan, they give the status 409',
+      ),
+    }),
+    handle: applyText,
+  }),
+  defineRoute({
+    method: 'get',
+    path: '/export',
+    summary: 'The configuration as a file for /apply, without state and without secrets',
+    reply: 'text/plain',
+    handle: async caller =>
+      caller.context.text(await caller.queryPlanner(readWholeState(caller).cib, 'exportFile', null)),
+  }),
+];
+
+async function applyText(
+  caller: Caller,
+  options: z.infer<typeof OPTIONS>,
+  text: string,
+): Promise<Omit<ApplyOutcome, 'failure'>> {
+  const isCheck = options.plan !== undefined;
+  readWholeState(caller);
+  if (!isCheck) requireWriteAccess(caller, 'resources');
+  let { token } = options;
+  const prepare = async ({ cib }: ScheduleInput): Promise<Application> => {
+    const prepared = await caller.queryPlanner(cib, 'application', {
+      text,
+      durations: caller.history.journal.durations,
+    });
+    const plan = await completePlan(caller, prepared);
+    if (mayUseSecrets(caller)) checkWrite(caller, prepared.write);
+    requireToken(plan, token);
+    // The stops change the plan.
+    if (prepared.stops.length > 0) token = undefined;
+    return { ...prepared, plan };
+  };
+  const allowed = RISK_KINDS.filter(kind => options.allow?.split(',').includes(kind));
+  const { failure, ...outcome } = await applyFile(createWebClient(caller), { prepare, allowed, isCheck });
+  if (isCheck) return outcome;
+  if (failure !== undefined) throw new ApiError(409, 'failed', failure);
+  if (outcome.refused.length > 0) {
+    const problems = outcome.refused.map(({ object, message }) => ({ object, message }));
+    throw new ApiError(
+      409,
+      'risk',
+      `The file was not applied. To accept its risks: ?allow=${listRefusedKinds(outcome)}`,
+      problems,
+    );
+  }
+  await recordCommit(caller, { plan: outcome.plan, steps: [], reason: options.reason });
+  // The notification of the write arrives before this reply, so the next request sees the change.
+  await caller.cluster.readLocalNode();
+  return outcome;
+}
