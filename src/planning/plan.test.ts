@@ -10,6 +10,8 @@ import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
 import { Checker } from '../sim/world/checker.ts';
 import { startCluster } from '../testing/simulated-server.ts';
 import type { Change } from './change.ts';
+import { createWrite, rebaseWrite } from './change.ts';
+import { assumeStops } from './deletion-stops.ts';
 import { Planner } from './planner.ts';
 
 const CHANGES = Number(process.env.PLAN_CHANGES ?? 100);
@@ -97,14 +99,19 @@ test(`for ${CHANGES} random changes, the executors run the actions of the plan`,
     while (changes < seed * CHANGES_PER_CLUSTER) {
       const planner = createPlanner(cluster);
       const change = drawChange(planner, random);
-      const { plan, write } = planner.prepare({ ...change, isQuick: true });
+      const { plan, write, stops } = planner.prepare({ ...change, isQuick: true });
       if (write === undefined || plan.problems.length > 0) continue;
       recorder.operations = [];
-      assert.ok(cluster.request(world.node(0), write).ok);
-      settle(cluster);
-      const executed = recorder.operations.filter(
-        ({ transition }) => transition === recorder.operations[0]?.transition,
-      );
+      const firstTransitions = new Set<number>();
+      const readPresent = () => readCib(world.node(0));
+      const stop = createWrite(readPresent(), assumeStops(readPresent(), stops));
+      for (const request of stop === undefined ? [write] : [stop, write]) {
+        const { length } = recorder.operations;
+        assert.ok(cluster.request(world.node(0), rebaseWrite(request, readPresent())).ok);
+        settle(cluster);
+        firstTransitions.add(recorder.operations[length]?.transition);
+      }
+      const executed = recorder.operations.filter(({ transition }) => firstTransitions.has(transition));
       const planned = plan.actions.filter(
         ({ resource, operation }) => resource !== '' && !/cancel|delete|clear/.test(operation),
       );

@@ -37,7 +37,7 @@ import { describeNode, describeObjects, describeTickets, listOperations, readOpt
 import { applyFormEdit, type FormEdit, type OptionKind } from './form-edits.ts';
 import { describeIntents } from './intents.ts';
 import { findPlaces, type Places } from './places.ts';
-import { createFailedPlan, createPlan, type PlanOptions, scheduleChange } from './plan.ts';
+import { createFailedPlan, createPlan, listStopsBefore, type PlanOptions, scheduleChange } from './plan.ts';
 import { decideMove, type MoveQuestion, planProcedure } from './procedures/procedure.ts';
 import type { ProcedureRequest } from './procedures/stage.ts';
 import { findSteps, type Place } from './remedy.ts';

@@ -8,10 +8,10 @@ const NOTE =
 
 export const isAgentNote = (name: string | undefined): boolean => NOTE.test(name ?? '');
 
-/** The daemons set these. */
+/** The daemons and the procedures set these. */
 export const isDaemonNote = (name: string): boolean =>
   name === DROPPED_CHANGES ||
-  /^(?:dc-version|cluster-(?:infrastructure|name)|have-watchdog|last-lrm-refresh)$/.test(name);
+  /^(?:dc-version|cluster-(?:infrastructure|name)|have-watchdog|last-lrm-refresh|cli-procedure)$/.test(name);
 
 /** The constraint with which DRBD keeps the primary away from an outdated replica. */
 export const isAgentConstraint = (id: string): boolean => id.startsWith('drbd-fence-by-handler-');

@@ -48,6 +48,9 @@ export const replaceEmbedded = (value: string, replace: (secret: string) => stri
 
 export const hideEmbedded = (value: string): string => replaceEmbedded(value, () => HIDDEN_VALUE);
 
+export const hideValue = (name: string, value: string): string =>
+  isSecret(name) ? HIDDEN_VALUE : hideEmbedded(value);
+
 const ASSIGNMENT = /(?<![\w.-])([\w.-]+)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"']+)/g;
 
 /** For crm syntax, commands and lines of a log. A text whose secrets are hidden stays the same. */

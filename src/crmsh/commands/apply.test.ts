@@ -265,3 +265,20 @@ test('the API exports, checks, refuses and applies', async context => {
   assert.equal((await call('POST apply?allow=interruption', { body: exported })).body.changed, true);
   assert.equal((await call('GET export')).body, exported);
 });
+
+test('an undo also stops a group in its order before it deletes it', async context => {
+  const { apply, crm, cluster } = openCluster(context);
+  await apply(SHOP);
+  cluster.runs.length = 0;
+  assert.equal((await crm('configure undo')).status, 0);
+  assert.deepEqual(
+    cluster.runs.map(({ action, service }) => `${action} ${service}`),
+    ['stop front', 'stop back'],
+  );
+});
+
+test('a commit by the API has stopped a resource when it deletes it', async context => {
+  const { call } = await startServer(context);
+  assert.equal((await call('POST resources/res-Mail/delete')).status, 200);
+  assert.doesNotMatch(JSON.stringify((await call('GET status')).body.resources), /res-Mail/);
+});

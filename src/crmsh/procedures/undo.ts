@@ -1,6 +1,8 @@
 /** `configure changes` and `configure undo`. */
 
 import { INTERRUPTED } from '../../client/procedure-runner.ts';
+import type { ChangeResult } from '../../core/crm-language/objects.ts';
+import type { XmlElement } from '../../core/xml/element.ts';
 import { createWrite } from '../../planning/change.ts';
 import { createPlan } from '../../planning/plan.ts';
 import {
@@ -15,7 +17,7 @@ import { waitIfRequested } from '../commands/tool.ts';
 import { formatLocalTime } from '../history/local-time.ts';
 import { queryRecord } from '../history/record.ts';
 import { parseOptions } from '../setup/arguments.ts';
-import { printPlan, queryDurations } from '../shell/plan.ts';
+import { printPlan, queryDurations, stopBeforeWrite } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
 import { warnOfRisks } from '../shell/side-effects.ts';
 import { PLAN_OPTION, reportResult, requireLiveCluster, withClient } from './client.ts';
@@ -80,12 +82,16 @@ interface UndoOptions {
   readonly token?: string;
 }
 
+function reverseChange(session: Session, cib: XmlElement, change: RecordedChange): ChangeResult {
+  const isIncomplete = change.differences.length === 0 || hasHiddenValues(change.differences);
+  const exact = isIncomplete ? findSavedDifferences(session, change) : undefined;
+  return undoDifferences(cib, exact ?? change.differences, { areExact: exact !== undefined });
+}
+
 const takeBack = (session: Session, change: RecordedChange, options: UndoOptions): Promise<boolean> =>
   withClient(session, async client => {
     const input = await client.readInput();
-    const isIncomplete = change.differences.length === 0 || hasHiddenValues(change.differences);
-    const exact = isIncomplete ? findSavedDifferences(session, change) : undefined;
-    const result = undoDifferences(input.cib, exact ?? change.differences, { areExact: exact !== undefined });
+    const result = reverseChange(session, input.cib, change);
     session.writeLine(formatChange(change));
     if ('problem' in result) return session.error(`cannot take ${change.id} back: ${result.problem}`);
     for (const warning of result.warnings ?? []) session.warn(warning);
@@ -104,7 +110,9 @@ const takeBack = (session: Session, change: RecordedChange, options: UndoOptions
     ]);
     if (!(await isApproved(session, plan.token, options))) return options.plan === true;
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
-    const reply = await client.request(write);
+    const due = await stopBeforeWrite(session, { original: input.cib, cib: result.cib }, write);
+    if (due === undefined) return false;
+    const reply = await client.request(due);
     if (!reply.ok) {
       const hint = reply.refusal === 'old-data' ? '; another client was faster, so repeat the command' : '';
       return session.error(`the cluster refused the change: ${reply.message}${hint}`);

@@ -74,7 +74,7 @@ test('the plan of a file has the token for its load', async context => {
   writeFileSync(`${file}.crm`, 'primitive mail ocf:pacemaker:Dummy\nproperty stonith-enabled=false\n');
   assert.ok(await crm('plan', `${file}.crm`), takeErrors());
   const output = takeOutput();
-  assert.match(output, /mail starts on .*web stops on n1/s);
+  assert.match(output, /web stops on n1.*mail starts on /s);
   assert.ok(
     await crm('configure', 'load', 'replace', `${file}.crm`, '--token', findToken(output)),
     takeErrors(),

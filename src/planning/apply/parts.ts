@@ -118,7 +118,7 @@ export const isOfDaemons = (spot: Spot): boolean =>
 export function isNoteSpot(spot: Spot): boolean {
   if (isList(spot.element)) return isTemporaryObject(idOf(spot.element) ?? '');
   const name = hasNotes(spot.object.kind) ? getStateName(spot) : '';
-  return isAgentNote(name) || isDaemonNote(name) || name.startsWith('cli-');
+  return isAgentNote(name) || isDaemonNote(name);
 }
 
 /** Moves, bans, procedures, the constraint of DRBD, and the tokens of the API: a file must not bring a revoked one back. */

@@ -1,4 +1,5 @@
 /** The configuration after a restore: that of the backup, with the state of the present cluster and of its agents. */
+
 import {
   type CrmObject,
   type Entry,
@@ -6,6 +7,7 @@ import {
   listObjects,
   replaceEntries,
 } from '../../core/crm-language/objects.ts';
+import { isAgentConstraint, isAgentNote, isDaemonNote } from '../../core/model/agent-notes.ts';
 import { findOption } from '../../core/model/options/registry.ts';
 import { reuseEqualBranches } from '../../core/xml/edit.ts';
 import {
@@ -17,12 +19,8 @@ import {
   type XmlElement,
 } from '../../core/xml/element.ts';
 import { getConfiguration } from '../change.ts';
-import { isAgentConstraint, isAgentNote } from './agent-notes.ts';
 import { isTemporaryObject } from './holds.ts';
 
-/** The daemons and the procedures set these. */
-const OF_DAEMONS =
-  /^(?:dc-version|cluster-(?:infrastructure|name)|have-watchdog|last-lrm-refresh|cli-procedure)$/;
 /** On a running cluster, these belong to the work that is going on, or to the present settings of sbd. */
 const OF_PRESENT_WORK = /^(?:standby|maintenance|maintenance-mode|(?:stonith|fencing)-watchdog-timeout)$/;
 
@@ -54,7 +52,7 @@ export function restoreConfiguration(cib: XmlElement, backup: XmlElement): Resto
   );
   const isRunning = hasResources(cib);
   const isState = (name: string): boolean =>
-    OF_DAEMONS.test(name) ||
+    isDaemonNote(name) ||
     isAgentNote(name) ||
     (isRunning && (OF_PRESENT_WORK.test(name) || !(used.has(name) || findOption('cluster', name))));
   const [present, saved] = [listEntries(cib), listEntries(backup).filter(entry => !isPassing(entry))];
@@ -76,7 +74,7 @@ export function restoreConfiguration(cib: XmlElement, backup: XmlElement): Resto
     const place = object.kind === 'node' ? ` of ${object.id}` : '';
     const element = mergeState(versions, {
       isState,
-      keep: name => OF_DAEMONS.test(name) || kept.add(`${name}${place}`),
+      keep: name => isDaemonNote(name) || kept.add(`${name}${place}`),
     });
     return element.children.length === 0 &&
       object.kind === 'property' &&

@@ -1,6 +1,6 @@
 /** Switchover, drain and undo. */
+
 import { randomUUID } from 'node:crypto';
-import { setTimeout as wait } from 'node:timers/promises';
 import { z } from 'zod';
 import { ProcedureRuns } from '../../client/procedure-runs.ts';
 import { formatProcedure, RUN_STATES } from '../../planning/procedure-run.ts';
@@ -14,6 +14,7 @@ import {
 } from '../access.ts';
 import { commitChange } from '../commit.ts';
 import { ApiError, reportMissing } from '../errors.ts';
+import { createWebClient } from '../procedure-client.ts';
 import { defineRoute, type Route } from './route.ts';
 import { COMMIT, COMMIT_OPTIONS, DIFFERENCES, NAME, NAMES, PLAN } from './schemas.ts';
 
@@ -98,7 +99,7 @@ async function begin(
   { plan: isOnlyPlan, reason }: z.infer<typeof OPTIONS>,
 ) {
   requireAnyWriteAccess(caller);
-  const { cluster, history, user, queryPlanner } = caller;
+  const { history, user, queryPlanner } = caller;
   const { durations } = history.journal;
   const planned = await queryPlanner(readPlanningCib(caller), 'procedurePlan', { request, durations });
   if (isOnlyPlan !== undefined) return planned;
@@ -112,14 +113,7 @@ async function begin(
   });
   if (runs.isBusy) throw new ApiError(409, 'busy', 'Another switchover or drain is running');
   const run = runs.start(randomUUID(), request, {
-    readInput: async () => {
-      // The notification of a write arrives before the reply to this request.
-      await cluster.readLocalNode();
-      return { cib: readPlanningCib(caller), ...cluster.clock() };
-    },
-    request: body => cluster.request(body, user),
-    sleep: milliseconds => wait(milliseconds, undefined, { ref: false }),
-    elapsedMs: () => performance.now(),
+    ...createWebClient(caller),
     decideMove: ({ cib }, question) => queryPlanner(cib, 'procedureStep', question),
   });
   return { ...planned, run };

@@ -27,6 +27,7 @@ import type {
 } from '../../messages/attributes.ts';
 import type { AttributeRequest } from '../../messages/client.ts';
 import type { NodeName } from '../../model/names.ts';
+import { hideValue } from '../../model/secrets.ts';
 import { element } from '../../xml/element.ts';
 import type {
   Announcement,
@@ -270,7 +271,9 @@ function logChanges({ effects }: Turn, before: Table, { table, changes }: Update
     const setName = attribute.utilization ? 'utilization' : 'instance_attributes';
     const previous = before.get(name)?.values.get(node) ?? '(unset)';
     const delay = attribute.dampening > 0 ? ` with ${attribute.dampening / 1000}s write delay` : '';
-    const change = [previous, value].map(text => text.slice(0, MAX_LOGGED_LENGTH)).join(' -> ');
+    const change = [previous, value]
+      .map(text => hideValue(name, text).slice(0, MAX_LOGGED_LENGTH))
+      .join(' -> ');
     effects.push({
       kind: 'log',
       // The record of events has the cluster's own attributes in plain words.

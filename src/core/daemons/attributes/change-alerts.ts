@@ -1,7 +1,9 @@
 /** Alerts for changed attributes. The node that writes the attributes to the CIB sends them, once for the cluster. */
+
 import { readRemoteStates } from '../../cib/remote-states.ts';
 import { sectionOf } from '../../cib/sections.ts';
 import { nodeId as toNodeId } from '../../model/names.ts';
+import { hideValue } from '../../model/secrets.ts';
 import { createAlerts } from '../alerts.ts';
 import type { Announcement } from '../daemon-messages.ts';
 import { readTransientAttributes } from './cib-writes.ts';
@@ -32,7 +34,7 @@ export function sendChangeAlerts(turn: Turn, { before, after }: CibChange): void
         node,
         nodeId,
         name,
-        ...(value === undefined ? {} : { value }),
+        ...(value === undefined ? {} : { value: hideValue(name, value) }),
       } as const;
       turn.effects.push(...createAlerts(after, event, turn.env));
     }
