@@ -165,8 +165,8 @@ test(
   }),
 );
 
-test('docs/operating/upgrades.md has the version of each format', () => {
-  const manual = readFileSync(join(import.meta.dirname, '../../docs/operating/upgrades.md'), 'utf8');
+test('docs/internals/formats.md has the version of each format', () => {
+  const manual = readFileSync(join(import.meta.dirname, '../../docs/internals/formats.md'), 'utf8');
   for (const [format, version] of Object.entries(FORMAT_VERSIONS))
     assert.ok(manual.includes(`\n| ${format} | ${version} |`), `${format} has version ${version}`);
 });

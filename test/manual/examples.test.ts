@@ -10,6 +10,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { instant } from '../../src/core/base/time.ts';
+import { BUILD } from '../../src/core/model/version.ts';
 import { applyAssumptions } from '../../src/core/rehearsal/node-loss.ts';
 import { settle } from '../../src/core/rehearsal/settle.ts';
 import { readClusterStatus } from '../../src/core/status/read-cluster-status.ts';
@@ -25,7 +26,7 @@ const CLUSTER = `node 1: node1
 node 2: node2
 node 3: node3
 primitive power stonith:fence_apc_snmp params ip=192.0.2.9 pcmk_host_list="node1 node2 node3"
-property cluster-infrastructure=corosync dc-version=3.0.2`;
+property cluster-infrastructure=corosync dc-version="2.1.5 (${BUILD})"`;
 
 const STEP = /^<!-- \$ (.*) -->$|^```console\n([^`]*)^```$/gm;
 

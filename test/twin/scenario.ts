@@ -31,7 +31,7 @@ export interface Scenario {
 
 /** Accepts the differences for which all given patterns match. A fact that one side lacks has the value `(absent)`. */
 export interface AcceptedDifference {
-  /** The first cell of a row in docs/reference/differences.md. */
+  /** The first cell of a row in docs/reference/differences.md or docs/internals/records-and-races.md. */
   readonly row: string;
   /** Matches `SCENARIO/STEP`, in which STEP is the number of the step. */
   readonly step?: RegExp;

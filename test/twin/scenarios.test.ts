@@ -8,7 +8,9 @@ const topics = [...(await loadTopics()).values()];
 const scenarios = topics.flatMap(topic => topic.scenarios);
 
 test('each accepted difference has a row with its reason in the manual', () => {
-  const manual = readFileSync(new URL('../../docs/reference/differences.md', import.meta.url), 'utf8');
+  const manual = ['reference/differences', 'internals/records-and-races']
+    .map(page => readFileSync(new URL(`../../docs/${page}.md`, import.meta.url), 'utf8'))
+    .join('');
   const rows = [...ACCEPTED, ...topics.flatMap(topic => topic.accepted ?? [])].map(({ row }) => row);
   assert.deepEqual(
     rows.filter(row => !manual.includes(`\n| ${row} |`)),

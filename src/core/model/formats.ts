@@ -1,5 +1,5 @@
 /**
- * Versions of the files and sockets of a node; docs/operating/upgrades.md describes them. Data without a version have version 1.
+ * Versions of the files and sockets of a node; docs/internals/formats.md describes them. Data without a version have version 1.
  * A version is raised when a reader of the previous one would misread the data. A field that it can ignore needs none.
  */
 export const FORMAT_VERSIONS = {
