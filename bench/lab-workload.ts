@@ -14,6 +14,8 @@ export type Figures = ReadonlyMap<string, number>;
 
 const LIMIT_MS = 900_000;
 const POLL_MS = 20;
+/** The compiler, the garbage collector and the comparison of the CIBs work for a while after the last start. */
+const REST_SECONDS = 90;
 const IDLE_SECONDS = 20;
 const SLOW_START_SECONDS = 30;
 const CRASHES = 3;
@@ -140,16 +142,21 @@ export class LabWorkload {
       'processor time of Corosync, all hosts [s]',
       (await this.#readProcessorSeconds(COROSYNC_UNIT)) - corosync,
     );
-    // PSS favours Debian's Pacemaker: all hosts share the pages of its files, while each has its own copy of our package.
-    const memory =
-      await this.#readOnAll(`for pid in $(cat ${MANAGER_UNITS}/cgroup.procs); do cat /proc/$pid/smaps_rollup; done 2>/dev/null |
-      awk '/^Pss:/ {n += $2} END {print n / 1024}'`);
-    figures.set('memory of the manager on the median host, PSS [MiB]', median(memory));
-    figures.set('memory of the manager on the largest host, PSS [MiB]', Math.max(...memory));
+    await this.#measurePrivateMemory('right after that');
     await this.#settle();
   }
 
+  async #measurePrivateMemory(moment: string): Promise<void> {
+    const memory =
+      await this.#readOnAll(`for pid in $(cat ${MANAGER_UNITS}/cgroup.procs); do cat /proc/$pid/status; done 2>/dev/null |
+      awk '/^RssAnon:/ {n += $2} END {print n / 1024}'`);
+    this.#figures.set(`private memory of the median host ${moment} [MiB]`, median(memory));
+    this.#figures.set(`private memory of the largest host ${moment} [MiB]`, Math.max(...memory));
+  }
+
   async #measureIdleCluster(): Promise<void> {
+    await wait(REST_SECONDS * 1000);
+    await this.#measurePrivateMemory('at rest');
     const before = await this.#readProcessorSeconds(MANAGER_UNITS);
     await wait(IDLE_SECONDS * 1000);
     const seconds = ((await this.#readProcessorSeconds(MANAGER_UNITS)) - before) / this.#hosts.names.length;
@@ -235,5 +242,9 @@ export class LabWorkload {
       await this.#cluster.waitUntilOnline();
       await this.#settle();
     });
+    this.#figures.set(
+      'fencings in the whole run, of which one is needed [count]',
+      this.#hosts.readFencedHosts().length,
+    );
   }
 }
