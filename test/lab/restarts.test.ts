@@ -131,11 +131,14 @@ testOnHosts(
   },
 );
 
-/** Loaded into `pacemakerd`: fails when a configuration with the word is sent to the scheduler for a transition. */
+/** Loaded into `pacemakerd`: fails at each transition while `rsc_defaults` has the word. The scheduler gets only changes. */
 const BUG = `const { Worker } = require('node:worker_threads');
 const { postMessage } = Worker.prototype;
+let isPoisoned = false;
 Worker.prototype.postMessage = function (request) {
-  if (request.kind === 'transition' && JSON.stringify(request).includes('poison')) throw new Error('a planted bug');
+  const text = JSON.stringify(request);
+  if (text.includes('rsc_defaults')) isPoisoned = text.includes('poison');
+  if (request.kind === 'transition' && isPoisoned) throw new Error('a planted bug');
   postMessage.call(this, request);
 };`;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { findChangedKeys, withEntry, withoutEntry } from './map-edits.ts';
+import { findChangedKeys, hasValue, withEntry, withoutEntry } from './map-edits.ts';
 import { Random } from './random.ts';
 
 const sort = entries => [...entries].sort(([left], [right]) => left - right);
@@ -34,4 +34,14 @@ test('a large map keeps the order in which its keys were added', () => {
   const map = [...keys, ...keys.toReversed()].reduce((map, key) => withEntry(map, key, key), new Map());
   assert.deepEqual([...map.keys()], keys);
   assert.deepEqual([...map.values()], keys);
+});
+
+test('hasValue finds the present values of small and large maps, and no deleted or replaced one', () => {
+  for (const length of [5, 500]) {
+    const map = withEntry(withoutEntry(new Map(Array.from({ length }, (_, i) => [i, i])), 1), 2, -2);
+    assert.deepEqual(
+      [0, 1, 2, -2].filter(wanted => hasValue(map, value => value === wanted)),
+      [0, -2],
+    );
+  }
 });

@@ -106,3 +106,14 @@ export function findChangedKeys<Key, Value>(
       : [...after.keys(), ...before.keys()];
   return [...new Set(keys.filter(key => before.get(key) !== after.get(key)))];
 }
+
+/** Unlike an iteration, it does not copy a large map. */
+export function hasValue<Key, Value>(
+  map: ReadonlyMap<Key, Value>,
+  isWanted: (value: Value) => boolean,
+): boolean {
+  if (!(map instanceof LayeredMap)) return map.values().some(isWanted);
+  for (const value of map.changes.values()) if (value !== DELETED && isWanted(value)) return true;
+  for (const [key, value] of map.shared) if (isWanted(value) && !map.changes.has(key)) return true;
+  return false;
+}

@@ -112,3 +112,40 @@ test('a large graph arrives whole, also after a change of the CIB, and its large
     rmSync(inputFolder, { recursive: true, force: true });
   }
 });
+
+test('placements and transitions share one copy of the CIB, and each gets its own version', async () => {
+  const createCib = (device: string) =>
+    parseXml(`<cib have-quorum="1"><configuration><nodes><node id="1" uname="a"/></nodes><resources>
+      <primitive id="${device}" class="stonith" type="x"/></resources></configuration><status>
+      <node_state id="1" uname="a" in_ccm="true" crmd="online" join="member" expected="member"/></status></cib>`)
+      .root;
+  let reply = Promise.withResolvers();
+  // No input can be saved there, which must not affect the results.
+  const thread = new SchedulerThread({
+    inputFolder: join(import.meta.filename, 'inputs'),
+    computed: result => reply.resolve(result),
+    inputSaved: assert.fail,
+    inputNotSaved: () => undefined,
+    crashed: error => reply.reject(error),
+  });
+  const compute = (kind: string, input) => {
+    reply = Promise.withResolvers();
+    thread.compute({ kind, effect: 1, node: 'a', ...input });
+    return reply.promise;
+  };
+  try {
+    for (const device of ['first', 'second']) {
+      const input = { cib: createCib(device), now: instant(0), transition: 1 };
+      assert.deepEqual(
+        (await compute('device-placement', input)).placement.map(({ id }) => id),
+        [device],
+      );
+      assert.equal(
+        JSON.stringify((await compute('transition', input)).result.graph),
+        JSON.stringify(schedule(input).graph),
+      );
+    }
+  } finally {
+    thread.stop();
+  }
+});

@@ -33,11 +33,10 @@ export type SchedulerReply =
   | { readonly kind: 'transition'; readonly effect: EffectId; readonly result: ComputedTransition }
   | { readonly kind: 'device-placement'; readonly effect: EffectId; readonly placement: DevicePlacement };
 
-export type WorkerRequest =
-  | (Omit<Extract<SchedulerRequest, { readonly kind: 'transition' }>, 'cib'> & {
-      readonly changes: TreeChanges;
-    })
-  | Extract<SchedulerRequest, { readonly kind: 'device-placement' }>;
+type WithChanges<Request> = Request extends SchedulerRequest
+  ? Omit<Request, 'cib'> & { readonly changes: TreeChanges }
+  : never;
+export type WorkerRequest = WithChanges<SchedulerRequest>;
 
 /** `parts`: the synapses of a large graph, as lists in JSON. */
 type WorkerReply = SchedulerReply & { readonly parts?: readonly string[] };
@@ -66,8 +65,7 @@ interface SchedulerThreadOptions {
 const TIMEOUT_MS = 120_000;
 
 /**
- * Each change of the configuration causes a new placement of the fence devices on every node, and the thread gets a copy of
- * the configuration. Changes often come in groups.
+ * Each change of the configuration causes a new placement of the fence devices on every node. Changes often come in groups.
  */
 const MIN_PLACEMENT_INTERVAL_MS = 100;
 
@@ -77,7 +75,7 @@ export class SchedulerThread {
   readonly #pendingRequests = new Map<EffectId, SchedulerRequest>();
   #worker: Worker | undefined;
   readonly #inputs: InputSeries;
-  /** The CIB of the last transition that the worker has got. */
+  /** The last CIB that the worker has got. */
   #sentCib: XmlElement | undefined;
   #nextPlacementAt = 0;
   #placementTimer: NodeJS.Timeout | undefined;
@@ -104,20 +102,16 @@ export class SchedulerThread {
     this.#worker.postMessage(this.#encode(request));
   }
 
-  #encode(request: SchedulerRequest): WorkerRequest {
-    const { cib } = request;
-    if (request.kind === 'device-placement')
-      return {
-        ...request,
-        cib: withChildren(
-          cib,
-          cib.children.filter(({ name }) => name !== 'status'),
-        ),
-      };
-    const { kind, effect, now, transition } = request;
-    const changes = findTreeChanges(this.#sentCib, cib);
-    this.#sentCib = cib;
-    return { kind, effect, now, transition, changes };
+  #encode({ cib, ...request }: SchedulerRequest): WorkerRequest {
+    const previous = this.#sentCib;
+    const isStatus = ({ name }: XmlElement) => name === 'status';
+    // A placement reads no status. The worker keeps that of its last transition, for the next one.
+    const sections = [
+      ...cib.children.filter(part => !isStatus(part)),
+      ...(previous?.children.filter(isStatus) ?? []),
+    ];
+    this.#sentCib = request.kind === 'transition' ? cib : withChildren(cib, sections);
+    return { ...request, changes: findTreeChanges(previous, this.#sentCib) };
   }
 
   #handleMessage(message: WorkerMessage): void {

@@ -20,11 +20,11 @@ collectGarbageWhenIdle();
 port.on('message', (request: WorkerRequest) => {
   if (request.kind === 'transition') computeTransition(request);
   else {
-    const { effect, cib, now, node } = request;
+    const { effect, changes, now, node } = request;
     post({
       kind: 'device-placement',
       effect,
-      placement: placeDevices({ cib, now, timeZone: localTimeZone, node }),
+      placement: placeDevices({ cib: updateCib(changes), now, timeZone: localTimeZone, node }),
     });
   }
 });

@@ -1,3 +1,4 @@
+import { isEqualTree } from '../../xml/edit.ts';
 import { child, type XmlElement } from '../../xml/element.ts';
 import { formatXml } from '../../xml/format.ts';
 import { digestOnDisk } from '../digest.ts';
@@ -37,10 +38,16 @@ export interface FolderState {
   readonly hasLive: boolean;
   /** Number of the next backup. */
   readonly nextBackup: number;
-  /** The element `configuration` of `cib.xml`, if this process has written it. */
-  readonly live?: XmlElement | undefined;
-  /** Whether the newest backup has the same one. */
+  /** The content of `cib.xml`, if this process has written it. */
+  readonly live?: FormattedCib;
+  /** Whether the newest backup has the same configuration. */
   readonly isLiveBackedUp?: boolean;
+}
+
+interface FormattedCib {
+  readonly cib: XmlElement;
+  readonly text: string;
+  readonly digest: string;
 }
 
 export interface StorePlan {
@@ -72,32 +79,37 @@ export function planStore(
     { kind: 'write-unsynced', file: `${NEXT_BACKUP_FILE}.new`, text: String(backupAfterNext) },
     { kind: 'rename', from: `${NEXT_BACKUP_FILE}.new`, to: NEXT_BACKUP_FILE },
   ];
-  const digest = digestOnDisk(cib);
+  const formatted = live !== undefined && isEqualTree(live.cib, cib) ? live : formatCib(cib);
   const steps: readonly FileStep[] = [
-    { kind: 'write', file: NEW_FILE, text: formatCibFile(cib, lineage, digest) },
-    { kind: 'write-unsynced', file: signatureFile(NEW_FILE), text: digest },
+    { kind: 'write', file: NEW_FILE, text: addTrailer(formatted, lineage) },
+    { kind: 'write-unsynced', file: signatureFile(NEW_FILE), text: formatted.digest },
     ...(hasLive ? backupSteps : []),
     { kind: 'rename', from: NEW_FILE, to: LIVE_FILE },
     { kind: 'rename', from: signatureFile(NEW_FILE), to: signatureFile(LIVE_FILE) },
     { kind: 'sync-folder' },
   ];
-  const configuration = child(cib, 'configuration');
   return {
     steps,
     folderAfter: {
       hasLive: true,
       nextBackup: hasLive ? backupAfterNext : nextBackup,
-      live: configuration,
-      isLiveBackedUp: live !== undefined && live === configuration,
+      live: formatted,
+      isLiveBackedUp: live !== undefined && child(live.cib, 'configuration') === child(cib, 'configuration'),
     },
   };
 }
 
 /** Plans the steps that keep a replaced CIB. Its file can be used as `cib.xml` again. */
 export const planBackup = (file: string, cib: XmlElement, lineage: Lineage): readonly FileStep[] => [
-  { kind: 'write', file, text: formatCibFile(cib, lineage, digestOnDisk(cib)) },
+  { kind: 'write', file, text: addTrailer(formatCib(cib), lineage) },
   { kind: 'sync-folder' },
 ];
 
-const formatCibFile = (cib: XmlElement, lineage: Lineage, digest: string): string =>
-  formatXml(cib, { pretty: true }) + formatTrailer(lineage, digest);
+const formatCib = (cib: XmlElement): FormattedCib => ({
+  cib,
+  text: formatXml(cib, { pretty: true }),
+  digest: digestOnDisk(cib),
+});
+
+const addTrailer = ({ text, digest }: FormattedCib, lineage: Lineage): string =>
+  text + formatTrailer(lineage, digest);

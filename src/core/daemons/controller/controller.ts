@@ -305,9 +305,7 @@ function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: '
 function handleWriteOutcome(turn: Turn, { request, outcome }: CibWriteResult): void {
   const purpose = turn.state.pendingWrites.get(request);
   if (purpose === undefined) return;
-  const pendingWrites = new Map(turn.state.pendingWrites);
-  pendingWrites.delete(request);
-  updateState(turn, { pendingWrites });
+  updateState(turn, { pendingWrites: withoutEntry(turn.state.pendingWrites, request) });
   if (purpose.kind === 'history') {
     handleHistoryWrite(turn, purpose, outcome);
     if (purpose.order !== undefined) handleRecordOutcome(turn, purpose.order, outcome);

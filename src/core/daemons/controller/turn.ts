@@ -1,6 +1,7 @@
 /** Context of one `step` of the controller: its state so far, the effects it returns, and functions that change both. */
 
 import { expectDefined } from '../../base/assert.ts';
+import { hasValue, withEntry } from '../../base/map-edits.ts';
 import type { Instant } from '../../base/time.ts';
 import { type Turn as MachineTurn, updateState } from '../../base/turn.ts';
 import type { CibRequest } from '../../messages/client.ts';
@@ -50,7 +51,7 @@ export const hasJoined = ({ dcState }: ControllerState, node: NodeName): boolean
 export const isWriting = (
   { pendingWrites }: Pick<ControllerState, 'pendingWrites'>,
   kind: WritePurpose['kind'],
-): boolean => [...pendingWrites.values()].some(purpose => purpose.kind === kind);
+): boolean => hasValue(pendingWrites, purpose => purpose.kind === kind);
 
 /** The time of day as the CIB has it. */
 export const epochSeconds = ({ env }: Turn): number => Math.floor(hostNow(env) / 1000);
@@ -115,7 +116,7 @@ type Write = Omit<CibRequest, 'kind'>;
 /** `purpose` selects the handler of the outcome, see `handleWriteOutcome`. */
 export function writeCib(turn: Turn, body: Write, purpose: WritePurpose, sendBy?: Instant): void {
   const request = turn.state.nextRequest;
-  const pendingWrites = new Map(turn.state.pendingWrites).set(request, purpose);
+  const pendingWrites = withEntry(turn.state.pendingWrites, request, purpose);
   updateState(turn, { nextRequest: request + 1, pendingWrites });
   turn.effects.push({
     kind: 'send-to-cib',

@@ -13,8 +13,10 @@ import {
 import { listActions } from '../../transition/continuation.ts';
 import type { GraphAction, TransitionGraph } from '../../transition/graph.ts';
 
+const CHANGES = new Set('start stop promote demote migrate_to reload reload-agent stonith'.split(' '));
+
 const isChange = ({ kind, operation }: GraphAction): boolean =>
-  kind !== 'pseudo_event' && /^(?:start|stop|promote|demote|migrate_to|reload.*|stonith)$/.test(operation);
+  kind !== 'pseudo_event' && CHANGES.has(operation);
 
 export const hasProbes = ({ synapses }: TransitionGraph): boolean => listActions(synapses).some(isProbe);
 

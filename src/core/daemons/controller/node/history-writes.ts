@@ -3,6 +3,7 @@
  * that no attribute of an earlier operation is left in it.
  */
 
+import { hasValue } from '../../../base/map-edits.ts';
 import { addDuration, type Instant, milliseconds, seconds } from '../../../base/time.ts';
 import type { ClientReply } from '../../../messages/client.ts';
 import { findHistoryElement } from '../../../operation-history/node-history.ts';
@@ -64,9 +65,10 @@ export function sendWaitingWrites(turn: Turn): void {
 
 /** Whether the CIB has a history of the resource, once all pending writes are done. */
 function isInCib({ cib, pendingWrites }: ControllerState, nodeId: string, resource: string): boolean {
-  const lastWrite = [...pendingWrites.values()].findLast(
-    purpose => purpose.kind === 'history' && purpose.resource === resource,
-  );
+  const isOfResource = (purpose: WritePurpose) => purpose.kind === 'history' && purpose.resource === resource;
+  const lastWrite = hasValue(pendingWrites, isOfResource)
+    ? [...pendingWrites.values()].findLast(isOfResource)
+    : undefined;
   if (lastWrite?.kind === 'history') return lastWrite.isDeletion !== true;
   const resources = findHistoryElement(nodeStateOf(cib, nodeId));
   return resources !== undefined && child(resources, 'lrm_resource', resource) !== undefined;

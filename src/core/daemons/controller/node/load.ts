@@ -1,5 +1,6 @@
 /** This node reports its load to the DC: when it joins, and when the load or a limit has changed. */
 
+import { memoize } from '../../../base/memoize.ts';
 import { addDuration, seconds } from '../../../base/time.ts';
 import { computeLoadLevel, getNodeLimit, type LoadLevel, UNKNOWN_LOAD } from '../../../cluster/load.ts';
 import type { ResourceOrder } from '../../../messages/controller.ts';
@@ -36,13 +37,21 @@ export function reportLoad(turn: Turn): void {
 
 /** How many further operations this node may start now, beginning with this order. Those on its remote nodes count. */
 export function countFreeSlots({ local, servedNodes }: ControllerState, order: ResourceOrder): number {
-  const running = [local, ...[...servedNodes.values()].map(node => node.local)]
-    .flatMap(node => [...node.running.values()])
-    .filter(action => !hasLongDelay(action));
-  const transition = nameTransition(order.transitionKey);
-  const carried = running.filter(({ userData = '' }) => nameTransition(userData) !== transition);
+  let running = listTransitions(local.running);
+  for (const node of servedNodes.values()) running = running.concat(listTransitions(node.local.running));
+  const transition = nameTransitionOf(order);
+  const carried = running.filter(name => name !== transition);
   return getNodeLimit(local.lastLoadCheck ?? UNKNOWN_LOAD, carried.length) - running.length;
 }
+
+/** One entry for each action that takes a slot. Each step counts them for each of up to 250 waiting orders. */
+const listTransitions = memoize((running: ControllerState['local']['running']): readonly string[] =>
+  [...running.values()]
+    .filter(action => !hasLongDelay(action))
+    .map(({ userData = '' }) => nameTransition(userData)),
+);
+
+const nameTransitionOf = memoize(({ transitionKey }: ResourceOrder) => nameTransition(transitionKey));
 
 function nameTransition(transitionKey: string): string {
   const key = parseTransitionKey(transitionKey);
