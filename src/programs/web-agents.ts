@@ -29,7 +29,8 @@ export const createAgents = (environment: Environment): Agents => ({
   validate: primitive => validateParameters(primitive, environment),
   isProgram: searchProgram,
   runBooth: args => runBooth(args, environment),
-  sendAlert: (alert, node) => sendAlert(alert, node, environment),
+  // The start of a process would wait for the disk of the agent.
+  sendAlert: (alert, node) => searchProgram(alert.path).then(() => sendAlert(alert, node, environment)),
 });
 
 /** A template is no unit without the name of an instance. */

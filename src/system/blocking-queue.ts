@@ -38,7 +38,7 @@ export class BlockingQueue {
     this.#freeThreads = threads;
   }
 
-  /** `work` makes one blocking call at a time. Rejects at once if too many tasks wait. */
+  /** `work` makes only a few blocking calls at a time. Rejects at once if too many tasks wait. */
   async run<Result>(work: () => Promise<Result>, subject: string = this.#subject): Promise<Result> {
     if (this.#waiting.length >= this.#maxWaiting) throw new Error(`${subject || 'the host'} does not answer`);
     const { promise: ended, resolve: end } = Promise.withResolvers<void>();

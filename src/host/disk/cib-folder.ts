@@ -1,7 +1,7 @@
 /** Reads and writes the folder with the CIB and its backups. `core/cib/files` plans the steps of each write. */
 
-import { mkdirSync, readdirSync, statSync, writeFile } from 'node:fs';
-import { copyFile, link, mkdir, open, rename, stat, unlink } from 'node:fs/promises';
+import { constants, mkdirSync, readdirSync, statSync, writeFile } from 'node:fs';
+import { copyFile, type FileHandle, link, mkdir, open, rename, stat, unlink } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unreachable } from '../../core/base/assert.ts';
@@ -72,17 +72,25 @@ export class CibFolder {
 
   /** An administrator can have deleted or replaced any file, or the folder, since the last store. */
   async #store(cib: XmlElement, lineage: Lineage, backup: CibBackup | undefined): Promise<void> {
-    if ((await mkdir(this.#path, { recursive: true, mode: FOLDER_MODE })) !== undefined)
-      await syncFolder(dirname(this.#path));
-    const backupSteps = backup === undefined ? [] : planBackup(backup.file, backup.cib, backup.lineage);
-    for (const step of [...this.#repairs, ...backupSteps]) await this.#perform(step);
-    this.#repairs = [];
-    const { steps, folderAfter } = planStore(cib, lineage, this.#folder);
-    for (const step of steps) await this.#perform(step);
-    this.#folder = folderAfter;
+    const folder = await openFolder(this.#path);
+    try {
+      const perform = (step: FileStep): Promise<void> => this.#perform(step, folder);
+      const backupSteps = backup === undefined ? [] : planBackup(backup.file, backup.cib, backup.lineage);
+      for (const step of [...this.#repairs, ...backupSteps]) await perform(step);
+      this.#repairs = [];
+      const { steps, folderAfter } = planStore(cib, lineage, this.#folder);
+      // Each call costs a turn of the event loop, which is long on a busy node. The new files do not depend on each other.
+      const creations = steps.filter(createsFile).map(perform);
+      await Promise.allSettled(creations);
+      await Promise.all(creations);
+      for (const step of steps) if (!createsFile(step)) await perform(step);
+      this.#folder = folderAfter;
+    } finally {
+      folder.close().catch(() => undefined);
+    }
   }
 
-  async #perform(step: FileStep): Promise<void> {
+  async #perform(step: FileStep, folder: FileHandle): Promise<void> {
     const pathOf = (name: string): string => join(this.#path, name);
     switch (step.kind) {
       case 'write':
@@ -97,12 +105,15 @@ export class CibFolder {
         await mkdir(pathOf(step.folder), { recursive: true, mode: FOLDER_MODE });
         return rename(pathOf(step.file), join(pathOf(step.folder), step.file));
       case 'sync-folder':
-        return syncFolder(this.#path);
+        return folder.sync();
       default:
         return unreachable(step);
     }
   }
 }
+
+const createsFile = ({ kind }: FileStep): boolean =>
+  kind === 'write' || kind === 'write-unsynced' || kind === 'link';
 
 /** A file with invalid bytes counts as empty, so that it is moved aside like every damaged CIB. */
 function readText(path: string, problems: string[]): string {
@@ -134,12 +145,20 @@ async function deleteFile(path: string): Promise<void> {
 
 /** An existing file can belong to another account, or be linked to a backup. */
 async function createFile(path: string, text: string, { flush }: { readonly flush: boolean }): Promise<void> {
-  await deleteFile(path);
   // Not that of `fs/promises`, which takes a turn of the event loop for each 512 KiB.
-  await promisify(writeFile)(path, text, { flag: 'wx', mode: FILE_MODE, flush });
+  const create = (): Promise<void> =>
+    promisify(writeFile)(path, text, { flag: 'wx', mode: FILE_MODE, flush });
+  await create().catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EEXIST') throw error;
+    return deleteFile(path).then(create);
+  });
 }
 
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  await folder.sync().finally(() => folder.close());
-}
+/** Creates the folder if it is missing. */
+const openFolder = (path: string): Promise<FileHandle> =>
+  open(path, constants.O_DIRECTORY).catch(async () => {
+    await mkdir(path, { recursive: true, mode: FOLDER_MODE });
+    const parent = await open(dirname(path));
+    await parent.sync().finally(() => parent.close());
+    return open(path, constants.O_DIRECTORY);
+  });
