@@ -23,6 +23,7 @@ export const createMarkDeletion = (command: string): ClientRequest => ({
   input: formatMark(command),
 });
 
+/** A result with `keepsMark` leaves the mark to the process that continues the procedure. */
 export async function withMark<Context extends RunContext, Result>(
   context: Context,
   { command, request, now }: MarkOptions,
@@ -44,6 +45,6 @@ export async function withMark<Context extends RunContext, Result>(
   const sleep = (time: number): Promise<void> => renew().then(() => context.sleep(time));
   const result = await run({ ...context, sleep }).finally(() => clearInterval(timer));
   await pending;
-  await request(createMarkDeletion(command));
+  if (!(result as { keepsMark?: boolean } | undefined)?.keepsMark) await request(createMarkDeletion(command));
   return result;
 }

@@ -254,7 +254,7 @@ ${units}configuration\n${atob(this.host(name).files.get(COROSYNC_CONF) ?? '')}`;
     const host = this.host(name);
     if (host.isUsed && this.cluster.node(name).isPowered)
       this.unsafeActions.push(`erasure of the cluster on ${name}`);
-    Object.assign(host, { startsAtBoot: units.includes('pacemaker'), isUsed: false });
+    Object.assign(host, { startsAtBoot: units.includes('pacemaker'), isUsed: false, runsDevice: true });
     host.files.set(COROSYNC_CONF, configuration);
     host.startCluster();
   }

@@ -1,6 +1,6 @@
 /** Simulated hosts with an administrator, whose commands pass an injector of faults, and a colleague. */
 import assert from 'node:assert/strict';
-import { listProcedures } from '../core/cib/procedure-records.ts';
+import { createOverview } from '../core/health/overview.ts';
 import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { DEFAULT_OPTIONS, Session, type ShellIo } from '../crmsh/shell/session.ts';
@@ -55,7 +55,7 @@ primitive web ocf:pacemaker:Dummy op monitor interval=10s meta migration-thresho
   /** The problems that the health has about procedures. */
   listShown(): readonly string[] {
     const status = this.readStatus();
-    const texts = status === undefined ? [] : listProcedures(status.cib, status.now).map(({ text }) => text);
+    const texts = status === undefined ? [] : createOverview(status).problems.map(({ text }) => text);
     return texts.filter(text => text.startsWith('"crm '));
   }
 

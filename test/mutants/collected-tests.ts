@@ -2,6 +2,18 @@
 
 export const collected: { readonly title: string; readonly body: () => unknown }[] = [];
 
-export function test(title: string, body: () => unknown): void {
-  collected.push({ title, body });
+/** Of the context, a test can use only `after`. */
+export function test(
+  title: string,
+  body: (context: { after: (hook: () => unknown) => void }) => unknown,
+): void {
+  const run = async (): Promise<void> => {
+    const hooks: (() => unknown)[] = [];
+    try {
+      await body({ after: hook => void hooks.push(hook) });
+    } finally {
+      for (const hook of hooks) await hook();
+    }
+  };
+  collected.push({ title, body: run });
 }

@@ -13,6 +13,13 @@ export const ROLL_COMMAND = 'crm cluster roll';
 /** No mark outlasts a restart of all nodes. Such a procedure also keeps its command in this cluster property, until its end. */
 export const PROCEDURE_PROPERTY = 'cli-procedure';
 
+/** Without a match, `listProcedures` finds nothing. */
+export const TRACES_XPATH = [
+  '/cib/status/procedure',
+  "/cib/configuration/*/*[starts-with(@id,'cli-')]",
+  `/cib/configuration/crm_config/*/nvpair[@name='${PROCEDURE_PROPERTY}']`,
+].join('|');
+
 export interface ProcedureRecord {
   /** The command without its options, such as `crm node drain node2`. It is the same in all states. */
   readonly command: string;

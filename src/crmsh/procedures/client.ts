@@ -10,7 +10,7 @@ import { parseInterval } from '../../core/model/interval.ts';
 import { element } from '../../core/xml/element.ts';
 import type { ActionResult } from '../../planning/procedures/decision.ts';
 import { hostTime } from '../../system/clock.ts';
-import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
+import { describeFailure, type HostResult, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 import { withInterruption } from './interruption.ts';
 
@@ -67,7 +67,7 @@ export function markProcedure<Context extends RunContext, Result>(
 /** `purpose` completes "cannot …". */
 export function toActionResult(result: HostResult, purpose: string): ActionResult {
   if (result.status === 0) return { kind: 'ok', output: result.output };
-  const kind = result.status === 255 ? 'unknown' : 'failed';
+  const kind = isUnknownResult(result) ? 'unknown' : 'failed';
   const doubt = kind === 'unknown' ? ' (the result is unknown)' : '';
   return { kind, lines: [`cannot ${purpose}: ${describeFailure(result)}${doubt}`] };
 }

@@ -1,5 +1,5 @@
 /** Warns before a command that can get in the way of an unfinished procedure. It never refuses: the command may be the repair. */
-import { listProcedures } from '../../core/cib/procedure-records.ts';
+import { listProcedures, TRACES_XPATH } from '../../core/cib/procedure-records.ts';
 import type { Session } from '../shell/session.ts';
 
 /** `LEVEL COMMAND` */
@@ -16,6 +16,10 @@ const CONFLICTING = new RegExp(
 
 export async function warnOfProcedures(session: Session, command: string): Promise<void> {
   if (session.usesCibFile || !CONFLICTING.test(command)) return;
+  // Once for each draft: a script can have a thousand statements.
+  if (command.startsWith('configure') && session.draft !== undefined) return;
+  // The whole CIB can be large.
+  if (!(await session.request({ kind: 'cib', operation: 'query', xpath: TRACES_XPATH })).ok) return;
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined) return;
   for (const record of listProcedures(reply.output, session.io.clock?.hostTime().now ?? Date.now())) {

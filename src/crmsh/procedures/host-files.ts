@@ -2,6 +2,7 @@
 
 import { pathsOf } from '../../core/model/node-paths.ts';
 import type { ActionResult } from '../../planning/procedures/decision.ts';
+import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
 import { runOnHost } from '../hosts/run-on-hosts.ts';
 import { FIND_KEY } from '../setup/remote-key.ts';
@@ -57,9 +58,11 @@ export async function readFiles(session: Session, host: ClusterHost) {
   return { files, enabledUnits: parseEnabledUnits(result.output) };
 }
 
-/** A file has its permissions before its name. The settings go to the folder in which this distribution has Pacemaker's. */
+/** The settings go to the folder in which this distribution has Pacemaker's. */
 const WRITE_SCRIPT = `# write the files of the cluster
 set -e
+${REPLACE_FILE}
+decode() { printf %s "\${content#:}" | base64 -d; }
 settings=/etc/default; [ ! -e /etc/sysconfig/pacemaker ] || settings=/etc/sysconfig
 while read -r mode user group content path; do
   case $path in /etc/default/* | /etc/sysconfig/*) path=$settings/\${path##*/} ;; esac
@@ -67,8 +70,7 @@ while read -r mode user group content path; do
   getent group "$group" >/dev/null || group=root
   (umask 022; mkdir -p "\${path%/*}")
   if [ "$content" = - ]; then install -d -m "$mode" -o "$user" -g "$group" "$path"; continue; fi
-  (umask 077; printf %s "\${content#:}" | base64 -d >"$path.new")
-  chown "$user:$group" "$path.new"; chmod "$mode" "$path.new"; sync "$path.new"; mv "$path.new" "$path"
+  decode | replace_file "$path" "$mode" "$(decode | wc -c)" "$user:$group"
 done`;
 
 export async function writeFiles(

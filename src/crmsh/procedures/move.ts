@@ -29,22 +29,19 @@ export async function drainNode(session: Session, words: readonly string[]): Pro
   if (parsed === undefined) return false;
   const [node, ...others] = parsed.positionals;
   if (node === undefined || others.length > 0) return session.error('usage: drain NODE');
-  const keepsQuorum = (await queryVotes(session))(node);
-  return carryOut(
-    session,
-    { kind: 'drain', node, mayStop: parsed.values['may-stop'], keepsQuorum },
-    parsed.values,
-  );
+  return carryOut(session, { kind: 'drain', node, mayStop: parsed.values['may-stop'] }, parsed.values);
 }
 
 async function carryOut(
   session: Session,
-  request: ProcedureRequest,
+  given: ProcedureRequest,
   options: { readonly plan?: boolean; readonly timeout?: string },
 ): Promise<boolean> {
   const timeoutMs = readTimeout(session, options.timeout);
   if (timeoutMs === undefined || !(options.plan || requireLiveCluster(session))) return false;
   return withClient(session, async client => {
+    const request =
+      given.kind === 'drain' ? { ...given, keepsQuorum: (await queryVotes(session))(given.node) } : given;
     if (!options.plan) return reportResult(session, await runProcedure(client, request, { timeoutMs }));
     const input = await client.readInput();
     const { refusals, steps, notes, plan } = planProcedure(input, request, {

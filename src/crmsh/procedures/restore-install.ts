@@ -2,7 +2,6 @@ import { type RunContext, type RunResult, runSteps } from '../../client/procedur
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { formatDocument, parseDocument } from '../../core/corosync/document.ts';
-import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { readSbdSettings } from '../../core/model/sbd-settings.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -18,7 +17,6 @@ import {
 } from '../../planning/procedures/decision.ts';
 import { RESTORE_ADVICE } from '../../planning/procedures/restore-steps.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
-import { runOnHost } from '../hosts/run-on-hosts.ts';
 import {
   checkDevices,
   checkSharedDisks,
@@ -129,7 +127,7 @@ function connectHosts(session: Session, installation: Installation): Promise<boo
 }
 
 async function startHosts(session: Session, installation: Installation): Promise<boolean> {
-  const { backup, hosts, corosync, usedHosts, enabledUnits } = installation;
+  const { backup, hosts, usedHosts, enabledUnits } = installation;
   const configuration = formatConfiguration(installation);
   const authkey = backup.hosts[0]?.files.find(({ path }) => path === AUTHKEY)?.content ?? '';
   // An interrupted restore has started some hosts already.
@@ -142,10 +140,7 @@ async function startHosts(session: Session, installation: Installation): Promise
     .map(host =>
       installNode(session, host, { configuration, authkey }, { enabledUnits: enabledUnits.get(host.name) }),
     );
-  const results = await Promise.all(starts);
-  // Also after a lost reply: a repetition that finds all nodes online does not come here.
-  if (hasQuorumDevice(corosync)) await startQuorumDevice(session, hosts);
-  return !results.includes(false);
+  return !(await Promise.all(starts)).includes(false);
 }
 
 async function prepareSbd(session: Session, { backup, hosts, newDisks }: Installation): Promise<boolean> {
@@ -188,17 +183,4 @@ async function prepareSbd(session: Session, { backup, hosts, newDisks }: Install
     (await skipStartDelay(session, users)) &&
     runEverywhere(session, users, 'systemctl daemon-reload && systemctl --quiet enable sbd', 'enable sbd')
   );
-}
-
-/** All nodes together have the quorum without the device. */
-async function startQuorumDevice(session: Session, hosts: readonly ClusterHost[]): Promise<void> {
-  for (const host of hosts) {
-    const { status } = await runOnHost(session, host, {
-      script: 'systemctl --quiet is-active corosync && systemctl start corosync-qdevice',
-    });
-    if (status !== 0)
-      session.warn(
-        `${host.name}: corosync-qdevice does not start; "crm cluster init qdevice" sets it up again`,
-      );
-  }
 }

@@ -1,4 +1,5 @@
 /** Observes the facts of a roll, and performs its actions. `planning/procedures/roll-steps.ts` decides. */
+
 import { createMoveSteps, type ProcedureClient, performWrite } from '../../client/procedure.ts';
 import { type RunResult, runSteps } from '../../client/procedure-runner.ts';
 import { unreachable } from '../../core/base/assert.ts';
@@ -16,6 +17,7 @@ import {
   type RollOptions,
 } from '../../planning/procedures/roll-steps.ts';
 import type { DrainRequest } from '../../planning/procedures/stage.ts';
+import { UNKNOWN_STATUS } from '../../system/ssh/host-command.ts';
 import { START_SCRIPT } from '../setup/units.ts';
 import type { Session } from '../shell/session.ts';
 import { toActionResult } from './client.ts';
@@ -35,7 +37,7 @@ const HOST_POLL_MS = 1000;
 export async function runRoll(
   context: RollContext,
   goal: RollGoal,
-): Promise<RunResult & { readonly end: ScheduleInput | undefined }> {
+): Promise<RunResult & { readonly end: ScheduleInput | undefined; readonly keepsMark: boolean }> {
   const { client } = context;
   let end: ScheduleInput | undefined;
   let facts: RollFacts | undefined;
@@ -61,7 +63,7 @@ export async function runRoll(
     },
     goal,
   );
-  return { ...result, end };
+  return { ...result, end, keepsMark: result.outcome === 'done' && end === undefined };
 }
 
 async function observe(
@@ -130,7 +132,7 @@ async function runCommand({ client, hosts, options }: RollContext, node: string)
   for (const line of `${output}${errors}`.split('\n').filter(Boolean)) client.report(`    | ${line}`);
   if (status === 0) return OK;
   const lines = [`the command has failed on ${node} with exit status ${status}`];
-  return { kind: status === 255 ? 'unknown' : 'failed', lines };
+  return { kind: status === UNKNOWN_STATUS ? 'unknown' : 'failed', lines };
 }
 
 const formatHandover = ({ first, timeoutMs, mayStop, command }: RollGoal): readonly string[] => [

@@ -1,15 +1,20 @@
+import { ObservationError } from '../../client/procedure-runner.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { NODE_FOLDER_VARIABLE } from '../../core/model/node-paths.ts';
+import { describeFailure, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { Session } from '../shell/session.ts';
 
 /**
- * Returns whether the others keep the quorum without a node; nothing if Corosync does not answer or has no such member. Only
- * Corosync has the votes of the nodes and of a quorum device.
+ * Returns whether the others keep the quorum without a node; nothing if Corosync does not run or has no such member. Only
+ * Corosync has the votes of the nodes and of a quorum device. Throws `ObservationError` if it hangs.
  */
 export async function queryVotes(session: Session): Promise<(node: string) => boolean | undefined> {
   // The Corosync of this host is not that of a file, or of a node in a folder.
   if (session.usesCibFile || session.environment[NODE_FOLDER_VARIABLE]) return () => undefined;
-  const { output } = await session.io.runCommand({ script: 'corosync-quorumtool -s', timeoutSeconds: 20 });
+  const result = await session.io.runCommand({ script: 'corosync-quorumtool -s', timeoutSeconds: 20 });
+  if (isUnknownResult(result))
+    throw new ObservationError(`cannot read the votes: ${describeFailure(result)}`);
+  const { output } = result;
   const readNumber = (label: string) => Number(new RegExp(`^${label}:\\s*(\\d+)`, 'm').exec(output)?.[1]);
   const spare = readNumber('Total votes') - readNumber('Quorum');
   const members = [...output.matchAll(/^ *\d+ +(\d+) +(?:\S+ +)??(\S+)(?: \(local\))?$/gm)];

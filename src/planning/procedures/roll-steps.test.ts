@@ -70,6 +70,12 @@ for (const [situation, setting, expected] of [
     { step: 'drain', text: '', attempts: ['write'], facts: { boot: undefined } },
     /^stop: b does not answer/,
   ],
+  ['a colleague has begun the standby before the drain', { step: 'drain', attempts: ['write'] }, /^write/],
+  [
+    'an earlier process has begun it',
+    { step: 'drain', attempts: ['write'], goal: { saved: { position: 1 } } },
+    /^drain b/,
+  ],
   ['the node is empty', COMMAND, /^command b/],
   ['a stopped roll finds its node in use', { ...COMMAND, text: '', attempts: ['write'] }, /^drain b/],
   [

@@ -146,10 +146,18 @@ function requireSpareHost({ present, progress, node, keepsQuorum, boot }: Turn):
   return boot ? undefined : stop(`${node} does not answer over ssh`);
 }
 
+/** If not, a standby of the node is the choice of an administrator. */
+const mayBeDrained = (turn: Pick<Turn, 'goal' | 'past' | 'progress' | 'node'>): boolean =>
+  turn.progress.step !== 'drain' ||
+  turn.goal.saved?.position === turn.progress.position ||
+  findResult(turn, 'drain') !== undefined;
+
 function decideDrain(turn: Turn): Next {
   const { present, progress, goal, node, keepsQuorum } = turn;
   const finishedNodes = progress.nodes.slice(0, progress.position);
   const { standby, online } = present.status.nodeByName.get(node) ?? {};
+  if (standby && !mayBeDrained(turn) && !progress.standbyNodes.includes(node))
+    return save(turn, { standbyNodes: [...progress.standbyNodes, node] });
   return (
     requireCalm(turn) ??
     requireSpareHost(turn) ??
@@ -269,7 +277,10 @@ export function giveRollBack({ input }: RollFacts, goal: RollGoal, past: Past<Ro
       writeChange(input, releaseHolds(input.cib)) ??
       save({ input, progress }, { runner: undefined, step, boot, trouble: past.trouble?.join('; ') })
     );
-  const isOwnStandby = !standbyNodes.includes(node) && findResult({ past, node }, 'readmit')?.kind !== 'ok';
+  const isOwnStandby =
+    mayBeDrained({ goal, past, progress, node }) &&
+    !standbyNodes.includes(node) &&
+    findResult({ past, node }, 'readmit')?.kind !== 'ok';
   const mayEndStandby = isOwnStandby && command?.kind !== 'unknown' && boot === undefined;
   const advice = [
     ...(command?.kind === 'unknown' ? [`the command may still run on ${node}`] : []),
