@@ -42,7 +42,7 @@ test('a roll begins with the emptiest node, interrupts each service once, and le
   const plan = await crm('cluster roll patch --plan');
   assert.match(
     plan.output,
-    /^b:\n.*\nc:\n.*\na:\n {2}move the primary of db, address to b.*Interrupted:.*web: [^,]*\n/s,
+    /^b:\n.*\nc:\n.*\na:\n {2}move the primary of db, address to b.*Interrupted:.*web: [^;]*; at most \d+ min\n/s,
   );
   assert.deepEqual([hosts.log, readConfiguration()], [[], before]);
   const { status, output, errors } = await crm('cluster roll patch');
