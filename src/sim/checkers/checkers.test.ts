@@ -100,7 +100,7 @@ test('two active copies of a primitive are a violation', () => {
   assert.throws(() => checker.serviceChanged('web'), CheckFailure);
 });
 
-test('only recurring operations may be requested twice', () => {
+test('no action of a transition may be requested twice', () => {
   const checker = new DispatchChecker(createWorld());
   const request = (interval: number, userData: string): ExecutorRequest => ({
     kind: 'execute',
@@ -121,13 +121,13 @@ test('only recurring operations may be requested twice', () => {
     [1, 0, '1:1'],
     [0, 0, '1:2'],
     [0, 9, '1:3'],
-    [0, 9, '1:3'],
     [0, 0, `4:0:7:${NO_DC}`],
     [0, 0, `4:0:7:${NO_DC}`],
   ] as const) {
     checker.executorRequested(node, request(interval, key));
   }
   assert.throws(() => checker.executorRequested(0, request(0, '1:1')), CheckFailure);
+  assert.throws(() => checker.executorRequested(0, request(9, '1:3')), CheckFailure);
 });
 
 const cibWithFailCount = (count: string) =>

@@ -10,7 +10,6 @@
  * The times in the record are not checked. They come from several clocks, and the record marks those that are not exact.
  */
 
-import { INTERRUPTION_REASON } from '../../core/daemons/controller/remote/takeover.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import { FAILURE_TEXT } from '../../core/daemons/recorder/recorder.ts';
 import { listAbsences, type RecordedAbsence } from '../../core/events/absences.ts';
@@ -18,6 +17,7 @@ import type { ClusterEvent, EventOfKind } from '../../core/events/event.ts';
 import { describeEvent } from '../../core/events/sentences.ts';
 import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
+import { INTERRUPTION_REASON } from '../../core/operation-history/interruption.ts';
 import { LOST_MIGRATION_REASON } from '../../core/operation-history/migration.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';

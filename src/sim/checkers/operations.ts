@@ -31,13 +31,12 @@ export class DispatchChecker extends Checker {
 
   override executorRequested(node: number, request: ExecutorRequest): void {
     if (request.kind !== 'execute') return;
-    const { asker, resource, operation, interval, userData } = request.action;
+    const { asker, resource, operation, userData } = request.action;
     // Operations that a node requests on its own do not belong to a transition.
     if (asker !== 'controller' || userData === undefined || parseTransitionKey(userData)?.run === NO_DC)
       return;
     const key = `${node} ${resource} ${operation} ${userData}`;
     if (!this.#requests.has(key)) this.#world.verdicts.judge('single-dispatch');
-    else if (interval > 0) this.#world.verdicts.excuse('repeated-monitor');
     else {
       this.#world.fail(
         'single-dispatch',

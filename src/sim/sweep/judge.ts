@@ -1,16 +1,19 @@
 /**
  * Requires a cause for each fencing, and for each stop of a running service. It accepts no exception.
  *
- * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it.
+ * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
+ *    its holder while its connection is disabled: nothing else can prove that its services have ended.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there.
  * 4. A guest shares the fate of its machine or container.
  */
+import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
 import type { ExecutorRequest, ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { isFailedResult } from '../checkers/operations.ts';
+import { readCibOfDc } from '../remote/faults.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
@@ -29,6 +32,8 @@ export interface Expectations {
   /** The services that the operation itself stops. */
   readonly stops: readonly string[];
   readonly migratable: readonly string[];
+  /** The remote node whose connection the operation disables. */
+  readonly disconnects: string | undefined;
 }
 
 function changesService(operation: string): boolean {
@@ -38,6 +43,7 @@ function changesService(operation: string): boolean {
 export class Judge extends Checker {
   readonly #world: World;
   readonly #migratable: readonly string[];
+  readonly #disconnects: string | undefined;
   readonly #damagedHosts = new Set<string>();
   readonly #evacuatedHosts = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
@@ -48,10 +54,11 @@ export class Judge extends Checker {
   readonly #actions = new Map<string | undefined, Action>();
   #transitions = 0;
 
-  constructor(world: World, { stops, migratable }: Expectations) {
+  constructor(world: World, { stops, migratable, disconnects }: Expectations) {
     super();
     this.#world = world;
     this.#migratable = migratable;
+    this.#disconnects = disconnects;
     this.#stoppable = new Set(stops);
     for (const service of world.truth.services())
       for (const node of world.truth.activeOn(service).keys()) this.#addHost(service, node, 'start');
@@ -66,10 +73,13 @@ export class Judge extends Checker {
 
   /** The member will not record the results of its present actions, also on remote nodes. */
   loseResults(member: string): void {
+    const { cib, servedNodes } = this.#world.findNode(member)?.supervisor?.process.state.controller ?? {};
+    const disabled = readRemoteStates(cib ?? readCibOfDc(this.#world)).get(this.#disconnects ?? '');
+    if (disabled?.holder === member) this.#damagedHosts.add(disabled.name);
     // For the next holder, an action has begun with its pending record.
-    const served =
-      this.#world.findNode(member)?.supervisor?.process.state.controller.servedNodes.values() ?? [];
-    for (const { order, record } of [...served].flatMap(({ local }) => local.waitingOrders))
+    for (const { order, record } of [...(servedNodes?.values() ?? [])].flatMap(
+      ({ local }) => local.waitingOrders,
+    ))
       if (record !== undefined) this.#stoppable.add(this.#world.serviceOf(order.resource.id));
     for (const { service, executor, endedAt = this.#world.now } of this.#actions.values())
       if (executor === member && this.#world.now - endedAt < RECORDING_MS) this.#stoppable.add(service);

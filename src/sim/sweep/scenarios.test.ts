@@ -249,6 +249,22 @@ test('a new DC starts no service during the pending start of one that it depends
   );
 });
 
+test('neither a cleanup nor failure-timeout replaces the stop after an interrupted start on a remote node', () => {
+  const step = 'begin start web r1';
+  const cleanUp = (scene: Scene): void => scene.cluster.after(1500, () => injectFault(scene, 'refresh'));
+  const layout = withRemote(
+    `${service('web', 'n3', 'failure-timeout=1s')}property slow: transition-delay=3s\n`,
+  );
+  play(
+    { ...OPERATIONS['move-to-remote'], ...layout },
+    [
+      [step, 'executor:n2'],
+      ['end start r1 n2', cleanUp],
+    ],
+    ['end stop web r1'],
+  );
+});
+
 test('a pending start on a remote node without a holder does not expire', () => {
   const operation = {
     ...OPERATIONS['move-to-remote'],
@@ -272,6 +288,10 @@ test('the services of a remote node continue when its holder returns before the 
     cluster.node(1).reset(4000);
   };
   play({ ...OPERATIONS['lose-holder'], begin }, [], ['end probe app r1', 'fence n2']);
+});
+
+test('a holder with a failed stop is fenced before its connection starts elsewhere', () => {
+  play(OPERATIONS.connect, [['begin stop app n2', 'agent-fails']], ['fence n2', 'begin start r1 n1']);
 });
 
 test('with shutdown-lock, a handover stops no service', () => {

@@ -93,7 +93,8 @@ class Trial extends Checker {
     const cib = expectDefined(readCibOfDc(cluster), 'the CIB of the DC');
     const { resources } = readClusterStatus({ cib, now: cluster.node(0).clock() });
     const migratable = resources.filter(({ flags }) => flags.migratable).map(({ id }) => id);
-    const judge = new Judge(cluster, { stops: this.#operation.stops ?? [], migratable });
+    const { stops = [], disconnects } = this.#operation;
+    const judge = new Judge(cluster, { stops, migratable, disconnects });
     cluster.addChecker(judge);
     this.#scene = { cluster, judge };
     this.#lastStepAt = cluster.now;

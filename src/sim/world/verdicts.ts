@@ -57,7 +57,6 @@ export const IMPRECISIONS = {
   'several-copies': 'constraint-order',
   'uncertain-member': 'group-order',
   'disturbed-count': 'fail-counts',
-  'repeated-monitor': 'single-dispatch',
   'late-failure': 'settling',
 } as const;
 
@@ -88,6 +87,7 @@ export type Excuse = keyof typeof EXCUSES;
 type CheckerName =
   | (typeof EXCUSES)[Excuse]
   | 'single-dc'
+  | 'single-dispatch'
   | 'monitors'
   | 'recovery'
   | 'long-actions'

@@ -4,6 +4,7 @@ import { findActions, findNewestAction } from '../model/action-index.ts';
 import { is, isRecurring, requireAction, setFlag } from '../model/action-state.ts';
 import type { Cluster } from '../model/cluster.ts';
 import { ACTION, ORDER } from '../model/flags.ts';
+import { hasHolder } from '../model/handover.ts';
 import { isGuestNode, type Node } from '../model/node.ts';
 import { addOrdering } from '../model/ordering.ts';
 import { relate } from '../model/relation.ts';
@@ -64,7 +65,9 @@ function continuesBesideGuest({ flags, cluster }: Resource, start: Action, targe
 function orderStops(resource: Resource, fencing: Action): void {
   const target = fencing.node;
   if (target === undefined) return;
-  const isImplied = resource.flags.needsFencing || isGuestNode(target);
+  // A holder that is still online would record the next connection as a failure of its own, and the remote node would be fenced.
+  const isImplied =
+    resource.flags.needsFencing || isGuestNode(target) || (target.online && hasHolder(resource));
   const stops = findActions(resource, 'stop', target);
   const parentStop =
     isImplied && stops.length > 0 ? findNewestAction(getTopResource(resource), 'stop') : undefined;

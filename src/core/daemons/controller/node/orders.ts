@@ -9,6 +9,7 @@ import { isConnectionAgent } from '../../../messages/executor-remote.ts';
 import { formatOperationKey } from '../../../model/operation-key.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords, isReload } from '../../../operation-history/format-record.ts';
+import { listUnresolvedInterruption } from '../../../operation-history/interruption.ts';
 import { findOpenMigration, isLostMigration } from '../../../operation-history/migration.ts';
 import {
   isLastFailure,
@@ -65,7 +66,7 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
 }
 
 /**
- * Deletes the history of a resource, except records of a pending migration, so that the resource is probed. If it may be
+ * Deletes the history of a resource, except records of a pending migration or an interruption, so that the resource is probed. If it may be
  * active, the executor reports that, and `local-probes.ts` handles the report.
  */
 export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
@@ -75,7 +76,7 @@ export function deleteResourceHistory(turn: Turn, resource: string, remainder?: 
   if (!mayBeActive(listRecords(turn.state, resource)))
     updateLocal(turn, { runningParameters: withoutEntry(runningParameters, resource) });
   const erasedOrders = listUnwrittenOrders(turn, resource);
-  setResourceHistory(turn, resource, remainder ?? selectPendingMigration(turn, resource));
+  setResourceHistory(turn, resource, remainder ?? selectLastingRecords(turn, resource));
   writeResourceHistory(turn, resource, [], { erasedOrders });
   // With the history, the executor drops recurring operations without a result. The DC may still wait for the first one.
   dropOperations(turn, action => action.resource === resource && action.interval > 0, HISTORY_DELETED);
@@ -91,12 +92,14 @@ export function listUnwrittenOrders({ state }: Turn, resource: string): readonly
 }
 
 /** A failed migration that the cluster does not recover, as with `on-fail=block`, is left to the administrator. */
-function selectPendingMigration(turn: Turn, resource: string): ResourceHistory | undefined {
+function selectLastingRecords(turn: Turn, resource: string): ResourceHistory | undefined {
   const history = turn.state.local.history?.get(resource);
   const open = findOpenMigration(listRecords(turn.state, resource));
   const kept = open !== undefined && (isLostMigration(open) || isStopping(turn, resource)) ? open : undefined;
+  const interruption = listUnresolvedInterruption(resource, listRecords(turn.state, resource));
   const records = [...(history?.records ?? [])].filter(
-    ([, record]) => record === kept || (isPending(record) && isMigration(record)),
+    ([, record]) =>
+      record === kept || interruption.includes(record) || (isPending(record) && isMigration(record)),
   );
   return history && records.length > 0 ? { agent: history.agent, records: new Map(records) } : undefined;
 }

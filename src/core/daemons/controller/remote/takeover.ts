@@ -13,8 +13,10 @@ import { milliseconds } from '../../../base/time.ts';
 import { findLastHistory, readRemoteStates } from '../../../cib/remote-states.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
-import { createRecords, lastRecordId } from '../../../operation-history/format-record.ts';
+import { createRecords } from '../../../operation-history/format-record.ts';
+import { INTERRUPTION_REASON, listUnresolvedInterruption } from '../../../operation-history/interruption.ts';
 import {
+  isFailure,
   isLastFailure,
   isPending,
   mayBeActive,
@@ -117,9 +119,6 @@ function selectKeptHistory(turn: Turn, cib: XmlElement, recorded: History): Hist
 
 const isPendingAction = (record: OperationRecord): boolean => isPending(record) && record.interval === 0;
 
-export const INTERRUPTION_REASON =
-  'The connection to the node ended during an operation: the resource must be stopped';
-
 /** The operation without a result, or the failure that an earlier holder has made of it while no stop has ended since. */
 function findInterruption(
   resource: string,
@@ -134,10 +133,7 @@ function findInterruption(
       !isLastFailure(record) &&
       (isWrittenAhead(record.operation ?? '') || record.operation === 'migrate_from'),
   );
-  const last = records.get(lastRecordId(resource));
-  const isUnresolved = last !== undefined && (last.exitReason === INTERRUPTION_REASON || isPending(last));
-  const earlier = all.find(record => isLastFailure(record) && record.exitReason === INTERRUPTION_REASON);
-  return pending ?? (isUnresolved ? earlier : undefined);
+  return pending ?? listUnresolvedInterruption(resource, all).find(isFailure);
 }
 
 /** A failed probe, which has no fail count. */
