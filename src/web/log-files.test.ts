@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { lchownSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { instant } from '../core/base/time.ts';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../testing/test-folder.ts';
 import { readLogFiles } from './log-files.ts';
 
 const span = { from: instant(+new Date(2029, 11, 31, 23, 59)), to: instant(+new Date(2030, 0, 1, 0, 1)) };
@@ -44,4 +45,14 @@ test('a long span has its last lines, and a damaged file is named', async contex
   assert.deepEqual([excerpt.lines.length, excerpt.omitted], [2000, 3001]);
   assert.match(excerpt.lines.slice(-2).join('\n'), /line 4999\nerror: cannot read a.log.1.gz: /);
   assert.deepEqual(await readLogFiles('/nonexistent', span), { lines: [], omitted: 0 });
+});
+
+test('the link of another account is not read', REQUIRES_ROOT, async context => {
+  const folder = createTestFolder(context);
+  writeFileSync(`${folder}/private`, 'Jan 02 03:04:05 secret\n');
+  symlinkSync('private', `${folder}/a.log`);
+  const read = async () => (await readLogFiles(folder, { from: 0, to: Number.MAX_SAFE_INTEGER })).lines;
+  assert.equal((await read()).length, 1);
+  lchownSync(`${folder}/a.log`, NOBODY, NOBODY);
+  assert.deepEqual(await read(), []);
 });

@@ -1,6 +1,15 @@
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { get } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
@@ -8,6 +17,7 @@ import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
+import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
 
 const AGENTS = new URL('../../../agents', import.meta.url).pathname;
 const root = mkdtempSync(join(tmpdir(), 'project-agents-'));
@@ -205,6 +215,16 @@ for (const [description, files, speed] of NETWORKS) {
     ]);
   });
 }
+
+test('ClusterMon ignores the pid file of another account', REQUIRES_ROOT, context => {
+  const pidfile = `${createTestFolder(context)}/pid`;
+  const other = spawn('sleep', ['600'], { argv0: 'crm_mon' });
+  context.after(() => void other.kill());
+  writeFileSync(pidfile, `${other.pid}\n`);
+  assert.equal(run('ocf/pacemaker/ClusterMon', 'monitor', { pidfile }).status, 0);
+  chownSync(pidfile, NOBODY, NOBODY);
+  assert.equal(run('ocf/pacemaker/ClusterMon', 'monitor', { pidfile }).status, 7);
+});
 
 test('ClusterMon runs crm_mon in the background', () => {
   writeFileSync(
