@@ -6,7 +6,8 @@
 const CHECK_INTERVAL_MS = 5000;
 const MAX_IDLE_UTILIZATION = 0.05;
 const MEBIBYTE = 1024 * 1024;
-const MIN_GROWTH_BYTES = 4 * MEBIBYTE;
+/** More than the young generation, which any work fills again. */
+const MIN_GROWTH_BYTES = 6 * MEBIBYTE;
 /** The collection stops the thread. A larger heap is left to V8, which collects in steps. */
 const MAX_HEAP_BYTES = 128 * MEBIBYTE;
 
