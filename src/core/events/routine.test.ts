@@ -12,6 +12,7 @@ const toEvents = facts =>
 for (const [name, routine] of Object.entries({
   'transient score': SCORE,
   'permanent score': { ...CHANGE, isScore: true },
+  note: { ...CHANGE, summaries: ['set lpa_prd_lpt=1700000000 for a'] },
 }))
   test(`a ${name} each minute for ten days pushes no change and no incident out of the record`, () => {
     const important = [

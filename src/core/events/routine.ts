@@ -1,11 +1,18 @@
-/** Some agents write a promotion score with each monitor. One a minute would fill the record in less than four days. */
+/** Some agents write a promotion score or a note with each monitor. One a minute would fill the record in less than four days. */
+import { isAgentNote } from '../model/agent-notes.ts';
 import type { ClusterEvent } from './event.ts';
 import { isScore } from './incidents.ts';
 
 /** The latest scores stay, even if other events fill the record. */
 const KEPT_EVENTS = 200;
 
-/** Yields each series of scores that began and ended with a cluster at rest, with that end. The oldest comes first. */
+/** `crm_attribute` sets one name at a time. */
+const isNote = (event: ClusterEvent): boolean =>
+  event.kind === 'configuration' &&
+  event.client === 'crm_attribute' &&
+  isAgentNote(/^set ([^\s=]+)=/.exec(event.summaries[0] ?? '')?.[1]);
+
+/** Yields each series of scores and notes that began and ended with a cluster at rest, with that end. The oldest comes first. */
 export function* findRoutineSeries(events: readonly ClusterEvent[]): Generator<readonly ClusterEvent[]> {
   let start: number | undefined = 0;
   for (let i = 0; i < events.length - KEPT_EVENTS; i += 1) {
@@ -14,6 +21,6 @@ export function* findRoutineSeries(events: readonly ClusterEvent[]): Generator<r
       // With `running`, the event ends a downtime.
       if (start !== undefined && start < i && event.running === undefined) yield events.slice(start, i + 1);
       start = i + 1;
-    } else if (!isScore(event)) start = undefined;
+    } else if (!isScore(event) && !isNote(event)) start = undefined;
   }
 }
