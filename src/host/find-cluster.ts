@@ -45,7 +45,7 @@ export async function findCluster(
 }
 
 /** Creates the file at the first start after a boot. The kernel's boot id is shared by all containers of a machine. */
-function readBootId(file: string): string {
+export function readBootId(file: string): string {
   try {
     // A full disk leaves the file empty.
     return readFileSync(file, 'utf8') || deriveBootId();

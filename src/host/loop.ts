@@ -18,9 +18,6 @@ interface Tick {
 
 const TIMER_TICK: Tick = { kind: 'tick' };
 
-/** Longest delay that `setTimeout` supports. For a later deadline the timer is set again. */
-const MAX_TIMER_MS = 0x7fff_ffff;
-
 export class Loop<
   State,
   Event extends { readonly kind: string },
@@ -99,7 +96,7 @@ export class Loop<
     this.#timer?.cancel();
     this.#timerAt = deadline;
     // At least 1 ms, so that sockets are served even if the machine keeps returning a deadline in the past.
-    const delay = Math.min(Math.max(deadline - now(), 1), MAX_TIMER_MS);
+    const delay = Math.max(deadline - now(), 1);
     this.#timer = new DeadlineTimer(delay, () => this.#handleTimer(), this.#isReading);
   }
 

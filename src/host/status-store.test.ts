@@ -21,6 +21,10 @@ for (const [space, expected] of [
   test(`with ${space}, a revoked ticket does not return; it is saved when there is space`, context =>
     withTemporaryFolder(async path => {
       context.mock.timers.enable({ apis: ['setTimeout'] });
+      context.after(() => {
+        context.mock.timers.reset();
+        syncBuiltinESMExports();
+      });
       const store = new StatusStore({ path, reportProblem: () => undefined, reportUnreadable: assert.fail });
       const read = () => store.read().map(ticket => attribute(ticket, 'granted'));
       store.save('cluster', element('ticket_state', { granted: true, owner: 'a longer record' }));

@@ -2,6 +2,7 @@
  * A timer for deadlines. After a pause of the process, Node.js runs the timers first, although a result that was in time can
  * wait in a socket. This timer expires only after a short turn of the event loop, which has found little left to read.
  */
+import { limitDelay } from './timers.ts';
 
 /** Less than the time for which the connection to Corosync reads in one turn. */
 const SHORT_TURN_MS = 40;
@@ -29,7 +30,7 @@ export class DeadlineTimer {
     this.#timer = setTimeout(() => {
       if (performance.now() - deadline < PAUSE_MS) read();
       else this.#timer = setTimeout(read, PAUSE_MS);
-    }, delayMs);
+    }, limitDelay(delayMs));
   }
 
   cancel(): void {
