@@ -39,7 +39,10 @@ export interface Service {
 
 const DISK_FAULTS = {
   'frozen disk': { onDisk: `fsfreeze -f . && sleep ${LONG_FAULT_SECONDS} && fsfreeze -u .` },
-  'full disk': { onDisk: `cat /dev/zero >filler; sleep ${LONG_FAULT_SECONDS}; rm filler` },
+  // ext4 releases reserved blocks when it writes them, so one filling would not last.
+  'full disk': {
+    onDisk: `timeout ${LONG_FAULT_SECONDS} sh -c 'while :; do dd if=/dev/zero bs=4k >>filler; sleep 0.3; done'; rm filler`,
+  },
 };
 
 const listProcessFaults = (program: string) => ({
