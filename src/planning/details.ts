@@ -6,7 +6,7 @@ import { stripInstanceNumber } from '../core/model/names.ts';
 import { EXECUTION, OCF } from '../core/model/operation-status.ts';
 import { isPending, isProbe, type OperationRecord } from '../core/operation-history/operation-record.ts';
 import { formatOutcome, getChangeTime } from '../core/report/status/operation-text.ts';
-import { findBooth, formatBoothCommands } from '../core/status/booth.ts';
+import { findBooth, findBoothCommand } from '../core/status/booth.ts';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { findTickets } from '../core/status/tickets.ts';
 import { attribute, attributePairs, childrenNamed, idOf, type XmlElement } from '../core/xml/element.ts';
@@ -99,7 +99,10 @@ export function describeTickets(status: ClusterStatus) {
     isGranted: ticket.granted,
     isStandby: ticket.standby,
     ...(findBooth(status, ticket.id) && {
-      boothCommands: formatBoothCommands(status, ticket.id),
+      boothCommands: {
+        grant: findBoothCommand(status, 'grant', ticket.id),
+        revoke: findBoothCommand(status, 'revoke', ticket.id),
+      },
       problem: judgeTicket(status, ticket),
     }),
     resources: constraints

@@ -8,6 +8,7 @@ import { applyPatchset } from '../core/cib/patchset/apply.ts';
 import { createOverview, type Overview } from '../core/health/overview.ts';
 import type { ClientReply, ClientRequest, Notification, User } from '../core/messages/client.ts';
 import { type FencingEvent, readFencingHistory } from '../core/report/status/fencing-history.ts';
+import { readLease } from '../core/status/booth.ts';
 import type { ClusterStatus, ClusterStatusInput } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { reuseEqualBranches } from '../core/xml/edit.ts';
@@ -45,6 +46,7 @@ const UPDATE_INTERVAL_MS = 50;
 /** The pause between two updates is at least this multiple of the time to compute one. */
 const PAUSE_FACTOR = 6;
 const MAX_PAUSE_MS = 250;
+const MAX_LEASE_DELAY_MS = 600_000;
 const NODE_TIMEOUT_MS = 2000;
 
 export const NO_CONNECTION = {
@@ -64,6 +66,7 @@ export class Cluster extends EventEmitter<ClusterEvents> {
   #histories: ClusterStatusInput['previousHistories'];
   #state: ClusterState | undefined;
   #updateTimer: NodeJS.Timeout | undefined;
+  #leaseTimer: NodeJS.Timeout | undefined;
   #nextUpdateAt = 0;
   #pauseMs = UPDATE_INTERVAL_MS;
   #isClosed = false;
@@ -201,10 +204,24 @@ export class Cluster extends EventEmitter<ClusterEvents> {
     this.#updateTimer ??= setTimeout(update, Math.max(this.#nextUpdateAt - performance.now(), 0)).unref();
   }
 
+  /** The end of a lease changes the health, but not the CIB. */
+  #watchLeases({ tickets, now }: ClusterStatus): void {
+    const delays = tickets
+      .flatMap(ticket => readLease(ticket).end ?? [])
+      .flatMap(end => (end < now ? [] : end - now + 1));
+    clearTimeout(this.#leaseTimer);
+    if (delays.length > 0)
+      this.#leaseTimer = setTimeout(
+        () => this.#changeState(),
+        Math.min(...delays, MAX_LEASE_DELAY_MS),
+      ).unref();
+  }
+
   #createState(cib: XmlElement): ClusterState {
     const startedAt = performance.now();
     const status = readClusterStatus({ cib, ...this.clock(), previousHistories: this.#histories });
     this.#histories = status.nodeHistories;
+    if (cib === this.#cib) this.#watchLeases(status);
     const overview = createOverview(status, this.#fencing);
     this.#pauseMs = Math.min(
       Math.max(PAUSE_FACTOR * (performance.now() - startedAt), UPDATE_INTERVAL_MS),

@@ -7,7 +7,7 @@ import { createRestartCall } from '../core/cib/restart-request.ts';
 import type { ClientRequest } from '../core/messages/client.ts';
 import { HIDDEN_VALUE } from '../core/model/secrets.ts';
 import { getEnd } from '../core/rehearsal/timeline.ts';
-import { findBooth, listBoothWords } from '../core/status/booth.ts';
+import { findBoothCommand } from '../core/status/booth.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { formatXml } from '../core/xml/format.ts';
 import type { AgentChanges } from '../planning/agents/changed-agents.ts';
@@ -149,8 +149,11 @@ async function sendToBooth(caller: Caller, step: Step): Promise<boolean> {
 
 function findBoothWords(caller: Caller, { verb, subject }: Step): readonly string[] | undefined {
   if (verb !== 'grant' && verb !== 'revoke') return undefined;
-  const booth = findBooth(readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() }), subject);
-  return booth && listBoothWords(booth, verb, subject);
+  return findBoothCommand(
+    readClusterStatus({ cib: requireCib(caller), ...caller.cluster.clock() }),
+    verb,
+    subject,
+  );
 }
 
 interface CommitRecord {

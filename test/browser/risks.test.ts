@@ -7,16 +7,7 @@ import { test } from 'node:test';
 import { serve } from '@hono/node-server';
 import { element } from '../../src/core/xml/element.ts';
 import { KEY, startCluster, startServer } from '../../src/testing/simulated-server.ts';
-import {
-  createPageFolder,
-  goTo,
-  launchBrowser,
-  openPage,
-  photograph,
-  press,
-  skip,
-  waitUntilComplete,
-} from './browsing.ts';
+import { createPageFolder, goTo, launchBrowser, openPage, photograph, press, skip } from './browsing.ts';
 
 const SITE = `primitive booth-ip IPaddr2 params ip=10.1.0.9
 primitive booth-site ocf:pacemaker:booth-site
@@ -115,7 +106,7 @@ test('the page shows risks first, and nothing green beside them', {
     await importText(
       'property redis_replication: cache_REPL_INFO=pannier\nnode 3: hamper\nprimitive booth-ip IPaddr2 params ip=10.1.0.8',
     );
-    await expectRisk('old-file', /sets cache_REPL_INFO from punnet to pannier/);
+    await expectRisk('old-file', /note cache_REPL_INFO from punnet to pannier/);
   });
 
   await context.test('an import of 300 resources gets its plan', async () => {
@@ -133,11 +124,11 @@ test('the page shows risks first, and nothing green beside them', {
       ).join('\n'),
     );
     await page.getByRole('button', { name: /^Commit, /, disabled: false }).waitFor();
-    await waitUntilComplete(page);
     const times = (await readSeconds()).map(
       ({ name, value }, i) => `${name} ${(value - before[i].value).toFixed(1)} s`,
     );
     context.diagnostic(`${Date.now() - begin} ms; processor: ${times.join(', ')}`);
+    await page.getByText('And 260 further changes').waitFor();
     await photograph(page, 'large-import');
     await press(page, 'Discard');
   });

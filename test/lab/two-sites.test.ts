@@ -19,7 +19,7 @@ const SLOW_MS = 240_000;
 const shortenLease = (script: string): string =>
   script
     .replace('expire = 120', `expire = ${LEASE_SECONDS}\n  timeout = 2\n  retries = 3`)
-    .replace('acquire-after = 60', 'acquire-after = 15');
+    .replace('acquire-after = 60', 'acquire-after = 15\nticket = by-hand\n  mode = manual');
 
 testOnHosts(
   'two sites never run the ledger at the same time',
@@ -90,6 +90,12 @@ testOnHosts(
     const upgrade = `dpkg -i ${buildPresentPackage(hosts)}`;
     for (const i of [0, 1]) await run([EAST[i], WEST[i]], upgrade);
     await waitForStandbySite(WEST);
+    // booth writes a past end for a manual ticket. Only its term differs from that of an expired lease.
+    await run(
+      ['node1'],
+      'booth grant -w -s 10.77.0.101 by-hand; [ $(crm_ticket -t ledger-site -G term) -gt 0 ]',
+    );
+    await waitForOutput('node1', 'crm_mon -s', /CLUSTER OK/);
     await hosts.control('split', `${EAST}`, `${WEST}`);
     await waitForHealth('node3', /No site is known/);
     await wait(LEASE_SECONDS * 1000);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
 import { startOnPaper } from '../../testing/paper-cluster.ts';
 import { startCluster, startServer } from '../../testing/simulated-server.ts';
@@ -41,6 +42,7 @@ const listProblems = (text: string, state = {}) =>
 
 for (const [title, state, expected] of [
   ['a renewed lease is no problem', { granted: true, ...createLease('10.1.0.9', 60) }],
+  ['a manual ticket of booth does not expire', { granted: true, term: 0, ...createLease('10.1.0.9', -60) }],
   ['a ticket that was granted by hand is no problem', { granted: true }],
   [
     'a waiting site names the other one',
@@ -115,4 +117,28 @@ test('the API leaves a ticket of booth to booth, also if that refuses, and only 
     ['grant -s 10.1.0.9 east', 'revoke -s 10.1.0.9 east'],
   );
   assert.doesNotMatch((await call('GET cib')).body, /ticket_state/);
+});
+
+test('the server notices the end of a lease without a change of the CIB, and revokes such a ticket itself', {
+  timeout: 60_000,
+}, async context => {
+  const { call, services, settle } = await startServer(context);
+  const state = {
+    id: 'east',
+    granted: true,
+    owner: 7,
+    expires: Math.floor(services.cluster.clock().now / 1000) + 2,
+  };
+  const input = element('status', {}, [element('tickets', {}, [element('ticket_state', state)])]);
+  await services.cluster.request(
+    { kind: 'cib', operation: 'modify', section: 'status', input },
+    services.account,
+  );
+  const isExpired = async () =>
+    (await call('GET status')).body.problems.some(({ kind }) => kind === 'ticket-expired');
+  assert.ok(!(await isExpired()));
+  await settle();
+  while (!(await isExpired())) await wait(100, undefined, { signal: context.signal });
+  assert.equal((await call('POST tickets/east/revoke')).status, 200);
+  assert.ok(!(await isExpired()));
 });

@@ -39,7 +39,7 @@ export function judgeTicket(status: ClusterStatus, ticket: TicketStatus): Findin
       severity: 'failed',
       text: `Ticket ${id} is still granted, but its lease has expired`,
       details:
-        'booth has not renewed it, so another site can have it, too, and run the same services. Revoke it here with crm_ticket, then repair booth.',
+        'booth has not renewed it, so another site can have it, too, and run the same services. Revoke it here, then repair booth.',
       command: `crm_ticket --ticket ${id} --revoke --force`,
       since: formatDate(end).replace(' ', 'T'),
     };

@@ -15,7 +15,7 @@ import { isFencing, listAwaited } from '../scheduler/explain/waits.ts';
 import type { Cluster } from '../scheduler/model/cluster.ts';
 import { getXmlId } from '../scheduler/model/tree.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../scheduler/schedule.ts';
-import { formatBoothCommands } from '../status/booth.ts';
+import { findBoothCommand } from '../status/booth.ts';
 import { editOnPaper } from './paper-edit.ts';
 import { type Candidate, listCandidates, listConfirmations } from './remedy-candidates.ts';
 import { type SettledCluster, settle } from './settle.ts';
@@ -95,8 +95,8 @@ export class RemedySearch {
 
 function addBoothCommand({ status }: Schedule, edit: Edit): Edit {
   if (edit.kind !== 'grant-ticket') return edit;
-  const booth = formatBoothCommands(status, edit.ticket);
-  return booth ? { ...edit, boothCommand: booth.grant } : edit;
+  const booth = findBoothCommand(status, 'grant', edit.ticket);
+  return booth ? { ...edit, boothCommand: booth.join(' ') } : edit;
 }
 
 const listRisks = (cluster: Cluster, changes: Candidate) =>

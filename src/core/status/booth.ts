@@ -40,18 +40,28 @@ function listBooths(status: ClusterStatus): readonly Booth[] {
     });
 }
 
-/** Without the address, booth chooses a site by the subnets of the host. */
-export const listBoothWords = (
-  { configuration, address }: Booth,
+/** The command of booth that grants or revokes a ticket. Nothing if the ticket's state at this site must be written instead. */
+export function findBoothCommand(
+  status: ClusterStatus,
   verb: 'grant' | 'revoke',
   ticket: string,
-): readonly string[] => [
-  'booth',
-  verb,
-  ...(configuration === DEFAULT_CONFIGURATION ? [] : ['-c', configuration]),
-  ...(address === undefined ? [] : ['-s', address]),
-  ticket,
-];
+): readonly string[] | undefined {
+  const booth = findBooth(status, ticket);
+  // booth would revoke it from the site that has taken over.
+  const isStale = status.tickets.some(
+    state => state.id === ticket && state.granted && (readLease(state).end ?? status.now) < status.now,
+  );
+  if (booth === undefined || (verb === 'revoke' && isStale)) return undefined;
+  const { configuration, address } = booth;
+  return [
+    'booth',
+    verb,
+    ...(configuration === DEFAULT_CONFIGURATION ? [] : ['-c', configuration]),
+    // Without the address, booth chooses a site by the subnets of the host.
+    ...(address === undefined ? [] : ['-s', address]),
+    ticket,
+  ];
+}
 
 export interface Lease {
   /** booth's number of the site. Absent if no site has the ticket. */
@@ -61,7 +71,9 @@ export interface Lease {
 
 export function readLease({ state }: TicketStatus): Lease {
   const [owner = 0, seconds = 0] = ['owner', 'expires'].map(name => parseInteger(state.get(name)));
-  return { owner: owner > 0 ? owner : undefined, end: seconds > 0 ? instant(seconds * 1000) : undefined };
+  // A ticket with `mode = manual` has no elections and no end, but booth writes a past time for it.
+  const hasEnd = seconds > 0 && state.get('term') !== '0';
+  return { owner: owner > 0 ? owner : undefined, end: hasEnd ? instant(seconds * 1000) : undefined };
 }
 
 const CRC_POLYNOMIAL = 0xedb88320;
@@ -86,18 +98,4 @@ function reverseChecksum(checksum: number): string {
   let bits = ~checksum;
   for (let i = 0; i < 32; i += 1) bits = bits < 0 ? ((bits ^ CRC_POLYNOMIAL) << 1) | 1 : bits << 1;
   return [0, 8, 16, 24].map(shift => (~bits >>> shift) & 0xff).join('.');
-}
-
-/** For people. Nothing if booth does not manage the ticket. */
-export function formatBoothCommands(
-  status: ClusterStatus,
-  ticket: string,
-): Readonly<Record<'grant' | 'revoke', string>> | undefined {
-  const booth = findBooth(status, ticket);
-  return (
-    booth && {
-      grant: listBoothWords(booth, 'grant', ticket).join(' '),
-      revoke: listBoothWords(booth, 'revoke', ticket).join(' '),
-    }
-  );
 }

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { applyFile } from '../../client/apply.ts';
 import { performCall } from '../../core/cib/perform-call.ts';
+import { assumeRestart } from '../../core/cib/restart-request.ts';
 import { planApplication } from '../../planning/apply/application.ts';
 import { exportFile, mergeFile } from '../../planning/apply/merge-file.ts';
 import { applyChange, createWrite, formatText } from '../../planning/change.ts';
@@ -281,4 +282,9 @@ test('a commit by the API has stopped a resource when it deletes it', async cont
   const { call } = await startServer(context);
   assert.equal((await call('POST resources/res-Mail/delete')).status, 200);
   assert.doesNotMatch(JSON.stringify((await call('GET status')).body.resources), /res-Mail/);
+});
+
+test('a meta attribute that is applied during a restart gets a set of its own', () => {
+  const { cib } = mergeFile(assumeRestart(createCib(A), { resource: 'a' }), { text: `${A} meta priority=3` });
+  assert.match(formatText(cib), /meta target-role=stopped \\\n\tmeta priority=3/);
 });

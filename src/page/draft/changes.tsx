@@ -1,6 +1,6 @@
 /** Difference, text and form: three views of the draft. */
 
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { lookUp } from '../../core/base/table.ts';
 import type { Plan } from '../../planning/plan.ts';
 import { applyDifferences, type Difference } from '../../planning/statements.ts';
@@ -19,6 +19,7 @@ import { listDangers } from './risks.tsx';
 const VIEWS = { '': 'Difference', text: 'Text', form: 'Form' };
 /** The cost of each change is a plan of its own. A larger draft, or one with a danger, shows none. */
 const MAX_COSTS = 20;
+const MAX_SHOWN = 40;
 
 interface ChangesProps {
   readonly draft: Draft;
@@ -58,6 +59,8 @@ const without = (draft: Draft, differences: readonly Difference[]): Draft => ({
 
 function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
   const mayConfigure = useAbility('configure');
+  const [showsAll, setShowsAll] = useState(false);
+  const shown = showsAll ? differences : differences.slice(0, MAX_SHOWN);
   const hasCosts =
     plan !== undefined && differences.length <= MAX_COSTS && listDangers(draft, plan).length === 0;
   const planned = hasCosts ? differences : [];
@@ -78,7 +81,7 @@ function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
     );
   return (
     <>
-      {differences.map((part, i) => (
+      {shown.map((part, i) => (
         <DifferenceView key={part.id} {...part} intent={intents && lookUp(intents, part.id)}>
           {costs[i] !== undefined && <Cost {...costs[i]} />}
           <DropButton name={part.id} onClick={() => draftStore.set(without(draft, [part]))} />
@@ -92,6 +95,12 @@ function Differences({ draft, differences, plan }: ChangesProps): ReactNode {
           />
         </DifferenceView>
       ))}
+      {shown.length < differences.length && (
+        <footer>
+          And {count(differences.length - shown.length, 'further change')}.
+          <Button onClick={() => setShowsAll(true)}>Show all</Button>
+        </footer>
+      )}
       {canSplit && (
         <footer>
           Without an interruption: {differences.length - costly.length} of the {differences.length} changes.

@@ -52,6 +52,7 @@ export function Footer(props: FooterProps): ReactNode {
         <span>
           {obstacle ?? (
             <>
+              {dangers.length > 0 && <strong>{count(dangers.length, 'risk')}. </strong>}
               {warnings > 0 && <strong>{count(warnings, 'warning')}. </strong>}
               Based on version <strong>{draft.version}</strong>
             </>

@@ -81,7 +81,13 @@ function DraftView({ overview, draft }: PageProps & { readonly draft: Draft }): 
             <Meanwhile draft={draft} />
             <Changes draft={draft} differences={differences} plan={plan} />
             {isValid && <Returns differences={differences} change={change} />}
-            {showsFigures && <Losses overview={overview} change={change} />}
+            {showsFigures && (
+              <Losses
+                overview={overview}
+                change={change}
+                isDue={planned.isChecked || planned.error !== undefined}
+              />
+            )}
           </div>
           <div>
             {showsFigures && <Figures {...plan} />}
@@ -107,10 +113,15 @@ function NoPlan(): ReactNode {
   );
 }
 
-function Losses({ overview, change }: PageProps & { readonly change: Change }): ReactNode {
+/** These simulations would take the processor from the plan that the commit waits for. */
+function Losses({
+  overview,
+  change,
+  isDue,
+}: PageProps & { readonly change: Change; readonly isDue: boolean }): ReactNode {
   const nodes = listLosableNodes(overview);
-  const losses = useSeries('loss', change.text ?? '', () =>
-    nodes.flatMap(node => [{ nodes: [node] }, { nodes: [node], change }]),
+  const losses = useSeries('loss', `${isDue} ${change.text}`, () =>
+    (isDue ? nodes : []).flatMap(node => [{ nodes: [node] }, { nodes: [node], change }]),
   );
   return (
     <Sheet title="If a node dies afterwards" hint={`${losses.length >> 1} of ${nodes.length} tried`}>

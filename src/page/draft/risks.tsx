@@ -47,14 +47,18 @@ export function Risks({
         {dangers.slice(0, MAX_SHOWN).map(text => (
           <li key={text} className="failed">
             <StateSymbol name="failed" />
-            <strong>{toSentence(text)}</strong>
+            <p>
+              <strong>{toSentence(text)}</strong>
+            </p>
           </li>
         ))}
         {dangers.length > MAX_SHOWN && <li>And {count(dangers.length - MAX_SHOWN, 'further risk')}.</li>}
         {interrupted !== '' && (
           <li>
             <StateSymbol name="attention" />
-            <strong>This interrupts {interrupted}.</strong>
+            <p>
+              <strong>This interrupts {interrupted}.</strong>
+            </p>
           </li>
         )}
       </ul>

@@ -54,7 +54,7 @@ const DANGERS: Readonly<Partial<Record<Verb, (subject: string) => string>>> = {
 
 const BOOTH_DANGERS = {
   grant:
-    'booth refuses if another site has the ticket. If it cannot reach a site, it first waits for the end of the lease.',
+    'booth refuses if another site has the ticket. But after a revocation, it does not wait for the services of that site: make sure that they have stopped.',
   revoke:
     'booth takes the ticket from the site that has it. Its services are then stopped, or their nodes fenced, and run at no site until you grant it again.',
 };
@@ -126,8 +126,8 @@ function DangerDialog(step: Step): ReactNode {
   const { answer: plan, error } = usePlanner('plan', { steps: [step] });
   const booth = usePlanner('tickets', null).answer?.find(({ id }) => id === subject)?.boothCommands;
   const [danger, command] =
-    booth && (verb === 'grant' || verb === 'revoke')
-      ? [BOOTH_DANGERS[verb], booth[verb]]
+    (verb === 'grant' || verb === 'revoke') && booth?.[verb]
+      ? [BOOTH_DANGERS[verb], booth[verb].join(' ')]
       : [DANGERS[verb]?.(subject), formatStep(step)];
   return (
     <Dialog

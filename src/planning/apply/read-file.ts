@@ -18,6 +18,7 @@ import {
   parseConfiguration,
 } from '../../core/crm-language/parse/parse-configuration.ts';
 import type { SyntaxProblem } from '../../core/crm-language/parse/statement.ts';
+import { mapElements } from '../../core/crm-language/references.ts';
 import type { ProviderLookup } from '../../core/crm-language/statements/resource.ts';
 import {
   attribute,
@@ -27,13 +28,15 @@ import {
   withChildren,
   type XmlElement,
 } from '../../core/xml/element.ts';
-import { type ChangeProblem, describeSyntaxProblem } from '../change.ts';
+import { type ChangeProblem, describeSyntaxProblem, getConfiguration, withConfiguration } from '../change.ts';
 import { hasNodeStates } from '../paper-start.ts';
+import { isTemporaryObject } from '../procedures/holds.ts';
 import {
   describePath,
   dropComments,
   dropParts,
   hasParts,
+  isList,
   isNoteSpot,
   isStateObject,
   listParts,
@@ -59,7 +62,7 @@ export function readDeclaration(
   cib: XmlElement,
   file: DeclaredFile,
 ): Declaration | { readonly problems: readonly ChangeProblem[] } {
-  const table = new ObjectTable(cib);
+  const table = new ObjectTable(dropRestartRequests(cib));
   const parsed = parseFile(table, file);
   const statements = nameSets(table, parsed.statements);
   const problems = [...parsed.problems, ...checkSubjects(cib, table, statements)];
@@ -97,6 +100,18 @@ export function readDeclaration(
     ignored,
   };
 }
+
+/** A set of the file would inherit the id of a request. */
+const dropRestartRequests = (cib: XmlElement): XmlElement =>
+  withConfiguration(
+    cib,
+    mapElements(getConfiguration(cib), part =>
+      withChildren(
+        part,
+        part.children.filter(set => !(isList(set) && isTemporaryObject(idOf(set) ?? ''))),
+      ),
+    ),
+  );
 
 /** A fencing topology without a target is for all nodes, also for those that the file adds. */
 function parseFile(

@@ -154,7 +154,7 @@ test('the commit of an old shadow CIB and its plan name the state that they rewi
   for (const options of [['--plan'], []]) {
     takeErrors();
     assert.ok(await crm('cib', 'commit', 'old', ...options));
-    assert.match(takeErrors(), /sets store_REPL_INFO from elm to ash.*ends the standby of ash/s);
+    assert.match(takeErrors(), /note store_REPL_INFO from elm to ash.*ends the standby of ash/s);
   }
 });
 

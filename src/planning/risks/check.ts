@@ -3,7 +3,7 @@
 import type { Interruption } from '../../core/rehearsal/interruptions.ts';
 import { formatDataRisk } from '../../core/report/explanation/edit-text.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import { formatBoothCommands } from '../../core/status/booth.ts';
+import { findBoothCommand } from '../../core/status/booth.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { findTickets } from '../../core/status/tickets.ts';
 import type { XmlElement } from '../../core/xml/element.ts';
@@ -25,7 +25,7 @@ export function listRisks(
   changed: XmlElement,
   { steps = [], interruptions }: Circumstances,
 ): readonly Risk[] {
-  const risks = [...listGrants(input, changed, steps)];
+  const risks = [...listGrants(input, changed, steps), ...listDistantStops(input, steps)];
   if (getConfiguration(input.cib) !== getConfiguration(changed)) {
     const comparison = compareConfigurations(input, changed);
     risks.push(
@@ -47,13 +47,13 @@ export function listRisks(
 function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly Step[]): readonly Risk[] {
   const listGranted = (cib: XmlElement) => findTickets(cib).flatMap(({ id, granted }) => (granted ? id : []));
   const listSubjects = (verb: Verb) => steps.flatMap(step => (step.verb === verb ? step.subject : []));
-  const findBoothOf = (ticket: string) => formatBoothCommands(readClusterStatus(input), ticket);
+  const findBoothOf = (ticket: string) => findBoothCommand(readClusterStatus(input), 'grant', ticket);
   const tickets = [...listGranted(changed), ...listSubjects('grant').filter(ticket => !findBoothOf(ticket))];
   const grants = tickets
     .filter(ticket => !listGranted(input.cib).includes(ticket))
     .map(ticket => {
       const booth = findBoothOf(ticket);
-      const advice = booth ? `; "${booth.grant}" checks that` : '';
+      const advice = booth ? `; "${booth.join(' ')}" checks that` : '';
       return { object: ticket, message: `${formatDataRisk({ kind: 'ticket', ticket })}${advice}` };
     });
   const confirmations = listSubjects('confirm').map(node => ({
@@ -62,3 +62,15 @@ function listGrants(input: ScheduleInput, changed: XmlElement, steps: readonly S
   }));
   return [...grants, ...confirmations].map(risk => ({ kind: 'protection', ...risk }));
 }
+
+/** booth also revokes a ticket that another site has, and the schedule of this site does not show that. */
+const listDistantStops = (input: ScheduleInput, steps: readonly Step[]): readonly Risk[] =>
+  steps
+    .filter(
+      ({ verb, subject }) => verb === 'revoke' && findBoothCommand(readClusterStatus(input), verb, subject),
+    )
+    .map(({ subject }) => ({
+      kind: 'interruption',
+      object: subject,
+      message: `this stops the services of ticket ${subject} at the site that has it`,
+    }));

@@ -97,15 +97,15 @@ export function listRewoundNotes({ before, objects, remains }: Comparison): read
     .map(note => [
       note.owner.id,
       note.newValue === undefined
-        ? `deletes ${nameNote(note)}`
-        : `sets ${nameNote(note)} from ${note.value ?? 'nothing'} to ${note.newValue}`,
+        ? `deletes the agent's note ${nameNote(note)}`
+        : `sets the agent's note ${nameNote(note)} from ${note.value ?? 'nothing'} to ${note.newValue}`,
     ]);
   const constraints = objects
     .filter(change => hasAgents && change.before === undefined && isAgentConstraint(change.id))
-    .map(({ id }) => [id, `adds ${id}`]);
+    .map(({ id }) => [id, `adds the agent's constraint ${id}`]);
   return [...notes, ...constraints].map(([object = '', change]) => ({
     kind: 'agent-note',
     object,
-    message: `this ${change}, the note of an agent; a replica with old data can then become the primary`,
+    message: `this ${change}; a replica with old data can then become the primary`,
   }));
 }

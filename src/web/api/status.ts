@@ -23,7 +23,11 @@ const ROUTES = [
     reply: OVERVIEW,
     handle: caller => {
       const { overview } = readState(caller);
-      return checkVersion(caller, overview.version) ?? overview;
+      const unchanged = checkVersion(caller, overview.version);
+      // A lease ends without a new version.
+      return overview.problems.some(({ kind }) => kind.startsWith('ticket-'))
+        ? overview
+        : (unchanged ?? overview);
     },
   }),
   defineRoute({

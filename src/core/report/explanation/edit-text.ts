@@ -45,7 +45,7 @@ export function formatEdit(edit: Edit): string {
     case 'grant-ticket':
       return edit.boothCommand === undefined
         ? `grant ticket ${edit.ticket}`
-        : `grant ticket ${edit.ticket} with "${edit.boothCommand}"; if another site has it, revoke it with booth first`;
+        : `grant ticket ${edit.ticket} with "${edit.boothCommand}"; if another site has it, first stop its services there and revoke it with booth`;
     case 'add-fence-device':
       return 'configure a fence device ("crm ra list stonith" lists the agents)';
     case 'gain-quorum':
