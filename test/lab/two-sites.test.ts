@@ -90,12 +90,10 @@ testOnHosts(
     const upgrade = `dpkg -i ${buildPresentPackage(hosts)}`;
     for (const i of [0, 1]) await run([EAST[i], WEST[i]], upgrade);
     await waitForStandbySite(WEST);
-    // booth writes a past end for a manual ticket. Only its term differs from that of an expired lease.
-    await run(
-      ['node1'],
-      'booth grant -w -s 10.77.0.101 by-hand; [ $(crm_ticket -t ledger-site -G term) -gt 0 ]',
-    );
+    // booth writes a past end for a manual ticket.
+    await run(['node1'], 'booth grant -w -s 10.77.0.101 by-hand');
     await waitForOutput('node1', 'crm_mon -s', /CLUSTER OK/);
+    await run(['node1'], 'booth revoke -w -s 10.77.0.101 by-hand');
     await hosts.control('split', `${EAST}`, `${WEST}`);
     await waitForHealth('node3', /No site is known/);
     await wait(LEASE_SECONDS * 1000);

@@ -42,7 +42,10 @@ const listProblems = (text: string, state = {}) =>
 
 for (const [title, state, expected] of [
   ['a renewed lease is no problem', { granted: true, ...createLease('10.1.0.9', 60) }],
-  ['a manual ticket of booth does not expire', { granted: true, term: 0, ...createLease('10.1.0.9', -60) }],
+  [
+    'a manual ticket of booth does not expire',
+    { granted: true, term: 0, 'last-granted': now / 1000 - 60, ...createLease('10.1.0.9', -60) },
+  ],
   ['a ticket that was granted by hand is no problem', { granted: true }],
   [
     'a waiting site names the other one',
@@ -52,7 +55,7 @@ for (const [title, state, expected] of [
   ['a distant address is not guessed', createLease('203.0.113.9', 60), 'note: Another site has ticket east'],
   [
     'an expired lease is a failure',
-    { granted: true, ...createLease('10.1.0.9', -60) },
+    { granted: true, term: 0, 'last-granted': now / 1000 - 180, ...createLease('10.1.0.9', -60) },
     'failed: Ticket east is still granted, but its lease has expired',
   ],
   [

@@ -69,10 +69,11 @@ export interface Lease {
   readonly end: Instant | undefined;
 }
 
-export function readLease({ state }: TicketStatus): Lease {
+export function readLease({ state, granted, lastGranted }: TicketStatus): Lease {
   const [owner = 0, seconds = 0] = ['owner', 'expires'].map(name => parseInteger(state.get(name)));
-  // A ticket with `mode = manual` has no elections and no end, but booth writes a past time for it.
-  const hasEnd = seconds > 0 && state.get('term') !== '0';
+  // A ticket with `mode = manual` has no end, but booth writes a time from before its grant. Its term stays 0.
+  const mayBeManual = state.get('term') === '0' && (!granted || seconds <= Number(lastGranted));
+  const hasEnd = seconds > 0 && !mayBeManual;
   return { owner: owner > 0 ? owner : undefined, end: hasEnd ? instant(seconds * 1000) : undefined };
 }
 

@@ -255,7 +255,10 @@ test('the API exports, checks, refuses and applies', async context => {
   });
   const { body: exported } = await call('GET export');
   assert.doesNotMatch(exported, /token-ci/);
-  const larger = { body: exported + toLines(SHOP) };
+  const { body: writer } = await call('POST tokens', {
+    body: { name: 'git', role: 'configure', expires: '2100-01-01T00:00:00Z' },
+  });
+  const larger = { headers: { Authorization: `Bearer ${writer.secret}` }, body: exported + toLines(SHOP) };
   const asReader = { ...larger, headers: { Authorization: `Bearer ${token.secret}` } };
   assert.equal((await call('POST apply?plan', asReader)).body.changed, true);
   assert.equal((await call('POST apply', asReader)).status, 403);
@@ -287,4 +290,15 @@ test('a commit by the API has stopped a resource when it deletes it', async cont
 test('a meta attribute that is applied during a restart gets a set of its own', () => {
   const { cib } = mergeFile(assumeRestart(createCib(A), { resource: 'a' }), { text: `${A} meta priority=3` });
   assert.match(formatText(cib), /meta target-role=stopped \\\n\tmeta priority=3/);
+});
+
+test('the record outlasts a load of the saved configuration', async context => {
+  const { crm, createShell, file, takeErrors } = createBench(context);
+  assert.ok(await createShell(toLines(ABC)).executeLine('apply -'));
+  for (const format of [[], ['xml']]) {
+    assert.ok(await crm('configure', 'save', ...format, `${file}.saved`));
+    assert.ok(await crm('configure', 'load', ...format, 'replace', `${file}.saved`), takeErrors());
+  }
+  assert.ok(await createShell(A).executeLine('apply -'));
+  assert.deepEqual(readFileSync(file, 'utf8').match(/<primitive|<!--/g), ['<primitive', '<!--']);
 });

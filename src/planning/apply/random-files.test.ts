@@ -96,6 +96,7 @@ function commit(cib, write) {
 function checkSeed(seed: number): boolean {
   const random = new RandomSource(seed);
   const generated = generateCib(seed);
+  if (!listObjects(generated).some(({ kind }) => isResource(kind))) return false;
   const secret = setValue(
     generated,
     pick(random, generated, isResource),
@@ -173,5 +174,5 @@ test(`${SEEDS} random configurations keep their state through an export and an e
       throw error;
     }
   }
-  context.diagnostic(`${seed} exports, ${checked} edited files`);
+  context.diagnostic(`${checked} of ${seed} seeds gave a valid file`);
 });

@@ -1,5 +1,5 @@
 /**
- * What earlier applications of a file have set. The record is a comment in `crm_config`: it changes with the same write as the
+ * What earlier applications of a file have set. The record is a comment in `op_defaults`: it changes with the same write as the
  * objects, and no text in crm syntax shows or rewinds it. Without a record, `apply` deletes nothing.
  */
 
@@ -11,6 +11,8 @@ import { createComment } from '../../core/xml/printable.ts';
 /** The paths of the parts, by the key of their object. */
 export type ApplyRecord = ReadonlyMap<string, readonly string[]>;
 
+/** crmsh warns of a comment in any section but those of the defaults. */
+const SECTION = 'op_defaults';
 /** With the version of the format. */
 const HEAD = 'set by crm apply, format 1: ';
 const CONTENT = list(pair(TEXT, list(TEXT)));
@@ -37,6 +39,6 @@ export function withApplyRecord(cib: XmlElement, record: ApplyRecord): XmlElemen
   if (entries.findLast(isRecord)?.element.text === comment.text) return cib;
   return replaceEntries(cib, [
     ...entries.filter(entry => !isRecord(entry)),
-    { kind: 'other', section: 'crm_config', element: comment },
+    { kind: 'other', section: SECTION, element: comment },
   ]);
 }

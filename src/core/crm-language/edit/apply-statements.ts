@@ -1,6 +1,13 @@
 import { lookUp } from '../../base/table.ts';
 import { appendChildren } from '../../xml/edit.ts';
-import { attribute, element, idOf, withAttribute, type XmlElement } from '../../xml/element.ts';
+import {
+  attribute,
+  childrenNamed,
+  element,
+  idOf,
+  withAttribute,
+  type XmlElement,
+} from '../../xml/element.ts';
 import { canonicalizeElement } from '../format/canonicalize.ts';
 import { restoreHiddenValues } from '../format/hidden-values.ts';
 import { ObjectTable } from '../object-table.ts';
@@ -71,7 +78,8 @@ class ConfigurationEditor {
   apply({ element, line }: ParsedStatement): void {
     if (element.name === 'op') this.#addOperation(element, line);
     else if (element.name === 'rsc_defaults' || element.name === 'op_defaults') {
-      for (const set of element.children) this.#putObject({ kind: element.name, id: '', element: set }, line);
+      for (const set of childrenNamed(element, 'meta_attributes'))
+        this.#putObject({ kind: element.name, id: '', element: set }, line);
     } else {
       const objects = splitIntoObjects(element);
       if (objects.length === 0) this.#fail(line, element.name, 'unknown element');
