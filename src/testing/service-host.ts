@@ -49,7 +49,10 @@ export class ServiceHost {
   }
 
   replaceExecutor(): void {
-    const options = { findUnit: () => undefined, log: (_: string, text: string) => assert.fail(text) };
+    const options = {
+      findUnit: () => undefined,
+      log: (level: string, text: string) => assert.equal(level, 'info', text),
+    };
     this.parts = new ServiceParts({ ...options, stateFolder: this.folder });
     this.watches = new ServiceWatch({
       ...options,

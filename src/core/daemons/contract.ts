@@ -298,6 +298,8 @@ export type ExecutorEffect =
       readonly stopsService?: true;
       /** The event `exited` has the parts of the service that exist after the agent. */
       readonly listsParts?: true;
+      /** For a stop. While it has left processes that have not settled, `exited` can wait for a part of this time. */
+      readonly timeLeftMs?: number;
     }
   /** Follows each monitor that has found the service active. The world posts the event `hint`, until `unwatch`. */
   | ({ readonly kind: 'watch' } & Service)

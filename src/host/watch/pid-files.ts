@@ -16,9 +16,10 @@ const reads = new BlockingQueue('', { threads: 4 });
 const pidReads = new SharedReads<number | undefined>();
 const commandReads = new BlockingQueue();
 
-function listPidFiles({ agent, parameters }: Service): readonly string[] {
+export function listPidFiles({ agent, parameters }: Service): readonly string[] {
   const { rundir = '/var/run/redis', pidfile_name = 'redis-server.pid' } = parameters;
   if (agent.type === 'redis') return [join(rundir, pidfile_name)];
+  if (/^(?:mysql|mariadb|galera)$/.test(agent.type)) return [parameters.pid ?? '/var/run/mysql/mysqld.pid'];
   return Object.entries(parameters).flatMap(([name, value]) => {
     if (!value.startsWith('/')) return [];
     if (name === 'pgdata') return join(value, 'postmaster.pid');

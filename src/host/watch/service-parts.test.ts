@@ -82,6 +82,25 @@ test('a daemon after su - and without a pid file has no parts', async context =>
   assert.deepEqual([parts, await host.act('monitor', web)], [[], []]);
 });
 
+test('a stop is not repeated before the pid file has been valid for a while, and ends with the last process', async context => {
+  const host = new ServiceHost(context);
+  const db = service('web', { pid: join(host.folder, 'late') });
+  await host.act('start', db, daemon('web'));
+  const processes = await host.find('web', 'web-worker');
+  assert.equal((await host.act('stop', { ...db, timeLeftMs: 2200 })).length, 2);
+  const stop = () => host.act('stop', { ...db, timeLeftMs: 600_000 });
+  const recovery = stop();
+  await host.run('sleep 1');
+  const writtenAt = performance.now();
+  await host.run('cp web late');
+  assert.equal((await recovery).length, 2);
+  assert.ok(performance.now() - writtenAt >= 3000);
+  await host.run('rm late');
+  const end = stop();
+  await host.run(`sleep 0.3; kill -9 ${idsOf(processes).join(' ')}`);
+  assert.deepEqual(await end, []);
+});
+
 /** It runs each line that is written to `orders` in a fork. */
 const SERVER = `mkfifo orders idle; setsid -f bash -c 'exec <>orders; echo $$ >web; while read -r line; do eval "$line" & done'; ${awaitFile('web')}`;
 const order = (name, command, before = ':') =>

@@ -1,6 +1,7 @@
 /** The parts of a service are its processes, addresses and mounts. Records them at a start, and lists them after an agent. */
 import type { EffectId, ExecutorEffect, Service } from '../../core/daemons/contract.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
+import { describeRemains } from '../../core/daemons/executor/verify-stop.ts';
 import { KILL_TIMEOUT } from '../../core/model/executor-options.ts';
 import type { AgentEvent } from '../agents/agent-runner.ts';
 import type { Log } from '../log.ts';
@@ -12,6 +13,9 @@ import { ServiceRecords } from './service-records.ts';
 import { ServiceUnits } from './service-units.ts';
 
 type Spawn = Extract<ExecutorEffect, { readonly kind: 'spawn' }>;
+
+/** With less of its timeout, a stop is repeated without waiting for its processes to settle. */
+const MIN_TIME_LEFT_MS = 2000;
 
 export interface ServicePartsOptions {
   /** `HA_RSCTMP` of the agents. */
@@ -34,7 +38,7 @@ export class ServiceParts {
   readonly units = new ServiceUnits();
   readonly #options: ServicePartsOptions;
   readonly #records: ServiceRecords;
-  readonly #agents = new Map<EffectId, Spawn>();
+  readonly #agents = new Map<EffectId, Spawn & { readonly beganAt: number }>();
   readonly #starts = new Map<EffectId, RunningStart>();
   #listings = 0;
 
@@ -53,7 +57,8 @@ export class ServiceParts {
 
   /** For each agent. `create` must create its process before it returns. */
   runAgent<Result>(agent: Spawn, create: () => Result): Result {
-    if (agent.listsParts || agent.action === 'stop') this.#agents.set(agent.effect, agent);
+    if (agent.listsParts || agent.action === 'stop')
+      this.#agents.set(agent.effect, { ...agent, beganAt: performance.now() });
     try {
       if (agent.stopsService) this.processes.recordBeforeStop(agent.resource);
       if (agent.startsService && agent.agent.standard !== 'systemd') this.#beginStart(agent);
@@ -95,9 +100,23 @@ export class ServiceParts {
     this.#listings += 1;
     return Promise.resolve(recording)
       .then(() => this.#list(agent, event.status))
+      .finally(() => {
+        this.#listings -= 1;
+      })
+      .then(async parts => {
+        const timeLeftMs = (agent.timeLeftMs ?? 0) - (performance.now() - agent.beganAt);
+        if (
+          !isStopped ||
+          this.#records.get(agent.resource).processes.length === 0 ||
+          timeLeftMs < MIN_TIME_LEFT_MS
+        )
+          return parts;
+        this.#options.log('info', `stop of ${agent.resource} waits: ${describeRemains(parts)}`);
+        await this.processes.waitUntilSettled(agent, timeLeftMs / 2);
+        return this.#list(agent, event.status);
+      })
       .catch((error: Error) => [`parts that cannot be listed (${error.message})`])
       .then(parts => {
-        this.#listings -= 1;
         if (isStopped && parts.length === 0) this.#recordStop(agent);
         return { ...event, parts };
       });

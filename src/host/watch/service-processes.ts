@@ -7,11 +7,13 @@
  * 3. Each search renews the record, so that a member is still found when its parent has ended.
  * 4. A signal goes to a process, not to its id.
  */
+import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../../core/daemons/contract.ts';
 import type { Kill } from '../../core/daemons/executor/repetitions.ts';
+import { waitAtMost } from '../../system/blocking-queue.ts';
 import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { isInOtherUnit, omitShared, type RecordedProcess, selectMembers, selectRoots } from './membership.ts';
-import { readPidFiles } from './pid-files.ts';
+import { listPidFiles, readPidFiles } from './pid-files.ts';
 import { identify, type MarkedProcess, ProcessCensus } from './process-census.ts';
 import {
   describeProcess,
@@ -25,6 +27,8 @@ import type { ServiceRecords } from './service-records.ts';
 
 const MAX_FREEZE_ROUNDS = 20;
 const MAX_RECORDED = 200;
+const SETTLE_MS = 3000;
+const SETTLE_POLL_MS = 100;
 
 export interface Start {
   readonly service: Service;
@@ -117,6 +121,22 @@ export class ServiceProcesses {
     });
     const isCurrent = this.#searched.has(resource) && unchanged.length === recorded.length;
     return selectRoots(isCurrent ? unchanged : await this.list(resource));
+  }
+
+  /**
+   * Between two runs of a stop. Without a pid file the agent stops nothing, and a server that has only just written it is
+   * not ready for a signal: MariaDB then hangs. Waits until no process is left, or the pid file has been valid for a while.
+   */
+  async waitUntilSettled(service: Service, limitMs: number): Promise<void> {
+    const [end, hasPidFile] = [performance.now() + limitMs, listPidFiles(service).length > 0];
+    let [named, since] = ['', performance.now()];
+    while (performance.now() < Math.min(end, since + SETTLE_MS)) {
+      await wait(SETTLE_POLL_MS);
+      if ((await this.listMain(service.resource)).length === 0) return;
+      const entries = await waitAtMost(readPidFiles(service), Math.max(0, end - performance.now()));
+      const current = (entries ?? []).map(identify).join();
+      if (current !== named || (hasPidFile && current === '')) [named, since] = [current, performance.now()];
+    }
   }
 
   /** The stop will end the parents by which some members are found. */

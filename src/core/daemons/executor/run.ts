@@ -41,7 +41,7 @@ import {
   setRun,
   type Turn,
 } from './state.ts';
-import { describeRemains, judgeParts } from './verify-stop.ts';
+import { describeRemains, judgeParts, shareTimeout } from './verify-stop.ts';
 
 /** For an action without a timeout. */
 const DEFAULT_TIMEOUT = seconds(20);
@@ -72,6 +72,7 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
   turn.state = { ...turn.state, nextEffect: effect + 1 };
   setRun(turn, { ...run, effect });
   setQueue(turn, queue, { ...getQueue(turn.state, queue), running: effect });
+  const tracking = selectTracking(turn.state, action);
   turn.effects.push({
     kind: 'spawn',
     effect,
@@ -79,7 +80,8 @@ function spawnAgent(turn: Turn, run: Omit<ActionRun, 'effect'>): void {
     action: translateOperation(action),
     parameters: selectParameters(turn, run),
     resource: action.resource,
-    ...selectTracking(turn.state, action),
+    ...tracking,
+    ...(tracking.stopsService && tracking.listsParts && { timeLeftMs: run.deadline - turn.env.now }),
   });
 }
 
@@ -87,8 +89,7 @@ function selectParameters({ env }: Turn, run: Omit<ActionRun, 'effect'>): Execut
   const { agent, parameters } = run.action;
   if (agent.standard === 'stonith') return selectAgentParameters(parameters);
   if (run.remains === undefined) return parameters;
-  // Many agents compute from this when they use force.
-  return { ...parameters, CRM_meta_timeout: String(Math.floor(run.deadline - env.now)) };
+  return { ...parameters, CRM_meta_timeout: String(shareTimeout(run.deadline - env.now)) };
 }
 
 export function handleExit(

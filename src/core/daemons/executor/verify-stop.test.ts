@@ -27,13 +27,14 @@ function setUp(operation, options = {}, properties = {}) {
   return { bench, exit, leaveServer };
 }
 
-test('a stop is repeated until nothing is left, before any other action, with the rest of its timeout', () => {
-  const { bench, exit } = setUp('stop');
+test('a stop is repeated until nothing is left, before any other action, with half of its timeout', () => {
+  const { bench, exit } = setUp('stop', {}, { timeout: 60_000 });
   assert.equal(bench.lastSpawn.stopsService, true);
   bench.request({ kind: 'execute', action: createAction(2, 'start') });
   exit(0, SERVER);
   bench.advanceTo(100);
-  assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '19900');
+  assert.equal(bench.lastSpawn.parameters.CRM_meta_timeout, '29950');
+  assert.equal(bench.lastSpawn.timeLeftMs, 59_900);
   exit(0, []);
   assert.deepEqual(bench.takeLog(), ['spawn 2 web stop', 'result 1 stop 0/0', 'spawn 3 web start']);
   assert.ok(bench.messages.includes(`notice stop of web is repeated: ${LEFT}`));

@@ -18,6 +18,14 @@ const MAX_PAUSE_MS = 1000;
 /** No repetition begins with less time. */
 const MIN_RUN_MS = 500;
 const MAX_NAMED_PARTS = 5;
+const MIN_SHARE_MS = 10_000;
+
+/**
+ * The timeout that the agent of a repetition sees. Many agents use SIGKILL just before it. A supervisor then starts the
+ * service again, which needs time for another round.
+ */
+export const shareTimeout = (timeLeftMs: number): number =>
+  Math.floor(Math.min(timeLeftMs, Math.max(timeLeftMs / 2, MIN_SHARE_MS)));
 
 export const describeRemains = (parts: readonly string[]): string =>
   `the stop has left ${formatList(parts, MAX_NAMED_PARTS)}`;
