@@ -9,6 +9,8 @@ import { type ProcessEntry, readProcess } from '../../system/process-table.ts';
 import { readCommandLine } from '../agents/process-tree.ts';
 import { MAX_READ_MS, type MarkedProcess } from './process-census.ts';
 
+/** Of Debian, and of other distributions. */
+const MYSQL_DEFAULTS = ['/var/run/mysqld/mysqld.pid', '/var/run/mysql/mysqld.pid'];
 const MAX_BYTES = 32;
 const PID_WORD = /(?<![a-z])pid|pid(?:_?file)?$/i;
 
@@ -19,7 +21,8 @@ const commandReads = new BlockingQueue();
 export function listPidFiles({ agent, parameters }: Service): readonly string[] {
   const { rundir = '/var/run/redis', pidfile_name = 'redis-server.pid' } = parameters;
   if (agent.type === 'redis') return [join(rundir, pidfile_name)];
-  if (/^(?:mysql|mariadb|galera)$/.test(agent.type)) return [parameters.pid ?? '/var/run/mysql/mysqld.pid'];
+  if (/^(?:mysql|mariadb|galera)$/.test(agent.type))
+    return parameters.pid ? [parameters.pid] : MYSQL_DEFAULTS;
   return Object.entries(parameters).flatMap(([name, value]) => {
     if (!value.startsWith('/')) return [];
     if (name === 'pgdata') return join(value, 'postmaster.pid');
