@@ -80,6 +80,8 @@ testOnHosts(
 
     // The drain of the only synchronous standby blocks the commits, until the commands of the guide release them.
     const drain = await run('node1', 'crm node drain node2');
+    assert.match(drain, /has no replica/);
+    assert.doesNotMatch(drain, /No service was interrupted/);
     await poll('node1', `${formatQuery('SELECT wait_event FROM pg_stat_activity')} | grep SyncRep`);
     await follow('reload');
     await awaitWrite();
@@ -104,7 +106,7 @@ testOnHosts(
     await expectPrimary('node1');
     assert.deepEqual(hosts.readFencedHosts(), []);
 
-    await follow('drill');
+    assert.match(await follow('drill', 2), /The drill has passed/);
     await awaitWrite();
     lostByDrill = await client.listLostWrites();
     await poll('node1', 'systemctl is-active ssh');
@@ -117,13 +119,15 @@ testOnHosts(
     await follow('cluster backup');
     await run('node1', 'crm cluster stop --all');
     for (const node of NODES) await run(node, 'rm -r /var/lib/pacemaker/cib/* /etc/corosync/corosync.conf');
-    await follow('cluster restore', 2);
+    assert.ok(
+      (await follow('cluster restore', 2)).includes(guide[0].command),
+      'the restore prints the next command',
+    );
     await follow('master-postgres');
     await expectPrimary('node2');
 
     assert.deepEqual(guide, []);
     assert.deepEqual(hosts.readFencedHosts(), ['node1']);
-    assert.doesNotMatch(drain, /No service was interrupted/i);
     context.diagnostic(
       `${client.readWrites().length} confirmed writes; the drill has lost ${lostByDrill.length}`,
     );

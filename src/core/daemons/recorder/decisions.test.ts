@@ -5,6 +5,7 @@ import { RecordedCluster } from '../../../testing/recorded-cluster.ts';
 import { summarizeRecord } from '../../events/record.ts';
 import { describeEvent } from '../../events/sentences.ts';
 import { element } from '../../xml/element.ts';
+import { createProvisionalTest } from './provisional.ts';
 import { deadline } from './recorder.ts';
 
 const describe = events => events.flatMap(event => describeEvent(event));
@@ -174,10 +175,27 @@ test('while a probe is open, a start is recorded when it begins', () => {
   const cluster = new RecordedCluster();
   const listStarts = () =>
     describe(cluster.readEvents('node2')).flatMap(text => /^will start (quick|slow)/.exec(text)?.[1] ?? []);
+  Object.assign(cluster.world.settings.agents, { start: 10_000 });
   cluster.misbehave('slow', 'monitor', 'node1', { duration: 9000 });
   cluster.change('primitive quick ocf:heartbeat:Dummy\nprimitive slow ocf:heartbeat:Dummy');
   cluster.run(5000);
   assert.deepEqual(listStarts(), ['quick']);
   cluster.run(15_000);
   assert.deepEqual(listStarts(), ['quick', 'slow']);
+});
+
+test('a decision is provisional only if the transition lacks an action on one of its own nodes', () => {
+  const stop = { kind: 'rsc_op', operation: 'stop', resource: { id: 'cache' }, node: { name: 'n1' } };
+  const isProvisional = createProvisionalTest({ synapses: [{ actions: [stop] }] }, undefined, {
+    awaitsProbes: false,
+  });
+  assert.equal(isProvisional({ action: 'stop', from: 'n1' }, 'cache'), true);
+  assert.equal(isProvisional({ action: 'stop', from: 'n2' }, 'cache'), false);
+});
+
+test('the events from the disk are not saved again', () => {
+  const events = schedule(new LoneRecorder(), [START]);
+  const recorder = new LoneRecorder();
+  assert.deepEqual(recorder.step({ input: { kind: 'started', events } }), events);
+  assert.deepEqual(recorder.effects, []);
 });
