@@ -38,6 +38,7 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     ours: ABSENT,
   },
   { row: 'record of a cancelled monitor', fact: /^text Operations\/.* outdated$/ },
+  { row: 'record of a reload', fact: /lrm_rsc_op\[\S+ start\] was-promoted$/, pacemaker: ABSENT },
   {
     row: 'record of a stop',
     fact: /lrm_rsc_op\[\S+ stop\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,

@@ -1,6 +1,11 @@
 import type { Duration, Instant } from '../base/time.ts';
 import { EXECUTION, OCF } from '../model/operation-status.ts';
-import { createRecords, formatRecord, type OperationResult } from '../operation-history/format-record.ts';
+import {
+  createRecords,
+  formatRecord,
+  type OperationResult,
+  WAS_PROMOTED,
+} from '../operation-history/format-record.ts';
 import { type OperationRecord, readOperationRecords } from '../operation-history/operation-record.ts';
 import { formatTransitionKey, NO_DC, OUTSIDE_TRANSITION } from '../operation-history/transition-key.ts';
 import { attribute, attributePairs, withAttributes, withChildren, type XmlElement } from '../xml/element.ts';
@@ -44,7 +49,10 @@ const isAnnouncedArrival = (record: XmlElement): boolean =>
 /** Attributes that the new record does not have stay, as in Pacemaker. */
 const merge = (earlier: XmlElement, record: XmlElement): XmlElement => ({
   ...record,
-  attributes: withAttributes(earlier, Object.fromEntries(attributePairs(record))).attributes,
+  attributes: withAttributes(earlier, {
+    [WAS_PROMOTED]: undefined,
+    ...Object.fromEntries(attributePairs(record)),
+  }).attributes,
 });
 
 function recordElements(

@@ -72,6 +72,8 @@ export function createRecords(
   const key = formatOperationKey(resource, operation, interval);
   const id = interval > 0 || superseded || isMigration(result) ? key : lastRecordId(resource);
   const record = new OperationRecord(formatRecord(id, result));
+  if (isReload(agentResult.operation) && !isFailure(record) && wasPromoted(result))
+    return [new OperationRecord(withAttributes(record.xml, { [WAS_PROMOTED]: 'true' }))];
   if (isMigration(result) || !isFailure(record)) return [record];
   const failure = new OperationRecord(formatRecord(lastFailureId(resource), result));
   return interval > 0 ? [failure] : [record, failure];
@@ -81,30 +83,31 @@ export const isReload = (operation: string): boolean =>
   operation === 'reload' || operation === 'reload-agent';
 
 /**
- * A reload is recorded as a start, since the resource has the parameters of its last start, or as a promotion if it has
- * kept that role. A reload that did not end is recorded as a probe without a result.
+ * A reload is recorded as a start, since the resource has the parameters of its last start. A reload that did not end is
+ * recorded as a probe without a result.
  */
-function getRecordedOperation(result: OperationResult): string {
-  const { operation, executionStatus, exitStatus } = result;
+function getRecordedOperation({ operation, executionStatus }: OperationResult): string {
   if (!isReload(operation) || executionStatus === EXECUTION.pending) return operation;
-  if (executionStatus !== EXECUTION.done) return 'monitor';
-  return exitStatus === OCF.ok && wasPromoted(result) ? 'promote' : 'start';
+  return executionStatus === EXECUTION.done ? 'start' : 'monitor';
 }
 
-/** The record of a pending reload has replaced that of the promotion. */
+/** In the record of a reload that is pending or has succeeded, which has replaced that of the promotion. */
+export const WAS_PROMOTED = 'was-promoted';
+
 export const isReloadOfPromoted = (record: OperationRecord): boolean =>
-  isPending(record) && attribute(record.xml, 'was-promoted') === 'true';
+  attribute(record.xml, WAS_PROMOTED) === 'true';
 
 function wasPromoted({ earlierRecords = [] }: OperationResult): boolean {
   const records = earlierRecords.filter(
     record => record.interval === 0 && record.operation !== 'notify' && !isLastFailure(record),
   );
-  if (records.some(isReloadOfPromoted)) return true;
+  if (records.some(record => isPending(record) && isReloadOfPromoted(record))) return true;
   if (records.some(record => isPending(record) && !isReload(record.operation ?? ''))) return false;
   const last = records.sort((left, right) => left.call - right.call).at(-1);
-  if (last?.operation === 'promote') return !isFailure(last);
+  if (last === undefined) return false;
+  if (last.operation === 'promote' || isReloadOfPromoted(last)) return !isFailure(last);
   return (
-    last?.operation === 'monitor' &&
+    last.operation === 'monitor' &&
     (last.exitStatus === OCF.runningPromoted || last.exitStatus === OCF.degradedPromoted)
   );
 }
@@ -135,7 +138,6 @@ export function formatRecord(id: string, result: OperationResult): XmlElement {
     'exec-time': hasTimes ? (result.executionTime ?? 0) : undefined,
     'queue-time': hasTimes ? (result.queueTime ?? 0) : undefined,
     'hint-age': result.hintAge === undefined ? undefined : Math.ceil(result.hintAge),
-    'was-promoted': isReload(operation) && wasPromoted(result) ? 'true' : undefined,
     ...migrationAttributes(result),
     ...digestAttributes(result),
   });

@@ -6,6 +6,7 @@ import type { LostService } from '../../events/event.ts';
 import { isTrue } from '../../model/boolean.ts';
 import { stripInstanceNumber } from '../../model/names.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';
+import { isReloadOfPromoted } from '../../operation-history/format-record.ts';
 import { findHistoryElement } from '../../operation-history/node-history.ts';
 import {
   isFailure,
@@ -92,7 +93,8 @@ function findLastAction(records: readonly OperationRecord[]): OperationRecord | 
 function findRole(records: readonly OperationRecord[]): ActiveRole {
   const last = findLastAction(records);
   if (last === undefined) return undefined;
-  if (isPending(last)) return ROLES_DURING.get(last.operation);
+  const keptRole = isReloadOfPromoted(last) ? 'promoted' : undefined;
+  if (isPending(last)) return keptRole ?? ROLES_DURING.get(last.operation);
   const monitor = records
     .filter(record => isRecurring(record) && !isPending(record) && record.call > last.call)
     .sort(
@@ -103,7 +105,7 @@ function findRole(records: readonly OperationRecord[]): ActiveRole {
     .at(-1);
   if (monitor !== undefined) return isFailure(monitor) ? undefined : findProbedRole(monitor);
   if (isProbe(last)) return findProbedRole(last);
-  return isFailure(last) ? undefined : ROLES_AFTER.get(last.operation);
+  return isFailure(last) ? undefined : (keptRole ?? ROLES_AFTER.get(last.operation));
 }
 
 function providesService(cib: XmlElement, history: XmlElement): boolean {

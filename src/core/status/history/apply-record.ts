@@ -226,7 +226,7 @@ function applySuccess(result: EvaluatedResult, exitStatus: number): void {
     cancelsFailures = failures.onFail === 'demote';
     resource.role = 'Unpromoted';
   } else {
-    const role = lookUp(ROLE_AFTER, operation);
+    const role = isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
     cancelsFailures = role !== undefined;
     if (role !== undefined) resource.role = role;
     else if (isBelow(resource.role, 'Started')) setActive(resource);

@@ -41,4 +41,7 @@ for (const [title, prepare, expected] of [
       assert.equal(isPromoted(historyOf(node)), expected);
       assert.equal(isPromoted(historyOf(node.finish('reload r'))), expected);
     }
+    const start = { ...reload, operation: 'start', node: 'a', completedAt: 0 };
+    assert.equal(isPromoted(recordResult(historyOf(node), start)), false);
+    assert.equal(isPromoted(historyOf(node.run('stop r').run('start r'))), false);
   });
