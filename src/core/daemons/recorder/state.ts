@@ -161,7 +161,15 @@ export function observeFact(
 ): void {
   const order = Math.max(Math.floor(hostNow(env)) * 1000, (observed.at(-1)?.order ?? state.lastOrder) + 1);
   const id = hashText(`${fact.kind} ${key}`).toString(36);
-  observed.push({ id, order, time: Math.floor(time) as Instant, author: env.node.name, ...fact });
+  const event: ClusterEvent = {
+    id,
+    order,
+    time: Math.floor(time) as Instant,
+    author: env.node.name,
+    ...fact,
+  };
+  // The event stays for months. Its copy is several times smaller: V8 keeps all the pieces from which a text was built.
+  observed.push(JSON.parse(JSON.stringify(event)));
 }
 
 /** Records a fact that only this node observes. */
