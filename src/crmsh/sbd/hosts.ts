@@ -177,11 +177,12 @@ export async function checkSharedDisks(
   return true;
 }
 
-/** Refuses a disk with a file system or a partition table. */
-export function checkUnusedDisk(session: Session, host: ClusterHost, disk: string): Promise<boolean> {
+/** Refuses a disk with a file system or a partition table; with `keepsHeader`, also one that `sbd` has initialized. */
+export function checkUnusedDisk(session: Session, host: ClusterHost, disk: string, { keepsHeader = false } = {}): Promise<boolean> {
   const test = `! blkid -p ${quoteForShell(disk)} | grep -Eq ' (PT)?TYPE='`;
+  const header = keepsHeader ? `\n${requireThat(`! sbd -d ${quoteForShell(disk)} dump >/dev/null 2>&1`, 'it has a header of sbd')}` : '';
   const script = requireThat(test, `it contains other data; "wipefs -a ${disk}" deletes them`);
-  return runEverywhere(session, [host], script, `use ${disk}`);
+  return runEverywhere(session, [host], script + header, `use ${disk}`);
 }
 
 export function createDisk(

@@ -4,11 +4,15 @@ export type Variables = Readonly<Record<string, string>>;
 
 const ASSIGNMENT = /^\s*(\w+)\s*=\s*(.*?)\s*$/;
 
+/** A `#` after a value is a part of that value. */
+const unquote = (value: string): string =>
+  /^["']/.test(value) ? value.replace(/^(["'])(.*?)\1\s*/, '$2') : value.replace(/\\(.)/g, '$1');
+
 export const parseVariables = (text: string): Variables =>
   Object.fromEntries(
     text.split(/[\r\n]/).flatMap(line => {
       const [, name, value = ''] = ASSIGNMENT.exec(line) ?? [];
-      return name === undefined ? [] : [[name, value.replace(/^(["'])(.*)\1$/, '$2')]];
+      return name === undefined ? [] : [[name, unquote(value)]];
     }),
   );
 

@@ -30,5 +30,5 @@ const createDropInScript = (path: string, setting: string): string =>
   `mkdir -p "$(dirname ${path})" && printf '[Service]\\n${setting}\\n' >${path} && systemctl daemon-reload`;
 
 /** The delay is for a boot after a fencing. A start by a command of the shell needs none; the next boot deletes the file. */
-export const SKIP_DELAY_SCRIPT = `if [ ! -e ${SKIP_FILE} ] && grep -Eiqs '^ *SBD_DELAY_START=.?([1-9yt]|on)' /etc/default/sbd /etc/sysconfig/sbd
+export const SKIP_DELAY_SCRIPT = `if [ ! -e ${SKIP_FILE} ] && grep -Eiqs '^\\s*SBD_DELAY_START\\s*=\\s*\\W?([1-9yt]|on)' /etc/default/sbd /etc/sysconfig/sbd
 then ${createDropInScript(SKIP_FILE, 'UnsetEnvironment=SBD_DELAY_START')}; fi`;

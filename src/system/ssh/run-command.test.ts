@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -88,3 +89,15 @@ test('the file of the accounts can have comments, any end of lines, and names wi
   assert.equal(findUser('\ufeffa@n1\r\n# b@n1\r\nn1\n@n1', 'n1'), 'a');
   assert.equal(findUser('a@n1\r b@example.org@n1 # new', 'n1'), 'b@example.org');
 });
+
+for (const [signal, status] of [['HUP', 0], ['INT', 255]]) {
+  test(`after SIG${signal} for the job of a procedure, its step has the status ${status}`, () => {
+    // The shell of the step is a child of the procedure, which leads the process group of the job.
+    const script = `kill -${signal} -$PPID; ${status === 0 ? '' : 'exec sleep 60'}`;
+    const source = `import { runCommand } from '${import.meta.resolve('./run-command.ts')}';
+      process.on('SIGHUP', () => {}).once('SIGINT', () => {});
+      process.stdout.write(String((await runCommand({ script: '${script}' })).status));`;
+    const { stdout } = spawnSync('setsid', ['-w', process.execPath, '--input-type=module', '-e', source]);
+    assert.equal(String(stdout), String(status));
+  });
+}
