@@ -1,10 +1,12 @@
 /** Runs the commands of `docs/start/coming-from-pacemaker.md` on three hosts that run Debian's Pacemaker and sbd. */
+
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { downloadPackage } from './debian-packages.ts';
-import { buildPackage, findObstacle, Hosts } from './hosts.ts';
+import { findObstacle, Hosts } from './hosts.ts';
+import { buildPresentPackage } from './lab-test.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
 const hasPacemaker = existsSync('/usr/lib/pacemaker/pacemaker-controld') && existsSync('/usr/sbin/sbd');
@@ -33,7 +35,7 @@ test('Pacemaker is replaced while a web server is in use, and comes back', {
     hosts.executeOnAll('pidof pacemaker-controld >/dev/null && echo Pacemaker || true');
   try {
     for (const name of ['pacemaker', 'pacemaker-cli-utils']) downloadPackage(name, folder);
-    buildPackage(folder, '0.0.1');
+    buildPresentPackage(hosts);
     await hosts.allowSsh();
     await hosts.writeFile('/etc/default/sbd', SBD_SETTINGS);
     await hosts.executeOnAll(`systemctl enable sbd && touch ${MARKER}`);

@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { formatTuning } from '../../src/core/corosync/tuning.ts';
 import { Cluster } from './cluster.ts';
-import { buildPackage, findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { findObstacle, Hosts, waitUntil } from './hosts.ts';
+import { buildPresentPackage } from './lab-test.ts';
 
 const FILE = '/etc/corosync/corosync.conf';
 
@@ -57,7 +58,7 @@ async function testNodeList(context: TestContext, hosts: Hosts): Promise<void> {
   };
 
   await hosts.executeOnAll(
-    `dpkg -i ${buildPackage(hosts.sharedFolder, '0.0.1')}; systemctl disable --now pacemaker corosync`,
+    `dpkg -i ${buildPresentPackage(hosts)}; systemctl disable --now pacemaker corosync`,
   );
   await hosts.allowSsh();
   await hosts.writeFile(FILE, formatConfiguration('name: node3\nnodeid: 3'));

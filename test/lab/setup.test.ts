@@ -27,7 +27,7 @@ async function prepare(hosts: Hosts): Promise<(command: string) => Promise<strin
 }
 
 testOnHosts(
-  'nodes join over IPv6 and with a quorum device, get another name, and start with a dead host',
+  'init can be repeated, and a node joins over IPv6 and with a quorum device',
   4,
   async hosts => {
     const run = await prepare(hosts);
@@ -61,28 +61,33 @@ testOnHosts(
     await run(
       'crm corosync link add node1=10.77.0.1 node2=10.77.0.2 node3=10.77.0.3; crm corosync link remove 1',
     );
-
-    await run('crm -w resource move shop node3; crm -w maintenance on; crm cluster stop node3');
-    await assert.rejects(run('crm cluster remove -y node3'), /shop would continue on node3/);
-    await run('crm cluster start node3; crm -w maintenance off; crm resource clear shop');
-    assert.doesNotMatch(await run('cibadmin --query'), /<procedure /);
-
-    await runSection(hosts, 'Stop everything');
     assert.deepEqual(hosts.readFencedHosts(), []);
-    await run(
-      'crm configure delete --force power; crm configure primitive power stonith:fence_lab params pcmk_host_list="node1 node2"; crm cluster stop --all',
-    );
-    await runSection(hosts, 'Start with a dead host');
-    await waitUntil('shop runs', async () => (await new Cluster(hosts).findNodeOf('shop')) !== undefined);
-
-    await run('crm cluster start node3; crm node attribute node3 set rack 7');
-    await runSection(hosts, 'Rename a host');
-    await new Cluster(hosts, 3).waitUntilOnline();
-    assert.match(await run('crm_mon -1'), /3 nodes configured.*Online: \[ db3 node1 node2 \]/s);
-    assert.match(await run('crm node attribute db3 show rack'), /7/);
   },
   ['/usr/bin/corosync-qnetd'],
 );
+
+testOnHosts('the cluster stops, starts with a dead host, and renames a node', 3, async hosts => {
+  const run = await prepare(hosts);
+  await run(`crm cluster init -y -N node2,node3\n${SHOP}`);
+  await run('crm -w resource move shop node3; crm -w maintenance on; crm cluster stop node3');
+  await assert.rejects(run('crm cluster remove -y node3'), /shop would continue on node3/);
+  await run('crm cluster start node3; crm -w maintenance off; crm resource clear shop');
+  assert.doesNotMatch(await run('cibadmin --query'), /<procedure /);
+
+  await runSection(hosts, 'Stop everything');
+  assert.deepEqual(hosts.readFencedHosts(), []);
+  await run(
+    'crm configure delete --force power; crm configure primitive power stonith:fence_lab params pcmk_host_list="node1 node2"; crm cluster stop --all',
+  );
+  await runSection(hosts, 'Start with a dead host');
+  await waitUntil('shop runs', async () => (await new Cluster(hosts).findNodeOf('shop')) !== undefined);
+
+  await run('crm cluster start node3; crm node attribute node3 set rack 7');
+  await runSection(hosts, 'Rename a host');
+  await new Cluster(hosts, 3).waitUntilOnline();
+  assert.match(await run('crm_mon -1'), /3 nodes configured.*Online: \[ db3 node1 node2 \]/s);
+  assert.match(await run('crm node attribute db3 show rack'), /7/);
+});
 
 testOnHosts(
   'a service that needs a ticket outlasts the changes of sbd',

@@ -178,9 +178,16 @@ export async function checkSharedDisks(
 }
 
 /** Refuses a disk with a file system or a partition table; with `keepsHeader`, also one that `sbd` has initialized. */
-export function checkUnusedDisk(session: Session, host: ClusterHost, disk: string, { keepsHeader = false } = {}): Promise<boolean> {
+export function checkUnusedDisk(
+  session: Session,
+  host: ClusterHost,
+  disk: string,
+  { keepsHeader = false } = {},
+): Promise<boolean> {
   const test = `! blkid -p ${quoteForShell(disk)} | grep -Eq ' (PT)?TYPE='`;
-  const header = keepsHeader ? `\n${requireThat(`! sbd -d ${quoteForShell(disk)} dump >/dev/null 2>&1`, 'it has a header of sbd')}` : '';
+  const header = keepsHeader
+    ? `\n${requireThat(`! sbd -d ${quoteForShell(disk)} dump >/dev/null 2>&1`, 'it has a header of sbd')}`
+    : '';
   const script = requireThat(test, `it contains other data; "wipefs -a ${disk}" deletes them`);
   return runEverywhere(session, [host], script + header, `use ${disk}`);
 }

@@ -7,7 +7,6 @@ import { describeFailure } from '../../system/ssh/host-command.ts';
 import { type ClockOffset, findClockDifference, runWithClock } from '../hosts/clock-offset.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
 import type { Session } from '../shell/session.ts';
-import { readClusterState, waitForNodes } from './cluster-state.ts';
 import { FACTS_COMMAND, type HostFacts, parseFacts } from './host-facts.ts';
 import { type Facts, type HostState, isOnline, isStopped, listNames } from './observation.ts';
 
@@ -16,8 +15,6 @@ export interface CandidateHost extends ClusterHost {
   readonly facts: HostFacts;
   readonly clockOffset: ClockOffset;
 }
-
-const START_TIMEOUT_SECONDS = 60;
 
 /** Reads the facts of this host (`undefined`) and others. Prints the errors. */
 export async function inspectHosts(
@@ -100,19 +97,3 @@ export async function confirmReplacement(
 }
 
 const isLoopback = (address: string): boolean => /^127\.|^::1$|^localhost$/.test(address);
-
-/** Waits until all nodes are online. Explains what can be wrong if they are not. */
-export async function waitForCluster(session: Session, hosts: readonly ClusterHost[]): Promise<boolean> {
-  const names = hosts.map(({ name }) => name);
-  const missing = await waitForNodes(session.io.runCommand, names, { timeoutSeconds: START_TIMEOUT_SECONDS });
-  if (missing.length === 0) {
-    // A join waits only for two of the nodes.
-    const online = (await readClusterState(session.io.runCommand))?.onlineNodes ?? names;
-    session.writeLine(`The cluster runs. Online: ${online.join(', ')}`);
-    return true;
-  }
-  return session.error(
-    `not online after ${START_TIMEOUT_SECONDS} s: ${missing.join(', ')}. If "crm corosync status" shows disconnected links, ` +
-      'a firewall may block the UDP ports 5405 to 5412. Otherwise see "journalctl -u corosync -u pacemaker" on these nodes.',
-  );
-}

@@ -41,10 +41,11 @@ export interface Facts {
 }
 
 const SCRIPT = `# observe the host
-for unit in corosync pacemaker corosync-qdevice sbd; do
-  state=$(systemctl is-active $unit); [ -n "$state" ] || exit 1
-  echo "$state $unit"
-  ! ls /etc/systemd/system/*.*/$unit.service >/dev/null 2>&1 || echo "enabled $unit"
+units='corosync pacemaker corosync-qdevice sbd'
+set -- $(systemctl is-active $units); [ $# = 4 ] || exit 1
+for unit in $units; do
+  echo "$1 $unit"; shift
+  for link in /etc/systemd/system/*/$unit.service; do [ ! -L "$link" ] || echo "enabled $unit"; done
 done
 ! pidof dlm_controld >/dev/null || echo 'has dlm'
 ! grep -Eqs '<(primitive|bundle) ' /var/lib/pacemaker/cib/cib.xml || echo 'has resources'

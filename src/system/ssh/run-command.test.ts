@@ -1,5 +1,5 @@
-import { spawnSync } from 'node:child_process';
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { withTemporaryFolder } from '../temporary-folder.ts';
@@ -90,7 +90,10 @@ test('the file of the accounts can have comments, any end of lines, and names wi
   assert.equal(findUser('a@n1\r b@example.org@n1 # new', 'n1'), 'b@example.org');
 });
 
-for (const [signal, status] of [['HUP', 0], ['INT', 255]]) {
+for (const [signal, status] of [
+  ['HUP', 0],
+  ['INT', 255],
+]) {
   test(`after SIG${signal} for the job of a procedure, its step has the status ${status}`, () => {
     // The shell of the step is a child of the procedure, which leads the process group of the job.
     const script = `kill -${signal} -$PPID; ${status === 0 ? '' : 'exec sleep 60'}`;

@@ -1,21 +1,19 @@
-/** Each fault at each step of each command of the set-up, from each awkward state. Without `FULL_SWEEP=1`, a sample of the faults. */
-import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { listProcedures } from '../../core/cib/procedure-records.ts';
-import { formatDocument } from '../../core/corosync/document.ts';
-import { parseXml } from '../../core/xml/parse.ts';
-import { ModelCluster, SBD_FILE } from '../../testing/model-cluster.ts';
-import { formatCib } from '../../testing/model-outputs.ts';
-import { createModelShell, isRead, takeFingerprint } from '../../testing/model-shell.ts';
-import type { Inspection } from '../../testing/procedure-judge.ts';
-import { type Injector, type SweptHosts, sweepProcedure } from '../../testing/procedure-sweep.ts';
-import { COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
+/** The commands of the set-up, the awkward states from which they run, and the inspection of the hosts afterwards. */
+import { listProcedures } from '../../src/core/cib/procedure-records.ts';
+import { formatDocument } from '../../src/core/corosync/document.ts';
+import { parseXml } from '../../src/core/xml/parse.ts';
+import { COROSYNC_CONF } from '../../src/crmsh/hosts/cluster-hosts.ts';
+import { ModelCluster, SBD_FILE } from '../../src/testing/model-cluster.ts';
+import { formatCib } from '../../src/testing/model-outputs.ts';
+import { createModelShell, isRead, takeFingerprint } from '../../src/testing/model-shell.ts';
+import type { Inspection } from '../../src/testing/procedure-judge.ts';
+import { type Injector, type SweptHosts, sweepProcedure } from '../../src/testing/procedure-sweep.ts';
 
 const WATCHDOG = { sbd: 'SBD_WATCHDOG_TIMEOUT=40\n' };
 const DISKS = { sbd: 'SBD_DEVICE="/dev/a;/dev/b"\n' };
 
 /** `shop` runs on the last node. */
-const STATES: Record<string, { options?: object; prepare?: (cluster: ModelCluster) => unknown }> = {
+export const STATES: Record<string, { options?: object; prepare?: (cluster: ModelCluster) => unknown }> = {
   healthy: {},
   'a host off': { prepare: cluster => cluster.powerOff('node3') },
   'an unfenced host': { prepare: cluster => Object.assign(cluster, { canFence: false }).powerOff('node3') },
@@ -85,7 +83,7 @@ function useTicket({ cib, status }: ModelCluster): void {
   status.hasTicket = true;
 }
 
-const SCENARIOS: readonly Scenario[] = [
+export const SCENARIOS: readonly Scenario[] = [
   { line: 'cluster init -y -N node2,node3', count: 0, isReached: isNew, isUnmarked: true },
   { line: 'cluster init -y --force -N node2,node3', isReached: isNew, may: 'erase', isUnmarked: true },
   {
@@ -344,26 +342,7 @@ class Trial implements SweptHosts {
   }
 }
 
-const STRIDE = process.env.FULL_SWEEP ? 1 : 97;
-
-for (const scenario of SCENARIOS) {
-  test(`crm ${scenario.line} keeps the rules after each fault`, async context => {
-    const violations: string[] = [];
-    let trials = 0;
-    for (const [i, [name, state]] of Object.entries(STATES).entries()) {
-      const sweep = await sweepProcedure(
-        injector => new Trial(scenario, state, injector),
-        (_, position) => (position + 31 * i) % STRIDE === 0,
-      );
-      if (name === 'healthy') assert.equal(sweep.result.status, 0, sweep.result.errors);
-      violations.push(...sweep.violations.map(text => `${name}: ${text}`));
-      trials += sweep.trials;
-    }
-    context?.diagnostic?.(`${trials} trials`);
-    const examples = new Map(violations.toReversed().map(text => [/: (.*?) \(/s.exec(text)[1], text]));
-    assert.ok(
-      violations.length === 0,
-      `${violations.length} violations, such as:\n${[...examples.values()].join('\n')}`,
-    );
-  });
+export function sweep(line: string, state: string, select: Parameters<typeof sweepProcedure>[1]) {
+  const scenario = SCENARIOS.find(candidate => candidate.line === line);
+  return sweepProcedure(injector => new Trial(scenario, STATES[state], injector), select);
 }
