@@ -1,6 +1,9 @@
 /** `crm corosync link`: shows the networks between the nodes, and changes them on all nodes. */
+
 import { isIP } from 'node:net';
+import type { RunContext } from '../../client/procedure-runner.ts';
 import { lookUp } from '../../core/base/table.ts';
+import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findSections, findValue, formatDocument, type Section } from '../../core/corosync/document.ts';
 import {
@@ -11,12 +14,14 @@ import {
   readLinkOptions,
   removeLink,
 } from '../../core/corosync/links.ts';
+import { hasQuorumDevice } from '../../core/corosync/quorum-device.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
 import { checkCorosyncConfiguration } from '../hosts/check-corosync.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
 import { reportFailures, runOnHosts } from '../hosts/run-on-hosts.ts';
 import { withConfigurationLock } from '../setup/configuration-lock.ts';
 import { normalizeAddress } from '../setup/links.ts';
+import type { Facts } from '../setup/observation.ts';
 import { applyChange, revertChange } from '../setup/reconfigure.ts';
 import { runSetup, surveyHosts } from '../setup/steps.ts';
 import type { Command } from '../shell/command.ts';
@@ -58,6 +63,7 @@ type Outcome =
   | { readonly document: Section; readonly result: string; readonly needsRestart?: boolean }
   | string;
 
+const COMMAND = 'crm corosync link';
 const CHANGES = { add: planAddition, update: planUpdate, remove: planRemoval };
 
 const USAGE =
@@ -121,7 +127,8 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
     const cluster = first && (await inspectCluster(session));
     if (first === undefined || cluster === undefined) return false;
     const outcome = plan(cluster);
-    if (typeof outcome === 'string') return session.error(outcome);
+    if (typeof outcome === 'string')
+      return (await finishKilledChange(session, context, first, cluster.document)) && session.error(outcome);
     const { document, result, needsRestart = false } = outcome;
     const { hosts } = cluster;
     const isRunning = hosts.some(({ connections }) => connections.size > 0);
@@ -130,7 +137,7 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
     if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(document)))) return false;
     const change = { hosts: first.hosts, document, needsRestart };
     const last = await runSetup(session, context, {
-      command: 'crm corosync link',
+      command: COMMAND,
       first,
       decide: now => applyChange(now, change),
       giveBack: now => revertChange(now, change),
@@ -143,6 +150,32 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
       );
     return true;
   });
+}
+
+/** A command that was killed before its reload has left its mark, and a file with other links than the running Corosync. */
+async function finishKilledChange(
+  session: Session,
+  context: RunContext,
+  first: Facts,
+  document: Section,
+): Promise<boolean> {
+  const { status, hosts } = first;
+  const count = readNodes(document).length * listLinks(document).length + Number(hasQuorumDevice(document));
+  const isMarked =
+    status && listProcedures(status.cib, status.now).some(({ command }) => command === COMMAND);
+  if (
+    !isMarked ||
+    hosts.every(({ votes, loadedAddresses }) => votes === undefined || loadedAddresses.length === count)
+  )
+    return true;
+  session.info('finishing the interrupted change of a link');
+  return (
+    (await runSetup(session, context, {
+      command: COMMAND,
+      first,
+      decide: now => applyChange(now, { hosts, document }),
+    })) !== undefined
+  );
 }
 
 const INSPECT_SCRIPT =

@@ -116,12 +116,14 @@ function decideStop(now: Situation, goal: Goal): Next {
 }
 
 /** The first nodes of a cluster have started even though they have no quorum yet. */
-function decideStart(now: Situation, { all, selected }: Goal): Next {
+function decideStart(now: Situation, goal: Goal): Next {
+  const { all, selected, first, verb } = goal;
   const hosts = selectStates(now, selected);
+  const rejoins = verb === 'restart' && hasQuorum(first) && findDanger(first, goal) === undefined;
   const broken = listUnvoted(hosts).filter(host => !isActive(host, 'corosync-qdevice'));
   return (
     startNodes(now, hosts) ??
-    (hasQuorum(now) || hosts.length === all.length ? awaitOnline(now, hosts) : undefined) ??
+    (hasQuorum(now) || rejoins || hosts.length === all.length ? awaitOnline(now, hosts) : undefined) ??
     (!hasQuorum(now) && 2 * hosts.length > all.length
       ? waitAtMost(now, 'the quorum', QUORUM_MS)
       : undefined) ??

@@ -370,3 +370,12 @@ test('the lock of a killed join expires, and a failed join releases its lock', (
     assert.match(errors, /^ERROR: node2 has no interface or address eth7/);
     assert.equal(readFileSync(path, 'utf8'), '');
   }));
+
+test('a restart fails if the node does not find its cluster again', async () => {
+  const cluster = new ModelCluster(3);
+  const wrap = next => command => {
+    cluster.host('node1').isBlocked ||= command.script.includes('systemctl start');
+    return next(command);
+  };
+  assert.match(await fail(cluster, 'cluster restart', { wrap }), /not online after 180 s: node1/);
+});
