@@ -67,8 +67,9 @@ const RESTART = [
 ];
 
 test('the cluster relies on watchdogs only after all nodes have restarted with sbd', async () => {
-  const { crm, listChanges, readVariables } = createBench();
+  const { crm, listChanges, readVariables, takeOutput } = createBench();
   assert.ok(await crm('cluster init sbd -S', { force: false }));
+  assert.equal(takeOutput(), 'sbd fences with the watchdogs. The watchdog timeout is 15 s.\n');
   assert.deepEqual(listChanges(), [
     'maintenance-mode true',
     ...RESTART,

@@ -2,7 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
+import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
+import { createTestSession } from '../../testing/test-session.ts';
 import { Shell } from '../shell/shell.ts';
+import { connectRemotes } from './takeover-status.ts';
 
 /**
  * A cluster with one service. `actions`: the actions that the cluster would start at the end of maintenance. `edit`
@@ -93,6 +96,11 @@ for (const [before, after, message] of [
   ['<resources>', `$&${DUMMY}`, /the scheduler would start db/],
   ['<resources>', '$&<unknown/>', /the CIB cannot be used: \S/],
   ['<resources>', `$&${CLONE}`, /dbs has clone-node-max above 1/],
+  [
+    /<resources>(.*)<status>/s,
+    `<resources><primitive id="far" class="ocf" provider="pacemaker" type="remote"/>$1<status>`,
+    /the state of far is unknown/,
+  ],
   ['Remv pacemaker', 'Remv sbd', /would remove sbd/],
   ['Remv pacemaker', 'Remv booth-pacemaker', /would remove booth-pacemaker/],
   ['package manager: apt-get', 'unknown', /cannot read the trial run/],
@@ -147,5 +155,29 @@ test('a damaged record, or one with other services, does not end the maintenance
     assert.ok(!(await adopt('-y', 'pacemaker-ts')));
     assert.match(takeErrors(), message);
     assert.ok(cluster.isInMaintenance);
+  }
+});
+
+test('a record is ignored if an administrator has ended the maintenance since', async () => {
+  const { adopt, cluster, takeErrors } = createBench();
+  cluster.files.set(RECORD, '{"active":["db is Started on node1"],"attributes":[]}');
+  assert.ok(await adopt('-y', 'pacemaker-ts'), takeErrors());
+});
+
+test('the maintenance mode ends for the connection of a remote node only if nothing else would happen', async () => {
+  const move = '<rsc_action action="move" resource="shop" source="node2" dest="node1"/>';
+  for (const actions of ['', move]) {
+    const hosts = new SimulatedHosts(
+      'node1',
+      () =>
+        `<r><nodes><node name="far" type="remote" online="true"/></nodes><actions>${actions}</actions></r>`,
+    );
+    const isConnected = await connectRemotes(createTestSession(hosts.runCommand).session, {
+      remoteNodes: ['far'],
+      attributes: [],
+    });
+    const hasEnded = hosts.commands.some(command => /^node1: crm_attribute.*--update false/.test(command));
+    assert.equal(isConnected, actions === '');
+    assert.equal(hasEnded, actions === '');
   }
 });

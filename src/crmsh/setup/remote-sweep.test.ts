@@ -32,7 +32,13 @@ const REPLIES = {
   unknown: { ok: false, refusal: 'timeout', message: 'Timer expired' },
 };
 
-function createHosts(line: string, state: string, injector: Injector, facts = 'unit loaded') {
+function createHosts(
+  line: string,
+  state: string,
+  injector: Injector,
+  facts = 'unit loaded',
+  answer = () => '',
+) {
   let cib = STATES[state](START);
   let elapsed = 0;
   const read = () => readClusterStatus({ cib, now });
@@ -62,8 +68,13 @@ function createHosts(line: string, state: string, injector: Injector, facts = 'u
       ? perform(message)
       : injector.pass(step, () => perform(message), REPLIES);
   };
-  const hosts = new SimulatedHosts('node1', (_, { script }) => (script.includes('LoadState') ? facts : ''));
-  hosts.files.set(`node1:${COROSYNC_CONF}`, 'nodelist {\nnode {\nname: node1\n}\n}\n');
+  const hosts = new SimulatedHosts('node1', (host, { script }) =>
+    script.includes('LoadState') ? facts : answer(host, script),
+  );
+  hosts.files.set(
+    `node1:${COROSYNC_CONF}`,
+    'nodelist {\nnode {\nname: node1\n}\nnode {\nname: node2\n}\n}\n',
+  );
   const { session, takeOutput, takeErrors } = createTestSession(
     injector.wrapCommands(hosts.runCommand, ({ host, script }) => ({
       label: `${host}: ${script.slice(-40)}`,
@@ -119,6 +130,8 @@ for (const line of ['node add-remote alice@near', 'node remove-remote -y far']) 
         select,
       );
       assert.equal(result.status, Number(state === 'maintenance'), result.errors);
+      if (result.status === 0)
+        assert.match(result.output, /^(?:near is online as a remote node|far is no longer part)/);
       assert.deepEqual(violations, []);
     }
   });
@@ -134,4 +147,15 @@ test('add-remote refuses a member, a host without the daemon, and a node under a
     assert.match((await hosts.run()).errors, message);
     assert.equal(hosts.inspect().fingerprint, formatText(START));
   }
+});
+
+test('add-remote names the side with certificates, and the members that do not reach the port', async () => {
+  const run = async answer =>
+    (await createHosts('node add-remote near', 'healthy', new Injector(), undefined, answer).run()).errors;
+  assert.match(await run(host => (host === 'near' ? 'certificate:' : '')), /now only near does/);
+  const closed = { status: 1, output: '', errors: '' };
+  assert.match(
+    await run((host, script) => (host === 'node2' && script.includes('/dev/tcp') ? closed : '')),
+    /node2 cannot reach port 3121/,
+  );
 });

@@ -81,6 +81,13 @@ const REFUSALS = [
     /append this line to ~bob\/.ssh/,
     answer(/^bob@/, { status: 255, errors: 'Permission denied' }),
   ],
+  [
+    'cluster init',
+    /^INFO.*\nERROR: node1: cannot start the cluster.*\nERROR: correct the problem/,
+    { count: 0, ...answer(/: read -r conf/) },
+  ],
+  [DEVICE, /node3 does not answer: No route to host; nothing was changed/, { state: [powerOff] }],
+  ['cluster adopt ./missing.deb', /cannot read .\/missing.deb/],
   ['cluster init -U', /multicast.*use knet/],
   ['cluster init csync2', /no stage "csync2"/],
   ['cluster init --name=', /--name= has an empty value/],
@@ -378,4 +385,22 @@ test('a restart fails if the node does not find its cluster again', async () => 
     return next(command);
   };
   assert.match(await fail(cluster, 'cluster restart', { wrap }), /not online after 180 s: node1/);
+});
+
+test('after a failed restart, the nodes run again, and the last lines wait for them', async () => {
+  const cluster = new ModelCluster(3);
+  const wrap = next => command => {
+    if (command.script !== 'systemctl stop corosync') return next(command);
+    cluster.host(command.host).isBlocked = true;
+    return { status: 1, output: '', errors: 'busy' };
+  };
+  const onWait = () => cluster.hosts.map(host => Object.assign(host, { isBlocked: false }));
+  // The nodes answer before they have found each other.
+  const lone = { status: 0, output: '<cib><configuration/><status/></cib>', errors: '' };
+  const answerAlone = next =>
+    wrap(command =>
+      command.script === 'cibadmin --query' && cluster.members.length === 0 ? lone : next(command),
+    );
+  assert.doesNotMatch(await fail(cluster, 'cluster restart --all', { wrap: answerAlone, onWait }), /shop/);
+  assert.deepEqual(cluster.shopHosts, ['node3']);
 });
