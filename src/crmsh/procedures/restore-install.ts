@@ -169,7 +169,7 @@ async function prepareSbd(session: Session, { backup, hosts, newDisks }: Install
     // The disk may have got a header or a file system since the plan.
     if ((await readDiskHeader(session, first, disk.path)) !== undefined) continue;
     if (
-      !(await checkUnusedDisk(session, first, disk.path)) ||
+      !(await checkUnusedDisk(session, first, disk.path, { keepsHeader: true })) ||
       !(await createDisk(session, first, disk.path, disk))
     )
       return false;
