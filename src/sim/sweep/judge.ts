@@ -6,7 +6,7 @@
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there.
- * 4. A guest shares the fate of its machine or container.
+ * 4. A guest shares the fate of its machine or container, and a container that of its address.
  */
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';
@@ -14,6 +14,7 @@ import type { ExecutorRequest, ExecutorResult } from '../../core/messages/execut
 import type { NodeName } from '../../core/model/names.ts';
 import { isFailedResult } from '../checkers/operations.ts';
 import { readCibOfDc } from '../remote/faults.ts';
+import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
@@ -73,13 +74,12 @@ export class Judge extends Checker {
 
   /** The member will not record the results of its present actions, also on remote nodes. */
   loseResults(member: string): void {
-    const { cib, servedNodes } = this.#world.findNode(member)?.supervisor?.process.state.controller ?? {};
-    const disabled = readRemoteStates(cib ?? readCibOfDc(this.#world)).get(this.#disconnects ?? '');
+    const state = this.#world.findNode(member)?.supervisor?.process.state.controller;
+    const disabled = readRemoteStates(state?.cib ?? readCibOfDc(this.#world)).get(this.#disconnects ?? '');
     if (disabled?.holder === member) this.#damagedHosts.add(disabled.name);
-    // For the next holder, an action has begun with its pending record.
-    for (const { order, record } of [...(servedNodes?.values() ?? [])].flatMap(
-      ({ local }) => local.waitingOrders,
-    ))
+    // For all other nodes, an action has begun with its pending record.
+    const nodes = state === undefined ? [] : [state, ...state.servedNodes.values()];
+    for (const { order, record } of nodes.flatMap(({ local }) => local.waitingOrders))
       if (record !== undefined) this.#stoppable.add(this.#world.serviceOf(order.resource.id));
     for (const { service, executor, endedAt = this.#world.now } of this.#actions.values())
       if (executor === member && this.#world.now - endedAt < RECORDING_MS) this.#stoppable.add(service);
@@ -141,6 +141,13 @@ export class Judge extends Checker {
   }
 
   #mayStop(service: string): boolean {
+    const replica = this.#world.remoteHosts
+      .map(({ launcher = '', address }) => [launcher, `${GUEST_BUNDLE.id}-ip-${address}`])
+      .find(parts => parts.includes(service));
+    return (replica ?? [service]).some(part => this.#hasCause(part));
+  }
+
+  #hasCause(service: string): boolean {
     if (this.#stoppable.has(service)) return true;
     return [...(this.#hosts.get(service) ?? [])].some(([host, arrival]) => {
       const launcher = this.#world.findRemoteHost(host)?.launcher;

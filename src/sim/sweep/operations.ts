@@ -38,7 +38,7 @@ const withGuest = (meta = ''): Layout => ({
 const BUNDLE: Layout = {
   remote: 'cell-0',
   configuration: `${promotable('store')}bundle cell podman image=service replicas=2 promoted-max=1 \
-network ip-range-start=198.51.100.1 primitive store\n${locate('cell', 'n2')}`,
+network ip-range-start=198.51.100.1 primitive store\nlocation at-cell cell 1: n2\n`,
 };
 
 const move =

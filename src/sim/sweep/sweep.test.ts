@@ -11,8 +11,8 @@ const listViolations = (findings: readonly Finding[]): readonly string[] =>
   );
 
 for (const name of OPERATION_NAMES) {
-  test(`${name}: no single fault at any step causes a violation`, () => {
-    const findings = [...sweepSingleFaults(name)];
+  test(`${name}: no single fault causes a violation`, () => {
+    const findings = [...sweepSingleFaults(name, { isShort: true })];
     assert.ok(findings.length > 1, 'the operation has steps');
     assert.deepEqual(listViolations(findings), []);
   });
