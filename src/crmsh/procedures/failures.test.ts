@@ -241,7 +241,7 @@ test(
   withBackup(async (site, line) => {
     const { cluster } = site;
     cluster.configure(`primitive disk ocf:pacemaker:Dummy; primitive shop ocf:pacemaker:Dummy meta target-role=Started
-    order shop-after-disk Mandatory: disk shop; primitive base ocf:pacemaker:Dummy; order web-after-base Mandatory: base web`);
+    order shop-after-disk Mandatory: disk shop`);
     cluster.durations.set('shop stop', 5);
     cluster.runs.length = 0;
     cluster.observers.add(() => assert.ok(cluster.locate('disk').length >= cluster.locate('shop').length));

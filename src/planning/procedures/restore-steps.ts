@@ -1,5 +1,3 @@
-/** The next step of a restore in a cluster that runs: the secrets, the configuration, and the wait for the services. */
-import { listObjects } from '../../core/crm-language/objects.ts';
 import { PROMOTION_SCORE_PREFIX } from '../../core/scheduler/model/node.ts';
 import { type Schedule, type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
@@ -13,13 +11,13 @@ import {
 } from '../../core/xml/element.ts';
 import { createWrite } from '../change.ts';
 import { formatNames } from '../names.ts';
-import { createPlan } from '../plan.ts';
+import { createPlan, listStopsBefore } from '../plan.ts';
 import { decideAftermath, type Write, writeChange } from './aftermath.ts';
 import { type Census, listOutages } from './census.ts';
-import { listLosses, listServices, type Service } from './copies.ts';
+import { listServices, type Service } from './copies.ts';
 import { act, type Decision, done, type Past, stop, waitFor } from './decision.ts';
 import { RESTORE_PREFIX } from './holds.ts';
-import { describeActivity, findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import { describeActivity, findTrouble, listFailureKeys } from './outlook.ts';
 import { hasResources, type Restored, restoreConfiguration } from './restore.ts';
 
 export interface RestoreGoal {
@@ -77,41 +75,25 @@ export function decideRestore(input: ScheduleInput, goal: RestoreGoal, past: Pas
       kind: 'write',
       request: { kind: 'cib', operation: 'modify', input: element('cib', { 'validate-with': schema }) },
     });
-  const request = createWrite(input.cib, restoreConfiguration(input.cib, saved).cib);
+  const { cib } = restoreConfiguration(input.cib, saved);
+  const request = createWrite(input.cib, cib);
   const restore = act({ kind: 'restore', request } as const, 'restore the configuration');
-  const newer = listNewerResources(input, present, saved);
+  const newer = listStopsBefore(input, cib);
   if (actions.some(({ kind }) => kind === 'stop-newer')) {
     const activity = describeActivity(present);
     return activity === undefined || newer.length === 0 ? restore : waitFor(activity);
   }
   // A deleted resource has no constraints, so the cluster would unmount a file system under its database.
   const stops = createWrite(input.cib, requestStops(input.cib, newer));
-  return newer.length > 1
+  return newer.length > 0
     ? act({ kind: 'stop-newer', request: stops }, `stop ${formatNames(newer)}`)
     : restore;
-}
-
-/** The running primitives that the backup lacks, if no service of the backup would stop with them. */
-function listNewerResources(
-  input: ScheduleInput,
-  { status }: Schedule,
-  saved: XmlElement,
-): readonly string[] {
-  const kept = new Set(listObjects(saved).map(({ id }) => id));
-  const running = listServices(status).flatMap(({ copies }) => copies.map(({ resource }) => resource));
-  const newer = [...new Set(running)].filter(id => !kept.has(id));
-  const { services } = lookAhead(input, input.cib);
-  const isHarmless = (ids: readonly string[]): boolean =>
-    listLosses(services, lookAhead(input, requestStops(input.cib, ids)).services).every(
-      ({ resource }) => !kept.has(resource),
-    );
-  return isHarmless(newer) ? newer : newer.filter(id => isHarmless([id]));
 }
 
 /** Replaces the earlier requests. Each is a set of its own, so the settings of the administrator stay. */
 function requestStops(xml: XmlElement, ids: readonly string[]): XmlElement {
   if (xml.name === 'status') return xml;
-  if (xml.name !== 'primitive')
+  if (xml.name !== 'primitive' && xml.name !== 'bundle')
     return withChildren(
       xml,
       xml.children.map(part => requestStops(part, ids)),
@@ -120,8 +102,10 @@ function requestStops(xml: XmlElement, ids: readonly string[]): XmlElement {
   const request = element('meta_attributes', { id, score: 'INFINITY' }, [
     element('nvpair', { id: `${id}.role`, name: 'target-role', value: 'Stopped' }),
   ]);
-  const others = xml.children.filter(part => idOf(part) !== id);
-  return withChildren(xml, ids.includes(idOf(xml) ?? '') ? [...others, request] : others);
+  const others = xml.children.filter(part => idOf(part) !== id).map(part => requestStops(part, ids));
+  // The primitive of a bundle is its last part.
+  const place = others.at(-1)?.name === 'primitive' ? -1 : others.length;
+  return withChildren(xml, ids.includes(idOf(xml) ?? '') ? others.toSpliced(place, 0, request) : others);
 }
 
 function awaitServices(present: Schedule, goal: RestoreGoal, { waitedMs }: Past<RestoreAction>): Next {
