@@ -30,6 +30,8 @@ const LONG_FILES = [
   'test/end-to-end/upgrade.test.ts',
   'test/fuzz/fuzz.test.ts',
   'test/models/service.test.ts',
+  'test/procedures/rules.test.ts',
+  'test/procedures/sweep.test.ts',
   'test/procedures/setup-rules.test.ts',
   'test/procedures/setup-sweep.test.ts',
   'test/twin/drawn.test.ts',

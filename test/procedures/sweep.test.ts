@@ -1,0 +1,30 @@
+/** Each fault at each step of each procedure, from each state. Without `FULL_SWEEP=1`, a fixed share of these runs. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { crc32 } from 'node:zlib';
+import { PROCEDURES, STATES, sweep } from './scenarios.ts';
+
+/** The exit status without a fault, where it is not 0. A procedure that refused everything would break no rule. */
+const STATUS: Readonly<Record<string, Readonly<Record<number, RegExp>>>> = {
+  'one of three hosts off': { 1: /drain|roll|fencing|cut|new hosts/ },
+  'no ssh': { 1: /roll|service|cut|new hosts/, 2: /^restore$/ },
+  maintenance: { 1: /switchover|drain|roll|drill/, 2: /new hosts/ },
+  'a quorum device, and no start at boot': { 2: /fencing|cut/ },
+  'a dead quorum device': { 1: /drain|roll|fencing|cut/ },
+  'a failed replica': { 1: /primary|drain|roll|fencing|cut/ },
+  'a bad patch': { 2: /^switchover$|drain|roll|drill/ },
+  'a host that fails after a crash': { 2: /roll|fencing|cut/ },
+};
+
+for (const procedure of Object.keys(PROCEDURES))
+  for (const state of Object.keys(STATES))
+    test(`${procedure}, from ${state}`, async context => {
+      const spacing = state === 'a healthy pair' ? 4 : 40;
+      const select = (name: string) => process.env.FULL_SWEEP === '1' || crc32(state + name) % spacing === 0;
+      const { result, trials, violations } = await sweep(procedure, state, select);
+      context.diagnostic(`${trials} runs`);
+      assert.deepEqual(violations, []);
+      const [status = 0] =
+        Object.entries(STATUS[state] ?? {}).find(([, names]) => names.test(procedure)) ?? [];
+      assert.equal(result.status, Number(status), result.errors);
+    });
