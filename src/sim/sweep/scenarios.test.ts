@@ -124,6 +124,14 @@ for (const fault of ['attribute', 'standby:n2', 'power:n2'] as const) {
   });
 }
 
+test('a machine that has arrived on a remote node continues if the holder has no executor for its migrate_from', () => {
+  play(
+    OPERATIONS['migrate-to-remote'],
+    [['end migrate_to vm n3', 'executor:n2']],
+    ['end start r1 n2', 'end migrate_from vm r1'],
+  );
+});
+
 test('a move that is taken back during the migration completes it, and migrates back', () => {
   play(
     OPERATIONS.migrate,

@@ -2,9 +2,9 @@
 import type { ResourceOrder } from '../../../messages/controller.ts';
 import type { NodeName } from '../../../model/names.ts';
 import { addHistoryRequest } from '../node/history-requests.ts';
-import { acceptOrder } from '../node/waiting-orders.ts';
+import { acceptOrder, createWaitingOrder } from '../node/waiting-orders.ts';
 import type { HistoryRequest } from '../state.ts';
-import { acknowledgeOrder, send, type Turn } from '../turn.ts';
+import { acknowledgeOrder, send, type Turn, updateLocal } from '../turn.ts';
 import { findServingPeer } from './conditions.ts';
 import { onServedNode } from './served-node.ts';
 
@@ -32,5 +32,14 @@ export function routeHistoryRequest(turn: Turn, request: HistoryRequest): void {
 export function routeOrder(turn: Turn, order: ResourceOrder): void {
   const { name } = order.node;
   if (name === turn.env.node.name) acceptOrder(turn, order);
-  else onServedNode(turn, name, inner => acceptOrder(inner, order));
+  else if (turn.state.local.executor === 'ready')
+    onServedNode(turn, name, inner => acceptOrder(inner, order));
+  else onServedNode(turn, name, inner => postponeOrder(inner, order));
+}
+
+/** Without an executor the action cannot begin, but the next holder would take its pending record for an interruption. */
+function postponeOrder(turn: Turn, order: ResourceOrder): void {
+  updateLocal(turn, {
+    waitingOrders: [...turn.state.local.waitingOrders, createWaitingOrder(order, turn.env.now)],
+  });
 }
