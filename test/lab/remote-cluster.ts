@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Cluster, formatCorosyncConfiguration } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
-import { buildPresentPackage, testOnHosts } from './lab-test.ts';
+import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
+import { buildReleasedPackage } from './releases.ts';
 import {
   type DaemonKind,
   describeDaemon,
@@ -21,6 +22,8 @@ interface Layout {
   /** The first hosts are the members, the others get the daemon. */
   readonly members: number;
   readonly remotes: number;
+  /** Of the members. Default: this tree. */
+  readonly release?: '0.3.0';
   readonly obstacle?: string | undefined;
 }
 
@@ -57,9 +60,11 @@ export class RemoteCluster extends Cluster {
   }
 
   /** The members are online and have fencing. The remote hosts are not configured yet. */
-  static async start(hosts: Hosts, { kind, members: count }: Layout): Promise<RemoteCluster> {
+  static async start(hosts: Hosts, { kind, members: count, release }: Layout): Promise<RemoteCluster> {
     const members = hosts.names.slice(0, count);
-    const packageFile = buildPresentPackage(hosts);
+    const packageFile = release
+      ? sharePackage(hosts, buildReleasedPackage(release))
+      : buildPresentPackage(hosts);
     await installKey(hosts);
     // The hosts have little processor time while they install packages and start containers.
     const configuration = formatCorosyncConfiguration(members).replace('token: 1000', 'token: 3000');

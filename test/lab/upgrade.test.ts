@@ -4,6 +4,7 @@ import { Cluster } from './cluster.ts';
 import { type Hosts, waitUntil } from './hosts.ts';
 import { buildPresentPackage, sharePackage, testOnHosts } from './lab-test.ts';
 import { buildReleasedPackage } from './releases.ts';
+import { testWithRemotes } from './remote-cluster.ts';
 import { ScriptedServices } from './scripted-services.ts';
 import { createWebService, startWebClient } from './web-service.ts';
 
@@ -170,5 +171,35 @@ testOnHosts(
     assert.match(await hosts.execute('node1', 'dpkg -l pacemaker-ts'), /^ii +pacemaker-ts +0\.1\.0 /m);
     await cluster.waitUntilOnline();
     await hosts.executeOnAll(`systemctl stop pacemaker && dpkg -i ${newPackage}`);
+  },
+);
+
+testWithRemotes(
+  'the service of a remote node continues through the upgrades of its holders, and handovers between the releases',
+  { kind: 'ours', members: 2, remotes: 1, release: '0.3.0' },
+  async cluster => {
+    const { hosts, services } = cluster;
+    const packageFile = buildPresentPackage(hosts);
+    const handOver = async (holder: string): Promise<void> => {
+      await cluster.run(`crm resource move node3 ${holder}`);
+      await cluster.settle();
+      assert.equal(await cluster.findNodeOf('node3'), holder);
+    };
+    await cluster.configure(`primitive node3 ocf:pacemaker:remote op monitor interval=10s
+location holder node3 100: node1
+${cluster.formatService('db', 'node3')}`);
+    await services.waitUntilActive('db', { on: 'node3' });
+    await cluster.settle();
+    const events = cluster.watch();
+    await upgradeHost(hosts, 'node1', packageFile);
+    for (const holder of ['node2', 'node1', 'node2']) await handOver(holder);
+    await upgradeHost(hosts, 'node2', packageFile);
+    await handOver('node1');
+    assert.deepEqual(events().fenced, []);
+    assert.deepEqual(
+      events().operations.filter(operation => / (start|stop) /.test(operation)),
+      [],
+    );
+    assert.deepEqual(await cluster.readFailures(), []);
   },
 );

@@ -1,0 +1,155 @@
+/** The guide, with libvirt, an emulated guest and the stock agent. */
+import assert from 'node:assert/strict';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readParts } from './manual.ts';
+import { type RemoteCluster, testWithRemotes } from './remote-cluster.ts';
+
+const MIGRATIONS = 20;
+/** node3 is the remote node. The route has both directions between any two hosts. */
+const ROUTE = ['node2', 'node3', 'node1', 'node3', 'node2', 'node1'];
+const NEEDED_FILES = ['/usr/sbin/libvirtd', '/usr/bin/virsh', '/usr/bin/qemu-system-x86_64'];
+
+/** The whole guest. It stores the time of its boot at 0x604, and counts the interrupts of the timer at 0x600. */
+const BOOT_SECTOR = [
+  '31c08ed8', // xor ax, ax; mov ds, ax
+  '66a16c0466a30406', // mov eax, [0x46c]; mov [0x604], eax
+  'fbf466ff060006ebf7', // again: sti; hlt; inc dword [0x600]; jmp again
+].join('');
+
+const formatDomain = (disk: string): string => `<domain type="qemu">
+  <name>vm1</name>
+  <uuid>5d3f0b0e-6c1a-4c58-9f51-0d6a7c1e2b34</uuid>
+  <memory unit="MiB">16</memory>
+  <os><type arch="x86_64" machine="pc">hvm</type></os>
+  <devices>
+    <disk type="file"><source file="${disk}"/><target dev="vda" bus="virtio"/><readonly/></disk>
+    <controller type="usb" model="none"/><memballoon model="none"/>
+  </devices>
+</domain>
+`;
+
+/** The hosts share one kernel and its control groups. */
+const QEMU_SETTINGS = `user = "root"
+group = "root"
+security_driver = "none"
+dynamic_ownership = 0
+remember_owner = 0
+max_core = 0
+namespaces = []
+cgroup_controllers = []
+`;
+
+/** libvirt runs this on the target. A migration waits there until the test deletes the file. */
+const formatHook = (file: string): string => `#!/bin/sh
+cat >/dev/null
+[ "$2" = migrate ] || exit 0
+touch ${file}
+while [ -e ${file} ]; do sleep 0.2; done
+`;
+
+const findHoldFile = ({ hosts }: RemoteCluster): string => join(hosts.sharedFolder, 'migrating');
+
+async function followGuide(cluster: RemoteCluster): Promise<void> {
+  const { hosts } = cluster;
+  const disk = join(hosts.sharedFolder, 'vm1.img');
+  writeFileSync(disk, Buffer.from(`${BOOT_SECTOR.padEnd(1020, '0')}55aa`.padEnd(2 ** 21, '0'), 'hex'));
+  await hosts.allowSsh();
+  await hosts.writeFile('/root/.ssh/config', 'StrictHostKeyChecking accept-new\n');
+  await hosts.writeFile('/etc/pacemaker/vm1.xml', formatDomain(disk));
+  await hosts.writeFile('/etc/libvirt/qemu.conf', QEMU_SETTINGS);
+  await hosts.writeFile('/etc/libvirt/hooks/qemu', formatHook(findHoldFile(cluster)));
+  await hosts.executeOnAll(`chmod +x /etc/libvirt/hooks/qemu
+    echo "host_uuid = \\"$(cat /proc/sys/kernel/random/uuid)\\"" >>/etc/libvirt/libvirtd.conf`);
+  await cluster.configure(
+    'primitive node3 ocf:pacemaker:remote params reconnect_interval=20s op monitor interval=10s',
+  );
+  await cluster.waitForNodes('node3');
+  for (const part of readParts('operating/virtual-machines.md', hosts.names)) {
+    // This guest ignores a request to shut down. With --p2p, libvirtd runs the migration in the place of the agent.
+    const script = part.commands.join(' && ').replace(' params ', '$&force_stop=true migrate_options=--p2p ');
+    await Promise.all(part.hosts.map(host => hosts.execute(host, `${script} && virsh capabilities`)));
+  }
+}
+
+/** Waits until the cluster is at rest, and requires one copy in the place that the status shows. */
+async function readGuest(cluster: RemoteCluster) {
+  const { hosts } = cluster;
+  await cluster.settle();
+  const host = (await cluster.findNodeOf('vm1')) ?? assert.fail('vm1 is not started');
+  const runs = await Promise.all(hosts.names.map(name => hosts.succeeds(name, "pgrep -f 'guest=[v]m1'")));
+  assert.deepEqual(
+    hosts.names.filter((_, i) => runs[i]),
+    [host],
+  );
+  let [count, bootedAt] = [0, 0];
+  await cluster.waitFor('the guest counts', async () => {
+    const memory = await hosts.execute(host, "virsh qemu-monitor-command vm1 --hmp 'xp /2wx 0x600'");
+    [count = 0, bootedAt = 0] = (memory.match(/0x\w+/g) ?? []).map(Number);
+    return count > 0;
+  });
+  return { host, count, bootedAt };
+}
+
+async function migrate(
+  cluster: RemoteCluster,
+  target: string,
+  disturb: () => Promise<unknown>,
+): Promise<void> {
+  await cluster.run(`crm resource move vm1 ${target}`);
+  await cluster.waitFor(`a migration to ${target}`, async () => existsSync(findHoldFile(cluster)));
+  await disturb();
+  rmSync(findHoldFile(cluster));
+}
+
+async function migrateInTurn(cluster: RemoteCluster): Promise<void> {
+  let before = await readGuest(cluster);
+  const start = ROUTE.indexOf(before.host) + 1;
+  for (let i = 0; i < MIGRATIONS; i += 1) {
+    const target = ROUTE[(start + i) % ROUTE.length] as string;
+    await migrate(cluster, target, async () => {
+      await cluster.run(`attrd_updater -n backup-age -U ${i}`);
+      const reloaded = cluster.members[i % 5];
+      if (reloaded !== undefined) await cluster.hosts.execute(reloaded, 'systemctl reload pacemaker');
+    });
+    await cluster.waitForNodes(...cluster.hosts.names);
+    const after = await readGuest(cluster);
+    assert.equal(after.host, target);
+    assert.equal(after.bootedAt, before.bootedAt, `migration ${i} has rebooted the guest`);
+    assert.ok(after.count > before.count);
+    before = after;
+  }
+  assert.deepEqual(cluster.hosts.readFencedHosts(), []);
+}
+
+/** Hits node2 while the machine migrates from there to the remote node. It then prefers node1, where it would run twice. */
+async function interruptMigration(cluster: RemoteCluster, hit: () => Promise<unknown>): Promise<void> {
+  if ((await cluster.findNodeOf('vm1')) !== 'node2') await migrate(cluster, 'node2', async () => {});
+  await cluster.settle();
+  await migrate(cluster, 'node3', async () => {
+    await cluster.run('crm resource move vm1 node1');
+    await hit();
+  });
+  await cluster.waitFor('vm1 runs on node1', async () => (await cluster.findNodeOf('vm1')) === 'node1');
+  assert.equal((await readGuest(cluster)).host, 'node1');
+}
+
+const missing = NEEDED_FILES.find(path => !existsSync(path));
+const layout = {
+  kind: 'ours',
+  members: 2,
+  remotes: 1,
+  obstacle: missing && `${missing} is not installed`,
+} as const;
+
+testWithRemotes('a machine of libvirt', layout, async (cluster, context) => {
+  const { hosts } = cluster;
+  await followGuide(cluster);
+  await cluster.check(context, `migrates ${MIGRATIONS} times without a reboot`, () => migrateInTurn(cluster));
+  await cluster.check(context, 'runs once after a kill of the executor in a migration', () =>
+    interruptMigration(cluster, () => hosts.execute('node2', 'kill -9 $(pgrep -ox pacemaker-execd)')),
+  );
+  await cluster.check(context, 'runs once after a power cut in a migration', () =>
+    interruptMigration(cluster, () => hosts.control('kill', 'node2')),
+  );
+});
