@@ -8,11 +8,9 @@ import { availableParallelism } from 'node:os';
 import { isFailed, type Job, printTotal, type Result, readJsonLines, runJobs } from './tests/jobs.ts';
 import { listAllLabJobs, listLabJobsOfCommit } from './tests/lab-jobs.ts';
 
-const PARALLEL_FILES = globSync([
-  'src/**/*.test.ts',
-  '{packaging,scripts}/**/*.test.ts',
-  'test/{corpus,fuzz,manual,models,mutants,twin}/**/*.test.ts',
-]).sort();
+const PARALLEL_FILES = globSync('{src,packaging,scripts,test}/**/*.test.ts')
+  .filter(file => !/^test\/(?:browser|end-to-end|guests|lab|tidy)\//.test(file))
+  .sort();
 
 /** These run real daemons, whose timeouts need free processors. */
 const SERIAL_FILES = globSync('test/{browser,end-to-end}/**/*.test.ts').sort();
