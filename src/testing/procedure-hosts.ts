@@ -7,7 +7,7 @@ import type { HostCommand, HostResult } from '../system/ssh/host-command.ts';
 import type { Step } from './procedure-sweep.ts';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
-export class Host {
+class Host {
   isUp = true;
   hasSsh = true;
   startsAtBoot = true;

@@ -27,7 +27,7 @@ export function writeChange(
   return request && act({ kind: 'write', request }, text);
 }
 
-export interface Expectation {
+interface Expectation {
   /** From the begin of the procedure. */
   readonly census: Census;
   readonly mayStop?: readonly string[] | undefined;
