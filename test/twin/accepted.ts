@@ -40,6 +40,18 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   { row: 'record of a cancelled monitor', fact: /^text Operations\/.* outdated$/ },
   { row: 'record of a reload', fact: /lrm_rsc_op\[\S+ start\] was-promoted$/, pacemaker: ABSENT },
   {
+    row: 'record of a reload',
+    step: /^drawn-26\//,
+    fact: /^calls node1 rsc2:1 actions$/,
+    pacemaker: /^reload-agent=0, promote=0$/,
+    ours: /^reload-agent=0$/,
+  },
+  {
+    row: 'record of a reload',
+    step: /^drawn-26\/1$/,
+    fact: /\[rsc2:1\]\/\w+\[(?:rsc2:1_last_0 )?(?:start|promote)(?: 0)?\]$|^text Operations\/node1\/rsc2:1$/,
+  },
+  {
     row: 'record of a stop',
     fact: /lrm_rsc_op\[\S+ stop\] op-(?:force-restart|restart-digest|secure-params|secure-digest)$/,
     ours: ABSENT,
