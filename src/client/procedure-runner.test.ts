@@ -9,7 +9,10 @@ function createContext() {
     now: 0,
     lines: [] as string[],
     hasSignal: false,
-    sleep: async (time: number) => void Object.assign(context, { now: context.now + time }),
+    sleep: async (time: number) => {
+      context.now += time;
+      assert.ok(context.now < 1e6, 'the wait does not end');
+    },
     elapsedMs: () => context.now,
     report: (line: string) => void context.lines.push(line),
     isInterrupted: () => context.hasSignal,
