@@ -61,6 +61,8 @@ export interface PlanOptions {
   readonly steps?: readonly Step[] | undefined;
   readonly assumptions?: Partial<Assumptions> | undefined;
   readonly durations?: Durations | undefined;
+  /** The write deletes running resources without stopping them first, as `cibadmin` does. */
+  readonly deletesAtOnce?: boolean;
   /** Leaves out the transitions that follow the first one. */
   readonly isQuick?: boolean;
   /** The plan is that of the CIB itself, so no action counts as due anyway. */
@@ -175,7 +177,7 @@ function scheduleAfterStops(
   changed: XmlElement,
   options: PlanOptions,
 ): readonly [Schedule, ...Schedule[]] {
-  const stops = listStopsBefore(input, changed);
+  const stops = options.deletesAtOnce ? [] : listStopsBefore(input, changed);
   if (stops.length === 0) return scheduleChange({ ...input, cib: changed }, options);
   const first = schedule({ ...input, cib: assumeStops(input.cib, stops) });
   return [

@@ -62,6 +62,7 @@ export class LocalBackend implements Backend {
     const { steps = [] } = change;
     const { plan, write } = await this.query('prepare', {
       ...change,
+      deletesAtOnce: true,
       durations: this.model.journal.durations,
     });
     if (steps.some(({ verb }) => verb === 'restart'))

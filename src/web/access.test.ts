@@ -31,6 +31,7 @@ const WRITES: readonly (readonly [RoleName, string, unknown?])[] = [
   ['configure', 'POST changes', { update: 'primitive a Dummy' }],
   ['configure', 'PATCH configuration', 'primitive b Dummy'],
   ['configure', 'PUT configuration', 'primitive c Dummy'],
+  ['configure', 'POST apply?allow=interruption', 'primitive d Dummy'],
   ['configure', 'POST validation', {}],
   ['configure', 'POST alerts/mail/test'],
   ['configure', 'POST fencing/fence-pdu/test'],

@@ -14,7 +14,7 @@ const EAST = ['node1', 'node2'];
 const WEST = ['node3', 'node4'];
 const ARBITRATOR = 'node5';
 const LEASE_SECONDS = 20;
-const SLOW_MS = 240_000;
+const SLOW_MS = 150_000;
 
 const shortenLease = (script: string): string =>
   script
@@ -86,64 +86,77 @@ testOnHosts(
     for (const part of parts.slice(0, -1)) await runPart(part);
     await waitForLedger(EAST, 'the first grant');
 
-    const writers = listWriters();
-    const upgrade = `dpkg -i ${buildPresentPackage(hosts)}`;
-    for (const i of [0, 1]) await run([EAST[i], WEST[i]], upgrade);
-    await waitForStandbySite(WEST);
-    // booth writes a past end for a manual ticket.
-    await run(['node1'], 'booth grant -w -s 10.77.0.101 by-hand');
-    await waitForOutput('node1', 'crm_mon -s', /CLUSTER OK/);
-    await run(['node1'], 'booth revoke -w -s 10.77.0.101 by-hand');
-    await hosts.control('split', `${EAST}`, `${WEST}`);
-    await waitForHealth('node3', /No site is known/);
-    await wait(LEASE_SECONDS * 1000);
-    await waitForLedger(EAST, 'an upgrade, and a partition between the sites');
-    assert.deepEqual(listWriters(), writers);
-    await hosts.control('heal');
-    await waitForStandbySite(WEST);
-
-    await run(['node3'], 'systemctl start pacemaker-web');
-    await waitForOutput('node3', 'curl -sf http://127.0.0.1:7630/health/cluster && echo well', /well/);
     const post = (verb: string) =>
       hosts.execute(
         'node3',
         `curl -s -X POST -H "Authorization: Bearer $(pacemaker-web --show-address | sed 's/.*key=//')" http://127.0.0.1:7630/api/v1/tickets/ledger-site/${verb}`,
       );
-    assert.match(await post('grant'), /"code":"booth".*already/);
-    assert.match(await hosts.execute('node3', 'crm_resource --why -r ledger'), /booth grant -s 10.77.0.102/);
-    await runPart(parts.at(-1));
-    await waitForLedger(WEST, 'the planned move');
-    assert.match(await post('revoke'), /"isCommitted":true/);
-    await waitForHealth('node3', /No site is known/);
-    assert.match(await post('grant'), /"isCommitted":true/);
-    await waitForLedger(WEST, 'a revocation and a grant by the API');
-    await waitForStandbySite(EAST);
 
-    await cutOff(WEST);
-    await waitForLedger(EAST, 'the active site is cut off');
-    await hosts.control('heal');
-    await waitForStandbySite(WEST);
+    const findSites = () => (EAST.includes(findWriter()) ? [EAST, WEST] : [WEST, EAST]);
+    const testNoEffect = (title: string, fault: () => Promise<unknown>) =>
+      context.test(`${title} does not interrupt the ledger`, async () => {
+        const [writers, [active, waiting]] = [listWriters(), findSites()];
+        await fault().finally(() => hosts.control('heal'));
+        await waitForStandbySite(waiting);
+        await waitForLedger(active, title);
+        assert.deepEqual(listWriters(), writers);
+      });
+    const testFailover = (title: string, fault, repair = _site => hosts.control('heal')) =>
+      context.test(`the other site takes over if ${title}`, async () => {
+        const [active, waiting] = findSites();
+        await fault(active);
+        await waitForLedger(waiting, title).finally(() => repair(active));
+        await waitForStandbySite(active);
+        await waitForLedger(waiting, 'the return of the site');
+      });
 
-    await hosts.control('kill', ...EAST);
-    await waitForLedger(WEST, 'the active site loses its power');
-    await hosts.control('boot', ...EAST);
-    await waitForStandbySite(EAST);
-    assert.deepEqual(hosts.readFencedHosts(), []);
+    await testNoEffect('an upgrade', async () => {
+      const upgrade = `dpkg -i ${buildPresentPackage(hosts)}`;
+      for (const i of [0, 1]) await run([EAST[i], WEST[i]], upgrade);
+    });
+    await testNoEffect('a partition between the sites', async () => {
+      await hosts.control('split', `${EAST}`, `${WEST}`);
+      await Promise.all([waitForHealth('node3', /No site is known/), wait(2 * LEASE_SECONDS * 1000)]);
+    });
+    await testFailover('the active one is cut off', cutOff);
+    await testFailover(
+      'the active one loses its power',
+      site => hosts.control('kill', ...site),
+      site => hosts.control('boot', ...site),
+    );
+
+    await context.test('the guide and the API move the ticket through booth', async () => {
+      await run(['node3'], 'systemctl start pacemaker-web');
+      await waitForOutput('node3', 'curl -sf http://127.0.0.1:7630/health/cluster && echo well', /well/);
+      const [refusal, remedy] = [
+        await post('grant'),
+        await hosts.execute('node3', 'crm_resource --why -r ledger'),
+      ];
+      await runPart(parts.at(-1));
+      await waitForLedger(WEST, 'the planned move');
+      assert.match(await post('revoke'), /"isCommitted":true/);
+      await waitForHealth('node3', /No site is known/);
+      assert.match(await post('grant'), /"isCommitted":true/);
+      await waitForStandbySite(EAST);
+      await run(['node3'], 'crm_resource --wait');
+      await waitForLedger(WEST, 'a revocation and a grant by the API');
+      assert.match(refusal, /"code":"booth".*granting a granted ticket/);
+      assert.match(remedy, /booth grant -s 10.77.0.102/);
+    });
 
     await run(['node1', 'node3'], 'crm configure set ledger-ticket.loss-policy fence');
     const writer = findWriter();
-    await cutOff(WEST);
-    await waitForLedger(EAST, 'the active site is cut off with loss-policy=fence');
+    await testFailover('the active one is cut off with loss-policy=fence', cutOff);
     assert.deepEqual(hosts.readFencedHosts(), [writer]);
-    await hosts.control('heal');
-    await waitForStandbySite(WEST);
 
-    const last = listWriters();
-    await hosts.control('kill', ARBITRATOR);
-    await wait(1.5 * LEASE_SECONDS * 1000);
-    await waitForLedger(EAST, 'the arbitrator loses its power');
-    assert.deepEqual(listWriters(), last);
-    context.diagnostic(`${last.length} runs of the ledger`);
+    await context.test('a manual ticket, for which booth writes a past end, has not expired', async () => {
+      await run(['node1'], 'booth grant -w -s 10.77.0.101 by-hand; sleep 2');
+      assert.doesNotMatch(await hosts.execute('node1', 'crm_mon -1 --include=health'), /expired/);
+    });
+    await testNoEffect('the loss of the arbitrator', async () => {
+      await hosts.control('kill', ARBITRATOR);
+      await wait(1.5 * LEASE_SECONDS * 1000);
+    });
   },
   [join(process.env.LAB_ROOT ?? '$LAB_ROOT', 'usr/lib/ocf/resource.d/pacemaker/booth-site')],
 );

@@ -5,7 +5,7 @@ import { type Instant, instant } from '../base/time.ts';
 import type { ClusterStatus, ResourceStatus, TicketStatus } from './cluster-status.ts';
 import { readParameters } from './configuration/attribute-sets.ts';
 
-export interface Booth {
+interface Booth {
   /** The name or path of booth's configuration. */
   readonly configuration: string;
   /** Of this site: the address in the group of the resource that runs booth. */
@@ -63,7 +63,7 @@ export function findBoothCommand(
   ];
 }
 
-export interface Lease {
+interface Lease {
   /** booth's number of the site. Absent if no site has the ticket. */
   readonly owner: number | undefined;
   readonly end: Instant | undefined;

@@ -42,7 +42,7 @@ import {
 import { type Declaration, type DeclaredFile, readDeclaration } from './read-file.ts';
 import { type ApplyRecord, readApplyRecord, withApplyRecord } from './record.ts';
 
-export interface MergedFile {
+interface MergedFile {
   /** With the new record. With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];

@@ -15,11 +15,10 @@ import { editConfiguration } from '../../testing/random-cib/edits.ts';
 import { CURRENT_TIME } from '../../testing/random-cib/history.ts';
 import { generateCib } from '../../testing/random-cib/random-cib.ts';
 import { RandomSource } from '../../testing/random-cib/random-source.ts';
-import { applyChange, formatText, getConfiguration } from '../change.ts';
+import { applyChange, getConfiguration } from '../change.ts';
 import { listChangedObjects } from '../intents.ts';
 import { readXml } from '../planner.ts';
-import { hideSecrets } from '../secrets.ts';
-import { compareTexts, splitStatements } from '../statements.ts';
+import { splitStatements } from '../statements.ts';
 import { planApplication } from './application.ts';
 import { exportFile, mergeFile } from './merge-file.ts';
 
@@ -125,9 +124,20 @@ function checkSeed(seed: number): boolean {
   const { plan, write, cib: merged } = planApplication({ cib: before, now }, { text }, { isQuick: true });
   if (plan.problems.length > 0 || validator.check(before).length > 0) return false;
   const after = commit(before, write);
-  const done = compareTexts({ base: formatText(hideSecrets(before)), text: formatText(hideSecrets(after)) });
-  const listIds = differences => differences.map(({ id }) => id).sort();
-  assert.deepEqual(listIds(plan.differences), listIds(done), 'the plan names what is done');
+  const done = listChangedObjects(before, after).map(({ id }) => id);
+  // The statement of a container in XML includes its members.
+  const isNamed = id =>
+    plan.differences.some(part => part.id === id || `${part.before}${part.after}`.includes(` id="${id}"`));
+  assert.deepEqual(
+    done.filter(id => !isNamed(id)),
+    [],
+    'the plan names all that is done',
+  );
+  assert.deepEqual(
+    plan.differences.filter(({ id }) => !done.includes(id)),
+    [],
+    'the plan names nothing else',
+  );
   assert.equal(
     getConfiguration(mergeFile(after, { text }).cib),
     getConfiguration(after),
@@ -164,15 +174,16 @@ const listWords = (text: string) =>
 
 test(`${SEEDS} random configurations keep their state through an export and an edited file`, context => {
   let [seed, checked] = [0, 0];
-  while (checked < SEEDS) {
+  const failures = [];
+  while (checked + failures.length < SEEDS) {
     seed += 1;
     assert.ok(seed <= 3 * SEEDS, 'most random files have errors');
     try {
       if (checkSeed(seed)) checked += 1;
     } catch (error) {
-      context.diagnostic(`seed ${seed}`);
-      throw error;
+      failures.push(`seed ${seed}: ${error.message}`);
     }
   }
+  assert.ok(failures.length === 0, failures.join('\n'));
   context.diagnostic(`${checked} of ${seed} seeds gave a valid file`);
 });

@@ -126,3 +126,12 @@ test('each reply to a random request has a described status, type and schema', a
   const reachable = operations.filter(([template]) => !/ (?:procedures|changes)\//.test(template));
   assert.ok(succeeded.size > 0.75 * reachable.length);
 });
+
+test('each operation has an id of its own', async context => {
+  const { body } = await (await startServer(context)).call('GET openapi.json');
+  const ids = Object.values(body.paths).flatMap(path =>
+    Object.values(path).map(({ operationId }) => operationId),
+  );
+  assert.ok(ids.includes('getResourcesByIdWhy'));
+  assert.equal(new Set(ids.filter(id => /^[a-z]+[A-Z]\w+$/.test(id))).size, ids.length);
+});

@@ -67,7 +67,7 @@ function judgeStep(
   if (cib === input.cib && steps.length === 0 && !hasAssumptions) return { kind: 'no change' };
   // A missing agent fails without a call.
   if (isDisturbed(input, planned, calls) || after.includes(' op-status="7"')) return { kind: 'disturbed' };
-  const plan = createPlan(input, cib, { steps, ...(hasAssumptions && { assumptions }) });
+  const plan = createPlan(input, cib, { steps, deletesAtOnce: true, ...(hasAssumptions && { assumptions }) });
   // The shell and the page refuse such a change.
   if (plan.problems.length > 0) return { kind: 'no plan' };
   const differences = listDifferences(plan, calls, listStandInResources([input.cib, cib]));
