@@ -24,7 +24,7 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
   },
   {
     row: '`node_state` of a member',
-    fact: /node_state\[\w+\] (?:incarnation|features)$/,
+    fact: /node_state\[\w+\] (?:incarnation|features|stalled_actions)$/,
     pacemaker: ABSENT,
   },
   {
@@ -220,6 +220,11 @@ export const ACCEPTED: readonly AcceptedDifference[] = [
     step: /^drawn-58\/4$/,
     fact: /\[node2\].*\[rsc2_monitor_10800000 monitor\]$/,
     pacemaker: ABSENT,
+  },
+  {
+    row: 'a terminated transition has run an action',
+    step: /^drawn-87\/4$/,
+    fact: /\[rsc1\].*monitor[_ ]10800000|\[node2\]\/resource_history\[rsc1\]$|^text Operations\/node[12]\/rsc1$/,
   },
   {
     row: 'several nodes are unfenced at once',
