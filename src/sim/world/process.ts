@@ -90,7 +90,9 @@ export class Process<State, Event, Effect, Env> {
     if (description !== undefined) context.note(`< ${description}`);
     let effects: readonly Effect[];
     try {
-      [this.#state, effects] = this.#machine.step(this.#state, event, context.env());
+      // As on a host, only a tick enforces a timeout.
+      const env = { ...context.env(), isReading: event !== context.tick };
+      [this.#state, effects] = this.#machine.step(this.#state, event, env);
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       context.fail(`${error.stack ?? error.message}\nafter the event ${description}`);
