@@ -15,7 +15,7 @@ const CONFIGURATION = `primitive power stonith:fence_lab
 ${formatPrimitive(IP_ADDRESS)}
 ${formatPrimitive({ id: 'disk', definition: defineMount('mariadb'), intervalSeconds: 10 })}
 ${formatPrimitive(database)}
-group shop address disk mariadb meta verify-stop=true early-monitor=true
+group shop address disk mariadb meta verify-stop=true
 property stonith-enabled=true load-threshold=10000%
 `;
 

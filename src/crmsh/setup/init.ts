@@ -152,13 +152,19 @@ function installAll(now: Situation, files: ClusterFiles, { isForced }: InitOptio
 }
 
 /** Without a stickiness, services move back after each standby or reboot, and are interrupted a second time. */
+const RESOURCE_DEFAULTS = { 'resource-stickiness': '1', 'early-monitor': 'true' };
+
 function setDefaults(now: Situation): Next {
   if (now.status?.resourceDefaults !== undefined) return undefined;
   // The set has the name that `configure rsc_defaults` uses, so that a later value replaces this one.
-  const script =
-    'crm_attribute --type rsc_defaults --set-name rsc-options --name resource-stickiness --update 1';
+  const script = Object.entries(RESOURCE_DEFAULTS)
+    .map(
+      ([name, value]) =>
+        `crm_attribute --type rsc_defaults --set-name rsc-options --name ${name} --update ${value}`,
+    )
+    .join(' && ');
   return performOnce(now, {
-    purpose: 'set resource-stickiness',
+    purpose: 'set the defaults of resources',
     hosts: now.hosts.slice(0, 1),
     script,
     timeoutSeconds: 60,
