@@ -9,7 +9,7 @@ export async function findHeaderMistake(path: string): Promise<string | undefine
   if (line.startsWith('\uFEFF#!'))
     return `${path} begins with a byte order mark, which hides its first line: convert the file with dos2unix`;
   if (!line.startsWith('#!')) return undefined;
-  if (line.endsWith('\r'))
+  if (line.indexOf('\r') === line.length - 1)
     return `the first line of ${path} ends with CRLF (Windows line ends): convert the file with dos2unix`;
   if (line.includes('\r'))
     return `the lines of ${path} end with CR instead of LF: convert the file with mac2unix`;
