@@ -1,6 +1,6 @@
 /** With `early-monitor`, a unit that is stopped and started again has not failed: neither for a hint nor for a monitor. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { listProcesses } from '../../system/process-table.ts';
+import { isInOwnNamespace, listProcesses } from '../../system/process-table.ts';
 import { isRunning, isSettled, type Unit, type UnitState } from './systemd-unit.ts';
 
 /** Only while a unit changes its state. */
@@ -18,7 +18,10 @@ export async function waitForRestart(unit: Unit): Promise<UnitState | undefined>
     if (!isSettled(state)) continue;
     graceEnd ??= performance.now() + ((await hasEndedByItself(unit, state)) ? 0 : RESTART_MS);
     if (performance.now() < graceEnd) continue;
-    if (state.activeState === 'failed' || !listProcesses().some(({ name }) => PACKAGE_MANAGERS.has(name)))
+    if (
+      state.activeState === 'failed' ||
+      !listProcesses().some(entry => PACKAGE_MANAGERS.has(entry.name) && isInOwnNamespace(entry))
+    )
       return state;
     graceEnd = performance.now() + RESTART_MS;
   }

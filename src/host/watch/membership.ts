@@ -7,7 +7,7 @@
  * 3. A member is shared if another resource has it in its record, or if it runs on a terminal that the start has not opened.
  *    So are its descendants, and its parent, such as the server of tmux.
  */
-import { type ProcessEntry, readProcessFile } from '../../system/process-table.ts';
+import { isInOwnNamespace, type ProcessEntry, readProcessFile } from '../../system/process-table.ts';
 import { identify, type MarkedProcess } from './process-census.ts';
 import type { ProcessIdentity } from './process-handle.ts';
 
@@ -95,14 +95,6 @@ function isSshSession(family: readonly ProcessEntry[], entry: ProcessEntry): boo
     isSshd(entry) &&
     family.some(other => (isSshd(other) ? other.pid === entry.parent : other.parent === entry.pid))
   );
-}
-
-/** A container can have an executor of its own, with the same folders and resources. */
-function isInOwnNamespace({ pid }: ProcessIdentity): boolean {
-  const countIds = (id: number) =>
-    /^NSpid:.*/m.exec(readProcessFile(id, 'status') ?? '')?.[0].split('\t').length;
-  const count = countIds(pid);
-  return count === undefined || count === countIds(process.pid);
 }
 
 /** `su` moves a process to the scope of a session, but never to another service of systemd. */
