@@ -311,7 +311,9 @@ class UnitAction {
       await this.#readState(),
       current => isSettled(current) || hasFailed(),
     );
-    return { state, result: this.#systemd.getJobResult(job) };
+    // The result of the job can arrive together with an older state, which lacks the cause of the failure.
+    const lastState = state.job === job ? await this.#readState() : state;
+    return { state: lastState, result: this.#systemd.getJobResult(job) };
   }
 
   async #waitUntil(first: UnitState, isFinal: (state: UnitState) => boolean): Promise<UnitState> {
