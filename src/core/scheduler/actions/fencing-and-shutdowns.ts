@@ -196,6 +196,7 @@ function scheduleGuestFencing(cluster: Cluster, node: Node): void {
 function listFencingStops(launcher: Resource): readonly Action[] {
   const newest = findNewestAction(launcher, 'stop');
   if (newest === undefined) return [];
+  if (!launcher.cluster.status.hasOwnStatus) return [newest];
   return launcher.actions.filter(
     action => action === newest || (action.task === 'stop' && action.node !== undefined),
   );

@@ -12,7 +12,7 @@ export function canMigrate(resource: Resource, current: Node | undefined): boole
   const { flags, assignedNode } = resource;
   if (!flags.migratable || !flags.managed || flags.failed || flags.startPending) return false;
   if (current === undefined || current.unclean || assignedNode === undefined) return false;
-  if (resource.status.openMigration !== undefined) return false;
+  if (resource.status.openMigration !== undefined && resource.cluster.status.hasOwnStatus) return false;
   return !assignedNode.unclean && !isEndingGuest(assignedNode);
 }
 

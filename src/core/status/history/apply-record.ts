@@ -226,7 +226,9 @@ function applySuccess(result: EvaluatedResult, exitStatus: number): void {
     cancelsFailures = failures.onFail === 'demote';
     resource.role = 'Unpromoted';
   } else {
-    const role = isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
+    // A simulation on a status of Pacemaker has Pacemaker's result.
+    const role =
+      result.draft.hasOwnStatus && isReloadOfPromoted(record) ? 'Promoted' : lookUp(ROLE_AFTER, operation);
     cancelsFailures = role !== undefined;
     if (role !== undefined) resource.role = role;
     else if (isBelow(resource.role, 'Started')) setActive(resource);

@@ -16,9 +16,11 @@ function isPromoted(history) {
   const { root } = parseXml(
     text.replace('<lrm_resources/>', `<lrm_resources>${formatXml(history)}</lrm_resources>`),
   );
-  return readClusterStatus({ cib: root, now: 1_700_000_000_000 }).nodes[0].activeResources.some(
-    ({ role }) => role === 'Promoted',
-  );
+  return readClusterStatus({
+    cib: root,
+    now: 1_700_000_000_000,
+    hasOwnStatus: true,
+  }).nodes[0].activeResources.some(({ role }) => role === 'Promoted');
 }
 
 for (const [title, prepare, expected] of [
