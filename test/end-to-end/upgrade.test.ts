@@ -67,7 +67,7 @@ async function replacePacemakerds({
     assert.ok(webServer !== undefined);
     assert.match(
       await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
-      /name="dc-version" value="[^"]*0\.2\.0/,
+      /name="dc-version" value="[^"]*0\.3\.0/,
     );
     installation.switchVersion();
     const statistics = await journal.expectNoInterruption(async () => {
@@ -82,7 +82,7 @@ async function replacePacemakerds({
     }, EXECUTOR_RESTART_MS);
     assert.doesNotMatch(
       await demo.runTool('cibadmin', ['-Q', '-o', 'crm_config']),
-      /name="dc-version" value="[^"]*0\.2\.0/,
+      /name="dc-version" value="[^"]*0\.3\.0/,
     );
     assert.deepEqual(demo.findWebServer(), webServer);
     context.diagnostic(

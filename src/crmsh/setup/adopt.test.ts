@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { element } from '../../core/xml/element.ts';
 import { ModelCluster } from '../../testing/model-cluster.ts';
 import { createModelShell } from '../../testing/model-shell.ts';
 import { SimulatedHosts } from '../../testing/simulated-hosts.ts';
 import { createTestSession } from '../../testing/test-session.ts';
 import { Shell } from '../shell/shell.ts';
+import { checkScheduler } from './takeover-checks.ts';
 import { connectRemotes } from './takeover-status.ts';
 
 /**
@@ -180,4 +182,9 @@ test('the maintenance mode ends for the connection of a remote node only if noth
     assert.equal(isConnected, actions === '');
     assert.equal(hasEnded, actions === '');
   }
+});
+
+test('a document that passes without a schema, and that the scheduler refuses, cannot be adopted', async () => {
+  const problems = await checkScheduler({ environment: {} }, element('other', { 'validate-with': 'none' }));
+  assert.match(problems.join(), /the CIB cannot be used: .*cib.xml: not a CIB/);
 });
