@@ -63,7 +63,8 @@ const NEW_FILE = 'cib.xml.new';
  * one is loaded, whichever of the file names are on disk: each CIB file contains its own digest, and is durable before it
  * gets its name. So a store waits for the disk only twice.
  *
- * A configuration is stored again with each change of its lineage, as after its confirmation. All these share one backup.
+ * A configuration is stored again with each change of its lineage, as after its confirmation. All these share one backup, which
+ * then has the present configuration: a damaged `cib.xml` loses no change. An edit in place would save bytes, but endanger the only copy.
  */
 export function planStore(
   cib: XmlElement,
