@@ -69,7 +69,7 @@ export class Planner {
   }
 
   update(input: ScheduleInput): void {
-    if (input.cib === this.#input.cib && input.now - this.#input.now < MAX_AGE_MS) return;
+    if (input.cib === this.#input.cib && Math.abs(input.now - this.#input.now) < MAX_AGE_MS) return;
     this.#status = readClusterStatus({ ...input, previousHistories: this.#status.nodeHistories });
     this.#input = { ...input, previousHistories: this.#status.nodeHistories };
     this.#schedule = undefined;

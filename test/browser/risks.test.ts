@@ -44,6 +44,12 @@ test('the page shows risks first, and nothing green beside them', {
   await change('rsc_ticket guard east: ledger');
   await change('primitive ledger ocf:test:Echo params word=al passwd=two');
   await setLease(false, 86_400);
+  // The simulated clock is far behind the browser's. The first heartbeat brings it, and is held back here.
+  const heartbeat = Promise.withResolvers<void>();
+  const readLocalNode = services.cluster.readLocalNode.bind(services.cluster);
+  context.mock.method(services.cluster, 'readLocalNode', (...args) =>
+    heartbeat.promise.then(() => readLocalNode(...args)),
+  );
   const browser = await launchBrowser(context);
   const { port } = await new Promise(resolve => {
     const server = serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0 }, resolve);
@@ -79,6 +85,8 @@ test('the page shows risks first, and nothing green beside them', {
     await photograph(page, 'waiting-site');
     await page.getByRole('link', { name: 'Tickets' }).click();
     await page.getByText('not granted').waitFor();
+    heartbeat.resolve();
+    await page.getByRole('table').getByText('The site 10.2.0.9 has ticket east').waitFor();
     await photograph(page, 'booth-tickets');
     await press(page, 'Revoke…');
     await page.getByText('booth revoke -s 10.1.0.9 east').waitFor();

@@ -11,6 +11,8 @@ export interface Live {
   readonly connection: 'connecting' | 'live' | 'stale' | 'refused' | 'denied';
   /** The clock of the cluster at its last event. */
   readonly time: number;
+  /** How far the clock of the cluster is ahead of the browser's. Leases and time rules depend on it. */
+  readonly clockOffsetMs: number;
   /** Changes with the history. */
   readonly revision: number;
   readonly login?: Login;
@@ -21,6 +23,7 @@ export interface Live {
 export const live = new Store<Live>({
   connection: 'connecting',
   time: Date.now(),
+  clockOffsetMs: 0,
   revision: 0,
   abilities: ABILITIES,
 });

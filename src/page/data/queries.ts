@@ -56,8 +56,9 @@ export function usePlanner<Name extends Kind>(
   kind: Name,
   argument: Argument<Name> | undefined,
 ): Reply<Result<Name>> {
-  const [configuration, { overview, connection }] = [useConfigurationVersion(), useLive()];
-  const revision = `${CONFIGURATION_KINDS.includes(kind) ? configuration : overview?.version} ${connection}`;
+  const [configuration, { overview, connection, clockOffsetMs }] = [useConfigurationVersion(), useLive()];
+  const status = `${overview?.version} ${clockOffsetMs}`;
+  const revision = `${CONFIGURATION_KINDS.includes(kind) ? configuration : status} ${connection}`;
   return useLoaded(JSON.stringify(argument), revision, () => backend.query(kind, argument as Argument<Name>));
 }
 

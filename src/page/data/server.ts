@@ -11,6 +11,10 @@ import type { WorkerReply, WorkerRequest } from './worker.ts';
 const STALE_MS = 15_000;
 const CHECK_INTERVAL_MS = 4000;
 const ACTIVITY_INTERVAL_MS = 60_000;
+/** A new offset repeats the questions to the scheduler, so the delays of the network must not change it. */
+const CLOCK_TOLERANCE_MS = 1000;
+
+const readClusterTime = (): number => Date.now() + live.get().clockOffsetMs;
 
 async function request<Reply>(line: string, { query, body, version }: RequestOptions = {}): Promise<Reply> {
   const [method = '', path] = line.split(' ');
@@ -45,14 +49,13 @@ const query: Backend['query'] = (kind, argument) =>
       error === undefined ? resolve(result as never) : reject(new Error(error)),
     );
     const version = live.get().overview?.version ?? '';
-    worker.postMessage({ kind, argument, version, time: Date.now() + clockOffset } satisfies WorkerRequest);
+    worker.postMessage({ kind, argument, version, time: readClusterTime() } satisfies WorkerRequest);
   });
 
 export const server: Backend = { request, query };
 
 let source: EventSource | undefined;
 let staleTimer: number | undefined;
-let clockOffset = 0;
 
 const markStale = (): void =>
   publish({ connection: live.get().overview === undefined ? 'connecting' : 'stale' });
@@ -60,7 +63,7 @@ const markStale = (): void =>
 function confirm(change: Partial<Live>): void {
   clearTimeout(staleTimer);
   staleTimer = window.setTimeout(markStale, STALE_MS);
-  publish({ connection: 'live', time: Date.now() + clockOffset, ...change });
+  publish({ connection: 'live', time: readClusterTime(), ...change });
 }
 
 export function disconnect(): void {
@@ -82,7 +85,8 @@ export function connect(): void {
   });
   listen('history', publish);
   listen('heartbeat', ({ time }) => {
-    clockOffset = Date.parse(time) - Date.now();
+    if (Math.abs(Date.parse(time) - readClusterTime()) > CLOCK_TOLERANCE_MS)
+      publish({ clockOffsetMs: Date.parse(time) - Date.now() });
     confirm({});
   });
   listen('disconnected', markStale);
