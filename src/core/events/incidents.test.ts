@@ -17,6 +17,15 @@ const SETTLED = { kind: 'settled', hasQuorum: true };
 const RETURN = [{ kind: 'joined', node: 'n2' }, SETTLED];
 const CRASH = [{ kind: 'result', resource: 'web', operation: 'monitor', outcome: 'failed' }, DECISION];
 const SPLIT = [lose('n1', 'n2'), DECISION, lose('n2', 'n1'), FENCING, SETTLED];
+const write = (id, after, origin = {}) => [
+  { kind: 'configuration', user: 'root', client: 'crm', node: 'n1', differences: [{ id, after }], ...origin },
+  SETTLED,
+];
+const HOLD = write('cli-switchover-db', 'location');
+const RELEASE = write('cli-switchover-db', '');
+
+const createEvents = facts =>
+  facts.map((fact, i) => ({ id: `e${i}`, order: i, time: 1000 * i, author: 'n1', ...fact }));
 
 for (const [title, facts, expected] of [
   ['a split of two nodes is resolved by the return of the loser', [...SPLIT, ...RETURN], ['resolved']],
@@ -38,9 +47,33 @@ for (const [title, facts, expected] of [
   ],
 ])
   test(title, () => {
-    const events = facts.map((fact, i) => ({ id: `e${i}`, order: i, time: 1000 * i, author: 'n1', ...fact }));
+    const events = createEvents(facts);
     assert.deepEqual(
       listRecordedIncidents(events).map(incident => (isResolved(incident, events) ? 'resolved' : 'open')),
       expected,
     );
   });
+
+for (const [title, parts, count] of [
+  ['a switchover and the deletion of its constraint are one incident', [HOLD, RELEASE], 1],
+  ['the next switchover is a new incident', [HOLD, RELEASE, HOLD, RELEASE], 2],
+  ['a fault during the wait of a switchover is a new incident', [HOLD, CRASH], 2],
+  ['a change by another user is no step of a switchover', [HOLD, write('web', '', { user: 'ann' })], 2],
+  ['a change on another node is no step of a switchover', [HOLD, write('web', '', { node: 'n2' })], 2],
+  [
+    'a change by another tool is no step of a switchover',
+    [HOLD, write('web', '', { client: 'cibadmin' })],
+    2,
+  ],
+  [
+    'the cleanup of a killed switchover is a new incident',
+    [HOLD, write('cli-switchover-db', '', { time: 600_000 })],
+    2,
+  ],
+  [
+    'the deletion of an ordinary constraint is a new incident',
+    [write('ban', 'location'), write('ban', '')],
+    2,
+  ],
+])
+  test(title, () => assert.equal(listRecordedIncidents(createEvents(parts.flat())).length, count));

@@ -1,7 +1,7 @@
 /** Groups events into incidents. An incident has the faults and requests that disturbed the cluster, and all that followed. */
 import type { Instant } from '../base/time.ts';
 import { listAbsences, type RecordedAbsence } from './absences.ts';
-import type { ClusterEvent } from './event.ts';
+import type { ClusterEvent, EventOfKind } from './event.ts';
 import { followLosses, type NodeLoss } from './node-losses.ts';
 import { describeEvent } from './sentences.ts';
 import { listWeaknessPeriods } from './weaknesses.ts';
@@ -54,14 +54,32 @@ const MAX_SEQUEL_DELAY_MS = 60_000;
 /** The last writes of an incident can arrive just after the scheduler has found nothing to do. */
 const MAX_ECHO_MS = 2000;
 const MAX_REBOOT_MS = 10 * 60_000;
+/** A switchover waits up to a minute for promotion scores before its last write. */
+const MAX_STEP_DELAY_MS = 90_000;
 
 interface Group {
   readonly events: ClusterEvent[];
   losses: readonly NodeLoss[];
+  /** The constraints that a switchover or a drain has added and not yet deleted, each with its write. */
+  readonly holds: Map<string, EventOfKind<'configuration'>>;
   phase: 'waiting' | 'acting' | 'settled';
 }
 
 const hasLost = ({ losses }: Group, name: string): boolean => losses.some(({ node }) => node === name);
+
+/** A procedure lets the cluster settle between its writes, but is one request. */
+const isNextStep = ({ holds }: Group, event: ClusterEvent): boolean =>
+  event.kind === 'configuration' &&
+  [...holds.values()].some(
+    ({ user, client, node }) => user === event.user && client === event.client && node === event.node,
+  );
+
+function followHolds({ holds }: Group, write: EventOfKind<'configuration'>): void {
+  for (const { id, after } of write.differences) {
+    if (after === '') holds.delete(id);
+    else if (/^cli-(?:switchover|drain)-/.test(id)) holds.set(id, write);
+  }
+}
 
 function continues(group: Group, event: ClusterEvent): boolean {
   const { events, phase } = group;
@@ -70,6 +88,7 @@ function continues(group: Group, event: ClusterEvent): boolean {
   // A fenced node starts, or reports how it saw the incident.
   if (hasLost(group, event.author) && (event.kind === 'quorum' || event.kind === 'lost'))
     return pause < MAX_REBOOT_MS;
+  if (isNextStep(group, event) && pause < MAX_STEP_DELAY_MS) return true;
   if (isCause(event))
     return phase !== 'settled' && pause < (phase === 'acting' ? MAX_REBOOT_MS : MAX_PAUSE_MS);
   if (phase === 'acting') return true;
@@ -91,6 +110,7 @@ function mayFollow(events: readonly ClusterEvent[], event: ClusterEvent): boolea
 function addEvent(group: Group, event: ClusterEvent): void {
   group.events.push(event);
   group.losses = followLosses(group.losses, event);
+  if (event.kind === 'configuration') followHolds(group, event);
   if (event.kind === 'decision') group.phase = 'acting';
   // The DC of a minority has nothing to do while the majority is still busy.
   else if (event.kind === 'settled' && !hasLost(group, event.author)) group.phase = 'settled';
@@ -106,7 +126,7 @@ function groupEvents(events: readonly ClusterEvent[]): readonly Group[] {
     let group = groups.at(-1);
     if (group === undefined || !continues(group, event)) {
       if (event.kind === 'settled' || event.kind === 'input') continue;
-      group = { events: [], losses: [], phase: 'waiting' };
+      group = { events: [], losses: [], holds: new Map(), phase: 'waiting' };
       groups.push(group);
     }
     addEvent(group, event);
@@ -122,6 +142,7 @@ export function listRecordedIncidents(events: readonly ClusterEvent[]): readonly
     ({ begin, end }): Group => ({
       events: end === undefined ? [begin] : [begin, end],
       losses: [],
+      holds: new Map(),
       phase: 'settled',
     }),
   );

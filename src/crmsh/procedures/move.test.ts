@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listRecordedIncidents } from '../../core/events/incidents.ts';
+import { decodeEvents } from '../../core/messages/recorder.ts';
 import { createProcedureBench, interruptAt, killAt, SERVICES } from '../../testing/procedure-fixture.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { findCommand } from '../shell/find-command.ts';
@@ -21,8 +23,22 @@ test('a switchover moves a service once, prints its downtime, and leaves the con
   const plan = await crm('resource switchover web b --plan');
   assert.match(plan.output, /1\. move web from c to b\n.*web: about 3\.\d s/s);
   assert.doesNotMatch(plan.output, /Difference/);
-  cluster.runSeconds(30);
+  cluster.run(30_000);
   assert.deepEqual(cluster.listRuns('web'), ['stop a', 'start c']);
+});
+
+test('each switchover and drain is one incident', async context => {
+  const { crm, cluster } = createProcedureBench(context, SERVICES);
+  const countIncidents = () => {
+    cluster.run(5000);
+    const { output } = cluster.request(cluster.node('a'), { kind: 'events', operation: 'query' });
+    return listRecordedIncidents(decodeEvents(output)).length;
+  };
+  for (const line of ['resource switchover web b', 'resource switchover db b', 'node drain b']) {
+    const before = countIncidents();
+    assert.equal((await crm(line)).status, 0);
+    assert.equal(countIncidents(), before + 1, line);
+  }
 });
 
 test('a service that would move back keeps a constraint, which clear deletes', async context => {
@@ -35,7 +51,7 @@ test('a service that would move back keeps a constraint, which clear deletes', a
     (await crm('resource switchover web b')).output,
     /cli-prefer-web stays: without it, web would move to a \(.*web-home/,
   );
-  cluster.runSeconds(30);
+  cluster.run(30_000);
   assert.deepEqual(cluster.listRuns('web'), ['stop a', 'start b']);
   assert.equal((await crm('resource switchover web a')).status, 0);
   assert.doesNotMatch(readConfiguration(), /cli-/);
@@ -48,7 +64,7 @@ test('an infinite stickiness does not prevent a switchover', async context => {
   );
   assert.equal((await crm('resource switchover web')).status, 0);
   assert.equal((await crm('resource switchover db c')).status, 0);
-  cluster.runSeconds(30);
+  cluster.run(30_000);
   assert.equal(cluster.listRuns('web').length, 2);
   assert.deepEqual(cluster.listRuns('store'), ['demote a', 'promote c']);
   assert.doesNotMatch(readConfiguration(), /cli-/);
@@ -107,7 +123,7 @@ test('a failed start ends a switchover with status 2, and the service returns', 
   const { status, errors } = await crm('resource switchover web c');
   assert.match(errors, /the start of web has failed on c/);
   assert.equal(status, 2);
-  cluster.runSeconds(10);
+  cluster.run(10_000);
   assert.deepEqual(cluster.locate('web'), ['a']);
   assert.doesNotMatch(readConfiguration(), /cli-/);
 });
@@ -121,7 +137,7 @@ test('an interrupted or slow switchover leaves no constraint, and a killed one i
   bench.onLine = interruptAt(/^move web/);
   assert.equal((await crm('resource switchover web b')).status, 130);
   assert.doesNotMatch(readConfiguration(), /cli-/);
-  cluster.runSeconds(20);
+  cluster.run(20_000);
   cluster.runs.length = 0;
   bench.onLine = killAt(/^move the primary/);
   await assert.rejects(crm('resource switchover db'), /killed/);
@@ -164,7 +180,7 @@ test('a drain refuses to take the last healthy copy, the last primary or the quo
   assert.deepEqual(cluster.runs, []);
   assert.equal((await crm('node drain c --may-stop local')).status, 0);
   cluster.destroy('c');
-  cluster.runSeconds(60);
+  cluster.run(60_000);
   await refuse('b', /without b, the other nodes would have no quorum/);
 });
 
