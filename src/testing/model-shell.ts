@@ -26,6 +26,7 @@ const READS: readonly Program[] = [
   [/^echo "name/, ({ cluster, host }) => formatFacts(cluster, host)],
   [/^ip -o addr/, ({ cluster, host }) => formatLinks(cluster, host)],
   [/^(?:timeout 10 )?cibadmin --query/, ({ cluster }) => formatCib(cluster)],
+  [/^crm_node --quorum/, ({ cluster, host }) => `${Number(cluster.countVotes(host).isQuorate)}\n`],
   [/^crm_mon/, ({ cluster }) => formatMonitor(cluster)],
   [/^file=\$\(mktemp\)/, () => '<result><actions></actions></result>'],
   [/^uname -n/, ({ cluster, host }) => [host, ...cluster.hosts].map(({ name }) => name).join('\n')],

@@ -43,8 +43,6 @@ interface Scenario {
   readonly isReached: (cluster: ModelCluster) => unknown;
   /** What the command may do to `shop`. Default: nothing. */
   readonly may?: 'move' | 'stop' | 'erase';
-  /** No node runs during the whole command, so none can show it; or it only writes a file. */
-  readonly isUnmarked?: boolean;
 }
 
 const listNodes = (cluster: ModelCluster) =>
@@ -84,8 +82,8 @@ function useTicket({ cib, status }: ModelCluster): void {
 }
 
 export const SCENARIOS: readonly Scenario[] = [
-  { line: 'cluster init -y -N node2,node3', count: 0, isReached: isNew, isUnmarked: true },
-  { line: 'cluster init -y --force -N node2,node3', isReached: isNew, may: 'erase', isUnmarked: true },
+  { line: 'cluster init -y -N node2,node3', count: 0, isReached: isNew },
+  { line: 'cluster init -y --force -N node2,node3', isReached: isNew, may: 'erase' },
   {
     line: 'cluster join -y -c node1',
     on: 'node4',
@@ -97,21 +95,25 @@ export const SCENARIOS: readonly Scenario[] = [
     line: 'cluster start --all',
     prepare: cluster => cluster.members.map(host => cluster.stop(host, 'corosync')),
     isReached: areAllOnline,
-    isUnmarked: true,
   },
   {
     line: 'cluster stop --all',
     isReached: ({ members }) => members.length === 0,
     may: 'stop',
-    isUnmarked: true,
   },
   { line: 'cluster stop node3', isReached: cluster => cluster.host('node3').active.size === 0, may: 'move' },
-  { line: 'cluster restart --all', isReached: areAllOnline, may: 'move', isUnmarked: true },
+  { line: 'cluster stop', isReached: cluster => cluster.host('node1').active.size === 0, may: 'move' },
+  {
+    line: 'cluster start',
+    prepare: cluster => cluster.stop(cluster.host('node1'), 'corosync'),
+    isReached: cluster => isOnline(cluster, 'node1'),
+  },
+  { line: 'cluster restart', isReached: cluster => isOnline(cluster, 'node1'), may: 'move' },
+  { line: 'cluster restart --all', isReached: areAllOnline, may: 'move' },
   { line: 'cluster restart node3', isReached: cluster => isOnline(cluster, 'node3'), may: 'move' },
   {
     line: 'cluster disable --all',
     isReached: ({ hosts }) => hosts.every(({ enabled }) => [...enabled].every(unit => unit === 'sbd')),
-    isUnmarked: true,
   },
   {
     line: 'cluster init qdevice --qnetd-hostname witness',
@@ -142,7 +144,6 @@ export const SCENARIOS: readonly Scenario[] = [
     line: '--force sbd configure delay-start=90',
     options: WATCHDOG,
     isReached: hasSbd(/START=90/),
-    isUnmarked: true,
   },
   {
     line: '--force sbd device remove /dev/b',
@@ -238,10 +239,14 @@ class Trial implements SweptHosts {
 
   run() {
     const { cluster, injector, scenario } = this;
-    const mustShow = !scenario.isUnmarked && cluster.isQuorate;
+    // An erased cluster loses its marks.
+    const mustShow = scenario.may !== 'erase' && cluster.isQuorate;
+    // As of the last observation: the hosts of one step act at the same time.
+    let hasCluster = true;
     const wrap = run => {
       const watch = command => {
-        if (mustShow && !injector.injected && !isRead(command) && !this.isShown)
+        if (isRead(command)) hasCluster = cluster.online.length > 0;
+        if (mustShow && hasCluster && !injector.injected && !isRead(command) && !this.isShown)
           this.concealments.push(`no mark at ${command.script}`);
         cluster.stops.length = 0;
         const result = run(command);

@@ -7,6 +7,7 @@ import { isTrue } from '../../core/model/boolean.ts';
 import { attribute } from '../../core/xml/element.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 import { withRunContext } from '../procedures/client.ts';
+import { withMarkOnHosts } from '../setup/marks.ts';
 import { REPEAT } from '../setup/steps.ts';
 import type { Session } from '../shell/session.ts';
 import {
@@ -190,8 +191,12 @@ export async function changeSbd(
   // Up to 0.3.0, an interrupted change left only the maintenance mode.
   const isRepetition =
     isUnfinished(cluster) || (isTrue(cluster.properties.get('maintenance-mode')) && !isSetUp(cluster, setup));
-  if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present))
-    return withRunContext(session, () => applyDelay(session, cluster, setup));
+  if (!isRepetition && isDeepStrictEqual({ ...setup, startDelay: present.startDelay }, present)) {
+    const mark = { command: 'crm sbd configure delay-start', listHosts: () => [host] };
+    return withRunContext(session, context =>
+      withMarkOnHosts(session, context, mark, () => applyDelay(session, cluster, setup)),
+    );
+  }
   const watchdog = await prepareWatchdog(session, cluster, setup.watchdog);
   return watchdog !== undefined && applySetup(session, cluster, { ...setup, watchdog });
 }

@@ -5,6 +5,7 @@ import { waitAtMost } from '../../planning/procedures/decision.ts';
 import { type ClusterHost, selectHosts } from '../hosts/cluster-hosts.ts';
 import { withRunContext } from '../procedures/client.ts';
 import type { Session } from '../shell/session.ts';
+import { selectQuorateHosts } from './marks.ts';
 import {
   describeSilence,
   type Facts,
@@ -17,7 +18,7 @@ import {
   observeCluster,
   selectStates,
 } from './observation.ts';
-import { hasTried, type Next, pursue, refuseIf, runSetup, type Situation } from './steps.ts';
+import { hasTried, type Next, pursue, refuseIf, runSetup, type Setup, type Situation } from './steps.ts';
 import {
   awaitOnline,
   awaitVotes,
@@ -71,17 +72,32 @@ export async function controlServices(
   const goal = { verb, all, selected, first };
   const isStop = verb === 'stop' || verb === 'restart';
   if (isStop && !(await confirmStop(session, goal))) return false;
+  const writers = await chooseMarkWriters(session, goal);
   const last = await withRunContext(session, context =>
     runSetup(session, context, {
-      command: ['crm cluster', verb, ...words].join(' '),
+      command: ['crm cluster', verb, ...(words.length > 0 ? words : [listNames(selected)])].join(' '),
       first,
-      // A node that stops could not delete the mark, and the health shows it anyway.
-      markHosts: isStop ? bystanders : [],
+      ...writers,
       decide: now => decide(now, goal),
       giveBack: now => (verb === 'restart' ? restoreNodes(now, first, selected) : undefined),
     }),
   );
   return last !== undefined && reportResults(session, last, goal);
+}
+
+/** A stopped node cannot write the mark. A node that stops cannot delete it, but the mark ends with the last node. */
+async function chooseMarkWriters(
+  session: Session,
+  { verb, all, selected, first }: Goal,
+): Promise<Pick<Setup, 'markHosts' | 'markPeers'>> {
+  const others = all.filter(({ name }) => findNodeByName(selected, name) === undefined);
+  const peers = others.filter(host => first.status?.dc === undefined || isOnline(first, host));
+  const staying = verb === 'stop' || verb === 'restart' ? selectStates(first, others) : first.hosts;
+  const needsPeer = !staying.some(host => isActive(host, 'pacemaker'));
+  return {
+    markHosts: verb === 'stop' && peers.length > 0 ? staying : first.hosts,
+    markPeers: needsPeer ? await selectQuorateHosts(session, peers) : [],
+  };
 }
 
 function decide(now: Situation, goal: Goal): Next {

@@ -328,6 +328,22 @@ test('with a host off, stop --all succeeds, and start --all starts the others', 
   assert.ok(cluster.isQuorate);
 });
 
+for (const verb of ['start', 'stop', 'restart', 'enable', 'disable']) {
+  test(`the mark of a local ${verb} names the node`, async () => {
+    const { crm, commands } = createModelShell(new ModelCluster(3));
+    await crm(`cluster ${verb}`);
+    assert.match(commands.join(), new RegExp(`--modify .*command="crm cluster ${verb} node1"`));
+  });
+
+  test(`a local ${verb} needs no ssh, and leaves no mark`, async () => {
+    const cluster = new ModelCluster(3);
+    if (verb === 'start') stopNode('node1')(cluster);
+    for (const name of ['node2', 'node3']) cluster.host(name).hasSsh = false;
+    await succeed(cluster, `cluster ${verb}`);
+    assert.equal(cluster.status.mark, '');
+  });
+}
+
 test('a stop in maintenance warns that the service continues', async () => {
   const cluster = new ModelCluster(3);
   maintain(cluster);

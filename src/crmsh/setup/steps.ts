@@ -2,10 +2,7 @@
  * Runs a command of the set-up as a procedure: see docs/internals/procedures.md. Its pure function is a chain `first(…) ?? second(…)`,
  * in which each part returns nothing if the facts show its goal. So all earlier parts are conditions of a later one.
  */
-import { withMark } from '../../client/procedure-mark.ts';
 import { type RunContext, type RunResult, runSteps } from '../../client/procedure-runner.ts';
-import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
-import { formatXml } from '../../core/xml/format.ts';
 import {
   type ActionResult,
   act,
@@ -16,16 +13,11 @@ import {
   stop,
   waitAtMost,
 } from '../../planning/procedures/decision.ts';
-import { hostTime } from '../../system/clock.ts';
-import {
-  describeFailure,
-  type HostCommand,
-  isUnknownResult,
-  quoteForShell,
-} from '../../system/ssh/host-command.ts';
+import { describeFailure, type HostCommand, isUnknownResult } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
-import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import { runOnHosts } from '../hosts/run-on-hosts.ts';
 import type { Session } from '../shell/session.ts';
+import { withMarkOnHosts } from './marks.ts';
 import {
   describeSilence,
   type Facts,
@@ -56,6 +48,8 @@ export interface Setup {
   readonly outsider?: string | undefined;
   /** The hosts that can write and delete the mark of the procedure. Default: all but the outsider. */
   readonly markHosts?: readonly ClusterHost[];
+  /** Running nodes that do so in their place. They are not observed, so the command does not depend on them. */
+  readonly markPeers?: readonly ClusterHost[];
   readonly decide: (now: Situation) => Next;
   /** `now` has only the attempts of this phase, and `taken` the earlier ones. A failed action does not end it. */
   readonly giveBack?: (now: Situation, taken: Past<Action>) => Next;
@@ -164,9 +158,13 @@ export async function runSetup(
     if (next?.kind === 'act') return { ...next, mayFail: true };
     return next?.kind === 'wait' ? next : done(...describeRest(first, now), setup.advise?.(now) ?? REPEAT);
   };
-  const request = (message: ClientRequest) => writeMark(session, selectStates(last, markHosts), message);
-  const now = (): number => (session.io.clock?.hostTime ?? hostTime)().now;
-  const result = await withMark(showWaits(session, context), { command, request, now }, marked =>
+  const listHosts = ({ isDeletion }: { readonly isDeletion: boolean }): readonly ClusterHost[] => [
+    ...(setup.markPeers ?? []),
+    ...selectStates(last, markHosts).filter(
+      host => isActive(host, 'pacemaker') && (hasQuorum(host) || isDeletion),
+    ),
+  ];
+  const result = await withMarkOnHosts(session, showWaits(session, context), { command, listHosts }, marked =>
     runSteps(marked, { observe, decide, giveBack, perform: action => performAction(session, action) }),
   );
   return reportEnd(session, result) ? last : undefined;
@@ -183,21 +181,6 @@ export function reportEnd(session: Session, { outcome, lines }: RunResult): bool
   if (outcome === 'done') return true;
   if (outcome === 'interrupted') session.failureStatus = 130;
   return session.error(`${lines.join('\nERROR: ')}${outcome === 'refused' ? '; nothing was changed' : ''}`);
-}
-
-/** The shell's own connection cannot do that: its node may join, leave or restart. */
-async function writeMark(
-  session: Session,
-  hosts: Facts['hosts'],
-  request: ClientRequest,
-): Promise<ClientReply> {
-  if (request.kind !== 'cib' || request.input === undefined) return { ok: true };
-  const script = `cibadmin --${request.operation} --scope status --xml-text ${quoteForShell(formatXml(request.input))}`;
-  for (const host of hosts.filter(
-    state => isActive(state, 'pacemaker') && (hasQuorum(state) || request.operation === 'delete'),
-  ))
-    if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status === 0) break;
-  return { ok: true };
 }
 
 /** What is down that ran at the begin, and what does not fit together. */

@@ -5,6 +5,8 @@ export interface HostCommand {
   readonly script: string;
   readonly input?: string | Uint8Array;
   readonly timeoutSeconds?: number;
+  /** For a login that comes before the command. */
+  readonly loginSeconds?: number;
   /** Whether the command uses the terminal, as an editor does. It then has no output here. */
   readonly usesTerminal?: boolean;
   /** ssh runs as this local account, and may ask for a password at the terminal. The script does not get sudo. */

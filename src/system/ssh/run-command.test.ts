@@ -38,6 +38,15 @@ test('a login that does not run the script is no success', async () => {
   assert.match(result.errors, /log in as admin/);
 });
 
+test('a login that hangs ends at its own time limit', async () => {
+  const result = await runWithLogin('exec sleep 100', {
+    host: 'other@localhost',
+    script: 'true',
+    loginSeconds: 0.1,
+  });
+  assert.match(result.errors, /no result within 0.1 s/);
+});
+
 test('a command ends at its timeout, even if its child keeps the output open', async () => {
   const script = '(while echo; do sleep 0.05; done) & wait';
   const result = await runCommand({ script, timeoutSeconds: 0.1 });

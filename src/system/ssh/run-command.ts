@@ -53,7 +53,7 @@ export async function runCommand(command: HostCommand): Promise<HostResult> {
   if (host === undefined) return runProgram(['sh', '-c', `${SEARCH_PATH}\n${script}`], command);
   if (passwordLogin !== undefined)
     return runOverSsh(await prepareLogin({ destination: host, ...passwordLogin }), command);
-  const pending = connections.get(host) ?? connect(host);
+  const pending = connections.get(host) ?? connect(host, command.loginSeconds ?? LOGIN_TIMEOUT_SECONDS);
   connections.set(host, pending);
   const connection = await pending;
   if ('destination' in connection) return runOverSsh(connection, command);
@@ -62,7 +62,7 @@ export async function runCommand(command: HostCommand): Promise<HostResult> {
 }
 
 /** Returns the first login that leads to root, or the failures of all. */
-async function connect(destination: string): Promise<Connection | HostResult> {
+async function connect(destination: string, timeoutSeconds: number): Promise<Connection | HostResult> {
   const users = await readFile(USERS_FILE, 'utf8').catch(() => '');
   const logins = isRoot()
     ? listLogins(destination, { hostName: hostname(), sudoUser: process.env.SUDO_USER, users })
@@ -71,11 +71,11 @@ async function connect(destination: string): Promise<Connection | HostResult> {
   let unprivileged: Connection | undefined;
   for (const login of logins) {
     const connection = await prepareLogin(login);
-    const result = await logIn(connection);
+    const result = await logIn(connection, timeoutSeconds);
     if (result.status === 0 && (!isRoot() || result.output.trim() === '0')) return connection;
     if (result.status === 0) {
       const elevated = { ...connection, usesSudo: true };
-      const sudo = await runOverSsh(elevated, { script: ':', timeoutSeconds: LOGIN_TIMEOUT_SECONDS });
+      const sudo = await runOverSsh(elevated, { script: ':', timeoutSeconds });
       if (sudo.status === 0) return elevated;
       errors.add(
         `${login.destination} needs sudo without a password: ${sudo.errors.trim().split('\n').at(-1)}`,
@@ -99,10 +99,10 @@ async function prepareLogin({ account, destination }: Login): Promise<Connection
 }
 
 /** The output is the id of the user. */
-async function logIn(connection: Connection): Promise<HostResult> {
+async function logIn(connection: Connection, timeoutSeconds: number): Promise<HostResult> {
   if (sharedConnections.size === 0) process.once('exit', closeConnections);
   sharedConnections.set(`${connection.ids.uid} ${connection.destination}`, connection);
-  const command = { script: 'id -u', timeoutSeconds: LOGIN_TIMEOUT_SECONDS };
+  const command = { script: 'id -u', timeoutSeconds };
   const result = await runOverSsh(connection, command, SHARE_CONNECTION);
   // A home folder can be read-only.
   return /unix_listener|muxserver_listen/.test(result.errors) ? runOverSsh(connection, command) : result;

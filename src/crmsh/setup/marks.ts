@@ -1,0 +1,47 @@
+/** Shows a command of the set-up in the health. The shell's own connection cannot do that: its node may join, leave or restart. */
+import { withMark } from '../../client/procedure-mark.ts';
+import type { RunContext } from '../../client/procedure-runner.ts';
+import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
+import { formatXml } from '../../core/xml/format.ts';
+import { hostTime } from '../../system/clock.ts';
+import { quoteForShell } from '../../system/ssh/host-command.ts';
+import type { ClusterHost } from '../hosts/cluster-hosts.ts';
+import { runOnHost, runOnHosts } from '../hosts/run-on-hosts.ts';
+import type { Session } from '../shell/session.ts';
+
+/** A host that is off delays the start of another one by this time. */
+const PROBE_SECONDS = 3;
+
+/** Those of the hosts that answer, and run a node with quorum. */
+export async function selectQuorateHosts(
+  session: Session,
+  hosts: readonly ClusterHost[],
+): Promise<readonly ClusterHost[]> {
+  const command = { script: 'crm_node --quorum', loginSeconds: PROBE_SECONDS, timeoutSeconds: PROBE_SECONDS };
+  const results = await runOnHosts(session, hosts, command);
+  return hosts.filter((_, i) => results[i]?.output.trim() === '1');
+}
+
+interface Mark {
+  /** It must have no secret. */
+  readonly command: string;
+  /** They are tried in turn. */
+  readonly listHosts: (write: { readonly isDeletion: boolean }) => readonly ClusterHost[];
+}
+
+export function withMarkOnHosts<Result>(
+  session: Session,
+  context: RunContext,
+  { command, listHosts }: Mark,
+  run: (context: RunContext) => Promise<Result>,
+): Promise<Result> {
+  const request = async (write: ClientRequest): Promise<ClientReply> => {
+    if (write.kind !== 'cib' || write.input === undefined) return { ok: true };
+    const script = `cibadmin --${write.operation} --scope status --xml-text ${quoteForShell(formatXml(write.input))}`;
+    for (const host of listHosts({ isDeletion: write.operation === 'delete' }))
+      if ((await runOnHost(session, host, { script, timeoutSeconds: 10 })).status === 0) break;
+    return { ok: true };
+  };
+  const now = (): number => (session.io.clock?.hostTime ?? hostTime)().now;
+  return withMark(context, { command, request, now }, run);
+}
