@@ -50,7 +50,7 @@ export class ServiceHost {
 
   replaceExecutor(): void {
     const options = {
-      findUnit: () => undefined,
+      findUnit: ({ standard, type }: Service['agent']) => (standard === 'systemd' ? type : undefined),
       log: (level: string, text: string) => assert.equal(level, 'info', text),
     };
     this.parts = new ServiceParts({ ...options, stateFolder: this.folder });

@@ -78,6 +78,18 @@ testInside('the address of IPaddr2 is left on a link that is down, but not on lo
   await host.run('ip address flush dev lo');
 });
 
+testInside(
+  'an address is no part of an instance of a unique clone, nor of IPaddr2 for another link or address',
+  async host => {
+    await host.run(ADD);
+    const stop = parameters => host.act('stop', service('web', parameters, 'IPaddr2'));
+    assert.deepEqual(await stop({ ip: '10.9.9.9', nic: 'front:0' }), [ADDRESS]);
+    assert.deepEqual(await stop({ ip: '10.9.9.9', nic: 'port' }), []);
+    assert.deepEqual(await stop({ ip: '10.9.9.8', peer: '10.9.9.9' }), []);
+    assert.deepEqual(await host.act('stop', { ...address, resource: 'web:0' }), []);
+  },
+);
+
 testInside('a later executor finds the address that any agent has added', async host => {
   const custom = service('web', { vip: '2001:DB8:0::9/64' });
   await host.act('start', custom, 'ip address add 2001:db8::9/64 dev front');

@@ -1,0 +1,86 @@
+/** The conditions under which a drill or a roll does not begin. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Draft } from '../../core/crm-language/draft.ts';
+import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
+import { ProcedureSite } from '../../testing/procedure-site.ts';
+import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { planDrill } from './drill.ts';
+import { lookAhead } from './outlook.ts';
+import { listObstacles } from './roll.ts';
+
+const IDLE = new ProcedureSite(3).readStatus();
+const SERVICE = { kind: 'service', subject: 'web', node: undefined };
+const ONLY_ON_B = 'location only-b web rule -inf: #uname ne b';
+
+/** Of the drill `fence b`, after the cluster has dealt with `text` and `faults`. */
+function listRefusals({ text = '', faults = {}, isSettled = true, keepsQuorum = true, ...request }) {
+  const draft = new Draft(applyAssumptions(IDLE, faults));
+  assert.deepEqual(draft.load(text, 'update'), []);
+  const input = { cib: draft.cib, now: IDLE.now };
+  const { cib } = isSettled ? lookAhead(input, input.cib).status : input;
+  const context = { durations: {}, keepsQuorum: () => keepsQuorum };
+  return (
+    planDrill({ ...input, cib }, { kind: 'fence', node: 'b', mayStop: [], ...request }, context).refusals ??
+    []
+  );
+}
+
+for (const [reason, situation] of [
+  ['the cluster is busy', { text: 'primitive new ocf:pacemaker:Dummy', isSettled: false }],
+  ['c is lost', { faults: { lostNodes: ['c'] }, isSettled: false }],
+  ['b is offline', { faults: { lostNodes: ['b'] } }],
+  ['fencing is disabled', { text: 'property fencing-enabled=false' }],
+  ['nothing can fence b', { text: 'primitive power stonith:fence_ipmilan params pcmk_host_list=a' }],
+  ['without b, the other nodes would have no quorum', { keepsQuorum: false }],
+  ['web does not run afterwards', { text: ONLY_ON_B, mayStop: ['db'] }],
+  ['there is no service wbe', { mayStop: ['wbe'] }],
+  ['power is no service of an agent', { ...SERVICE, subject: 'power' }],
+  ['web is not managed', { ...SERVICE, text: 'rsc_defaults is-managed=false' }],
+  ['web has a failure', { ...SERVICE, faults: { failedResources: ['web@b'] } }],
+])
+  test(`a drill is refused: ${reason}`, () =>
+    assert.match(listRefusals(situation).join(), new RegExp(`^${reason}`)));
+
+for (const [subject, text] of [
+  ['the cluster', 'property maintenance-mode=true'],
+  ['b', 'node 2: b attributes maintenance=on'],
+])
+  test(`a drill is refused: ${subject} is in maintenance`, async () => {
+    const site = new ProcedureSite();
+    site.cluster.configure(text);
+    assert.match(
+      (await site.crm('cluster drill fence b')).errors,
+      new RegExp(`${subject} is in maintenance`),
+    );
+  });
+
+test('a drill may stop a service that --may-stop names', () =>
+  assert.deepEqual(listRefusals({ text: ONLY_ON_B, mayStop: ['web'] }), []));
+
+test('a crash of pacemakerd needs no fencing unless it is repeated', () => {
+  const crash = { kind: 'daemon', subject: 'pacemakerd', text: 'property fencing-enabled=false' };
+  assert.deepEqual(listRefusals(crash), []);
+  assert.match(listRefusals({ ...crash, repeats: true }).join(), /fencing is disabled/);
+  assert.match(listRefusals({ ...crash, subject: 'corosync' }).join(), /fencing is disabled/);
+});
+
+for (const [reason, facts] of [
+  ['n2 is offline', { nodes: { n1: 'online', n2: 'offline' } }],
+  ['web is not running; repair it, or stop it', { resources: formatPrimitive('web') }],
+])
+  test(`a roll is refused: ${reason}`, () => {
+    assert.deepEqual(listObstacles(readStatedCluster(facts), ['n1', 'n2']), [reason]);
+  });
+
+test('a roll is refused: a replica has failed', () => {
+  const draft = new Draft(applyAssumptions(IDLE, { failedResources: ['store@a'] }));
+  draft.load('rsc_defaults migration-threshold=1', 'update');
+  assert.deepEqual(listObstacles(lookAhead(IDLE, draft.cib).status, ['b']), ['store has failed on a']);
+});
+
+test('a failure from which a service has recovered does not prevent a roll', () => {
+  const { status } = lookAhead(IDLE, applyAssumptions(IDLE, { failedResources: ['web@b', 'store@a'] }));
+  assert.equal(status.failures.length, 2);
+  assert.deepEqual(listObstacles(status, ['a', 'b', 'c']), []);
+});

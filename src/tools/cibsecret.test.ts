@@ -1,0 +1,67 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { formatText } from '../planning/change.ts';
+import { readCib } from '../sim/steered-cluster.ts';
+import { SecretStore } from '../system/secrets/secret-store.ts';
+import { ScriptedCluster } from '../testing/scripted-cluster.ts';
+import { createTestFolder } from '../testing/test-folder.ts';
+import { tool } from './cibsecret.ts';
+import { executeTool } from './shared/tool.ts';
+
+/** The tool runs on a, where each call of ssh fails. `db` has the password `old`. */
+function setUp(context, nodeOfDb) {
+  const folder = createTestFolder(context);
+  const { PATH } = process.env;
+  writeFileSync(join(folder, 'ssh'), '#!/bin/sh\necho No route >&2; exit 255\n', { mode: 0o755 });
+  process.env.PATH = `${folder}:${PATH}`;
+  context.after(() => Object.assign(process.env, { PATH }));
+  const cluster = new ScriptedCluster(2);
+  cluster.configure(`primitive db ocf:pacemaker:Dummy params passwd=old; location home db inf: ${nodeOfDb}`);
+  const cibsecret = async line => {
+    const parts = [];
+    const exit = await executeTool(tool, {
+      args: line.split(' '),
+      environment: { PCMK_node_folder: folder },
+      connection: { request: async request => cluster.request(cluster.node('a'), request) },
+      writeOutput: text => parts.push(text),
+      writeError: text => parts.push(text),
+    });
+    return `${exit}: ${parts.join('')}`;
+  };
+  return {
+    cibsecret,
+    readParameter: () => /passwd="?([^\s"]+)/.exec(formatText(readCib(cluster.node('a'))))?.[1],
+    readSecret: () =>
+      new SecretStore(join(folder, 'secrets')).read({ resource: 'db', parameter: 'passwd' }).value,
+  };
+}
+
+test('the parameter stays if the node that runs the resource does not get the secret', async context => {
+  const { cibsecret, readParameter } = setUp(context, 'b');
+  assert.match(await cibsecret('stash db passwd'), /^error: .*db runs on b and would fail/s);
+  assert.equal(readParameter(), 'old');
+});
+
+test('a value moves to the secrets and back, and no command overwrites it by mistake', async context => {
+  const { cibsecret, readParameter, readSecret } = setUp(context, 'a');
+  for (const [line, result, parameter, secret] of [
+    ['set db passwd new', /^config: .*delete it first/, 'old'],
+    ['set bd passwd new', /^no-such-object/, 'old'],
+    ['check db passwd', /not set as secret/, 'old'],
+    ['unstash db passwd', /nothing to unstash/, 'old'],
+    ['stash db user', /nothing to stash/, 'old'],
+    ['stash db passwd', /^ok: .*node b has not been updated \(No route\)/s, 'lrm://', 'old'],
+    ['stash db passwd', /already set as secret/, 'lrm://', 'old'],
+    ['set db passwd new', /^ok/, 'lrm://', 'new'],
+    ['get db passwd', /^ok: new\n$/, 'lrm://', 'new'],
+    ['sync', /syncing \S+ to b .*has not been updated/s, 'lrm://', 'new'],
+    ['unstash db passwd', /^ok/, 'new'],
+    ['--no-cib set db passwd other', /^ok/, 'new', 'other'],
+    ['delete db passwd', /^ok/],
+  ]) {
+    assert.match(await cibsecret(line), result);
+    assert.deepEqual({ parameter: readParameter(), secret: readSecret() }, { parameter, secret }, line);
+  }
+});
