@@ -51,8 +51,9 @@ export function describeActivity(present: Schedule): string | undefined {
   return changes.length === 0 ? 'the monitors' : formatNames([...new Set(changes)]);
 }
 
-const identifyFailure = ({ node, resource, record }: FailedOperation): string =>
-  `${node.name} ${resource} ${record.operation} ${record.call}`;
+/** Not by the id of the resource: the instances of an anonymous clone get other numbers when one of them stops. */
+const identifyFailure = ({ node, record }: FailedOperation): string =>
+  `${node.name} ${record.operationKey} ${record.call}`;
 
 export const listFailureKeys = ({ failures }: ClusterStatus): readonly string[] =>
   failures.map(identifyFailure);

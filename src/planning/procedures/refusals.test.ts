@@ -6,7 +6,7 @@ import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
 import { planDrill } from './drill.ts';
-import { lookAhead } from './outlook.ts';
+import { findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
 import { listObstacles } from './roll.ts';
 
 const IDLE = new ProcedureSite(3).readStatus();
@@ -83,4 +83,29 @@ test('a failure from which a service has recovered does not prevent a roll', () 
   const { status } = lookAhead(IDLE, applyAssumptions(IDLE, { failedResources: ['web@b', 'store@a'] }));
   assert.equal(status.failures.length, 2);
   assert.deepEqual(listObstacles(status, ['a', 'b', 'c']), []);
+});
+
+const readClone = history =>
+  readStatedCluster({ resources: `<clone id="db">${formatPrimitive('store')}</clone>`, history });
+
+test('a node without the software of a clone does not prevent a roll', () => {
+  assert.deepEqual(listObstacles(readClone(['n1 store start', 'n2 store monitor 5']), ['n1']), []);
+});
+
+for (const [situation, text] of [
+  ['another node has replaced it', 'clone db store meta promotable=true clone-max=2'],
+  ['its node is in standby', 'node 1: a attributes standby=on'],
+])
+  test(`a failed replica does not prevent a roll if ${situation}`, () => {
+    const draft = new Draft(applyAssumptions(IDLE, { failedResources: ['store@a'] }));
+    assert.deepEqual(draft.load(`rsc_defaults migration-threshold=1\n${text}`, 'update'), []);
+    assert.deepEqual(listObstacles(lookAhead(IDLE, draft.cib).status, ['b']), []);
+  });
+
+test('an old failure of a replica is no new trouble when its instance gets another number', () => {
+  const [before, after] = ['start', 'stop'].map(operation =>
+    readClone([`n1 store ${operation}`, 'n2 store start 1']),
+  );
+  assert.notEqual(before.failures[0].resource, after.failures[0].resource);
+  assert.equal(findTrouble(after, listFailureKeys(before)), undefined);
 });

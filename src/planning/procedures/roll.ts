@@ -2,13 +2,15 @@
 import { DRAIN_PREFIX } from '../../core/cib/procedure-records.ts';
 import { listInactive } from '../../core/health/problems.ts';
 import { listRows } from '../../core/health/rows.ts';
+import { stripInstanceNumber } from '../../core/model/names.ts';
 import type { Durations } from '../../core/rehearsal/timeline.ts';
+import { isFailedProbe } from '../../core/report/status/failed-probes.ts';
 import type { ScheduleInput } from '../../core/scheduler/schedule.ts';
-import type { ClusterStatus } from '../../core/status/cluster-status.ts';
+import type { ClusterStatus, FailedOperation } from '../../core/status/cluster-status.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { attribute, child, idOf, walk, type XmlElement } from '../../core/xml/element.ts';
 import { createPlan, type Plan } from '../plan.ts';
-import { listServices, type Service } from './copies.ts';
+import { findService, listServices, type Service } from './copies.ts';
 import { createRollHolds, isTemporaryObject, listLocations, replaceLocations } from './holds.ts';
 import { lookAhead } from './outlook.ts';
 import { planProcedure } from './procedure.ts';
@@ -36,24 +38,29 @@ export function orderNodes(
 
 /** A roll takes redundancy away, so it begins only in a cluster that has all of it. */
 export function listObstacles(status: ClusterStatus, nodes: readonly string[]): readonly string[] {
-  const services = listServices(status);
-  const lostCopies = status.failures.filter(({ resource, node }) =>
-    services.some(
-      ({ kind, copies }) =>
-        kind !== 'single' &&
-        copies.some(copy => copy.resource === resource) &&
-        !copies.some(copy => copy.resource === resource && copy.node === node.name),
-    ),
-  );
   return [
     ...nodes
       .filter(name => !status.nodeByName.get(name)?.online || status.nodeByName.get(name)?.pending)
       .map(name => `${name} is offline`),
     ...listInactive(listRows(status)).map(id => `${id} is not running; repair it, or stop it`),
-    ...lostCopies.flatMap(({ resource, node }) =>
-      node.standby ? [] : `${resource} has failed on ${node.name}`,
-    ),
+    ...new Set(status.failures.flatMap(failure => describeLostReplica(status, failure) ?? [])),
   ];
+}
+
+/** Nothing if the replica runs again, there or elsewhere, or if its node is not meant to run one. */
+function describeLostReplica(
+  status: ClusterStatus,
+  { resource, node, record }: FailedOperation,
+): string | undefined {
+  const service = findService(status, resource);
+  if (service === undefined || node.standby || isFailedProbe(record)) return undefined;
+  const id = stripInstanceNumber(resource);
+  const copies = service.copies.filter(copy => stripInstanceNumber(copy.resource) === id);
+  const { clone, bundle } = status.resourceById.get(service.id) ?? {};
+  const isShort = copies.length > 0 && copies.length < (clone?.max ?? bundle?.replicas.length ?? 1);
+  return isShort && !copies.some(copy => copy.node === node.name)
+    ? `${id} has failed on ${node.name}`
+    : undefined;
 }
 
 /** Ends the standby, and holds all services. They could return to the node, and a returning replica can get a higher score. */
