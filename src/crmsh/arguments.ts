@@ -1,3 +1,4 @@
+import { type Failure, failWith } from '../core/base/failure.ts';
 import { lookUp } from '../core/base/table.ts';
 import { DISPLAYS } from '../core/crm-language/format/style.ts';
 import { DEFAULT_OPTIONS, type ShellOptions } from './shell/session.ts';
@@ -66,7 +67,7 @@ interface ParsedOptions {
 export function parseArguments(
   args: readonly string[],
   defaults = DEFAULT_OPTIONS,
-): ShellArguments | { readonly problem: string } {
+): ShellArguments | Failure {
   const parsed: ParsedOptions = {
     options: { ...defaults },
     values: {},
@@ -80,10 +81,10 @@ export function parseArguments(
     const [, name = word, attachedValue] = /^(--[\w-]+)(?:=(.*))?$/s.exec(word) ?? splitShortOption(word);
     if (LONG_OPTIONS_WITH_VALUE.includes(name)) {
       const value = attachedValue ?? args[index++];
-      if (value === undefined) return { problem: `option ${word} needs a value` };
+      if (value === undefined) return failWith(`option ${word} needs a value`);
       const problem = applyOption(parsed, name, value);
-      if (problem !== undefined) return { problem };
-    } else if (!applyFlag(parsed, name)) return { problem: `unknown option ${word}` };
+      if (problem !== undefined) return failWith(problem);
+    } else if (!applyFlag(parsed, name)) return failWith(`unknown option ${word}`);
   }
   const { values, options, show } = parsed;
   return {

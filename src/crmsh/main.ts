@@ -3,6 +3,7 @@
 import { createInterface } from 'node:readline/promises';
 import type { WriteContextLoader } from '../client/file-connection.ts';
 import { openConnection } from '../client/open.ts';
+import { failWith, isFailure } from '../core/base/failure.ts';
 import { NODE_FOLDER_VARIABLE } from '../core/model/node-paths.ts';
 import { formatVersion } from '../core/model/version.ts';
 import { checkArgumentBytes, readInputStream } from '../system/input-file.ts';
@@ -52,9 +53,10 @@ function createSession({ options, nodeFolder }: ShellArguments): Session {
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
   const problem = checkArgumentBytes(words);
-  const args = problem === undefined ? parseArguments(words, readSavedOptions(process.env)) : { problem };
-  if ('problem' in args) {
-    process.stderr.write(`crm: ${args.problem}\n${USAGE}`);
+  const args =
+    problem === undefined ? parseArguments(words, readSavedOptions(process.env)) : failWith(problem);
+  if (isFailure(args)) {
+    process.stderr.write(`crm: ${args.message}\n${USAGE}`);
     return 64;
   }
   if (args.show !== undefined) {

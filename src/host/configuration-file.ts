@@ -7,5 +7,5 @@ import type { Format } from '../core/model/formats.ts';
 export function readConfigurationFile<T>(path: string, format: Format, shape: Shape<T>): T {
   const decoded = decodeVersionedShape(format, readFileSync(path, 'utf8').replace(/^\uFEFF/, ''), shape);
   if (decoded.ok) return decoded.value;
-  throw new Error(`cannot read ${path}: ${decoded.problem}`);
+  throw new Error(`cannot read ${path}: ${decoded.message}`);
 }

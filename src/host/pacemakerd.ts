@@ -309,7 +309,7 @@ export class Pacemakerd {
   #handleMessage(from: NodeName, payload: string): void {
     const parsed = parsePeerMessage(payload);
     if (parsed.ok) this.#loop.post({ kind: 'message', from, message: parsed.message });
-    else this.#options.log.write('warning', `ignored an invalid message from ${from}: ${parsed.problem}`);
+    else this.#options.log.write('warning', `ignored an invalid message from ${from}: ${parsed.message}`);
   }
 
   /** Stores one CIB at a time. If several are pending, only the newest is written: it includes the older changes. */

@@ -71,7 +71,7 @@ export class RecordFolder<T extends object> {
       const decoded = decodeVersioned(format, readFileSync(file, 'utf8'));
       const checked = decoded.ok ? checkShape(convert(decoded.value), shape) : decoded;
       if (checked.ok) return checked.value;
-      problem = checked.problem;
+      problem = checked.message;
     } catch (error) {
       if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
       problem = describe(error);

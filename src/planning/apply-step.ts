@@ -1,5 +1,6 @@
 /** The changes of the configuration that steps cause. */
 
+import { failWith } from '../core/base/failure.ts';
 import { type Instant, instant } from '../core/base/time.ts';
 import { resolveNodeNameInCib } from '../core/cib/cluster-nodes.ts';
 import { createMoveConstraint } from '../core/cib/move-constraint.ts';
@@ -52,7 +53,7 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
   if (isTicketVerb(verb))
     return findTickets(cib).some(({ id }) => id === subject)
       ? { cib }
-      : { problem: `there is no ticket ${subject}` };
+      : failWith(`there is no ticket ${subject}`);
   const withNodes = addNodeEntries(cib, [...(isNodeVerb(verb) ? [subject] : []), ...(node ? [node] : [])]);
   const objects = listObjects(withNodes);
   const object = objects.find(candidate => candidate.id === subject && acceptsVerb(candidate, verb));
@@ -60,11 +61,11 @@ export function applyStep(cib: XmlElement, givenStep: Step, now: Instant): Chang
   if (object === undefined && (verb === 'cleanup' || verb === 'refresh') && hasHistory(cib, subject))
     return { cib };
   if (object === undefined)
-    return { problem: `there is no ${isNodeVerb(verb) ? 'node' : 'resource'} ${subject}` };
+    return failWith(`there is no ${isNodeVerb(verb) ? 'node' : 'resource'} ${subject}`);
   if (node !== undefined && !objects.some(({ kind, id }) => kind === 'node' && id === node))
-    return { problem: `there is no node ${node}` };
+    return failWith(`there is no node ${node}`);
   if ((verb === 'promote' || verb === 'demote' || step.role !== undefined) && !isPromotable(object))
-    return { problem: `${subject} is not a promotable clone` };
+    return failWith(`${subject} is not a promotable clone`);
   const pair = ATTRIBUTES[verb];
   if (pair !== undefined) return { cib: setAttribute(withNodes, object, pair) };
   if (verb === 'delete') return { cib: removeObjects(cib, [subject]).cib };
@@ -116,7 +117,7 @@ function setAttribute(cib: XmlElement, object: CrmObject, [name, value]: Pair): 
 
 function addMove(cib: XmlElement, object: CrmObject, step: Step, now: Instant): ChangeResult {
   const { verb, node, lifetimeMs = DEFAULT_LIFETIME_MS } = step;
-  if (node === undefined) return { problem: `${verb} needs a node` };
+  if (node === undefined) return failWith(`${verb} needs a node`);
   const constraints = splitIntoObjects(
     createMoveConstraint({
       resource: object.id,

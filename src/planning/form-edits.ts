@@ -1,5 +1,6 @@
 /** The changes of the configuration that the forms of the page make. */
 
+import { failWith, isFailure } from '../core/base/failure.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { assignIds, listIds } from '../core/crm-language/edit/assign-ids.ts';
 import { type AttributeLocation, setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
@@ -47,9 +48,9 @@ export function applyFormEdit(cib: XmlElement, edit: FormEdit): ChangeResult {
 function createObjects(cib: XmlElement, text: string): ChangeResult {
   const draft = new Draft(cib);
   const [problem] = draft.load(text, 'create');
-  if (problem !== undefined) return { problem: [problem.word, problem.message].filter(Boolean).join(': ') };
+  if (problem !== undefined) return failWith([problem.word, problem.message].filter(Boolean).join(': '));
   const adjustment = draft.adjustConstraints();
-  return 'problem' in adjustment ? adjustment : { cib: draft.cib };
+  return isFailure(adjustment) ? adjustment : { cib: draft.cib };
 }
 
 /** The sets that always apply. */
@@ -76,10 +77,10 @@ function setOptions(cib: XmlElement, kind: OptionKind, values: Values): ChangeRe
 
 function setOperations(cib: XmlElement, id: string, list: readonly Operation[]): ChangeResult {
   const primitive = listObjects(cib).find(object => object.kind === 'primitive' && object.id === id);
-  if (primitive === undefined) return { problem: `there is no primitive ${id}` };
+  if (primitive === undefined) return failWith(`there is no primitive ${id}`);
   const old = child(primitive.element, 'operations') ?? element('operations');
   if (attribute(old, 'id-ref') !== undefined)
-    return { problem: `${id} uses the operations of another resource: change them there` };
+    return failWith(`${id} uses the operations of another resource: change them there`);
   const operations = list.map(({ id: oldId, ...values }) => {
     const kept = old.children.find(operation => oldId !== undefined && idOf(operation) === oldId);
     const attributes = Object.entries(values).map(([name, value]) => [name, value || undefined]);

@@ -3,6 +3,7 @@
  * connection to its socket. Request and reply are a line of JSON each: see `web/login.ts`.
  */
 import { text } from 'node:stream/consumers';
+import type { Failure } from '../core/base/failure.ts';
 import { record, TEXT } from '../core/base/shape.ts';
 import { decodeVersionedShape } from '../core/messages/versioned.ts';
 import { readGroups } from '../host/ipc/accounts.ts';
@@ -23,16 +24,14 @@ const definition = defineCommand({
     'systemd starts this program for each login. Only members of the group haclient can log in, and not root.\n',
 });
 
-type LoginReply =
-  | { readonly ok: true; readonly groups: readonly string[] }
-  | { readonly ok: false; readonly message: string };
+type LoginReply = { readonly ok: true; readonly groups: readonly string[] } | Failure;
 
 export const tool: Tool<typeof definition.options> = {
   definition,
   formats: ['text', 'xml'],
   perform: async (_, report) => {
     const request = decodeVersionedShape('login socket', await text(process.stdin), CREDENTIALS);
-    const reply = request.ok ? await checkLogin(request.value) : { ok: false, message: request.problem };
+    const reply = request.ok ? await checkLogin(request.value) : request;
     report.line(JSON.stringify(reply));
     return 'ok' as const;
   },

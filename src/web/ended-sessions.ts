@@ -34,7 +34,7 @@ export function openEndedSessions(file: string): EndedSessionStore {
 
 function readSessions(file: string): EndedSessionStore['initial'] {
   const decoded = decodeVersioned('ended sessions', readFileSync(file, 'utf8'));
-  const problem = decoded.ok ? CONTENT.check(decoded.value) : decoded.problem;
+  const problem = decoded.ok ? CONTENT.check(decoded.value) : decoded.message;
   if (decoded.ok && problem === undefined) return (decoded.value as TypeOf<typeof CONTENT>).sessions;
   throw new Error(
     `Cannot read ${file}: ${problem}. Without that file, sessions that ended within 12 hours are valid again`,

@@ -128,7 +128,7 @@ function readJournal(file: string, report: (message: string) => void): readonly 
     if (line.trim() === '') continue;
     const decoded = decodeVersioned('journal', line.trim());
     if (!decoded.ok && decoded.reason === 'version') {
-      report(`Cannot read ${file}: ${decoded.problem}`);
+      report(`Cannot read ${file}: ${decoded.message}`);
       return [];
     }
     const entry = decoded.ok ? (decoded.value as JournalEntry | null) : null;

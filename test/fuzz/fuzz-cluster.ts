@@ -30,7 +30,7 @@ export function createFuzzCluster(problems: string[]): FuzzCluster {
     sentMessages.push(text);
     const decoded = parsePeerMessage(text);
     if (decoded.ok) return decoded.message;
-    problems.push(`a node sent an invalid message: ${decoded.problem}: ${text.slice(0, 1000)}`);
+    problems.push(`a node sent an invalid message: ${decoded.message}: ${text.slice(0, 1000)}`);
     return message;
   };
   cluster.run(5000);

@@ -37,7 +37,7 @@ export async function fuzzCommands(count: number, random: Random, problems: stri
     close: () => undefined,
     request: async (body: unknown): Promise<ClientReply> => {
       const parsed = parseClientRequest(body);
-      if (!parsed.ok) return { ok: false, refusal: 'invalid', message: parsed.problem };
+      if (!parsed.ok) return { ok: false, refusal: 'invalid', message: parsed.message };
       cluster.replies.length = 0;
       cluster.request('a', parsed.request);
       cluster.run(1000);

@@ -1,4 +1,5 @@
 /** The text of corosync.conf as an immutable tree. Comments, blank lines, unknown keys and the layout stay as they are. */
+import { type Failure, failWith, isFailure } from '../base/failure.ts';
 
 /** `KEY: VALUE`. `text` is the complete line. */
 interface Setting {
@@ -75,8 +76,8 @@ export function parseDocument(text: string): {
         items.push({ kind: 'other', text: line });
       } else open.at(-1)?.items.push({ kind: 'section', ...section, closing: line });
     } else {
-      if ('problem' in result) problems.push({ line: index + 1, message: result.problem });
-      items.push('problem' in result ? { kind: 'other', text: line } : result);
+      if (isFailure(result)) problems.push({ line: index + 1, message: result.message });
+      items.push(isFailure(result) ? { kind: 'other', text: line } : result);
     }
   }
   while (open.length > 1) {
@@ -88,12 +89,7 @@ export function parseDocument(text: string): {
   return { document: createDocument(text === '' ? [] : (open[0]?.items ?? [])), problems };
 }
 
-type ParsedLine =
-  | Setting
-  | OtherLine
-  | { readonly opened: string }
-  | { readonly closed: true }
-  | { readonly problem: string };
+type ParsedLine = Setting | OtherLine | { readonly opened: string } | { readonly closed: true } | Failure;
 
 /** Parses as Corosync does: a bracket anywhere in a line begins or ends a section, and a comment is a line of its own. */
 function parseLine(text: string): ParsedLine {
@@ -101,16 +97,16 @@ function parseLine(text: string): ParsedLine {
   if (line === '' || line.startsWith('#')) return { kind: 'other', text };
   const bracket = line.indexOf('{');
   if (bracket >= 0) {
-    if (bracket !== line.length - 1) return { problem: 'extra characters after the opening bracket' };
+    if (bracket !== line.length - 1) return failWith('extra characters after the opening bracket');
     const name = line.slice(0, -1).trim();
-    return name === '' ? { problem: 'a section without a name' } : { opened: name };
+    return name === '' ? failWith('a section without a name') : { opened: name };
   }
   const colon = line.indexOf(':');
   if (colon > 0) {
     return { kind: 'setting', key: line.slice(0, colon).trim(), value: line.slice(colon + 1).trim(), text };
   }
   if (line === '}') return { closed: true };
-  return { problem: 'neither a section nor "KEY: VALUE"' };
+  return failWith('neither a section nor "KEY: VALUE"');
 }
 
 export const formatDocument = (document: Section): string => document.items.map(formatItem).join('');

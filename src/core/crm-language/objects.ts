@@ -2,6 +2,8 @@
  * The configuration as a flat list of objects, as crm syntax shows it. Members of groups, clones and bundles are separate
  * objects; their containers refer to them.
  */
+
+import type { Failure } from '../base/failure.ts';
 import { lookUp } from '../base/table.ts';
 import { attribute, COMMENT, child, element, idOf, type XmlElement } from '../xml/element.ts';
 
@@ -11,7 +13,7 @@ export const MEMBER_REFERENCE = 'crmsh-ref';
 /** The changed CIB with messages about further effects, or an error message. */
 export type ChangeResult =
   | { readonly cib: XmlElement; readonly notes?: readonly string[]; readonly warnings?: readonly string[] }
-  | { readonly problem: string };
+  | Failure;
 
 export type ObjectKind =
   | 'node'

@@ -1,5 +1,6 @@
 /** Changes that `crm_simulate` injects into the CIB before the scheduler runs, such as lost nodes and failed operations. */
 
+import { type Failure, failWith, isFailure } from '../base/failure.ts';
 import type { Duration, Instant } from '../base/time.ts';
 import { resolveNodeNameInCib } from '../cib/cluster-nodes.ts';
 import { parseOperationKey } from '../model/operation-key.ts';
@@ -151,16 +152,16 @@ function injectTickets(draft: CibDraft, injections: Injections, steps: Injection
 }
 
 /** Parses an operation specification. */
-export function parseInjectedResult(specification: string): InjectedResult | { readonly problem: string } {
+export function parseInjectedResult(specification: string): InjectedResult | Failure {
   const match = /^([^@]+)@([^=]+)=(\d+)$/.exec(specification);
   if (match === null) {
     const fields = /^([^@]*)(@([^=]*)(=.*)?)?$/.exec(specification)?.slice(1, 5) ?? [];
     const fieldCount = [fields[0], fields[2], fields[3]].filter(Boolean).length;
-    return { problem: `Invalid operation spec: ${specification}.  Only found ${fieldCount} fields` };
+    return failWith(`Invalid operation spec: ${specification}.  Only found ${fieldCount} fields`);
   }
   const [, key = '', node = '', status = ''] = match;
   const parsed = parseOperationKey(key);
-  if (parsed === undefined) return { problem: `Invalid operation key: ${key}` };
+  if (parsed === undefined) return failWith(`Invalid operation key: ${key}`);
   const { resource, operation, interval } = parsed;
   return { specification, resource, operation, interval, node, exitStatus: Number(status) };
 }
@@ -171,7 +172,7 @@ function injectOperation(
   { cib, now, agentOf, parametersOf, startFailureIsFatal }: InjectionInput,
 ): readonly InjectionStep[] {
   const result = parseInjectedResult(specification);
-  if ('problem' in result) return [{ kind: 'rejected', message: result.problem }];
+  if (isFailure(result)) return [{ kind: 'rejected', message: result.message }];
   const { resource, operation, interval, exitStatus } = result;
   const node = resolveNodeNameInCib(cib, result.node);
   const agent = agentOf(resource);
@@ -199,14 +200,14 @@ function injectOperation(
   return steps;
 }
 
-interface Failure extends Omit<InjectedResult, 'specification'> {
+interface FailedOperation extends Omit<InjectedResult, 'specification'> {
   readonly now: Instant;
   /** The resource is banned from the node. */
   readonly isFatal: boolean;
 }
 
 /** Increases the fail count as the cluster would. A probe of an inactive resource is no failure. */
-export function increaseFailCount(draft: CibDraft, failure: Failure): readonly AttributeStep[] {
+export function increaseFailCount(draft: CibDraft, failure: FailedOperation): readonly AttributeStep[] {
   const { resource, operation, interval, node, exitStatus, now, isFatal } = failure;
   if (exitStatus === OCF.ok || (exitStatus === OCF.notRunning && interval === 0)) return [];
   const operationName = `${resource}#${operation}_${interval}`;

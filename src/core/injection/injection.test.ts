@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { failWith, isFailure } from '../base/failure.ts';
 import { instant } from '../base/time.ts';
 import type { GraphAction, TransitionGraph } from '../transition/graph.ts';
 import { attribute, walk, type XmlElement } from '../xml/element.ts';
@@ -48,7 +49,7 @@ const executeActions = (of: TransitionGraph, failures: string[] = [], document =
     now: NOW,
     failures: failures.map(text => {
       const parsed = parseInjectedResult(text);
-      assert.ok(!('problem' in parsed));
+      assert.ok(!isFailure(parsed));
       return parsed;
     }),
     isResource: id => id === 'web',
@@ -143,8 +144,6 @@ test('injections change the CIB in the order of their fields', () => {
 });
 
 test('the error for an invalid operation specification names the problem', () => {
-  assert.deepEqual(parseInjectedResult('web'), {
-    problem: 'Invalid operation spec: web.  Only found 1 fields',
-  });
-  assert.deepEqual(parseInjectedResult('web@a=1'), { problem: 'Invalid operation key: web' });
+  assert.deepEqual(parseInjectedResult('web'), failWith('Invalid operation spec: web.  Only found 1 fields'));
+  assert.deepEqual(parseInjectedResult('web@a=1'), failWith('Invalid operation key: web'));
 });

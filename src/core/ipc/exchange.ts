@@ -61,7 +61,7 @@ export function request(unchecked: Unchecked<ClientRequest>, resume: Resume): Ex
   const parsed = parseClientRequest(Object.fromEntries(members));
   return parsed.ok
     ? { answers: [], next: { request: parsed.request, resume } }
-    : resume(refusal('invalid', parsed.problem));
+    : resume(refusal('invalid', parsed.message));
 }
 
 export const refusal = (reason: Refusal, message: string): RefusedReply => ({

@@ -2,6 +2,8 @@
  * The service `pacemaker-ts`, which our `pacemaker-remoted` opens for our tools. A message has the JSON of a client's request,
  * of the reply or of a notification in the attribute `json`.
  */
+
+import { failWith } from '../base/failure.ts';
 import {
   type ClientReply,
   type ClientRequest,
@@ -27,9 +29,9 @@ const decodeOwnMessage = (message: XmlElement) => decodeMessage(attribute(messag
 export function translateOwnMessage(message: XmlElement, { remoteNode }: Context): Exchange {
   const answer = (reply: ClientReply) => finish({ kind: 'response', body: formatOwnMessage(reply) });
   const problem = findLengthProblem(attribute(message, 'json') ?? '');
-  const decoded = problem === undefined ? decodeOwnMessage(message) : { ok: false as const, problem };
+  const decoded = problem === undefined ? decodeOwnMessage(message) : failWith(problem);
   const parsed = decoded.ok ? parseClientRequest(decoded.value) : decoded;
-  if (!parsed.ok) return answer(refusal('invalid', parsed.problem));
+  if (!parsed.ok) return answer(refusal('invalid', parsed.message));
   const body = parsed.request;
   if (remoteNode === undefined) return request(body, answer);
   return request(withLocalNode(body, remoteNode), reply => {

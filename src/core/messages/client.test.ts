@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { failWith } from '../base/failure.ts';
 import { element } from '../xml/element.ts';
 import { parseClientRequest } from './client.ts';
 
@@ -51,9 +52,6 @@ for (const request of VALID) {
 
 for (const [request, problem] of INVALID) {
   test(`invalid: ${problem}`, () => {
-    assert.deepEqual(parseClientRequest(request), {
-      ok: false,
-      problem: `the request is invalid: ${problem}`,
-    });
+    assert.deepEqual(parseClientRequest(request), failWith(`the request is invalid: ${problem}`));
   });
 }

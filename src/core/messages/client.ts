@@ -2,6 +2,8 @@
  * Requests of clients (commands, the shell, the web server, agents) to `pacemakerd`, and the replies. On the client
  * socket each is one line of JSON, with XML elements as text.
  */
+
+import { type Failure, failWith } from '../base/failure.ts';
 import {
   BOOLEAN,
   COUNT,
@@ -162,16 +164,14 @@ export const findLengthProblem = (line: string): string | undefined =>
     ? undefined
     : `The request has ${line.length} characters; the limit is ${MAX_REQUEST_LENGTH}. Make the change in several steps`;
 
-type ParsedRequest =
-  | { readonly ok: true; readonly request: ClientRequest }
-  | { readonly ok: false; readonly problem: string };
+type ParsedRequest = { readonly ok: true; readonly request: ClientRequest } | Failure;
 
 /** Checks the decoded JSON of a client's request. */
 export function parseClientRequest(value: unknown): ParsedRequest {
   const problem = CLIENT_REQUEST.check(value);
   return problem === undefined
     ? { ok: true, request: value as ClientRequest }
-    : { ok: false, problem: `the request is invalid: ${problem.replace(/^[. ]/, '')}` };
+    : failWith(`the request is invalid: ${problem.replace(/^[. ]/, '')}`);
 }
 
 /** Reason for a failed request. Each is a return code of Pacemaker; `tools` convert it to an exit status. */

@@ -20,7 +20,7 @@ export function parseEventFile(text: string): EventFile {
     if (line.trim() === '') continue;
     const decoded = decodeVersionedShape('events', line.trim(), CLUSTER_EVENT);
     if (decoded.ok) events.push(decoded.value);
-    else if (decoded.reason === 'version') return { events: [], damagedLines: [], refusal: decoded.problem };
+    else if (decoded.reason === 'version') return { events: [], damagedLines: [], refusal: decoded.message };
     else damagedLines.push(i + 1);
   }
   return { events, damagedLines };

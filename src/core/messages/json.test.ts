@@ -19,6 +19,6 @@ test('invalid JSON and invalid XML are reported as problems, without an exceptio
   assert.ok(!decodeMessage('{').ok);
   assert.ok(!decodeMessage('{"input":{"<>":"<a>"}}').ok);
   const nested = decodeMessage('['.repeat(100_000) + ']'.repeat(100_000));
-  assert.ok(!nested.ok && nested.problem === 'values are nested more than 20 levels deep');
+  assert.ok(!nested.ok && nested.message === 'values are nested more than 20 levels deep');
   assert.ok(!decodeMessage('{"input":{"name":"a b","attributes":[],"children":[]}}').ok);
 });

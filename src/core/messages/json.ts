@@ -1,4 +1,6 @@
 /** JSON with XML elements as text. Messages on sockets are one line of it each. */
+
+import { type Failure, failWith } from '../base/failure.ts';
 import type { Shape } from '../base/shape.ts';
 import { isElement, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
@@ -7,9 +9,7 @@ import { parseXml } from '../xml/parse.ts';
 /** An element is encoded as an object with only this key. */
 const ELEMENT_KEY = '<>';
 
-type DecodedMessage<T = unknown> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly problem: string };
+type DecodedMessage<T = unknown> = { readonly ok: true; readonly value: T } | Failure;
 
 /** Returns one line without the line break. The source lines of elements are lost. */
 export const encodeMessage = (message: unknown): string =>
@@ -24,7 +24,7 @@ export function decodeShape<T>(text: string, shape: Shape<T>): DecodedMessage<T>
   const problem = shape.check(decoded.value);
   return problem === undefined
     ? { ok: true, value: decoded.value as T }
-    : { ok: false, problem: problem.replace(/^[. ]/, '') };
+    : failWith(problem.replace(/^[. ]/, ''));
 }
 
 export function decodeMessage(text: string): DecodedMessage {
@@ -32,7 +32,7 @@ export function decodeMessage(text: string): DecodedMessage {
     return { ok: true, value: decodeElements(JSON.parse(text), 0) };
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return { ok: false, problem: error.message };
+    return failWith(error.message);
   }
 }
 

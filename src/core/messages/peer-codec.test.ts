@@ -5,7 +5,7 @@ import { parsePeerMessage } from './peer-codec.ts';
 const problemOf = (payload: string): string => {
   const parsed = parsePeerMessage(payload);
   assert.ok(!parsed.ok, payload);
-  return parsed.problem;
+  return parsed.message;
 };
 
 const findProblem = (xml: string): string => problemOf(JSON.stringify(xml));

@@ -1,5 +1,6 @@
 /** Encodes messages between nodes as XML. The codec of each daemon encodes the content. */
 import { unreachable } from '../base/assert.ts';
+import { type Failure, failWith } from '../base/failure.ts';
 import { attribute, child, element, type XmlElement } from '../xml/element.ts';
 import { formatXml } from '../xml/format.ts';
 import { parseXml } from '../xml/parse.ts';
@@ -45,18 +46,14 @@ export function encodePeerMessage(message: PeerMessage): XmlElement {
 export const formatPeerMessage = (message: PeerMessage): string =>
   JSON.stringify(formatXml(encodePeerMessage(message)));
 
-type ParsedMessage =
-  | { readonly ok: true; readonly message: PeerMessage }
-  | { readonly ok: false; readonly problem: string };
+type ParsedMessage = { readonly ok: true; readonly message: PeerMessage } | Failure;
 
 /** Reads the result of `formatPeerMessage`, which may come from another release, and checks it whole. */
 export function parsePeerMessage(payload: string): ParsedMessage {
   const source = decodeMessage(payload);
-  if (!source.ok || typeof source.value !== 'string') return { ok: false, problem: 'it is not a JSON text' };
+  if (!source.ok || typeof source.value !== 'string') return failWith('it is not a JSON text');
   const parsed = parseXml(source.value);
-  return parsed.ok
-    ? decodePeerMessage(parsed.root)
-    : { ok: false, problem: `line ${parsed.line}: ${parsed.message}` };
+  return parsed.ok ? decodePeerMessage(parsed.root) : failWith(`line ${parsed.line}: ${parsed.message}`);
 }
 
 export function decodePeerMessage(xml: XmlElement): ParsedMessage {
@@ -64,11 +61,11 @@ export function decodePeerMessage(xml: XmlElement): ParsedMessage {
   const content = forRecorder ?? xml.children[0];
   const to = forRecorder === undefined ? (attribute(xml, 'to') ?? '') : 'recorder';
   const body = content === undefined ? undefined : decodeBody(to, content);
-  if (body === undefined) return { ok: false, problem: 'it is unknown; a newer release may have sent it' };
+  if (body === undefined) return failWith('it is unknown; a newer release may have sent it');
   const problem = PEER_MESSAGE.check({ to, body });
   return problem === undefined
     ? { ok: true, message: { to, body } as PeerMessage }
-    : { ok: false, problem: problem.replace(/^[. ]/, '') };
+    : failWith(problem.replace(/^[. ]/, ''));
 }
 
 function decodeBody(to: string, content: XmlElement): PeerMessage['body'] | undefined {

@@ -151,7 +151,7 @@ test('such a request of a tool is reported with its channel', () => {
 test('a result without a valid exit status is refused', () => {
   for (const field of ['', 'lrmd_exec_rc=""', 'lrmd_exec_rc="0x0"', 'lrmd_exec_rc="1e99"']) {
     const decoded = decodeRemoteMessage(encodeRemoteMessage(RESULT).replace('lrmd_exec_rc="7"', field));
-    assert.match(decoded.ok ? '' : decoded.problem, /lrmd_exec_rc/);
+    assert.match(decoded.ok ? '' : decoded.message, /lrmd_exec_rc/);
   }
 });
 

@@ -1,4 +1,6 @@
 /** What requests and answers of Pacemaker Remote have in common. All their names start with `lrmd_`. */
+
+import { type Failure, failWith } from '../base/failure.ts';
 import { type Duration, milliseconds } from '../base/time.ts';
 import {
   type AttributeValues,
@@ -13,9 +15,7 @@ import {
 import { isXmlName } from '../xml/reader.ts';
 import type { RemoteAction, RemoteAgent, RemoteOperation } from './remote.ts';
 
-export type Decoded<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly problem: string };
+export type Decoded<T> = { readonly ok: true; readonly value: T } | Failure;
 
 /** For names, ids and versions. */
 const MAX_NAME_LENGTH = 1024;
@@ -32,7 +32,7 @@ export function decodeWith<T>(read: () => T): Decoded<T> {
     return { ok: true, value: read() };
   } catch (error) {
     if (!(error instanceof FieldError)) throw error;
-    return { ok: false, problem: error.message };
+    return failWith(error.message);
   }
 }
 

@@ -2,6 +2,7 @@
  * Frames of Pacemaker Remote: a header of 40 bytes, then XML and a NUL. The numbers of the header have the sender's byte
  * order, which the first one shows.
  */
+import { type Failure, failWith, isFailure } from '../base/failure.ts';
 
 /** Node.js and browsers have these classes; the types of `core` have neither. */
 declare const TextEncoder: new () => { encode(text: string): Uint8Array };
@@ -69,7 +70,7 @@ export class FrameReader {
   #readFrames(texts: string[]): string | undefined {
     while (this.#length >= HEADER_SIZE) {
       const header = readHeader(this.#buffer);
-      if (typeof header === 'string') return header;
+      if (isFailure(header)) return header.message;
       const { size, textOffset } = header;
       if (this.#length < size) break;
       if (this.#buffer[size - 1] !== 0) return 'the text of a frame does not end with NUL';
@@ -82,17 +83,19 @@ export class FrameReader {
   }
 }
 
-function readHeader(bytes: Uint8Array): Header | string {
+function readHeader(bytes: Uint8Array): Header | Failure {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_SIZE);
   const isLittleEndian = view.getUint32(0, true) === MAGIC;
   const read = (offset: number) => view.getUint32(offset, isLittleEndian);
-  if (read(0) !== MAGIC) return 'the data are no frame of Pacemaker Remote';
+  if (read(0) !== MAGIC) return failWith('the data are no frame of Pacemaker Remote');
   const size = read(OFFSET.size);
   const textOffset = read(OFFSET.text);
   const textSize = read(OFFSET.textSize);
-  if (read(OFFSET.compressedSize) !== 0) return 'compressed frames are not supported';
-  if (size > MAX_FRAME_BYTES) return `a frame has ${size} bytes, the limit is ${MAX_FRAME_BYTES}`;
+  if (read(OFFSET.compressedSize) !== 0) return failWith('compressed frames are not supported');
+  if (size > MAX_FRAME_BYTES) return failWith(`a frame has ${size} bytes, the limit is ${MAX_FRAME_BYTES}`);
   if (textOffset < HEADER_SIZE || textSize === 0 || textOffset + textSize !== size)
-    return `the sizes in the header of a frame do not fit: ${textOffset} + ${textSize} is not ${size}`;
+    return failWith(
+      `the sizes in the header of a frame do not fit: ${textOffset} + ${textSize} is not ${size}`,
+    );
   return { size, textOffset };
 }

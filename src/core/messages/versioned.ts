@@ -1,11 +1,13 @@
 /** JSON objects with the version of their format in the field `version`. */
+
+import { type Failure, failWith } from '../base/failure.ts';
 import type { Shape } from '../base/shape.ts';
 import { FORMAT_VERSIONS, type Format, findVersionProblem } from '../model/formats.ts';
 import { decodeMessage, encodeMessage } from './json.ts';
 
 type Versioned<T = unknown> =
   | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly problem: string; readonly reason: 'damaged' | 'version' };
+  | (Failure & { readonly reason: 'damaged' | 'version' });
 
 /** Returns one line without the line break. */
 export const encodeVersioned = (format: Format, value: object): string =>
@@ -18,7 +20,7 @@ export function decodeVersioned(format: Format, text: string): Versioned {
   if (!(decoded.value instanceof Object && 'version' in decoded.value)) return decoded;
   const { version, ...value } = decoded.value;
   const problem = findVersionProblem(format, version);
-  return problem === undefined ? { ok: true, value } : { ok: false, problem, reason: 'version' };
+  return problem === undefined ? { ok: true, value } : { ...failWith(problem), reason: 'version' };
 }
 
 /** Decodes a value and checks it whole. */
@@ -29,5 +31,7 @@ export function decodeVersionedShape<T>(format: Format, text: string, shape: Sha
 
 export function checkShape<T>(value: unknown, shape: Shape<T>): Versioned<T> {
   const problem = shape.check(value)?.replace(/^\./, '').replace(/^ /, 'it ');
-  return problem === undefined ? { ok: true, value: value as T } : { ok: false, problem, reason: 'damaged' };
+  return problem === undefined
+    ? { ok: true, value: value as T }
+    : { ...failWith(problem), reason: 'damaged' };
 }

@@ -122,6 +122,6 @@ async function createCheck(session: Session, { agent }: Primitive): Promise<Chec
     return () => (isKnown ? [] : [createWarning(`this host has no unit file for ${name}`)]);
   }
   const reading = await readMetadata(session, agent);
-  if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.problem}`)];
+  if (!reading.ok) return () => [createWarning(`agent ${name} prints no valid metadata: ${reading.message}`)];
   return primitive => findMetadataProblems(primitive, reading.root);
 }

@@ -108,7 +108,7 @@ async function printDescription(session: Session, operands: readonly string[]): 
     agentClass === undefined ? first : [agentClass, provider, first].filter(part => part).join(':');
   const agent = parseAgent(session, agentText);
   const metadata = await readMetadata(session, agent);
-  if (!metadata.ok) return session.error(`no metadata of ${agentText}: ${metadata.problem}`);
+  if (!metadata.ok) return session.error(`no metadata of ${agentText}: ${metadata.message}`);
   session.write(formatDescription(agent, metadata.root));
   return true;
 }

@@ -1,3 +1,4 @@
+import { failWith } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { addNodeEntries } from '../../core/cib/node-entries.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
@@ -53,7 +54,7 @@ export function createAttributeCommand({ target, set, term }: AttributeCommandOp
       return changeConfiguration(session, async present => {
         const cib = addEntry(present, id);
         const object = findTarget(cib, id);
-        if (object === undefined) return { problem: `${target} ${id} does not exist` };
+        if (object === undefined) return failWith(`${target} ${id} does not exist`);
         const location = { kind: object.kind, object: object.id, set, name };
         const after = setAttributeValue(cib, location, isSet ? value : undefined);
         if (target === 'resource') {

@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { RunContext } from '../../client/procedure-runner.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { listProcedures } from '../../core/cib/procedure-records.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
@@ -61,7 +62,7 @@ interface Cluster {
 /** The new corosync.conf, or the reason against it. */
 type Outcome =
   | { readonly document: Section; readonly result: string; readonly needsRestart?: boolean }
-  | string;
+  | Failure;
 
 const COMMAND = 'crm corosync link';
 const CHANGES = { add: planAddition, update: planUpdate, remove: planRemoval };
@@ -96,7 +97,7 @@ restart of the cluster. To avoid it, add a new link and remove the old one.`,
 
 /** Prints the errors. */
 async function readKnetNodes(session: Session) {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return undefined;
   const transport = findValue(document, 'totem.transport') ?? 'knet';
   if (transport === 'knet') return { document, hosts: await findClusterHosts(session, readNodes(document)) };
@@ -127,8 +128,11 @@ async function changeLinks(session: Session, plan: (cluster: Cluster) => Outcome
     const cluster = first && (await inspectCluster(session));
     if (first === undefined || cluster === undefined) return false;
     const outcome = plan(cluster);
-    if (typeof outcome === 'string')
-      return (await finishKilledChange(session, context, first, cluster.document)) && session.error(outcome);
+    if (isFailure(outcome))
+      return (
+        (await finishKilledChange(session, context, first, cluster.document)) &&
+        session.error(outcome.message)
+      );
     const { document, result, needsRestart = false } = outcome;
     const { hosts } = cluster;
     const isRunning = hosts.some(({ connections }) => connections.size > 0);
@@ -205,22 +209,24 @@ async function inspectCluster(session: Session): Promise<Cluster | undefined> {
 function planAddition(cluster: Cluster, words: readonly string[]): Outcome {
   const { document, hosts } = cluster;
   const link = [...Array(MAX_LINKS).keys()].find(number => !listLinks(document).includes(number));
-  if (link === undefined) return `Corosync can use at most ${MAX_LINKS} links`;
+  if (link === undefined) return failWith(`Corosync can use at most ${MAX_LINKS} links`);
   const change = parseChange(cluster, link, words);
-  if (typeof change === 'string') return change;
+  if (isFailure(change)) return change;
   const missing = hosts.filter((_, i) => !change.addresses.has(i)).map(({ name }) => name);
-  if (missing.length > 0) return `a new link needs an address of each node, also of: ${missing.join(', ')}`;
+  if (missing.length > 0)
+    return failWith(`a new link needs an address of each node, also of: ${missing.join(', ')}`);
   const changed = changeLink(document, link, change);
-  return findLinkProblem(changed, link) ?? { document: changed, result: `Link ${link} was added.` };
+  const problem = findLinkProblem(changed, link);
+  return problem ? failWith(problem) : { document: changed, result: `Link ${link} was added.` };
 }
 
 function planUpdate(cluster: Cluster, [number = '', ...words]: readonly string[]): Outcome {
   const { document } = cluster;
   const link = parseLink(document, number);
-  if (typeof link === 'string') return link;
-  if (words.length === 0) return 'link update needs NODE=ADDRESS, or options NAME=VALUE';
+  if (isFailure(link)) return link;
+  if (words.length === 0) return failWith('link update needs NODE=ADDRESS, or options NAME=VALUE');
   const change = parseChange(cluster, link, words);
-  if (typeof change === 'string') return change;
+  if (isFailure(change)) return change;
   const changed = changeLink(document, link, change);
   const formatFixedParts = (source: Section): string =>
     [
@@ -228,64 +234,68 @@ function planUpdate(cluster: Cluster, [number = '', ...words]: readonly string[]
       ...FIXED_OPTIONS.map(name => readLinkOptions(source, link).get(name)),
     ].join();
   const needsRestart = formatFixedParts(changed) !== formatFixedParts(document);
-  return (
+  const problem =
     (change.addresses.size > 0 ? findIdentityProblem(document, link) : undefined) ??
-    findLinkProblem(changed, link) ?? { document: changed, result: `Link ${link} was changed.`, needsRestart }
-  );
+    findLinkProblem(changed, link);
+  return problem
+    ? failWith(problem)
+    : { document: changed, result: `Link ${link} was changed.`, needsRestart };
 }
 
 function planRemoval({ document, hosts }: Cluster, [number = '', extra]: readonly string[]): Outcome {
-  if (extra !== undefined) return 'usage: link remove LINK';
+  if (extra !== undefined) return failWith('usage: link remove LINK');
   const link = parseLink(document, number);
-  if (typeof link === 'string') return link;
-  if (listLinks(document).length === 1) return `link ${link} is the last one`;
+  if (isFailure(link)) return link;
+  if (listLinks(document).length === 1) return failWith(`link ${link} is the last one`);
   for (const { name, connections } of hosts) {
     const others = [...connections].flatMap(([other, ids]) => (other === link ? [] : ids));
     const lostId = connections.get(link)?.find(id => !others.includes(id));
     if (lostId === undefined) continue;
     const peer =
       hosts[readNodes(document).findIndex(({ id }) => id === Number(lostId))]?.name ?? `node ${lostId}`;
-    return `only link ${link} connects ${name} with ${peer}, so one of them would be fenced; "corosync status" shows the links`;
+    return failWith(
+      `only link ${link} connects ${name} with ${peer}, so one of them would be fenced; "corosync status" shows the links`,
+    );
   }
+  const problem = findIdentityProblem(document, link);
+  return problem
+    ? failWith(problem)
+    : { document: removeLink(document, link), result: `Link ${link} was removed.` };
+}
+
+function parseLink(document: Section, word: string): number | Failure {
+  const links = listLinks(document);
   return (
-    findIdentityProblem(document, link) ?? {
-      document: removeLink(document, link),
-      result: `Link ${link} was removed.`,
-    }
+    links.find(link => String(link) === word) ??
+    failWith(`there is no link "${word}", only: ${links.join(', ')}`)
   );
 }
 
-/** Returns an error message for a wrong word. */
-function parseLink(document: Section, word: string): number | string {
-  const links = listLinks(document);
-  return links.find(link => String(link) === word) ?? `there is no link "${word}", only: ${links.join(', ')}`;
-}
-
-/** Returns an error message for a wrong word. */
 function parseChange(
   { document, hosts }: Cluster,
   link: number,
   words: readonly string[],
-): LinkChange | string {
+): LinkChange | Failure {
   const keyword = words.includes('options') ? words.indexOf('options') : words.length;
-  if (keyword === words.length - 1) return '"options" needs NAME=VALUE';
+  if (keyword === words.length - 1) return failWith('"options" needs NAME=VALUE');
   const addresses = new Map<number, string>();
   const options = new Map<string, string>();
   for (const [i, word] of words.entries()) {
     if (i === keyword) continue;
     const [, name, value = ''] = /^([^=]+)=(.*)$/.exec(word) ?? [];
-    if (name === undefined) return `"${word}" is not ${i < keyword ? 'NODE=ADDRESS' : 'NAME=VALUE'}`;
+    if (name === undefined)
+      return failWith(`"${word}" is not ${i < keyword ? 'NODE=ADDRESS' : 'NAME=VALUE'}`);
     if (i > keyword) {
       const problem = findOptionProblem(name, value);
-      if (problem !== undefined) return problem;
+      if (problem !== undefined) return failWith(problem);
       options.set(name, value);
       continue;
     }
     const position = hosts.findIndex(host => isSameNodeName(host.name, name));
-    if (position < 0) return `corosync.conf has no node ${name}`;
-    if (addresses.has(position)) return `${name} has two addresses for link ${link}`;
+    if (position < 0) return failWith(`corosync.conf has no node ${name}`);
+    if (addresses.has(position)) return failWith(`${name} has two addresses for link ${link}`);
     const problem = findAddressProblem({ document, hosts }, { link, position, address: value });
-    if (problem !== undefined) return problem;
+    if (problem !== undefined) return failWith(problem);
     addresses.set(position, value);
   }
   return { addresses, options };

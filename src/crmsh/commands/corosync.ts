@@ -48,7 +48,7 @@ export const COROSYNC_LEVEL: Level = {
       summary: 'print corosync.conf of this host',
       hasPlan: false,
       run: async session => {
-        const document = await readCorosyncConfiguration(session);
+        const document = session.accept(await readCorosyncConfiguration(session));
         if (document === undefined) return false;
         session.write(formatDocument(document));
         return true;
@@ -71,7 +71,7 @@ export const COROSYNC_LEVEL: Level = {
       run: async (session, { words }) => {
         const [, path] = words;
         if (path === undefined || words.length > 2) return session.error('usage: get PATH');
-        const document = await readCorosyncConfiguration(session);
+        const document = session.accept(await readCorosyncConfiguration(session));
         if (document === undefined) return false;
         const values = findValues(document, path);
         if (values.length === 0) return session.error(`${path} is not set`);
@@ -138,7 +138,7 @@ An empty VALUE removes the setting.`,
       summary: 'show the log file of Corosync',
       hasPlan: false,
       run: async session => {
-        const document = await readCorosyncConfiguration(session);
+        const document = session.accept(await readCorosyncConfiguration(session));
         if (document === undefined) return false;
         const path = findValues(document, 'logging.logfile').at(-1);
         if (path === undefined)
@@ -177,7 +177,7 @@ async function changeValue(session: Session, words: readonly string[]): Promise<
   if (value === undefined || end < 1 || rest.length > 0 || !/^\d*$/.test(indexWord ?? '')) {
     return session.error('usage: set SECTION.KEY VALUE [INDEX]');
   }
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const sectionPath = path.slice(0, end);
   const key = path.slice(end + 1);
@@ -215,7 +215,7 @@ async function saveConfiguration(session: Session, document: Section): Promise<b
 const isAddress = (word: string): boolean => /^[\d.]+$|:/.test(word);
 
 async function addNodeEntry(session: Session, words: readonly string[]): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const lastWord = words.at(-1) ?? '';
   const hasName = words.length > 1 && !isAddress(lastWord);
@@ -241,7 +241,7 @@ async function addNodeEntry(session: Session, words: readonly string[]): Promise
 async function removeNodeEntry(session: Session, words: readonly string[]): Promise<boolean> {
   const [word] = words;
   if (word === undefined || words.length > 1) return session.error('usage: del-node NAME | ADDRESS');
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const position = readNodes(document).findIndex(node => isNodeCalled(node, word));
   if (position < 0) return session.error(`corosync.conf has no node ${word}`);
@@ -249,7 +249,7 @@ async function removeNodeEntry(session: Session, words: readonly string[]): Prom
 }
 
 async function pushConfiguration(session: Session, names: readonly string[]): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   const hosts = document && (await selectHosts(session, names, { excludesLocal: true }));
   if (document === undefined || hosts === undefined) return false;
   if (!(await checkCorosyncConfiguration(session, hosts, formatDocument(document)))) return false;

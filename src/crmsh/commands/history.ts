@@ -59,8 +59,8 @@ async function loadHistory(session: Session): Promise<History | undefined> {
   const { source, period } = state;
   state.history ??=
     source === undefined
-      ? await collectHistory(session, period ?? createLastHour())
-      : await openReport(session, source, period);
+      ? session.accept(await collectHistory(session, period ?? createLastHour()))
+      : session.accept(await openReport(session, source, period));
   return state.history;
 }
 
@@ -68,9 +68,9 @@ async function loadHistory(session: Session): Promise<History | undefined> {
 async function loadChronicle(session: Session): Promise<JoinedChronicle | undefined> {
   const { source, period } = getState(session);
   if (source === undefined) {
-    const events = await queryRecord(session);
+    const events = session.accept(await queryRecord(session));
     const readLogs = async (gaps: Period) =>
-      (await collectHistory(session, gaps, { omitsInputs: true }))?.lines ?? [];
+      session.accept(await collectHistory(session, gaps, { omitsInputs: true }))?.lines ?? [];
     return events && createChronicle(events, period ?? createLastHour(), readLogs);
   }
   const history = await loadHistory(session);

@@ -1,4 +1,6 @@
 /** Checks that the scheduler will act on a meta attribute that a command such as `resource stop` has set. */
+
+import { failWith } from '../../core/base/failure.ts';
 import { formatList } from '../../core/base/text.ts';
 import type { ChangeResult } from '../../core/crm-language/objects.ts';
 import { getDisplayId, isActive } from '../../core/report/status/resource-properties.ts';
@@ -34,9 +36,9 @@ export function checkMetaEffect(
     const text = `${name}=${value} has no effect on ${formatIds(overruled)}`;
     // With another setting, the administrator has chosen that members keep their values.
     if (session.options.manageChildren === 'always')
-      return {
-        problem: `${text}: a template or a reference has another value that takes precedence; change it there`,
-      };
+      return failWith(
+        `${text}: a template or a reference has another value that takes precedence; change it there`,
+      );
     session.warn(`${text}: another value takes precedence`);
   }
   const unmanaged = leaves.filter(

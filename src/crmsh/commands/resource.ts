@@ -1,3 +1,4 @@
+import { failWith, isFailure } from '../../core/base/failure.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { getAttributeValue, setAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import {
@@ -50,7 +51,7 @@ export const changeMetaAttribute = (
 ): Promise<boolean> =>
   changeConfiguration(session, async cib => {
     const result = await chooseMetaChange(session, cib, ids, metaAttribute);
-    if ('problem' in result) return result;
+    if (isFailure(result)) return result;
     const { checkMetaEffect } = await import('./meta-effect.ts');
     return checkMetaEffect(session, result.cib, { ids, ...metaAttribute });
   });
@@ -64,10 +65,9 @@ async function chooseMetaChange(
 ): Promise<ChangeResult> {
   const { manageChildren } = session.options;
   const withMembers = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: true });
-  if (manageChildren === 'always' || 'problem' in withMembers) return withMembers;
+  if (manageChildren === 'always' || isFailure(withMembers)) return withMembers;
   const alone = setMetaAttribute(cib, ids, metaAttribute, { changesMembers: false });
-  if (manageChildren === 'never' || 'problem' in alone || isEqualTree(alone.cib, withMembers.cib))
-    return alone;
+  if (manageChildren === 'never' || isFailure(alone) || isEqualTree(alone.cib, withMembers.cib)) return alone;
   return (await session.confirm(`Members have another ${metaAttribute.name}. Delete it`))
     ? withMembers
     : alone;
@@ -118,9 +118,9 @@ function setMetaAttribute(
   for (const id of ids) {
     const objects = listObjects(changedCib);
     const resource = objects.find(object => object.id === id && isResource(object.kind));
-    if (resource === undefined) return { problem: `resource ${id} does not exist` };
+    if (resource === undefined) return failWith(`resource ${id} does not exist`);
     const target = findClone(resource, objects) ?? resource;
-    if (promotable && !isPromotable(target)) return { problem: `${id} is not a promotable clone` };
+    if (promotable && !isPromotable(target)) return failWith(`${id} is not a promotable clone`);
     changedCib = setAttributeValue(changedCib, { kind: target.kind, object: target.id, set, name }, value);
     for (const member of changesMembers ? listNestedMembers(target, objects) : []) {
       const memberValue = getAttributeValue(member.element, set, name);

@@ -25,7 +25,7 @@ export function createStatements(
   const values = Object.fromEntries(pairs.map(pair => [pair?.[1], pair?.[2]]));
   const filled = fillTemplate(name, template, values);
   if (filled.ok) return filled.text;
-  session.error(filled.problem);
+  session.error(filled.message);
   return undefined;
 }
 

@@ -31,7 +31,7 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
     id: name,
     ...Object.fromEntries(pairs),
   });
-  const problem = form.ok ? writeUserFile(getPath(session, name), form.text) : form.problem;
+  const problem = form.ok ? writeUserFile(getPath(session, name), form.text) : form.message;
   if (problem !== undefined) return session.error(problem);
   currentForms.set(session, name);
   return true;
@@ -41,7 +41,7 @@ function saveNewForm(session: Session, words: readonly string[]): boolean {
 function readStatements(session: Session, name: string): string | undefined {
   const filled = fillForm(readUserFile(getPath(session, name)) ?? '');
   if (filled.ok) return filled.text;
-  session.error(`${name}: ${filled.problem}; "edit ${name}" changes the values`);
+  session.error(`${name}: ${filled.message}; "edit ${name}" changes the values`);
   return undefined;
 }
 

@@ -1,5 +1,6 @@
 /** The commands `trace` and `untrace`: agents write the shell's trace of an operation to a file. */
 
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { getAttributeValue } from '../../core/crm-language/edit/attribute-values.ts';
 import { type ChangeResult, getMemberIds, listObjects } from '../../core/crm-language/objects.ts';
 import { isTrue } from '../../core/model/boolean.ts';
@@ -96,7 +97,7 @@ function addTrace(cib: XmlElement, selection: TraceSelection): ChangeResult {
         return element('op', { id, name: needed, interval });
       });
     if (name === 'monitor' && missing.length > 0 && (parseInterval(interval) ?? 0) > 0)
-      return `${selection.resource} has no monitor with the interval ${interval}`;
+      return failWith(`${selection.resource} has no monitor with the interval ${interval}`);
     return [...operations, ...missing].map(operation =>
       isSelected(operation, selection) ? setTrace(operation, values) : operation,
     );
@@ -115,20 +116,20 @@ const removeTrace = (cib: XmlElement, selection: TraceSelection): ChangeResult =
     }),
   );
 
-/** Replaces the operations of a primitive. `change` returns the reason if this is impossible. */
+/** Replaces the operations of a primitive. */
 function changeOperations(
   cib: XmlElement,
   { resource }: TraceSelection,
-  change: (operations: readonly XmlElement[]) => readonly XmlElement[] | string,
+  change: (operations: readonly XmlElement[]) => readonly XmlElement[] | Failure,
 ): ChangeResult {
   const path = findPath(cib, found => found.name === 'primitive' && idOf(found) === resource);
-  if (path === undefined) return { problem: `primitive ${resource} does not exist` };
-  let problem: string | undefined;
+  if (path === undefined) return failWith(`primitive ${resource} does not exist`);
+  let failure: Failure | undefined;
   const changed = updateElementAt(cib, path, primitive => {
     const section = child(primitive, 'operations') ?? element('operations');
     const operations = change(childrenNamed(section, 'op'));
-    if (typeof operations === 'string') {
-      problem = operations;
+    if (isFailure(operations)) {
+      failure = operations;
       return primitive;
     }
     const others = primitive.children.filter(child => child !== section);
@@ -137,7 +138,7 @@ function changeOperations(
       operations.length === 0 ? others : [...others, withChildren(section, operations)],
     );
   });
-  return problem === undefined ? { cib: changed } : { problem };
+  return failure ?? { cib: changed };
 }
 
 function isInPromotableClone(cib: XmlElement, resource: string): boolean {

@@ -1,6 +1,7 @@
 /** The record of events as the shell shows it: from the local `pacemakerd`, or from the files in a report. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { listAbsences } from '../../core/events/absences.ts';
 import type { Period } from '../../core/events/coverage.ts';
 import { type ClusterEvent, listSubjects } from '../../core/events/event.ts';
@@ -13,8 +14,7 @@ import { decodeEvents } from '../../core/messages/recorder.ts';
 import type { Session } from '../shell/session.ts';
 import type { Chronicle } from './story.ts';
 
-/** Prints errors. */
-export async function queryRecord(session: Session): Promise<readonly ClusterEvent[] | undefined> {
+export async function queryRecord(session: Session): Promise<readonly ClusterEvent[] | Failure> {
   const reply = await session.request({ kind: 'events', operation: 'query' });
   if (reply.ok) return decodeEvents(reply.output);
   const remedies = {
@@ -23,8 +23,7 @@ export async function queryRecord(session: Session): Promise<readonly ClusterEve
   };
   const remedy =
     reply.refusal === 'not-connected' || reply.refusal === 'invalid' ? remedies[reply.refusal] : '';
-  session.error(`cannot read the history: ${reply.message}${remedy}`);
-  return undefined;
+  return failWith(`cannot read the history: ${reply.message}${remedy}`);
 }
 
 /** The events of all nodes in a report. Reports of Pacemaker and of earlier releases have none. */

@@ -2,6 +2,7 @@
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { type Instant, instant, seconds } from '../../core/base/time.ts';
 import type { Period } from '../../core/events/coverage.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
@@ -25,20 +26,18 @@ export interface History {
   readonly inputs: readonly SchedulerInput[];
 }
 
-/** Collects the history of the running cluster. Prints errors. */
+/** Collects the history of the running cluster. */
 export async function collectHistory(
   session: Session,
   period: Period,
   { omitsInputs = false } = {},
-): Promise<History | undefined> {
+): Promise<History | Failure> {
   const { environment, writeOutput, writeError } = session.io;
   const folder = createTemporaryFolder();
   try {
     const nodes = await findReportNodes({ args: [], environment, writeOutput, writeError });
-    if (nodes.length === 0) {
-      session.error('the cluster has no known nodes; "history source FILE" reads a report');
-      return undefined;
-    }
+    if (nodes.length === 0)
+      return failWith('the cluster has no known nodes; "history source FILE" reads a report');
     const missing = await collectNodes(nodes, folder, {
       from: period.from,
       to: period.to ?? instant(Date.now()),
@@ -51,31 +50,24 @@ export async function collectHistory(
     for (const [node, reason] of missing) session.warn(`no history from ${node}: ${reason}`);
   } catch (error) {
     if (!(error instanceof ToolError)) throw error;
-    session.error(error.message);
-    return undefined;
+    return failWith(error.message);
   }
   return readHistory(folder, period);
 }
 
-/** Reads the archive or folder that `crm_report` has created. Prints errors. */
+/** Reads the archive or folder that `crm_report` has created. */
 export async function openReport(
   session: Session,
   path: string,
   period: Period | undefined,
-): Promise<History | undefined> {
-  if (!existsSync(path)) {
-    session.error(`${path} does not exist`);
-    return undefined;
-  }
+): Promise<History | Failure> {
+  if (!existsSync(path)) return failWith(`${path} does not exist`);
   const begin: Period = period ?? { from: instant(0) };
   if (statSync(path).isDirectory()) return readHistory(path, begin);
   const folder = createTemporaryFolder();
   const script = `tar -xf ${quoteForShell(path)} -C ${quoteForShell(folder)}`;
   const result = await session.io.runCommand({ script });
-  if (result.status !== 0) {
-    session.error(`cannot unpack ${path}: ${result.errors.trim()}`);
-    return undefined;
-  }
+  if (result.status !== 0) return failWith(`cannot unpack ${path}: ${result.errors.trim()}`);
   const [name = ''] = readdirSync(folder);
   return readHistory(join(folder, name), begin);
 }

@@ -1,4 +1,6 @@
 /** The hosts of the cluster, as corosync.conf of this host lists them. Their daemons need not run. */
+
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { listClusterNodes, type NodeEntry } from '../../core/cib/cluster-nodes.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, isNodeCalled, readNodes } from '../../core/corosync/configuration.ts';
@@ -21,19 +23,16 @@ export const COROSYNC_CONF = '/etc/corosync/corosync.conf';
 export const getCorosyncPath = ({ environment }: Session): string =>
   environment.COROSYNC_MAIN_CONFIG_FILE ?? COROSYNC_CONF;
 
-/** Reads corosync.conf of this host. Prints the error if this fails. */
-export async function readCorosyncConfiguration(session: Session): Promise<Section | undefined> {
+/** Reads corosync.conf of this host. */
+export async function readCorosyncConfiguration(session: Session): Promise<Section | Failure> {
   const path = getCorosyncPath(session);
   const result = await readHostFile(session.io.runCommand, { path });
-  if (result.status !== 0) {
-    session.error(`cannot read the configuration of Corosync: ${describeFailure(result)}`);
-    return undefined;
-  }
+  if (result.status !== 0)
+    return failWith(`cannot read the configuration of Corosync: ${describeFailure(result)}`);
   const { document, problems } = parseDocument(result.output);
   const [problem] = problems;
   if (problem === undefined) return document;
-  session.error(`${path}, line ${problem.line}: ${problem.message}`);
-  return undefined;
+  return failWith(`${path}, line ${problem.line}: ${problem.message}`);
 }
 
 /**
@@ -100,7 +99,7 @@ export async function selectHosts(
   names: readonly string[],
   { excludesLocal = false }: { readonly excludesLocal?: boolean } = {},
 ): Promise<readonly ClusterHost[] | undefined> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return undefined;
   const nodes = readNodes(document);
   const hosts = await findClusterHosts(session, nodes);

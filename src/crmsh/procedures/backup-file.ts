@@ -1,6 +1,7 @@
 /** The file of `cluster backup`: a line with the format's number and the SHA-256 of the rest, and then JSON. */
 import { createHash } from 'node:crypto';
 import { expectDefined } from '../../core/base/assert.ts';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { BOOLEAN, COUNT, list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import { FORMAT_VERSIONS } from '../../core/model/formats.ts';
 import { isSameNodeName } from '../../core/model/names.ts';
@@ -48,28 +49,27 @@ export function formatBackup(backup: Backup): string {
 }
 
 /** A transfer as text may change the ends of the lines, which JSON does not depend on. */
-export function parseBackup(given: string): Backup | { readonly problem: string } {
+export function parseBackup(given: string): Backup | Failure {
   const text = given
     .split(/\r\n?|\n/)
     .map(line => line.trimEnd())
     .join('\n');
   const [header = '', format, digest] =
     new RegExp(`^${TITLE} (\\d+)(?: sha256:(\\w+))?.*\n?`).exec(text) ?? [];
-  if (format === undefined) return { problem: 'it is not a backup of "crm cluster backup"' };
+  if (format === undefined) return failWith('it is not a backup of "crm cluster backup"');
   if (Number(format) !== FORMAT)
-    return {
-      problem: `it has format ${format}, and this release reads format ${FORMAT}; install the release that has written it`,
-    };
+    return failWith(
+      `it has format ${format}, and this release reads format ${FORMAT}; install the release that has written it`,
+    );
   const body = text.slice(header.length).trimEnd();
-  if (computeDigest(body) !== digest)
-    return { problem: 'it is damaged or incomplete: its checksum is wrong' };
+  if (computeDigest(body) !== digest) return failWith('it is damaged or incomplete: its checksum is wrong');
   const backup = parseJson(body);
   if (BACKUP.check(backup) !== undefined || (backup as Backup).hosts.length === 0)
-    return { problem: 'it is damaged: its content does not have the fields of a backup' };
+    return failWith('it is damaged: its content does not have the fields of a backup');
   const odd = (backup as Backup).hosts.flatMap(({ files }) => files).find(file => !isPlausible(file));
   return odd === undefined
     ? (backup as Backup)
-    : { problem: `it is damaged: the entry of ${odd.path} is not valid` };
+    : failWith(`it is damaged: the entry of ${odd.path} is not valid`);
 }
 
 function parseJson(text: string): unknown {

@@ -36,7 +36,7 @@ export async function saveBackup(session: Session, words: readonly string[]): Pr
       hosts.toSorted((left, right) => Number(!right.host) - Number(!left.host)),
     );
     if (client.isInterrupted()) return reportResult(session, INTERRUPTED);
-    if (parts === undefined) return false;
+    if (!parts) return false;
     const backup = {
       created: new Date(input.now).toISOString(),
       release: BUILD,
@@ -60,17 +60,17 @@ export async function saveBackup(session: Session, words: readonly string[]): Pr
 async function readHosts(
   session: Session,
   hosts: readonly ClusterHost[],
-): Promise<Pick<Backup, 'hosts' | 'sbdDisks'> | undefined> {
+): Promise<Pick<Backup, 'hosts' | 'sbdDisks'> | false> {
   const results = await Promise.all(hosts.map(host => readFiles(session, host)));
   for (const [i, { failure }] of results.entries()) {
     if (failure === undefined) continue;
     const problem = `cannot read the files of ${hosts[i]?.name}: ${describeFailure(failure)}`;
-    if (i === 0) return session.error(problem) || undefined;
+    if (i === 0) return session.error(problem);
     session.warn(`${problem}; a restore gives it those of ${hosts[0]?.name}`);
   }
   const reached = hosts.filter((_, i) => results[i]?.files !== undefined);
   const sbdHosts = await inspectSbdHosts(session, reached);
-  if (sbdHosts.length < reached.length) return undefined;
+  if (sbdHosts.length < reached.length) return false;
   const sbdDisks: Backup['sbdDisks'][number][] = [];
   const user = sbdHosts.find(({ isActive }) => isActive);
   for (const path of user?.settings.disks ?? []) {

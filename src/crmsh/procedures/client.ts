@@ -5,6 +5,7 @@ import type { Downtime, ProcedureClient, ProcedureResult } from '../../client/pr
 import { withMark } from '../../client/procedure-mark.ts';
 import { DEFAULT_TIMEOUT_MS, ObservationError, type RunContext } from '../../client/procedure-runner.ts';
 import { formatElapsed } from '../../core/base/duration-text.ts';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
 import { parseInterval } from '../../core/model/interval.ts';
 import { element } from '../../core/xml/element.ts';
@@ -18,13 +19,11 @@ export const PLAN_OPTION = { plan: { type: 'boolean' } } as const;
 export const WAIT_OPTIONS = { ...PLAN_OPTION, timeout: { type: 'string' } } as const;
 export const MAY_STOP_OPTION = { 'may-stop': { type: 'string', multiple: true } } as const;
 
-/** Prints the error. */
-export function readTimeout(session: Session, text: string | undefined): number | undefined {
+export function parseTimeout(text: string | undefined): number | Failure {
   const timeoutMs = text === undefined ? DEFAULT_TIMEOUT_MS : parseInterval(text);
   // A timer of Node.js cannot be longer than 24 days.
   if (timeoutMs !== undefined && timeoutMs > 0 && timeoutMs < 2 ** 31) return timeoutMs;
-  session.error(`--timeout needs a time such as 90s or 2h, not "${text}"`);
-  return undefined;
+  return failWith(`--timeout needs a time such as 90s or 2h, not "${text}"`);
 }
 
 export const requireLiveCluster = (session: Session): boolean =>

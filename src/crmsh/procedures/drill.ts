@@ -20,7 +20,7 @@ import type { Session } from '../shell/session.ts';
 import {
   MAY_STOP_OPTION,
   markProcedure,
-  readTimeout,
+  parseTimeout,
   reportResult,
   requireLiveCluster,
   WAIT_OPTIONS,
@@ -86,7 +86,7 @@ export async function runCrashTest(session: Session, words: readonly string[]): 
 }
 
 async function carryOut(session: Session, target: Target, options: Options): Promise<boolean> {
-  const timeoutMs = readTimeout(session, options.timeout);
+  const timeoutMs = session.accept(parseTimeout(options.timeout));
   if (timeoutMs === undefined || !requireLiveCluster(session)) return false;
   return withClient(session, async client => {
     const run = await prepare(

@@ -8,7 +8,7 @@ import { printPlan, queryDurations } from '../shell/plan.ts';
 import type { Session } from '../shell/session.ts';
 import {
   MAY_STOP_OPTION,
-  readTimeout,
+  parseTimeout,
   reportResult,
   requireLiveCluster,
   WAIT_OPTIONS,
@@ -37,7 +37,7 @@ async function carryOut(
   given: ProcedureRequest,
   options: { readonly plan?: boolean; readonly timeout?: string },
 ): Promise<boolean> {
-  const timeoutMs = readTimeout(session, options.timeout);
+  const timeoutMs = session.accept(parseTimeout(options.timeout));
   if (timeoutMs === undefined || !(options.plan || requireLiveCluster(session))) return false;
   return withClient(session, async client => {
     const request =

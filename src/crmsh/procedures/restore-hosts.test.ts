@@ -99,11 +99,11 @@ test('new hosts get their own addresses and a disk for sbd, and a repetition sta
 test('a host with another name, or with a running cluster, is refused', async context => {
   const { hosts, takeErrors, prepare } = createHosts(context);
   hosts.name = 'other';
-  assert.equal(await prepare(), undefined);
+  assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b has the name other, and needs the name b/);
   Object.assign(hosts, { name: 'b', state: 'used\nactive\n' });
   hosts.configurations.set('b', formatDocument(corosync));
-  assert.equal(await prepare(), undefined);
+  assert.equal(await prepare(), false);
   assert.match(takeErrors(), /b runs the cluster shop with resources.*crm cluster join -c b/);
   assert.deepEqual(hosts.log, []);
 });

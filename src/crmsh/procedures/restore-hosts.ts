@@ -1,6 +1,7 @@
 /** Checks the hosts on which a restore creates the cluster of a backup, and plans their installation. */
 import { ObservationError } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
@@ -66,10 +67,10 @@ export async function readHostStates(
 export async function prepareHosts(
   session: Session,
   { backup, corosync, isPlan }: Pick<Installation, 'backup' | 'corosync'> & { readonly isPlan: boolean },
-): Promise<Installation | undefined> {
+): Promise<Installation | false> {
   const nodes = readNodes(corosync);
   const hosts = await findHosts(session, nodes, isPlan);
-  if (hosts === undefined) return undefined;
+  if (!hosts) return false;
   const states = await readHostStates(session, hosts);
   const member = hosts.find((_, i) => states[i]?.isUsed && states[i].isActive);
   if (member !== undefined) {
@@ -78,15 +79,15 @@ export async function prepareHosts(
       name === findValue(corosync, 'totem.cluster_name')
         ? `restore the backup there, or add this host with "crm cluster join -c ${member.name}"`
         : 'stop it first with "crm cluster stop --all"';
-    return session.error(`${member.name} runs the cluster ${name} with resources; ${advice}`) || undefined;
+    return session.error(`${member.name} runs the cluster ${name} with resources; ${advice}`);
   }
   const addresses = findNewAddresses(nodes, hosts);
-  if (typeof addresses === 'string') return session.error(addresses) || undefined;
+  if (isFailure(addresses)) return session.error(addresses.message);
   const newDisks: Backup['sbdDisks'][number][] = [];
   for (const disk of backup.sbdDisks) {
     const first = expectDefined(hosts[0], 'a host');
     if ((await readDiskHeader(session, first, disk.path)) !== undefined) continue;
-    if (!(await checkUnusedDisk(session, first, disk.path))) return undefined;
+    if (!(await checkUnusedDisk(session, first, disk.path))) return false;
     newDisks.push(disk);
   }
   const usedHosts = states.filter(({ isUsed }) => isUsed).map(({ name }) => name);
@@ -103,28 +104,24 @@ export async function prepareHosts(
 async function findHosts(session: Session, nodes: readonly CorosyncNode[], isPlan: boolean) {
   const places = await findClusterHosts(session, nodes);
   if (places.every(({ host }) => host !== undefined))
-    return (
-      session.error(
-        `this host is not a node of the backup (${nodes.map(({ name }) => name).join(', ')}); "hostnamectl hostname NAME" renames it`,
-      ) || undefined
+    return session.error(
+      `this host is not a node of the backup (${nodes.map(({ name }) => name).join(', ')}); "hostnamectl hostname NAME" renames it`,
     );
   for (const { host } of isPlan ? [] : places)
-    if (host !== undefined && !(await ensureAccess(session, host))) return undefined;
+    if (host !== undefined && !(await ensureAccess(session, host))) return false;
   const hosts = await inspectHosts(
     session,
     places.map(({ host }) => host),
   );
-  if (hosts === undefined || !checkHosts(session, hosts)) return undefined;
+  if (hosts === undefined || !checkHosts(session, hosts)) return false;
   const shorten = (name: string) => name.split('.')[0];
   const i = nodes.findIndex(
     ({ name }, position) =>
       !isIpAddress(name) && !isSameNodeName(shorten(name), shorten(hosts[position]?.name ?? '')),
   );
   if (i >= 0)
-    return (
-      session.error(
-        `${places[i]?.host} has the name ${hosts[i]?.name}, and needs the name ${nodes[i]?.name}`,
-      ) || undefined
+    return session.error(
+      `${places[i]?.host} has the name ${hosts[i]?.name}, and needs the name ${nodes[i]?.name}`,
     );
   return hosts.map((host, position) => ({
     ...host,
@@ -132,11 +129,11 @@ async function findHosts(session: Session, nodes: readonly CorosyncNode[], isPla
   }));
 }
 
-/** Returns an error message if the hosts have too few networks. */
+/** Fails if the hosts have too few networks. */
 function findNewAddresses(
   nodes: readonly CorosyncNode[],
   hosts: readonly CandidateHost[],
-): ReadonlyMap<string, string> | string {
+): ReadonlyMap<string, string> | Failure {
   const old = nodes.map(({ addresses }) => [...addresses.values()]);
   const hasAddress = (i: number, text: string) =>
     !isIpAddress(text) || hosts[i]?.facts.addresses.some(({ address }) => address === text);
@@ -147,10 +144,12 @@ function findNewAddresses(
     ordered.map(({ facts }) => facts),
     { interfaces: [], usesIpv6: old[0]?.[0]?.includes(':') === true },
   );
-  if (typeof links === 'string') return links;
+  if (isFailure(links)) return links;
   const count = old[0]?.length ?? 0;
   if (links.length < count)
-    return `the backup has ${count} links between the nodes, and the hosts share only ${links.length} networks`;
+    return failWith(
+      `the backup has ${count} links between the nodes, and the hosts share only ${links.length} networks`,
+    );
   const pairs = hosts.flatMap((host, i) =>
     (old[i] ?? []).map(
       (address, link) => [address, links[link]?.[ordered.indexOf(host)] ?? address] as const,

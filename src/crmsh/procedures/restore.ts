@@ -3,6 +3,7 @@
 import { type ProcedureClient, type ProcedureResult, performWrite } from '../../client/procedure.ts';
 import { runSteps, type Steps } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { findValue, parseDocument, type Section } from '../../core/corosync/document.ts';
@@ -33,7 +34,7 @@ import { warnOfRisks } from '../shell/side-effects.ts';
 import { type Backup, parseBackup, readContent, type SavedFile, selectHost } from './backup-file.ts';
 import {
   markProcedure,
-  readTimeout,
+  parseTimeout,
   reportResult,
   requireLiveCluster,
   WAIT_OPTIONS,
@@ -58,10 +59,10 @@ export async function restoreBackup(session: Session, words: readonly string[]):
   if (parsed === undefined) return false;
   const [path, ...others] = parsed.positionals;
   if (path === undefined || others.length > 0) return session.error('usage: restore FILE');
-  const timeoutMs = readTimeout(session, parsed.values.timeout);
+  const timeoutMs = session.accept(parseTimeout(parsed.values.timeout));
   if (timeoutMs === undefined || !requireLiveCluster(session)) return false;
   const content = await readBackup(session, path);
-  if ('problem' in content) return session.error(`cannot restore ${path}: ${content.problem}`);
+  if (isFailure(content)) return session.error(`cannot restore ${path}: ${content.message}`);
   const created = formatLocalTime(instant(Date.parse(content.backup.created)));
   session.writeLine(
     `Backup of the cluster ${findValue(content.corosync, 'totem.cluster_name')} from ${created}`,
@@ -76,18 +77,18 @@ export async function restoreBackup(session: Session, words: readonly string[]):
 
 async function readBackup(session: Session, path: string) {
   const input = readInputFile(path);
-  const backup = input.ok ? parseBackup(input.text) : { problem: input.message };
-  if ('problem' in backup) return backup;
+  const backup = input.ok ? parseBackup(input.text) : input;
+  if (isFailure(backup)) return backup;
   const file = backup.hosts[0]?.files.find(({ path }) => path === COROSYNC_CONF);
   const { document: corosync, problems } = parseDocument(readContent(file));
   if (problems.length > 0 || readNodes(corosync).length === 0 || Number.isNaN(Date.parse(backup.created)))
-    return { problem: 'it is damaged: it has no date, or no valid corosync.conf' };
+    return failWith('it is damaged: it has no date, or no valid corosync.conf');
   const cib = parseXml(backup.cib);
-  if (!cib.ok) return { problem: `its configuration is damaged: ${cib.message}` };
+  if (!cib.ok) return failWith(`its configuration is damaged: ${cib.message}`);
   const [error] = await session.validate(cib.root);
   return error === undefined
     ? { backup, cib: cib.root, corosync }
-    : { problem: `its configuration is not valid: ${error}` };
+    : failWith(`its configuration is not valid: ${error}`);
 }
 
 /** Whether this host is a node of the backup's cluster. An empty cluster with missing nodes is a restore that was interrupted. */
@@ -109,7 +110,7 @@ const confirmRestore = async ({ session, client }: Restore): Promise<boolean> =>
 async function restoreHosts(restore: Restore): Promise<boolean> {
   const { session, client, backup, corosync, isPlan } = restore;
   const installation = await prepareHosts(session, { backup, corosync, isPlan });
-  if (installation === undefined) return false;
+  if (!installation) return false;
   const services = formatNames(Object.keys(backup.census)) || 'no service';
   const steps = [
     ...describeInstallation(installation),
@@ -139,7 +140,8 @@ async function restoreRunningCluster(restore: Restore): Promise<boolean> {
     ...(await session.validate(cib)),
   ];
   if (problems.length > 0) return reportResult(session, { outcome: 'refused', lines: problems });
-  const comparisons = await compareFiles(restore);
+  const hosts = await selectHosts(session, []);
+  const comparisons = hosts && session.accept(await compareFiles(restore, hosts));
   if (comparisons === undefined) return false;
   printPlan(session, plan);
   warnOfRisks(session, plan.risks);
@@ -172,15 +174,16 @@ interface Comparison {
   readonly mayLackSecrets?: boolean;
 }
 
-/** Prints errors. */
-async function compareFiles({ session, backup }: Restore): Promise<readonly Comparison[] | undefined> {
-  const hosts = await selectHosts(session, []);
+async function compareFiles(
+  { session, backup }: Restore,
+  hosts: readonly ClusterHost[],
+): Promise<readonly Comparison[] | Failure> {
   const comparisons: Comparison[] = [];
-  for (const host of hosts ?? []) {
+  for (const host of hosts) {
     const { files, failure } = await readFiles(session, host);
     if (files === undefined) {
       const problem = `cannot read the files of ${host.name}: ${describeFailure(failure)}`;
-      if (host.host === undefined) return session.error(problem) || undefined;
+      if (host.host === undefined) return failWith(problem);
       session.warn(`${problem}. It does not get the secrets; run "cibsecret sync" when it is back`);
       const mayLackSecrets = nameSecrets(selectHost(backup, host.name).files).length > 0;
       comparisons.push({ host, secrets: [], others: [], mayLackSecrets });
@@ -193,7 +196,7 @@ async function compareFiles({ session, backup }: Restore): Promise<readonly Comp
     const others = differing.filter(file => file.content !== undefined && file.path.startsWith('/etc/'));
     comparisons.push({ host, secrets: differing.filter(isSecretFile), others });
   }
-  return hosts && comparisons;
+  return comparisons;
 }
 
 function restoreCib(

@@ -37,7 +37,7 @@ import type { Session } from '../shell/session.ts';
 import {
   MAY_STOP_OPTION,
   markProcedure,
-  readTimeout,
+  parseTimeout,
   reportResult,
   requireLiveCluster,
   WAIT_OPTIONS,
@@ -68,7 +68,7 @@ export async function rollCluster(session: Session, words: readonly string[]): P
   if (positionals.length > 1) return session.error('a command with blanks needs quotes; -N names a node');
   const isValid = values.wait || values.abort ? words.length === 1 : command !== undefined || values.reboot;
   if (!isValid) return session.error('usage: roll [COMMAND] [--reboot] | --wait | --abort');
-  const timeoutMs = readTimeout(session, values.timeout);
+  const timeoutMs = session.accept(parseTimeout(values.timeout));
   const all = timeoutMs !== undefined && requireLiveCluster(session) && (await selectHosts(session, []));
   if (timeoutMs === undefined || !all) return false;
   const options = { command, reboots: values.reboot === true, mayStop: values['may-stop'] ?? [], timeoutMs };

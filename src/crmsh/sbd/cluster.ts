@@ -22,7 +22,7 @@ export interface SbdCluster {
 
 /** Needs all hosts and the CIB. Prints the errors. */
 export async function readSbdCluster(session: Session): Promise<SbdCluster | undefined> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return undefined;
   const all = await findClusterHosts(session, readNodes(document));
   const isRemote = ({ host }: { readonly host?: string }) => Number(host !== undefined);

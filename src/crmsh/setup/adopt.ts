@@ -28,7 +28,7 @@ import { READ_STATUS, readXml, runHere, SIMULATE, WAIT_UNTIL_IDLE } from './take
 const RESULT_TIMEOUT_MS = 15_000;
 
 export async function adoptCluster(session: Session, words: readonly string[]): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const nodes = readNodes(document);
   if (nodes.length === 0) return session.error('corosync.conf has no nodelist');

@@ -1,5 +1,6 @@
 /** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh, and those for remote nodes. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -113,7 +114,7 @@ export async function runInit(session: Session, words: readonly string[]): Promi
     return runWithAnswers(session, values.yes, () => initializeSbd(session, sbd));
   }
   const device = readQuorumDevice(values);
-  if (typeof device === 'string') return session.error(device);
+  if (isFailure(device)) return session.error(device.message);
   if (stage === 'qdevice') {
     if (device === undefined) return session.error('usage: init qdevice --qnetd-hostname HOST');
     const { addQuorumDevice } = await import('./quorum-device.ts');
@@ -144,23 +145,22 @@ const DEVICE_VALUES = {
   'qdevice-tls': ['on', 'off', 'required'],
 } as const;
 
-/** Returns an error message for an invalid value. */
 function readQuorumDevice(
   values: { readonly [Name in keyof typeof INIT_OPTIONS]?: unknown },
-): QuorumDevice | string | undefined {
+): QuorumDevice | Failure | undefined {
   const read = (name: keyof typeof INIT_OPTIONS) => values[name] as string | undefined;
   const host = read('qnetd-hostname');
   const [port, tieBreaker] = [read('qdevice-port'), read('qdevice-tie-breaker')];
   if (host === undefined) {
     const option = Object.keys(values).find(name => name.startsWith('qdevice-'));
-    return option && `--${option} needs --qnetd-hostname`;
+    return option === undefined ? undefined : failWith(`--${option} needs --qnetd-hostname`);
   }
   if (port !== undefined && !(/^[1-9]\d*$/.test(port) && Number(port) <= 65_535))
-    return '--qdevice-port must be a number from 1 to 65535';
+    return failWith('--qdevice-port must be a number from 1 to 65535');
   for (const [name, allowed] of Object.entries(DEVICE_VALUES)) {
     const value = read(name as keyof typeof DEVICE_VALUES);
     if (value !== undefined && !(allowed as readonly string[]).includes(value))
-      return `--${name} must be one of: ${allowed.join(', ')}`;
+      return failWith(`--${name} must be one of: ${allowed.join(', ')}`);
   }
   return {
     host,

@@ -1,5 +1,6 @@
 /** Turns a host into a node of a cluster, and a node into a host without a cluster. */
 
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { describeFailure, type HostResult } from '../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import { type ClusterHost, COROSYNC_CONF } from '../hosts/cluster-hosts.ts';
@@ -86,11 +87,8 @@ function reportReset(session: Session, { name }: ClusterHost, result: HostResult
   return result.status === 0 || session.error(`${name}: cannot ${purpose}: ${describeFailure(result)}`);
 }
 
-/** Reads the shared files from a node. Prints the error if this fails. */
-export async function readClusterFiles(
-  session: Session,
-  node: ClusterHost,
-): Promise<ClusterFiles | undefined> {
+/** Reads the shared files from a node. */
+export async function readClusterFiles(session: Session, node: ClusterHost): Promise<ClusterFiles | Failure> {
   const result = await runOnHost(session, node, {
     script: `{ base64 -w0 ${AUTHKEY} 2>/dev/null || [ ! -e ${AUTHKEY} ]; } && echo && cat ${COROSYNC_CONF}`,
   });
@@ -98,6 +96,5 @@ export async function readClusterFiles(
   if (result.status === 0) {
     return { authkey: result.output.slice(0, end), configuration: result.output.slice(end + 1) };
   }
-  session.error(`${node.name} is not part of a cluster: ${describeFailure({ ...result, output: '' })}`);
-  return undefined;
+  return failWith(`${node.name} is not part of a cluster: ${describeFailure({ ...result, output: '' })}`);
 }

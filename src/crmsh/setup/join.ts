@@ -4,6 +4,7 @@ import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import type { RunContext } from '../../client/procedure-runner.ts';
 import { expectDefined } from '../../core/base/assert.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import {
   addNode,
   type CorosyncNode,
@@ -141,7 +142,7 @@ interface Parties {
 
 /** Reads the files of the cluster, and gets access to all its nodes. Prints the errors. */
 async function reachCluster(session: Session, { own, member, memberHost }: Parties) {
-  const files = await readClusterFiles(session, memberHost);
+  const files = session.accept(await readClusterFiles(session, memberHost));
   if (files === undefined) return undefined;
   const { document } = parseDocument(files.configuration);
   const { output: users } = await readHostFile(session.io.runCommand, { host: member, path: USERS_FILE });
@@ -181,7 +182,7 @@ async function addOwnNode(
     interfaces: options.interfaces,
     ownClientAddress: memberHost.facts.connection?.client,
   });
-  if (typeof node === 'string') return session.error(node);
+  if (isFailure(node)) return session.error(node.message);
   const hasDevice = hasQuorumDevice(document);
   if (hasDevice && !own.facts.programs.includes('corosync-qdevice'))
     return session.error(
@@ -269,18 +270,18 @@ interface AddressChoice {
   readonly ownClientAddress: string | undefined;
 }
 
-/** Returns an error message if this host has no address for one of the links. */
+/** Fails if this host has no address for one of the links. */
 function createNode(
   document: Section,
   host: CandidateHost,
   { interfaces, ownClientAddress }: AddressChoice,
-): CorosyncNode | string {
+): CorosyncNode | Failure {
   const { name, facts } = host;
   const nodes = readNodes(document);
   const [member] = nodes.filter(node => !isEntryOf(node, host));
   const linkCount = member?.addresses.size ?? 0;
   if (interfaces.length > linkCount)
-    return `-i names ${interfaces.length} links, and the cluster has ${linkCount}`;
+    return failWith(`-i names ${interfaces.length} links, and the cluster has ${linkCount}`);
   const addresses = new Map<number, string>();
   for (const [link, memberAddress] of member?.addresses ?? []) {
     const selected = interfaces[addresses.size];
@@ -295,12 +296,14 @@ function createNode(
       named[0];
     const address = found?.address ?? (selected === undefined && link === 0 ? ownClientAddress : undefined);
     if (address === undefined) {
-      return selected === undefined
-        ? `${name} has no address in the network of link ${link} (${memberAddress}); select one with -i`
-        : `${name} has no interface or address ${selected} for link ${link} (${memberAddress})`;
+      return failWith(
+        selected === undefined
+          ? `${name} has no address in the network of link ${link} (${memberAddress}); select one with -i`
+          : `${name} has no interface or address ${selected} for link ${link} (${memberAddress})`,
+      );
     }
     if ([...addresses.values()].includes(address))
-      return `two links would have the address ${address}; select others with -i`;
+      return failWith(`two links would have the address ${address}; select others with -i`);
     addresses.set(link, address);
   }
   // A host that was installed again gets back its entry.

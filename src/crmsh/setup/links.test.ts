@@ -49,6 +49,6 @@ test('the administrator selects the links by interface or address', () => {
   const select = (...interfaces: readonly string[]) =>
     selectLinks([first, second], { ...DEFAULTS, interfaces });
   assert.deepEqual(select('10.0.0.1'), [['10.0.0.1', '10.0.0.2']]);
-  assert.equal(select('eth0', 'eth1'), 'b: no address in the network of 10.0.1.1');
-  assert.equal(select('eth7'), 'a has no interface or address eth7');
+  assert.equal(select('eth0', 'eth1').message, 'b: no address in the network of 10.0.1.1');
+  assert.equal(select('eth7').message, 'a has no interface or address eth7');
 });

@@ -1,5 +1,6 @@
 /** Selects the networks that connect the nodes, and the address of each node in them. */
 import { BlockList, isIPv6, SocketAddress } from 'node:net';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { MAX_LINKS } from '../../core/corosync/links.ts';
 import type { HostFacts, InterfaceAddress } from './host-facts.ts';
 
@@ -15,22 +16,22 @@ export interface LinkOptions {
 /** Interfaces for containers and virtual machines: other hosts cannot be reached through them. */
 const INTERNAL_DEVICES = /^(?:docker|br-|virbr|veth|vnet|cni|flannel|cali|podman|lxc|lxd|tun|tap)/;
 
-/** Returns an error message if the hosts have no link. */
+/** Fails if the hosts have no link. */
 export function selectLinks(
   hosts: readonly HostFacts[],
   { interfaces, usesIpv6 }: LinkOptions,
-): readonly Link[] | string {
+): readonly Link[] | Failure {
   const [first] = hosts;
-  if (first === undefined) return 'no host';
-  if (interfaces.length > MAX_LINKS) return `Corosync can use at most ${MAX_LINKS} links`;
+  if (first === undefined) return failWith('no host');
+  if (interfaces.length > MAX_LINKS) return failWith(`Corosync can use at most ${MAX_LINKS} links`);
   const hasFamily = ({ address }: InterfaceAddress) => isIPv6(address) === usesIpv6;
   const ownAddresses = interfaces.length === 0 ? listCandidates(hosts, hasFamily) : [];
   for (const word of interfaces) {
     const found =
       first.addresses.find(({ address }) => address === normalizeAddress(word)) ??
       first.addresses.find(candidate => candidate.device === word && hasFamily(candidate));
-    if (found === undefined) return `${first.name} has no interface or address ${word}`;
-    if (ownAddresses.includes(found)) return `-i names the address ${found.address} twice`;
+    if (found === undefined) return failWith(`${first.name} has no interface or address ${word}`);
+    if (ownAddresses.includes(found)) return failWith(`-i names the address ${found.address} twice`);
     ownAddresses.push(found);
   }
   const links: Link[] = [];
@@ -42,12 +43,14 @@ export function selectLinks(
     if (isComplete) links.push(link);
     else if (interfaces.length > 0) {
       const missing = hosts.slice(1).filter((_, index) => others[index] === undefined);
-      return `${missing.map(({ name }) => name).join(', ')}: no address in the network of ${own.address}`;
+      return failWith(
+        `${missing.map(({ name }) => name).join(', ')}: no address in the network of ${own.address}`,
+      );
     }
   }
   if (links.length > 0) return links.slice(0, MAX_LINKS);
   const connection = createConnectionLink(hosts);
-  return connection ?? `${first.name} has no ${usesIpv6 ? 'IPv6' : 'IPv4'} address`;
+  return connection ?? failWith(`${first.name} has no ${usesIpv6 ? 'IPv6' : 'IPv4'} address`);
 }
 
 /** The network of the ssh connections comes first: Corosync prefers the first link. */

@@ -44,7 +44,7 @@ const formatDevice = (document: Section): string =>
 
 /** The host of `device` can have the form `USER@HOST`. A repetition repairs the nodes that lack the vote. */
 export async function addQuorumDevice(session: Session, device: QuorumDevice): Promise<boolean> {
-  const before = await readCorosyncConfiguration(session);
+  const before = session.accept(await readCorosyncConfiguration(session));
   if (before === undefined) return false;
   const nodes = readNodes(before);
   const { host } = splitDestination(device.host);
@@ -117,7 +117,7 @@ const runChange = async (session: Session, { hosts, document }: Change, setup: S
 
 /** `crm corosync status qnetd`: the nodes of this cluster and their votes, as the quorum device has them. */
 export async function printQuorumServer(session: Session): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const host = findQuorumDeviceHost(document);
   if (host === undefined) return session.error('the cluster has no quorum device');
@@ -136,7 +136,7 @@ export async function printQuorumServer(session: Session): Promise<boolean> {
 }
 
 export async function deleteQuorumDevice(session: Session): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const first = await surveyHosts(session, await findClusterHosts(session, readNodes(document)));
   if (first === undefined) return false;

@@ -1,4 +1,6 @@
 /** The changes of the configuration that add and remove a remote or guest node. */
+
+import { failWith } from '../../core/base/failure.ts';
 import { addNodeEntries, listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { isRemoteAgent } from '../../core/cib/remote-nodes.ts';
 import { Draft } from '../../core/crm-language/draft.ts';
@@ -40,7 +42,7 @@ const OPERATIONS = 'op monitor interval=10s timeout=30s op start timeout=15s op 
 
 export function addRemoteNode(cib: XmlElement, node: RemoteNode): ChangeResult {
   const problem = findObstacle(cib, node);
-  if (problem !== undefined) return { problem };
+  if (problem !== undefined) return failWith(problem);
   const { name, address, port, container } = node;
   if (container !== undefined) {
     const values = { 'remote-node': name, 'remote-addr': address, 'remote-port': port };
@@ -53,7 +55,7 @@ export function addRemoteNode(cib: XmlElement, node: RemoteNode): ChangeResult {
     `primitive ${name} ocf:pacemaker:remote params ${parameters} ${OPERATIONS}`,
     'create',
   );
-  return error === undefined ? { cib: addNodeEntries(draft.cib, [name]) } : { problem: error.message };
+  return error === undefined ? { cib: addNodeEntries(draft.cib, [name]) } : failWith(error.message);
 }
 
 function findObstacle(cib: XmlElement, { name, container }: RemoteNode): string | undefined {

@@ -1,5 +1,6 @@
 /** `crm node add-remote` and `remove-remote`: a host runs services without being a member of the cluster. */
 
+import { failWith, isFailure } from '../../core/base/failure.ts';
 import { listRemoteNodeNames } from '../../core/cib/node-entries.ts';
 import { isIpAddress } from '../../core/cluster/node-identity.ts';
 import { listUnfenceableNodes } from '../../core/health/unfenceable-nodes.ts';
@@ -50,7 +51,7 @@ export async function addRemoteHost(session: Session, options: AddOptions): Prom
   const members = cib && (await selectHosts(session, []));
   if (cib === undefined || members === undefined || !(await ensureAccess(session, options.host)))
     return false;
-  const inspected = await inspectHost(session, cib, options);
+  const inspected = session.accept(await inspectHost(session, cib, options));
   if (inspected === undefined) return false;
   const { isActive } = inspected;
   const node = { ...inspected.node, port: inspected.node.port ?? (await findDefaultPort(session, members)) };
@@ -86,7 +87,7 @@ async function findDefaultPort(
   return results.some(({ output }) => output.trim() !== '') ? DEFAULT_PORT : undefined;
 }
 
-/** Prints the obstacles to using the host as a node. */
+/** Fails if the host cannot become a node. */
 async function inspectHost(session: Session, cib: XmlElement, { host, name, container }: AddOptions) {
   const result = await session.io.runCommand({ host, script: INSPECT });
   const read = (key: string): string => new RegExp(`^${key} (.*)`, 'm').exec(result.output)?.[1] ?? '';
@@ -102,7 +103,7 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
   const needsWatchdog = container === undefined && isFencedByWatchdog(readStatus(cib), node.name);
   const problem = [
     result.status !== 0 && `${host}: ${describeFailure(result)}`,
-    'problem' in added && added.problem,
+    isFailure(added) && added.message,
     twin !== undefined && `${address} is already the node ${twin}, whose services would stop`,
     [read('pacemaker'), read('corosync')].includes('active') &&
       `${host} is a member of a cluster; to end that: systemctl disable --now pacemaker corosync`,
@@ -113,8 +114,7 @@ async function inspectHost(session: Session, cib: XmlElement, { host, name, cont
       `the cluster fences by watchdog, so ${host} needs sbd: configure it there, and run "systemctl enable sbd_remote"`,
   ].find(text => text !== false);
   if (problem === undefined) return { node, isActive: read(UNIT) === 'active' };
-  session.error(problem);
-  return undefined;
+  return failWith(problem);
 }
 
 async function installKey(
@@ -122,7 +122,7 @@ async function installKey(
   host: ClusterHost,
   { key, isActive }: { readonly key: string; readonly isActive: boolean },
 ): Promise<boolean> {
-  const present = await readKey(session, host);
+  const present = session.accept(await readKey(session, host));
   if (present === undefined || present === key) return present === key;
   if (key === CERTIFICATE || present === CERTIFICATE)
     return session.error(

@@ -1,6 +1,7 @@
 /** The key that the nodes share with all remote and guest nodes. Its owner can run any agent as root on those. */
 
 import { randomBytes } from 'node:crypto';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { describeFailure } from '../../system/ssh/host-command.ts';
 import { REPLACE_FILE } from '../../system/ssh/host-files.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
@@ -33,12 +34,11 @@ group=root; ! getent group haclient >/dev/null || group=haclient
 [ -d "$(dirname "$key")" ] || install -d -m 750 -g $group "$(dirname "$key")"
 base64 -d | replace_file "$key" 640 ${bytes} :$group`;
 
-/** Returns the key in base64, empty if the host has none. Prints the error if this fails. */
-export async function readKey(session: Session, host: ClusterHost): Promise<string | undefined> {
+/** Returns the key in base64, empty if the host has none. */
+export async function readKey(session: Session, host: ClusterHost): Promise<string | Failure> {
   const result = await runOnHost(session, host, { script: READ_KEY });
   if (result.status === 0) return result.output.trim();
-  session.error(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
-  return undefined;
+  return failWith(`${host.name}: cannot read the key of Pacemaker Remote: ${describeFailure(result)}`);
 }
 
 export async function writeKey(
@@ -88,7 +88,7 @@ export async function copyKey(
   session: Session,
   { from, to }: { readonly from: ClusterHost; readonly to: ClusterHost },
 ): Promise<boolean> {
-  const key = await readKey(session, from);
+  const key = session.accept(await readKey(session, from));
   if (key === CERTIFICATE)
     session.warn(`${to.name} needs a certificate for Pacemaker Remote, as ${from.name} has`);
   return key !== undefined && (key === '' || key === CERTIFICATE || writeKey(session, [to], key));

@@ -53,7 +53,7 @@ export async function removeNodes(
 }
 
 async function removeOneNode(session: Session, word: string, { isForced }: Options): Promise<boolean> {
-  const document = await readCorosyncConfiguration(session);
+  const document = session.accept(await readCorosyncConfiguration(session));
   if (document === undefined) return false;
   const nodes = readNodes(document);
   const hosts = await findClusterHosts(session, nodes);

@@ -1,4 +1,6 @@
 /** A record of the active services, made before the cluster manager is replaced and compared afterwards. */
+
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import { sectionOf } from '../../core/cib/sections.ts';
 import { attribute, child, childrenNamed, element, walk, type XmlElement } from '../../core/xml/element.ts';
@@ -24,14 +26,13 @@ const RECORD = record(
 );
 export type TakeoverRecord = TypeOf<typeof RECORD>;
 
-/** Returns an error message for a damaged file. */
-export function parseRecord(text: string): TakeoverRecord | string {
+export function parseRecord(text: string): TakeoverRecord | Failure {
   try {
     const value: unknown = JSON.parse(text);
     const problem = RECORD.check(value);
-    return problem === undefined ? (value as TakeoverRecord) : `record${problem}`;
+    return problem === undefined ? (value as TakeoverRecord) : failWith(`record${problem}`);
   } catch {
-    return 'it is not JSON';
+    return failWith('it is not JSON');
   }
 }
 

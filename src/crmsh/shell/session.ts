@@ -1,4 +1,5 @@
 import type { Connection } from '../../client/connection.ts';
+import { type Failure, isFailure } from '../../core/base/failure.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
@@ -121,6 +122,13 @@ export class Session {
     const location = this.inputLine === undefined ? '' : `line ${this.inputLine}: `;
     this.io.writeError(`ERROR: ${location}${message}\n`);
     return false;
+  }
+
+  /** Prints a failure, and returns any other result. */
+  accept<Result>(result: Result | Failure): Result | undefined {
+    if (!isFailure(result)) return result;
+    this.error(result.message);
+    return undefined;
   }
 
   warn(message: string): void {

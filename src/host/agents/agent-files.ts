@@ -5,6 +5,7 @@
 import { constants } from 'node:fs';
 import { access } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { failWith } from '../../core/base/failure.ts';
 import { BlockingQueue, diskOf, SharedReads, waitAtMost } from '../../system/blocking-queue.ts';
 import { hasSecrets, type ResolvedParameters, SecretStore } from '../../system/secrets/secret-store.ts';
 import type { ProgramCheck, ProgramState, ResolvedAgent } from './resolve.ts';
@@ -96,7 +97,7 @@ export async function readSecrets(
   if (!hasSecrets(parameters)) return { ok: true, parameters };
   const reading = secretQueue
     .run(() => new SecretStore(folder).resolve(resource, parameters), diskOf(folder))
-    .catch(({ message }: Error): ResolvedParameters => ({ ok: false, error: message }));
+    .catch(({ message }: Error) => failWith(message));
   if (action !== 'stop') return reading;
   const secrets = await waitAtMost(reading, STOP_PATIENCE_MS);
   return secrets?.ok ? secrets : { ok: true, parameters };

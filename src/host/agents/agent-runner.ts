@@ -136,7 +136,8 @@ export class AgentRunner {
   async #prepare(request: Spawn): Promise<() => void> {
     const startedAt = performance.now();
     const secrets = await readSecrets(this.#options.secretFolder, request);
-    if (!secrets.ok) return () => this.#postFailure(request, { reason: 'no-secrets', error: secrets.error });
+    if (!secrets.ok)
+      return () => this.#postFailure(request, { reason: 'no-secrets', error: secrets.message });
     const { parameters } = secrets;
     const call = {
       ...request,

@@ -106,7 +106,9 @@ export class ExecutorConnection {
 
   #handleLine(line: string): void {
     const decoded = decodeVersioned('executor socket', line);
-    const reply = decoded.ok ? (decoded.value as ReceivedReply) : { kind: 'refused' as const, ...decoded };
+    const reply = decoded.ok
+      ? (decoded.value as ReceivedReply)
+      : { kind: 'refused' as const, problem: decoded.message };
     if (reply.kind === 'refused') this.#refuse(reply.problem);
     else if (reply.kind === 'listed' && this.#resolveListing !== undefined) this.#finishListing(reply);
     else {

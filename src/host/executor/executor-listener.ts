@@ -65,8 +65,8 @@ export class ExecutorListener {
         if (channel !== this.#channel) return;
         const decoded = decodeVersioned('executor socket', line);
         if (decoded.ok) this.#post({ kind: 'request', request: decoded.value as ExecutorRequest });
-        else if (decoded.reason === 'damaged') channel.abort(decoded.problem);
-        else channel.send(encodeMessage({ kind: 'refused', problem: decoded.problem }));
+        else if (decoded.reason === 'damaged') channel.abort(decoded.message);
+        else channel.send(encodeMessage({ kind: 'refused', problem: decoded.message }));
       },
       closed: () => {
         if (channel !== this.#channel) return;

@@ -71,7 +71,7 @@ export class RemoteLinks {
   #handleFrame(link: LinkId, text: string): void {
     const decoded = decodeRemoteMessage(text);
     if (decoded.ok) this.#post({ kind: 'link-message', link, message: decoded.value });
-    else this.#reportEnd(link, `invalid message: ${decoded.problem}`);
+    else this.#reportEnd(link, `invalid message: ${decoded.message}`);
   }
 
   #reportEnd(link: LinkId, reason: string): void {

@@ -5,6 +5,7 @@
  * A refusal with `"isUnread": true` beside it returns a request, for the next `pacemakerd`: see `client-gate.ts`.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { failWith } from '../../core/base/failure.ts';
 import { TEXT } from '../../core/base/shape.ts';
 import { isUnrestricted } from '../../core/cib/access/permissions.ts';
 import type { ClientId, SupervisorEvent } from '../../core/daemons/contract.ts';
@@ -19,7 +20,6 @@ import {
   USER,
   type User,
 } from '../../core/messages/client.ts';
-
 import { decodeMessage, encodeMessage } from '../../core/messages/json.ts';
 import { decodeVersioned } from '../../core/messages/versioned.ts';
 import { ClientGate } from './client-gate.ts';
@@ -107,7 +107,7 @@ export class ClientListener {
         new Promise(resolve => {
           const parsed = parseClientRequest(body);
           if (!parsed.ok) {
-            resolve({ ok: false, refusal: 'invalid', message: parsed.problem });
+            resolve({ ok: false, refusal: 'invalid', message: parsed.message });
             return;
           }
           lastRequest += 1;
@@ -184,9 +184,9 @@ export class ClientListener {
       channel.abort('request without a number');
       return;
     }
-    const parsed = problem === undefined ? parseRequest(line) : { ok: false as const, problem };
+    const parsed = problem === undefined ? parseRequest(line) : failWith(problem);
     if (parsed.ok) this.#post({ kind: 'client-request', client, request, body: parsed.request });
-    else this.reply(client, request, { ok: false, refusal: 'invalid', message: parsed.problem });
+    else this.reply(client, request, { ok: false, refusal: 'invalid', message: parsed.message });
   }
 }
 
@@ -203,7 +203,7 @@ const formatUnread = (line: string): string =>
 /** Reads a line of a client. */
 export function parseRequest(line: string): ReturnType<typeof parseClientRequest> {
   const problem = findLengthProblem(line);
-  if (problem !== undefined) return { ok: false, problem };
+  if (problem !== undefined) return failWith(problem);
   const decoded = decodeMessage(line);
   return decoded.ok ? parseClientRequest((decoded.value as { readonly body?: unknown }).body) : decoded;
 }
@@ -212,7 +212,7 @@ function findGreetingProblem(line: string): string | undefined {
   const greeting = decodeVersioned('client socket', line);
   return greeting.ok || greeting.reason !== 'version'
     ? undefined
-    : `pacemakerd cannot serve this program: ${greeting.problem}; run "systemctl reload pacemaker"`;
+    : `pacemakerd cannot serve this program: ${greeting.message}; run "systemctl reload pacemaker"`;
 }
 
 const MAX_NAME_LENGTH = 64;

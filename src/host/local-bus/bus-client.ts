@@ -112,7 +112,7 @@ export class BusClient {
     } else if (verb === 'members') {
       const membership = decodeShape(content, MEMBERSHIP);
       if (membership.ok) this.#handleMembership(membership.value);
-      else this.#refuse(`pacemaker-bus is from another release (membership: ${membership.problem})`);
+      else this.#refuse(`pacemaker-bus is from another release (membership: ${membership.message})`);
     } else if (verb === 'from') {
       const [from, payload] = splitLine(content);
       this.#handlers.message(from as NodeName, payload);

@@ -117,7 +117,7 @@ export class Hub {
     if (connection.join === undefined) {
       const request = verb === 'join' ? decodeVersionedShape('local bus', content, JOIN_REQUEST) : undefined;
       if (request?.ok === true) this.#join(connection, request.value);
-      else this.#reject(connection, request?.problem ?? 'the first line is not a join');
+      else this.#reject(connection, request?.message ?? 'the first line is not a join');
       return;
     }
     const { node, role } = connection.join;
@@ -127,7 +127,7 @@ export class Hub {
       if (groups.ok) {
         this.partition(groups.value);
         connection.channel.send('done');
-      } else this.#reject(connection, groups.problem);
+      } else this.#reject(connection, groups.message);
     } else if (role === 'peer' && verb === 'cast') this.#relay(node.name, content);
     else if (role === 'peer' && verb === 'send') {
       const [to, payload] = splitLine(content);

@@ -92,7 +92,7 @@ export class LinkListener {
   #decode(text: string, name: string): RemoteRequest {
     const decoded = decodeRequest(text);
     if (decoded.ok) return decoded.value;
-    this.#warn(`refused an invalid request of ${name}: ${decoded.problem}`);
+    this.#warn(`refused an invalid request of ${name}: ${decoded.message}`);
     return {
       kind: 'unknown',
       name: 'invalid',

@@ -1,6 +1,7 @@
 /** The decisions of a drill: whether its fault is safe, what the cluster will do, and when it has passed. */
 
 import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import type { DrillKind } from '../../core/events/drills.ts';
 import type { ClusterEvent } from '../../core/events/event.ts';
 import { findMonitorInterval } from '../../core/health/recommendations.ts';
@@ -72,7 +73,7 @@ export function planDrill(
     request.kind === 'service'
       ? assumeServiceEnd(status, request)
       : assumeNodeFault(status, request, context);
-  if (typeof fault === 'string') return { refusals: [fault] };
+  if (isFailure(fault)) return { refusals: [fault.message] };
   const { cib, noticing, ...place } = fault;
   const services = listServices(status);
   const losses = describeLosses(
@@ -97,24 +98,24 @@ type Fault =
       readonly noticing: number | undefined;
       readonly mayHaveHint?: boolean;
     }
-  | string;
+  | Failure;
 
 function assumeServiceEnd(status: ClusterStatus, { subject = '', node }: DrillRequest): Fault {
   const named = [...status.resourceById.values()].filter(
     part => part.id === subject || getDisplayId(part) === subject,
   );
-  if (named.length === 0) return `there is no resource ${subject}`;
+  if (named.length === 0) return failWith(`there is no resource ${subject}`);
   if (named.some(({ kind, flags }) => kind !== 'primitive' || flags.fenceDevice || flags.remoteConnection))
-    return `${subject} is no service of an agent: name a primitive, such as a member of a group`;
+    return failWith(`${subject} is no service of an agent: name a primitive, such as a member of a group`);
   const active = named.filter(
     ({ activeOn: [host] }) => host !== undefined && (node ?? host.name) === host.name,
   );
   const resource = active.find(({ role }) => role === 'Promoted') ?? active[0];
   const host = resource?.activeOn[0];
   if (resource === undefined || host === undefined)
-    return `${subject} does not run${node ? ` on ${node}` : ''}`;
+    return failWith(`${subject} does not run${node ? ` on ${node}` : ''}`);
   const problem = findServiceProblem(status, resource);
-  if (problem !== undefined) return `${subject} ${problem}`;
+  if (problem !== undefined) return failWith(`${subject} ${problem}`);
   const [id, interval = 0] = [getDisplayId(resource), findMonitorInterval(resource)];
   const cib = applyAssumptions(status, { failedResources: [`${id}@${host.name}`] });
   const mayHaveHint = readExecutorOptions(resource.meta).monitorsEarly === true;
@@ -132,18 +133,21 @@ function findServiceProblem({ failures }: ClusterStatus, resource: ResourceStatu
 function assumeNodeFault(status: ClusterStatus, request: DrillRequest, context: DrillContext): Fault {
   const { kind, subject, repeats } = request;
   const node = status.nodeByName.get(request.node ?? '');
-  if (node === undefined) return `there is no node ${request.node}`;
+  if (node === undefined) return failWith(`there is no node ${request.node}`);
   const { name } = node;
-  if (!node.online || node.maintenance) return `${name} is ${node.online ? 'in maintenance' : 'offline'}`;
+  if (!node.online || node.maintenance)
+    return failWith(`${name} is ${node.online ? 'in maintenance' : 'offline'}`);
   if (node.kind !== 'cluster' && kind !== 'fence')
-    return `${name} is a remote node, which has only the drill "fence"`;
+    return failWith(`${name} is a remote node, which has only the drill "fence"`);
   // Its successor joins again before the others react.
   if (subject === 'pacemakerd' && !repeats) return { node: name, cib: status.cib, noticing: undefined };
-  if (!status.options.fencingEnabled) return 'fencing is disabled, so a service could run on two nodes';
+  if (!status.options.fencingEnabled)
+    return failWith('fencing is disabled, so a service could run on two nodes');
   const obstacle = listUnfenceableNodes(status).find(entry => entry.node === name);
-  if (obstacle !== undefined) return `nothing can fence ${name}. ${obstacle.reason}`;
+  if (obstacle !== undefined) return failWith(`nothing can fence ${name}. ${obstacle.reason}`);
   const cib = applyAssumptions(status, { lostNodes: [name] });
-  if (context.keepsQuorum(name) === false) return `without ${name}, the other nodes would have no quorum`;
+  if (context.keepsQuorum(name) === false)
+    return failWith(`without ${name}, the other nodes would have no quorum`);
   return { node: name, cib, noticing: kind === 'cut' ? context.detectionMs : undefined };
 }
 

@@ -1,5 +1,6 @@
 /** Moves a service, or the primary of a promotable clone, to another node. */
 
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { resolveNodeNameInCib } from '../../core/cib/cluster-nodes.ts';
 import { SWITCHOVER_PREFIX } from '../../core/cib/procedure-records.ts';
 import { hasPart } from '../../core/report/status/resource-properties.ts';
@@ -45,7 +46,7 @@ export function beginSwitchover(
   const refusals: string[] = [];
   for (const node of targets) {
     const stages = node === service.node ? [] : createStages(situation, node);
-    if (typeof stages === 'string') refusals.push(stages);
+    if (isFailure(stages)) refusals.push(stages.message);
     else return { request: { kind: 'switchover', resource: service.id, node }, prefix, stages };
   }
   return { refusals: refusals.length > 0 ? refusals : ['the cluster has no other node'] };
@@ -70,11 +71,11 @@ function listTargets({ input, present, service }: Situation): readonly string[] 
     .sort((left, right) => Number(right === choice) - Number(left === choice));
 }
 
-/** Returns the reason if the service cannot go there, or only at the cost of another one. */
-function createStages(situation: Situation, node: string): readonly Stage[] | string {
+/** Fails if the service cannot go there, or only at the cost of another one. */
+function createStages(situation: Situation, node: string): readonly Stage[] | Failure {
   const { input, present, service } = situation;
   const problem = findTargetProblem(situation, node);
-  if (problem !== undefined) return problem;
+  if (problem !== undefined) return failWith(problem);
   const prefix = getPrefix(service.id);
   const preference = createPreference(present.status, service, { id: prefix, node });
   const services = listServices(present.status);
@@ -89,9 +90,10 @@ function createStages(situation: Situation, node: string): readonly Stage[] | st
     }
     const [loss] = listLosses(services, outlook.services);
     const [badPromotion] = listBadPromotions(services, outlook.services);
-    return loss === undefined ? (badPromotion ?? [stage]) : `a move to ${node} would stop ${loss.resource}`;
+    if (loss !== undefined) return failWith(`a move to ${node} would stop ${loss.resource}`);
+    return badPromotion === undefined ? [stage] : failWith(badPromotion);
   }
-  return refusal;
+  return failWith(refusal);
 }
 
 function describeObstacle(transition: Schedule, service: Service, node: string): string {

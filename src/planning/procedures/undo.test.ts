@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isFailure } from '../../core/base/failure.ts';
 import { instant } from '../../core/base/time.ts';
 import { describeWrite } from '../../core/daemons/recorder/configuration.ts';
 import { createCib } from '../../playground/example.ts';
@@ -20,7 +21,7 @@ function undo(before: string, after: string, present = after) {
     origin: 'a',
   });
   const result = undoDifferences(replace(second, present), differences);
-  return 'problem' in result ? result.problem : formatText(result.cib);
+  return isFailure(result) ? result.message : formatText(result.cib);
 }
 
 const A = 'primitive a Dummy';
@@ -118,5 +119,5 @@ test('undo refuses what it cannot take back without the loss of a later change',
     /^a later change depends on it: o: /,
   );
   assert.match(undo(`${A} params passwd=p`, 'primitive b Dummy'), /passwd: the value is hidden/);
-  assert.match(undoDifferences(createCib(A), []).problem, /too large/);
+  assert.match(undoDifferences(createCib(A), []).message, /too large/);
 });

@@ -1,5 +1,6 @@
 /** The changes of the configuration in the record of events, and their reversal. */
 
+import { failWith, isFailure } from '../../core/base/failure.ts';
 import type { Instant } from '../../core/base/time.ts';
 import { checkReferences } from '../../core/crm-language/check-references.ts';
 import { applyToTable } from '../../core/crm-language/edit/apply-statements.ts';
@@ -106,7 +107,7 @@ export function undoDifferences(
   differences: readonly Difference[],
   { areExact = false } = {},
 ): ChangeResult {
-  if (differences.length === 0) return { problem: 'the change was too large for the record of events' };
+  if (differences.length === 0) return failWith('the change was too large for the record of events');
   const shown = areExact ? cib : hideSecrets(cib);
   const conflicts: string[] = [];
   const statements: XmlElement[] = [];
@@ -114,9 +115,9 @@ export function undoDifferences(
   for (const { id, before, after } of differences.filter(difference => !isPassing(difference.id))) {
     const [old, changed, present] = [before, after, formatObject(shown, id)].map(parseStatement);
     if ((before !== '' && old === undefined) || (after !== '' && changed === undefined))
-      return { problem: `the record of ${id} cannot be read` };
+      return failWith(`the record of ${id} cannot be read`);
     if (old?.name === 'node' && present === undefined)
-      return { problem: `${id} has been removed; "crm cluster join" adds a node` };
+      return failWith(`${id} has been removed; "crm cluster join" adds a node`);
     const reverted = revertElement(
       { before: dropState(old), after: dropState(changed), present },
       id,
@@ -125,13 +126,13 @@ export function undoDifferences(
     if (reverted === undefined) deleted.add(id);
     else if (!isSameElement(reverted, present)) statements.push(reverted);
   }
-  if (conflicts.length > 0) return { problem: `a later change has changed ${conflicts.join(', ')}, too` };
+  if (conflicts.length > 0) return failWith(`a later change has changed ${conflicts.join(', ')}, too`);
   const result = applyReversal(cib, statements, deleted);
-  if ('problem' in result || areExact || !hasHiddenValues(differences)) return result;
+  if (isFailure(result) || areExact || !hasHiddenValues(differences)) return result;
   const ids = differences.filter(part => part.before !== '' && hasHiddenValues([part])).map(({ id }) => id);
   const warning = `the passwords of ${formatNames(ids)} stay as they are, because the record of events has none; if the change has set one, enter the old one, too`;
   return differences.some(({ before, after }) => before === after)
-    ? { problem: 'the change has set a password, and the record of events has no passwords' }
+    ? failWith('the change has set a password, and the record of events has no passwords')
     : { ...result, warnings: ids.length === 0 ? [] : [warning] };
 }
 
@@ -144,7 +145,7 @@ function applyReversal(
   table.deleteAll(object => deleted.has(getObjectKey(object)));
   const lines = statements.map((element, line) => ({ element, line }));
   const [problem] = applyToTable(table, lines, { method: 'edit', isModern: hasModernSchema(cib) });
-  if (problem !== undefined) return { problem: `${problem.word}: ${problem.message}` };
+  if (problem !== undefined) return failWith(`${problem.word}: ${problem.message}`);
   const reverted = reuseEqualBranches(cib, table.toCib());
   const listErrors = (document: XmlElement) =>
     checkReferences(document).flatMap(({ severity, object, message }) =>
@@ -154,7 +155,7 @@ function applyReversal(
   const errors = listErrors(reverted).filter(error => !known.has(error));
   return errors.length === 0
     ? { cib: reverted }
-    : { problem: `a later change depends on it: ${errors.join('; ')}` };
+    : failWith(`a later change depends on it: ${errors.join('; ')}`);
 }
 
 /** Whether one change is the reversal of another. */

@@ -81,10 +81,8 @@ export class World {
   /** Encodes a message as XML and decodes it again. The result is shared by all receivers. */
   readonly #encodeAndDecode = memoize((sent: PeerMessage): PeerMessage => {
     const parsed = parseXml(formatXml(encodePeerMessage(sent)));
-    const decoded = parsed.ok
-      ? decodePeerMessage(parsed.root)
-      : { ok: false as const, problem: parsed.message };
-    if (!decoded.ok) this.fail('wire', `invalid message ${sent.body.kind} to ${sent.to}: ${decoded.problem}`);
+    const decoded = parsed.ok ? decodePeerMessage(parsed.root) : parsed;
+    if (!decoded.ok) this.fail('wire', `invalid message ${sent.body.kind} to ${sent.to}: ${decoded.message}`);
     return decoded.message;
   });
   #isRepaired = false;

@@ -24,10 +24,10 @@ test('a missing or changed value is refused, and the message names the file', as
   const path = store.pathOf({ resource: 'db', parameter: 'password' });
   writeFileSync(path, 'other');
   const changed = await store.resolve('db', { password: 'lrm://' });
-  assert.ok(!changed.ok && changed.error.includes(`${path} does not fit its digest`));
+  assert.ok(!changed.ok && changed.message.includes(`${path} does not fit its digest`));
   store.delete({ resource: 'db', parameter: 'password' });
   const missing = await store.resolve('db', { password: 'lrm://' });
-  assert.ok(!missing.ok && missing.error.includes(`${path} cannot be read`));
+  assert.ok(!missing.ok && missing.message.includes(`${path} cannot be read`));
 });
 
 test('a parameter name cannot select a file in another folder', async () => {

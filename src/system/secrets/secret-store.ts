@@ -6,6 +6,7 @@
 import { mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { md5Of } from '../../core/cib/digest.ts';
 import { replaceFileSync } from '../replace-file.ts';
 
@@ -27,9 +28,7 @@ export type SecretReading =
 
 type Parameters = Readonly<Record<string, string>>;
 
-export type ResolvedParameters =
-  | { readonly ok: true; readonly parameters: Parameters }
-  | { readonly ok: false; readonly error: string };
+export type ResolvedParameters = { readonly ok: true; readonly parameters: Parameters } | Failure;
 
 export class SecretStore {
   readonly folder: string;
@@ -83,10 +82,7 @@ export class SecretStore {
         ? reading
         : await this.#readInThread({ resource: resource.replace(/:\d+$/, ''), parameter });
       if (!shared.ok)
-        return {
-          ok: false,
-          error: `Secret value of parameter ${parameter} is not available: ${shared.message}`,
-        };
+        return failWith(`Secret value of parameter ${parameter} is not available: ${shared.message}`);
       values[parameter] = shared.value;
     }
     return { ok: true, parameters: values };

@@ -2,6 +2,7 @@
 
 import { type OpenResult, openConnection } from '../../client/open.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
+import { type Failure, isFailure } from '../../core/base/failure.ts';
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type DaemonState, readDaemonState } from '../../core/report/status/daemon-state.ts';
 import { type FencingEvent, readFencingHistory } from '../../core/report/status/fencing-history.ts';
@@ -24,11 +25,11 @@ export interface SnapshotSource {
   readonly close: () => void;
 }
 
-/** Connects to the cluster, or opens the file in `CIB_file`. Returns an error message on failure. */
+/** Connects to the cluster, or opens the file in `CIB_file`. */
 export async function openSnapshotSource(
   invocation: Invocation,
   { failsDuringRestart = false } = {},
-): Promise<SnapshotSource | string> {
+): Promise<SnapshotSource | Failure> {
   const opened: OpenResult =
     invocation.connection === undefined
       ? await openConnection({
@@ -38,7 +39,7 @@ export async function openSnapshotSource(
           loadWriteContext: async () => ({ validate: () => [] }),
         })
       : { ok: true, connection: invocation.connection, target: 'cluster' };
-  if (!opened.ok) return opened.message;
+  if (!opened.ok) return opened;
   const { connection, target } = opened;
   const isLive = target === 'cluster';
   const requestOutput = async (request: ClientRequest) => {
@@ -74,8 +75,8 @@ export async function readSnapshot(
 ): Promise<Snapshot> {
   if (path !== undefined) return readCibFile(path);
   const source = await openSnapshotSource(invocation);
-  if (typeof source === 'string') {
-    report.log(`crm_mon: ${source}`);
+  if (isFailure(source)) {
+    report.log(`crm_mon: ${source.message}`);
     report.error('error: Could not connect to launcher: Connection refused', { bare: true });
     throw new ToolError('disconnected', 'Connection to cluster failed: Connection refused');
   }

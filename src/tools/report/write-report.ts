@@ -2,6 +2,7 @@
 
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { type Failure, failWith } from '../../core/base/failure.ts';
 import { writePrivateFile } from '../../system/private-file.ts';
 import { describeFailure, type HostResult, quoteForShell } from '../../system/ssh/host-command.ts';
 import { runCommand } from '../../system/ssh/run-command.ts';
@@ -75,16 +76,14 @@ export function createReportFolder(folder: string): void {
 }
 
 /** Replaces the folder by an archive. Returns the path of the archive, or the reason why it could not be written. */
-export async function packReport(
-  folder: string,
-): Promise<{ readonly path: string } | { readonly error: string }> {
+export async function packReport(folder: string): Promise<{ readonly path: string } | Failure> {
   const [parent, name] = [dirname(folder), basename(folder)].map(quoteForShell);
   const script = `umask 077; cd ${parent} || exit
 if command -v bzip2 >/dev/null; then type=j; archive=${name}.tar.bz2; else type=z; archive=${name}.tar.gz; fi
 new=$(mktemp ./.report.XXXXXX) || exit
 tar -c"$type"f "$new" ${name} && mv -T -- "$new" "$archive" && echo "$archive" || { rm -f "$new"; exit 1; }`;
   const result = await runCommand({ script, timeoutSeconds: 600 });
-  if (result.status !== 0) return { error: describeFailure(result) };
+  if (result.status !== 0) return failWith(describeFailure(result));
   rmSync(folder, { recursive: true, force: true });
   return { path: join(dirname(folder), result.output.trim()) };
 }

@@ -3,6 +3,7 @@
 import { constants, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Environment } from '../../client/open.ts';
+import { failWith } from '../../core/base/failure.ts';
 import type { AgentReference } from '../../core/daemons/contract.ts';
 import { type MetadataReading, parseMetadata } from '../../core/daemons/executor/mistakes.ts';
 import { explainFailedMetadata } from '../../core/daemons/executor/outcome.ts';
@@ -129,16 +130,14 @@ export async function examineMetadata(
   const xml = await readFenceAgentMetadata(agent.type, environment);
   if (xml !== undefined) return parseMetadata(xml);
   const resolved = resolveAgent(agent, getAgentFolders(environment));
-  return { ok: false, problem: resolved.kind === 'none' ? resolved.error : 'the action metadata failed' };
+  return failWith(resolved.kind === 'none' ? resolved.error : 'the action metadata failed');
 }
 
 export function interpretMetadata(outcome: AgentOutcome): MetadataReading {
-  if (outcome.kind === 'not-run') return { ok: false, problem: outcome.error };
+  if (outcome.kind === 'not-run') return failWith(outcome.error);
   if (outcome.kind === 'timed-out')
-    return { ok: false, problem: outcome.record?.summary ?? 'the action meta-data timed out' };
-  return outcome.status === 0
-    ? parseMetadata(outcome.stdout)
-    : { ok: false, problem: explainFailedMetadata(outcome) };
+    return failWith(outcome.record?.summary ?? 'the action meta-data timed out');
+  return outcome.status === 0 ? parseMetadata(outcome.stdout) : failWith(explainFailedMetadata(outcome));
 }
 
 const runMetadataAction = (agent: AgentReference, environment: Environment): Promise<AgentOutcome> =>

@@ -1,4 +1,6 @@
 /** A simulated TCP connection from the executor of a member to `pacemaker-remoted`. A cut delays its data. */
+
+import type { Failure } from '../../../src/core/base/failure.ts';
 import type { LinkEffect, LinkEvent } from '../../../src/core/daemons/remote-link.ts';
 import type { RemoteMessage, RemoteRequest } from '../../../src/core/messages/remote.ts';
 import { decodeRemoteMessage, encodeRemoteMessage } from '../../../src/core/messages/remote-message-codec.ts';
@@ -8,8 +10,8 @@ import type { Remoted } from './remoted.ts';
 
 const RETRANSMIT_MS = 500;
 
-function expectValid<T>(decoded: { ok: true; value: T } | { ok: false; problem: string }): T {
-  if (!decoded.ok) throw new Error(decoded.problem);
+function expectValid<T>(decoded: { ok: true; value: T } | Failure): T {
+  if (!decoded.ok) throw new Error(decoded.message);
   return decoded.value;
 }
 

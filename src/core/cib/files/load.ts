@@ -1,3 +1,4 @@
+import { type Failure, failWith, isFailure } from '../../base/failure.ts';
 import { findVersionProblem } from '../../model/formats.ts';
 import { element, withChildren, type XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
@@ -52,7 +53,7 @@ const withEmptyStatus = (cib: XmlElement): XmlElement =>
 function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   const next = readNextBackup(files.get(NEXT_BACKUP_FILE));
   const liveResult = readDocument(LIVE_FILE, files);
-  if (typeof liveResult === 'object') {
+  if (!isFailure(liveResult)) {
     const { cib, lineage, signature } = liveResult;
     const folder = { hasLive: true, nextBackup: next };
     if (signature === 'valid') return { cib, lineage, problems: [], repairs: [], folder };
@@ -73,7 +74,7 @@ function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   }
   const backupResults = backups.map(file => readDocument(file, files));
   const newestBackup = backupResults
-    .filter(result => typeof result === 'object')
+    .flatMap(result => (isFailure(result) ? [] : result))
     .reduce<LoadedFile | undefined>(selectNewer, undefined);
   const fallback =
     newestBackup === undefined
@@ -82,8 +83,8 @@ function selectFile(files: ReadonlyMap<string, string>): LoadedFolder {
   return {
     ...(newestBackup === undefined ? {} : { cib: newestBackup.cib, lineage: newestBackup.lineage }),
     problems: [
-      `${liveResult}; ${fallback}`,
-      ...backupResults.filter(result => typeof result === 'string').map(text => `backup ignored: ${text}`),
+      `${liveResult.message}; ${fallback}`,
+      ...backupResults.filter(isFailure).map(({ message }) => `backup ignored: ${message}`),
     ],
     repairs: hasLiveFile ? quarantineLiveFile(files) : [],
     folder: { hasLive: false, nextBackup: next },
@@ -100,7 +101,7 @@ export function findNewerFormat(files: ReadonlyMap<string, string>): string | un
     return problem && `${file}: ${problem}`;
   };
   const backupProblem = [...files.keys()].filter(isBackupFile).map(describe).find(Boolean);
-  const needsBackup = backupProblem !== undefined && typeof readDocument(LIVE_FILE, files) === 'string';
+  const needsBackup = backupProblem !== undefined && isFailure(readDocument(LIVE_FILE, files));
   const problem = describe(LIVE_FILE) ?? (needsBackup ? backupProblem : undefined);
   return (
     problem &&
@@ -114,24 +115,24 @@ function readNextBackup(text: string | undefined): number {
 }
 
 /**
- * Returns the CIB, or a message that describes the problem. As in Pacemaker, the signature file can be missing:
+ * As in Pacemaker, the signature file can be missing:
  * administrators and scripts create a `cib.xml` without it. After a power failure it can belong to the previous CIB; then
  * the digest in the file itself counts.
  */
-function readDocument(file: string, files: ReadonlyMap<string, string>): LoadedFile | string {
+function readDocument(file: string, files: ReadonlyMap<string, string>): LoadedFile | Failure {
   const text = files.get(file);
-  if (text === undefined) return `${file} is missing`;
+  if (text === undefined) return failWith(`${file} is missing`);
   const digest = files.get(signatureFile(file))?.trim();
   const parsed = parseXml(text);
-  if (!parsed.ok) return `${file} is not valid XML (line ${parsed.line}: ${parsed.message})`;
-  if (parsed.root.name !== 'cib') return `${file} contains <${parsed.root.name}> instead of a CIB`;
+  if (!parsed.ok) return failWith(`${file} is not valid XML (line ${parsed.line}: ${parsed.message})`);
+  if (parsed.root.name !== 'cib') return failWith(`${file} contains <${parsed.root.name}> instead of a CIB`);
   const trailer = parseTrailer(text);
   const cibFile = { file, cib: parsed.root, lineage: trailer.lineage };
   if (digest === undefined) return { ...cibFile, signature: 'missing' };
   if (matchesDigestOnDisk(parsed.root, digest)) return { ...cibFile, signature: 'valid' };
   if (trailer.digest !== undefined && matchesDigestOnDisk(parsed.root, trailer.digest))
     return { ...cibFile, signature: 'outdated' };
-  return `${file} is corrupt or was edited manually: it does not match its digest ${digest}`;
+  return failWith(`${file} is corrupt or was edited manually: it does not match its digest ${digest}`);
 }
 
 function selectNewer(current: LoadedFile | undefined, candidate: LoadedFile): LoadedFile {

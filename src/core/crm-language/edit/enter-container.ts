@@ -1,4 +1,6 @@
 /** Keeps the meaning of constraints when their resources become members of a group, clone or bundle. */
+
+import { type Failure, failWith } from '../../base/failure.ts';
 import { attribute, childrenNamed, idOf, withChildren, type XmlElement } from '../../xml/element.ts';
 import { findContradictions, hasGroupRule } from '../contradictions.ts';
 import { collectObjects, type ObjectTable } from '../object-table.ts';
@@ -6,7 +8,7 @@ import { type CrmObject, getMemberIds, isConstraint, isContainer } from '../obje
 import { listReferences, mapAttributes, replaceReferences } from '../references.ts';
 
 /** Messages about the changed constraints, or the reason why the container must be refused. */
-export type Adjustment = { readonly notes: readonly string[] } | { readonly problem: string };
+export type Adjustment = { readonly notes: readonly string[] } | Failure;
 
 /** Call it after the table has got the container with its new members. `old` is the container before that change. */
 export function adjustConstraints(table: ObjectTable, container: CrmObject, old?: CrmObject): Adjustment {
@@ -25,9 +27,9 @@ export function adjustConstraints(table: ObjectTable, container: CrmObject, old?
     );
     if (added.length === 0) return undefined;
     const reasons = added.map(({ object, message }) => `${object} ${message}`).join('; ');
-    return {
-      problem: `with these members of ${container.id}, ${reasons}. Change or delete the constraints first`,
-    };
+    return failWith(
+      `with these members of ${container.id}, ${reasons}. Change or delete the constraints first`,
+    );
   };
   const notes: string[] = [];
   const changeAll = (change: (constraint: CrmObject) => XmlElement | undefined) => {

@@ -1,3 +1,4 @@
+import { failWith, isFailure } from '../../base/failure.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { ObjectTable } from '../object-table.ts';
 import {
@@ -19,29 +20,29 @@ export function addGroupMember(
 ): ChangeResult {
   const objects = listObjects(cib);
   const group = findGroup(objects, groupId);
-  if (group === undefined) return { problem: `group ${groupId} does not exist` };
+  if (group === undefined) return failWith(`group ${groupId} does not exist`);
   const resource = objects.find(object => object.id === id && isResource(object.kind));
   if (resource === undefined) {
-    return { problem: `resource ${id} does not exist` };
+    return failWith(`resource ${id} does not exist`);
   }
-  if (resource.kind !== 'primitive') return { problem: `${id} is not a primitive` };
+  if (resource.kind !== 'primitive') return failWith(`${id} is not a primitive`);
   const container = objects.find(object => getMemberIds(object).includes(id));
-  if (container !== undefined) return { problem: `${id} is already a member of ${container.id}` };
+  if (container !== undefined) return failWith(`${id} is already a member of ${container.id}`);
   const members = getMemberIds(group);
   if (position === undefined) return setMembers(cib, group, [...members, id]);
   const neighborIndex = members.indexOf(position.neighbor);
-  if (neighborIndex < 0) return { problem: `${position.neighbor} is not a member of group ${groupId}` };
+  if (neighborIndex < 0) return failWith(`${position.neighbor} is not a member of group ${groupId}`);
   const index = position.side === 'after' ? neighborIndex + 1 : neighborIndex;
   return setMembers(cib, group, members.toSpliced(index, 0, id));
 }
 
 export function removeGroupMember(cib: XmlElement, groupId: string, id: string): ChangeResult {
   const group = findGroup(listObjects(cib), groupId);
-  if (group === undefined) return { problem: `group ${groupId} does not exist` };
+  if (group === undefined) return failWith(`group ${groupId} does not exist`);
   const members = getMemberIds(group);
-  if (!members.includes(id)) return { problem: `${id} is not a member of group ${groupId}` };
+  if (!members.includes(id)) return failWith(`${id} is not a member of group ${groupId}`);
   if (members.length === 1) {
-    return { problem: `${id} is the only member of group ${groupId}; delete the group instead` };
+    return failWith(`${id} is the only member of group ${groupId}; delete the group instead`);
   }
   const otherMembers = members.filter(member => member !== id);
   return setMembers(cib, group, otherMembers);
@@ -51,8 +52,8 @@ export function removeGroupMember(cib: XmlElement, groupId: string, id: string):
 export function setGroupMembers(cib: XmlElement, groupId: string, members: readonly string[]): ChangeResult {
   const objects = listObjects(cib);
   const group = findGroup(objects, groupId);
-  if (group === undefined) return { problem: `group ${groupId} does not exist` };
-  if (members.length === 0) return { problem: `group ${groupId} needs a member; delete the group instead` };
+  if (group === undefined) return failWith(`group ${groupId} does not exist`);
+  if (members.length === 0) return failWith(`group ${groupId} needs a member; delete the group instead`);
   const [problem] = members.flatMap(id => {
     const container = objects.find(object => object !== group && getMemberIds(object).includes(id));
     if (container !== undefined) return `${id} is already a member of ${container.id}`;
@@ -60,7 +61,7 @@ export function setGroupMembers(cib: XmlElement, groupId: string, members: reado
       ? []
       : `${id} is not a primitive`;
   });
-  return problem === undefined ? setMembers(cib, group, members) : { problem };
+  return problem === undefined ? setMembers(cib, group, members) : failWith(problem);
 }
 
 const findGroup = (objects: readonly CrmObject[], id: string): CrmObject | undefined =>
@@ -74,5 +75,5 @@ function setMembers(cib: XmlElement, group: CrmObject, members: readonly string[
   const table = new ObjectTable(cib);
   table.put(changed);
   const adjustment = adjustConstraints(table, changed, group);
-  return 'problem' in adjustment ? adjustment : { ...adjustment, cib: table.toCib() };
+  return isFailure(adjustment) ? adjustment : { ...adjustment, cib: table.toCib() };
 }

@@ -1,3 +1,4 @@
+import { failWith } from '../../base/failure.ts';
 import { parsePattern } from '../../base/pattern.ts';
 import { attribute, withAttribute, type XmlElement } from '../../xml/element.ts';
 import {
@@ -21,11 +22,10 @@ export function renameObject(cib: XmlElement, { from, to }: Renaming): ChangeRes
   const entries = listEntries(cib);
   const objects = entries.filter(entry => entry.kind !== 'other');
   const object = objects.find(({ id }) => id === from);
-  if (object === undefined) return { problem: `object ${from} does not exist` };
-  if (object.kind === 'node')
-    return { problem: `${from} is a node; its name is defined in the cluster layer` };
+  if (object === undefined) return failWith(`object ${from} does not exist`);
+  if (object.kind === 'node') return failWith(`${from} is a node; its name is defined in the cluster layer`);
   if (objects.some(other => getObjectKey(other) === getObjectKey({ ...object, id: to })))
-    return { problem: `object ${to} already exists` };
+    return failWith(`object ${to} already exists`);
   const newIds = chooseNewIds(objects, object, to);
   const rename = (id: string) => newIds.get(id) ?? id;
   const isRemoteNode =

@@ -1,11 +1,11 @@
 /** A form is a text with the values for some templates, which the user can edit: `[TEMPLATE]`, then lines `NAME=VALUE`. */
+
+import { type Failure, failWith, isFailure } from '../../base/failure.ts';
 import { lookUp } from '../../base/table.ts';
 import { type FilledTemplate, fillTemplate, TEMPLATES, type Template } from './templates.ts';
 
-const refuseTemplate = (name: string): FilledTemplate => ({
-  ok: false,
-  problem: `unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`,
-});
+const refuseTemplate = (name: string): FilledTemplate =>
+  failWith(`unknown template "${name}"; valid: ${Object.keys(TEMPLATES).join(', ')}`);
 
 /** `values` must have an `id`. With several templates, it is the beginning of their ids. */
 export function createForm(
@@ -22,8 +22,7 @@ export function createForm(
     parameters.push(...Object.keys(template.parameters));
   }
   const unknown = Object.keys(values).find(name => !parameters.includes(name));
-  if (unknown !== undefined)
-    return { ok: false, problem: `unknown parameter ${unknown}; valid: ${parameters.join(', ')}` };
+  if (unknown !== undefined) return failWith(`unknown parameter ${unknown}; valid: ${parameters.join(', ')}`);
   return { ok: true, text: sections.join('\n') };
 }
 
@@ -38,7 +37,7 @@ const formatParameters = ({ parameters }: Template, values: Readonly<Record<stri
 /** Converts a form to crm syntax. */
 export function fillForm(form: string): FilledTemplate {
   const sections = parseForm(form);
-  if (typeof sections === 'string') return { ok: false, problem: sections };
+  if (isFailure(sections)) return sections;
   let text = '';
   for (const { name, values } of sections) {
     const template = lookUp(TEMPLATES, name);
@@ -54,8 +53,7 @@ interface Section {
   readonly values: Record<string, string>;
 }
 
-/** Returns an error message for an invalid form. */
-function parseForm(form: string): readonly Section[] | string {
+function parseForm(form: string): readonly Section[] | Failure {
   const sections: Section[] = [];
   for (const [i, line] of form.split('\n').entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
@@ -63,8 +61,8 @@ function parseForm(form: string): readonly Section[] | string {
     const section = sections.at(-1);
     if (name !== undefined) sections.push({ name, values: {} });
     else if (section === undefined || parameter === undefined)
-      return `line ${i + 1}: expected [TEMPLATE] or NAME=VALUE`;
+      return failWith(`line ${i + 1}: expected [TEMPLATE] or NAME=VALUE`);
     else if (value) section.values[parameter] = value;
   }
-  return sections.length === 0 ? 'no line [TEMPLATE]' : sections;
+  return sections.length === 0 ? failWith('no line [TEMPLATE]') : sections;
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createBench } from '../../../testing/shell-fixture.ts';
+import { failWith } from '../../base/failure.ts';
 import { fillTemplate, TEMPLATES } from './templates.ts';
 
 test('every script creates a valid configuration, with and without its optional parameters', async context => {
@@ -32,10 +33,10 @@ test('every script creates a valid configuration, with and without its optional 
 test('missing and unknown parameters are named', () => {
   const template = TEMPLATES['virtual-ip'];
   assert.ok(template);
-  assert.deepEqual(fillTemplate('virtual-ip', template, {}), {
-    ok: false,
-    problem: 'virtual-ip needs values for: ip (IP address)',
-  });
+  assert.deepEqual(
+    fillTemplate('virtual-ip', template, {}),
+    failWith('virtual-ip needs values for: ip (IP address)'),
+  );
   const unknown = fillTemplate('virtual-ip', template, { ip: '1.2.3.4', foo: '1' });
-  assert.ok(!unknown.ok && unknown.problem.includes('foo'));
+  assert.ok(!unknown.ok && unknown.message.includes('foo'));
 });

@@ -1,4 +1,5 @@
 /** Ready-made configurations of common services, in crm syntax with parameters. */
+import { type Failure, failWith } from '../../base/failure.ts';
 
 interface TemplateParameter {
   readonly help: string;
@@ -170,9 +171,7 @@ order {id}-ip-after-promotion Mandatory: {id}:promote {id}-ip:start`,
   },
 };
 
-export type FilledTemplate =
-  | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly problem: string };
+export type FilledTemplate = { readonly ok: true; readonly text: string } | Failure;
 
 /** Replaces the parameters in the text. */
 export function fillTemplate(
@@ -182,7 +181,7 @@ export function fillTemplate(
 ): FilledTemplate {
   const { parameters, text } = template;
   const unknown = Object.keys(values).find(key => key !== 'id' && !Object.hasOwn(parameters, key));
-  if (unknown !== undefined) return { ok: false, problem: `${name} has no parameter ${unknown}` };
+  if (unknown !== undefined) return failWith(`${name} has no parameter ${unknown}`);
   const allValues = new Map<string, string>([['id', name]]);
   for (const [key, parameter] of Object.entries(parameters))
     if (parameter.default !== undefined) allValues.set(key, parameter.default);
@@ -192,7 +191,7 @@ export function fillTemplate(
   );
   if (missing.length > 0) {
     const list = missing.map(([key, { help }]) => `${key} (${help})`).join(', ');
-    return { ok: false, problem: `${name} needs values for: ${list}` };
+    return failWith(`${name} needs values for: ${list}`);
   }
   const filled = text
     .replace(/ ?[\w-]+=\{(\w+)\}/g, (word, key: string) => (allValues.has(key) ? word : ''))

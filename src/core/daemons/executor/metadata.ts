@@ -47,7 +47,7 @@ export function handleMetadataExit(turn: Turn, run: MetadataRun, exit: AgentExit
     return;
   }
   const reading = parseMetadata(exit.stdout);
-  if (!reading.ok) logProblem(turn, agent, reading.problem);
+  if (!reading.ok) logProblem(turn, agent, reading.message);
   finishMetadataRun(turn, run, exit.stdout);
 }
 

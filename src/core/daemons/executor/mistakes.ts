@@ -1,4 +1,6 @@
 /** Names common mistakes of agents, from their exit status and output. */
+
+import { type Failure, failWith } from '../../base/failure.ts';
 import { OCF } from '../../model/operation-status.ts';
 import type { XmlElement } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
@@ -45,18 +47,15 @@ export function nameMistake({ standard, operation, status, errorLines }: FailedR
     : undefined;
 }
 
-export type MetadataReading =
-  | { readonly ok: true; readonly root: XmlElement }
-  | { readonly ok: false; readonly problem: string };
+export type MetadataReading = { readonly ok: true; readonly root: XmlElement } | Failure;
 
 /** Parses the output of a successful action `meta-data`. */
 export function parseMetadata(output: string): MetadataReading {
-  const refuse = (problem: string): MetadataReading => ({ ok: false, problem });
-  if (output.trim() === '') return refuse('the action meta-data printed nothing to standard output');
+  if (output.trim() === '') return failWith('the action meta-data printed nothing to standard output');
   const parsed = parseXml(output);
-  if (!parsed.ok) return refuse(`the metadata are not valid XML: line ${parsed.line}: ${parsed.message}`);
+  if (!parsed.ok) return failWith(`the metadata are not valid XML: line ${parsed.line}: ${parsed.message}`);
   const { root } = parsed;
   return root.name === 'resource-agent'
     ? parsed
-    : refuse(`the metadata begin with <${root.name}> instead of <resource-agent>`);
+    : failWith(`the metadata begin with <${root.name}> instead of <resource-agent>`);
 }

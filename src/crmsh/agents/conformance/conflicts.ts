@@ -6,6 +6,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { connectToCluster } from '../../../client/open.ts';
+import { type Failure, failWith, isFailure } from '../../../core/base/failure.ts';
 import { isTrue } from '../../../core/model/boolean.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../../../core/model/node-paths.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
@@ -23,7 +24,7 @@ export async function findConflict(
   metadata: XmlElement,
 ): Promise<string | undefined> {
   const live = await readClusterCib(session);
-  if (typeof live === 'string') return `the resources of the cluster are unknown: ${live}`;
+  if (isFailure(live)) return `the resources of the cluster are unknown: ${live.message}`;
   const cibs = [live, session.usesCibFile ? await session.queryCib() : undefined, session.draft?.cib];
   return cibs
     .flatMap(cib => (cib === undefined ? [] : listPrimitives(cib)))
@@ -31,20 +32,20 @@ export async function findConflict(
     .find(conflict => conflict !== undefined);
 }
 
-/** From the disk if this node is stopped: the others may run. Returns a text if this host is a node, but neither works. */
-async function readClusterCib({ environment }: Session): Promise<XmlElement | string | undefined> {
+/** From the disk if this node is stopped: the others may run. Fails if this host is a node, but neither works. */
+async function readClusterCib({ environment }: Session): Promise<XmlElement | Failure | undefined> {
   const opened = await connectToCluster({ environment, name: 'crm' });
   if (opened.ok) {
     const reply = await opened.connection.request({ kind: 'cib', operation: 'query' });
     opened.connection.close();
-    return reply.ok ? reply.output : reply.message;
+    return reply.ok ? reply.output : reply;
   }
-  if (opened.error === 'EACCES') return opened.message;
+  if (opened.error === 'EACCES') return opened;
   const folder = findNodeFolders(environment)[0] ?? environment[NODE_FOLDER_VARIABLE];
   const path = join(pathsOf(folder).cibFolder, 'cib.xml');
   const file = readXmlFile(path);
   if (file.ok) return file.root;
-  return file.code === 'ENOENT' ? undefined : `${path}: ${file.message}`;
+  return file.code === 'ENOENT' ? undefined : failWith(`${path}: ${file.message}`);
 }
 
 const isUnique = (parameter: XmlElement): boolean =>

@@ -59,7 +59,7 @@ async function testMetadata(trial: Trial, verdicts: VerdictList): Promise<XmlEle
       outcome.kind === 'not-run'
         ? undefined
         : 'meta-data must print only the XML and exit 0, without any parameter and without the service installed';
-    verdicts.add('meta-data', { grade: 'FAILED', text: reading.problem, remedy });
+    verdicts.add('meta-data', { grade: 'FAILED', text: reading.message, remedy });
     return undefined;
   }
   const mistakes = findMetadataMistakes(reading.root);

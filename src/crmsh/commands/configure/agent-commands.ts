@@ -77,7 +77,7 @@ const IMPLICIT_OPERATIONS = ['start', 'stop', 'promote', 'demote', 'migrate_to',
 async function raiseTimeouts(session: Session, draft: Draft, primitive: Primitive): Promise<boolean> {
   const { id, agent } = primitive;
   const metadata = await readMetadata(session, agent);
-  if (!metadata.ok) return session.error(`${id}: no metadata of ${formatAgent(agent)}: ${metadata.problem}`);
+  if (!metadata.ok) return session.error(`${id}: no metadata of ${formatAgent(agent)}: ${metadata.message}`);
   const resource = listObjects(draft.cib).find(
     object => object.kind === 'primitive' && object.id === id,
   )?.element;

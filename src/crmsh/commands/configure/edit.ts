@@ -1,3 +1,4 @@
+import { failWith, isFailure } from '../../../core/base/failure.ts';
 import type { Draft } from '../../../core/crm-language/draft.ts';
 import { addGroupMember, removeGroupMember } from '../../../core/crm-language/edit/group-members.ts';
 import { eraseObjects, removeObjects } from '../../../core/crm-language/edit/remove-objects.ts';
@@ -38,7 +39,7 @@ An active resource is deleted only with --force. The commit then stops it first,
         const [active] = session.options.force ? [] : await findActiveResources(session, [from]);
         return active === undefined
           ? renameObject(draft.cib, { from, to })
-          : { problem: `resource ${from} is active on node ${active.node}; stop it before you rename it` };
+          : failWith(`resource ${from} is active on node ${active.node}; stop it before you rename it`);
       });
     },
     complete: listIds,
@@ -118,7 +119,7 @@ async function editDraft(
   const draft = await openDraft(session);
   if (draft === undefined) return false;
   const result = await change(draft);
-  if ('problem' in result) return session.error(result.problem);
+  if (isFailure(result)) return session.error(result.message);
   draft.cib = result.cib;
   for (const note of result.notes ?? []) session.info(note);
   for (const warning of result.warnings ?? []) session.warn(warning);
@@ -167,7 +168,7 @@ function setValue(session: Session, words: readonly string[]): Promise<boolean> 
     const [object] = listObjects(draft.cib)
       .filter(({ id }) => path.startsWith(`${id}.`))
       .sort((left, right) => right.id.length - left.id.length);
-    if (object === undefined) return { problem: `object ${path.split('.')[0]} does not exist` };
+    if (object === undefined) return failWith(`object ${path.split('.')[0]} does not exist`);
     const { id } = object;
     const names = path.slice(id.length + 1).split('.');
     const name = names.pop() ?? '';
@@ -177,7 +178,7 @@ function setValue(session: Session, words: readonly string[]): Promise<boolean> 
         ? setNamedValue(object.element, name, value)
         : setOperationValue(object.element, operation, name, value);
     return element === undefined
-      ? { problem: `object ${id} has no value ${path.slice(id.length + 1)}` }
+      ? failWith(`object ${id} has no value ${path.slice(id.length + 1)}`)
       : { cib: replaceObject(draft.cib, { ...object, element }) };
   });
 }

@@ -1,3 +1,4 @@
+import { isFailure } from '../../../core/base/failure.ts';
 import { lookUp } from '../../../core/base/table.ts';
 import { STATEMENT_KEYWORDS } from '../../../core/crm-language/parse/parse-configuration.ts';
 import { checkLoadedAgents } from '../../agents/check.ts';
@@ -32,9 +33,9 @@ async function defineObject(session: Session, { text, words }: InputLine): Promi
     return session.error('nothing was changed; "crm --force" accepts the statement');
   }
   const adjustment = draft.adjustConstraints();
-  if ('problem' in adjustment) {
+  if (isFailure(adjustment)) {
     draft.undoLoad();
-    return session.error(adjustment.problem);
+    return session.error(adjustment.message);
   }
   for (const note of adjustment.notes) session.info(note);
   return true;
