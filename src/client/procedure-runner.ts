@@ -129,8 +129,30 @@ async function takeStep<Facts, Action>(
   }
 }
 
+interface Wait<Facts> {
+  readonly observe: () => Promise<Facts>;
+  /** Completes "waiting for". `undefined` ends the wait. */
+  readonly findActivity: (facts: Facts) => string | undefined;
+  readonly timeoutMs: number;
+}
+
+/** A wait without actions. Returns the last facts, and an `end` after the time limit or an interruption. */
+export async function waitFor<Facts>(
+  context: RunContext,
+  { observe, findActivity, timeoutMs }: Wait<Facts>,
+): Promise<{ readonly facts: Facts; readonly end?: RunResult }> {
+  const waiter = new Waiter(context, timeoutMs);
+  for (;;) {
+    const facts = await observe();
+    const activity = findActivity(facts);
+    if (activity === undefined) return { facts };
+    const end = await waiter.wait(activity);
+    if (end !== undefined) return { facts, end };
+  }
+}
+
 /** The waits of a procedure: each is shown once, and all end at a deadline or an interruption. */
-export class Waiter {
+class Waiter {
   readonly waitedMs = new Map<string, number>();
   readonly #context: RunContext;
   readonly #timeoutMs: number;

@@ -5,7 +5,7 @@ import { type Schedule, schedule } from '../core/scheduler/schedule.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { assumeStops, selectActive, selectDueStops } from '../planning/deletion-stops.ts';
 import type { ProcedureClient } from './procedure.ts';
-import { DEFAULT_TIMEOUT_MS, Waiter } from './procedure-runner.ts';
+import { DEFAULT_TIMEOUT_MS, waitFor } from './procedure-runner.ts';
 
 /** Returns why the resources must not be deleted. Only these resources change, so a patchset that deletes them still applies. */
 export async function stopBeforeDeletion(
@@ -25,15 +25,17 @@ export async function stopBeforeDeletion(
 }
 
 async function awaitStops(client: ProcedureClient, ids: readonly string[]): Promise<string | undefined> {
-  const waiter = new Waiter(client, DEFAULT_TIMEOUT_MS);
-  for (;;) {
-    const present = schedule(await client.readInput());
-    const active = selectActive(present.status, ids);
-    if (active.length === 0) return undefined;
-    if (!isBusy(present)) return `the cluster cannot stop ${formatList(active)}`;
-    const end = await waiter.wait(`the stop of ${formatList(ids)}`);
-    if (end !== undefined) return end.lines.join('; ');
-  }
+  const { facts, end } = await waitFor(client, {
+    observe: async () => schedule(await client.readInput()),
+    findActivity: present =>
+      selectActive(present.status, ids).length > 0 && isBusy(present)
+        ? `the stop of ${formatList(ids)}`
+        : undefined,
+    timeoutMs: DEFAULT_TIMEOUT_MS,
+  });
+  if (end !== undefined) return end.lines.join('; ');
+  const active = selectActive(facts.status, ids);
+  return active.length === 0 ? undefined : `the cluster cannot stop ${formatList(active)}`;
 }
 
 const isBusy = ({ graph, status }: Schedule): boolean =>

@@ -112,7 +112,10 @@ export function hasValue<Key, Value>(
   map: ReadonlyMap<Key, Value>,
   isWanted: (value: Value) => boolean,
 ): boolean {
-  if (!(map instanceof LayeredMap)) return [...map.values()].some(isWanted);
+  if (!(map instanceof LayeredMap)) {
+    for (const value of map.values()) if (isWanted(value)) return true;
+    return false;
+  }
   for (const value of map.changes.values()) if (value !== DELETED && isWanted(value)) return true;
   for (const [key, value] of map.shared) if (isWanted(value) && !map.changes.has(key)) return true;
   return false;

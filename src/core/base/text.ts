@@ -62,6 +62,9 @@ const FORBIDDEN = /[\p{Cc}--[\t\n\r\u{7f}-\u{9f}]]|[\p{Cs}\u{FFFE}\u{FFFF}]/v;
 /** Whether the text cannot be part of an XML document. */
 export const hasForbiddenCharacter = (text: string): boolean => FORBIDDEN.test(text);
 
+/** A regular expression, of JavaScript or of POSIX, that matches this text. */
+export const escapePattern = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+
 const MAX_LISTED = 8;
 
 /** `a, b, c`, or the first names and `and 5 more`. */

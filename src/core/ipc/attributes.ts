@@ -1,4 +1,6 @@
 /** The service `attrd`. */
+
+import { escapePattern } from '../base/text.ts';
 import type { AttributeRequest, ClientReply } from '../messages/client.ts';
 import { isTrue } from '../model/boolean.ts';
 import { parseInterval, parseIntervalOrZero } from '../model/interval.ts';
@@ -79,8 +81,6 @@ function change(message: XmlElement, body: Unchecked<AttributeRequest>): Exchang
   });
   return isAwaited ? exchange : precede([acknowledgement('pending')], exchange);
 }
-
-const escapePattern = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 
 function createFailurePattern(message: XmlElement): string {
   const [resource, operation] = [

@@ -1,4 +1,5 @@
 /** The one definition of a secret. The exported patterns are also POSIX expressions, for the report of a host that has only `sed`. */
+import { escapePattern } from '../base/text.ts';
 
 export const HIDDEN_VALUE = '******';
 
@@ -76,7 +77,7 @@ export function hideInOutput(
     .filter(value => value.trim() !== '')
     .sort((left, right) => right.length - left.length)
     .map(value => {
-      const escaped = value.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+      const escaped = escapePattern(value);
       return value.length < MIN_DISTINCT_LENGTH ? `(?<!\\w)${escaped}(?!\\w)` : escaped;
     });
   const pattern = new RegExp(['(ocf-exit-reason:)', ...patterns].join('|'), 'g');

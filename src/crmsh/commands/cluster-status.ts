@@ -1,4 +1,4 @@
-import { Waiter } from '../../client/procedure-runner.ts';
+import { waitFor } from '../../client/procedure-runner.ts';
 import { withRunContext } from '../procedures/client.ts';
 import { Session } from '../shell/session.ts';
 import { runTool } from './tool.ts';
@@ -27,10 +27,11 @@ export function waitForStartup(session: Session, seconds: number): Promise<boole
     session.options,
   );
   return withRunContext(silentSession, async context => {
-    const waiter = new Waiter(context, seconds * 1000);
-    while (!(await runTool(silentSession, 'crm_node', ['--name'])))
-      if (await waiter.wait('the start'))
-        return session.error(`the cluster did not start on this node within ${seconds} s`);
-    return true;
+    const { facts: hasStarted } = await waitFor(context, {
+      observe: () => runTool(silentSession, 'crm_node', ['--name']),
+      findActivity: hasAnswered => (hasAnswered ? undefined : 'the start'),
+      timeoutMs: seconds * 1000,
+    });
+    return hasStarted || session.error(`the cluster did not start on this node within ${seconds} s`);
   });
 }

@@ -1,3 +1,4 @@
+import { escapePattern } from '../../core/base/text.ts';
 import { listObjects } from '../../core/crm-language/objects.ts';
 import { formatScore, score } from '../../core/model/score.ts';
 import type { ResourceStatus } from '../../core/status/cluster-status.ts';
@@ -25,7 +26,7 @@ const reportUsage = (session: Session): false => session.error(`usage: failcount
 
 /** Deletes the fail counts of all operations and the times of their last failures. */
 async function deleteFailCounts(session: Session, resource: string, node: string): Promise<boolean> {
-  const escapedId = resource.replace(/[.+*?^${}()|[\]\\]/g, '\\$&');
+  const escapedId = escapePattern(resource);
   const problem = await deleteTransientAttributes(
     session,
     node,

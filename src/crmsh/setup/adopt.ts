@@ -4,7 +4,7 @@
  * stops in order during maintenance.
  */
 
-import { Waiter } from '../../client/procedure-runner.ts';
+import { waitFor } from '../../client/procedure-runner.ts';
 import { type CorosyncNode, readNodes } from '../../core/corosync/configuration.ts';
 import { parseBoolean } from '../../core/model/boolean.ts';
 import { type ClusterHost, findClusterHosts, readCorosyncConfiguration } from '../hosts/cluster-hosts.ts';
@@ -94,16 +94,15 @@ async function checkTakeover(
 
 async function checkActiveResources({ session, context, record }: Progress): Promise<boolean> {
   if (!(await runHere(session, WAIT_UNTIL_IDLE))) return false;
-  for (const waiter = new Waiter(context, RESULT_TIMEOUT_MS); ; ) {
-    const report = await readXml(session, READ_STATUS);
-    const differences = compareActiveResources(
-      record.active,
-      report === undefined ? [] : listActiveResources(report),
-    );
-    if (differences.length === 0) return true;
-    if (await waiter.wait('the results of the probes'))
-      return session.error(`the active resources differ:${indent(differences)}`);
-  }
+  const { facts: differences } = await waitFor(context, {
+    observe: async () => {
+      const report = await readXml(session, READ_STATUS);
+      return compareActiveResources(record.active, report === undefined ? [] : listActiveResources(report));
+    },
+    findActivity: ({ length }) => (length === 0 ? undefined : 'the results of the probes'),
+    timeoutMs: RESULT_TIMEOUT_MS,
+  });
+  return differences.length === 0 || session.error(`the active resources differ:${indent(differences)}`);
 }
 
 async function rehearseEnd({ session, record }: Progress): Promise<boolean> {

@@ -6,7 +6,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
-import { type RunContext, Waiter } from '../../client/procedure-runner.ts';
+import { type RunContext, waitFor } from '../../client/procedure-runner.ts';
 import { compareText } from '../../core/base/text.ts';
 import { describeFailure, quoteForShell } from '../../system/ssh/host-command.ts';
 import type { ClusterHost } from '../hosts/cluster-hosts.ts';
@@ -66,17 +66,21 @@ async function takeLock(
   host: ClusterHost,
   owner: string,
 ): Promise<boolean> {
-  const waiters = new Map<string, Waiter>();
-  for (;;) {
-    const result = await runOnHost(session, host, { script: createScript(owner, TAKE), timeoutSeconds: 30 });
-    if (result.status === 0) return true;
-    if (result.status !== STATUS_BUSY)
-      return session.error(
-        `${host.name}: cannot lock corosync.conf: ${describeFailure(result)}; nothing was changed`,
-      );
-    const waiter = waiters.get(result.output) ?? new Waiter(context, MAX_WAIT_SECONDS * 1000);
-    waiters.set(result.output, waiter);
-    const end = await waiter.wait(`a command on ${result.output.split(' ')[0]} that changes corosync.conf`);
-    if (end !== undefined) return reportEnd(session, { ...end, outcome: 'refused' });
-  }
+  let awaitedOwner: string | undefined;
+  const { facts: result, end } = await waitFor(context, {
+    observe: () => runOnHost(session, host, { script: createScript(owner, TAKE), timeoutSeconds: 30 }),
+    findActivity: ({ status, output }) => {
+      awaitedOwner ??= output;
+      if (status !== STATUS_BUSY || output !== awaitedOwner) return undefined;
+      return `a command on ${output.split(' ')[0]} that changes corosync.conf`;
+    },
+    timeoutMs: MAX_WAIT_SECONDS * 1000,
+  });
+  if (end !== undefined) return reportEnd(session, { ...end, outcome: 'refused' });
+  // The next command of the queue has the lock, and gets its own time limit.
+  if (result.status === STATUS_BUSY) return takeLock(session, context, host, owner);
+  return (
+    result.status === 0 ||
+    session.error(`${host.name}: cannot lock corosync.conf: ${describeFailure(result)}; nothing was changed`)
+  );
 }

@@ -1,4 +1,5 @@
 import { lookUp } from '../../../core/base/table.ts';
+import { escapePattern } from '../../../core/base/text.ts';
 import type { Draft } from '../../../core/crm-language/draft.ts';
 import { type CrmObject, getMemberIds, listObjects } from '../../../core/crm-language/objects.ts';
 import { attribute, attributePairs, idOf, walk } from '../../../core/xml/element.ts';
@@ -81,7 +82,7 @@ function isRelated(object: CrmObject, id: string): boolean {
 const parseGlob = (glob: string): RegExp =>
   new RegExp(
     `^${glob
-      .replace(/[.+^${}()|[\]\\]/g, '\\$&')
+      .replace(/[^*?]+/g, escapePattern)
       .replaceAll('*', '.*')
       .replaceAll('?', '.')}$`,
   );

@@ -7,6 +7,7 @@
  *    stop and the start of the resource, which then has no stickiness and may move.
  */
 
+import { escapePattern } from '../../../base/text.ts';
 import { addDuration, milliseconds } from '../../../base/time.ts';
 import { readRemoteStates } from '../../../cib/remote-states.ts';
 import { type NodeName, nodeId } from '../../../model/names.ts';
@@ -103,10 +104,9 @@ export interface FailCountSelection {
 
 /** A regular expression for the names of the attributes. */
 export function createFailCountPattern({ resource, failedOperation, interval }: FailCountSelection): string {
-  const quote = (text: string) => text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  const operation = `#${failedOperation === undefined ? '.*' : quote(failedOperation)}_${interval ?? '[0-9]+'}`;
+  const operation = `#${failedOperation === undefined ? '.*' : escapePattern(failedOperation)}_${interval ?? '[0-9]+'}`;
   const isForAll = failedOperation === undefined && interval === undefined;
-  return `^(fail-count|last-failure)-${quote(resource)}${isForAll ? '(#.*)?' : operation}$`;
+  return `^(fail-count|last-failure)-${escapePattern(resource)}${isForAll ? '(#.*)?' : operation}$`;
 }
 
 /** Deletes the fail counts of a resource on a node: those of one operation, or all. */
