@@ -9,23 +9,23 @@ test('the DC shuts down while two services on other nodes restart in turns', () 
   durations.set('shop start', 31).set('wiki start', 47);
   failing.add('shop').add('wiki');
   cluster.configure(`${createService('shop', others[0])}; ${createService('wiki', others[1])}`);
-  cluster.runSeconds(60);
+  cluster.run(60_000);
   cluster.node(dc).supervisor.handle({ kind: 'shut-down' });
-  cluster.runSeconds(10, () => cluster.node(dc).supervisor === undefined);
+  cluster.run(10_000, () => cluster.node(dc).supervisor === undefined);
   assert.equal(cluster.node(dc).supervisor, undefined);
-  cluster.runSeconds(30);
+  cluster.run(30_000);
   assert.deepEqual(cluster.fenced, []);
 });
 
 test('a service that gets a new id during its start does not run twice', () => {
   const cluster = new ScriptedCluster();
   const [first, second] = cluster.others;
-  cluster.durations.set('db start', 120).set('db stop', 20);
+  cluster.durationsMs.set('db start', 120_000).set('db stop', 20_000);
   cluster.configure(createService('db', first));
   assert.deepEqual(cluster.locate('db'), [], 'a probe would miss the service');
   cluster.configure(createService('db-renamed', second, 'meta target-role=Stopped'), ['db', 'db-home']);
   cluster.configure(createService('db-renamed', second));
-  cluster.runSeconds(300, () => cluster.locate('db').length > 1);
+  cluster.run(300_000, () => cluster.locate('db').length > 1);
   assert.deepEqual(cluster.locate('db'), [second]);
 });
 
@@ -38,7 +38,7 @@ function startReplicas() {
   cluster.configure(`primitive pg ocf:pacemaker:Stateful op notify interval=0 timeout=20s
     clone replicas pg meta promotable=true notify=true
     ${node(primary, 'master-pg=1000')}; ${node(slow, 'standby=on')}`);
-  cluster.durations.set('pg start', 200);
+  cluster.durationsMs.set('pg start', 200_000);
   cluster.configure(node(slow, 'standby=off'));
   /** The notifications on the DC's node that name the lost node. */
   const listAnnouncements = (lost: string) =>
@@ -58,7 +58,7 @@ for (const [role, expected] of Object.entries({
   test(`a ${role} that is fenced during the start of another instance is announced once`, () => {
     const { cluster, listAnnouncements, ...nodes } = startReplicas();
     cluster.destroy(nodes[role]);
-    cluster.runSeconds(260);
+    cluster.run(260_000);
     assert.deepEqual(cluster.fenced, [nodes[role]]);
     assert.deepEqual(listAnnouncements(nodes[role]), expected);
   });
@@ -66,13 +66,13 @@ for (const [role, expected] of Object.entries({
 test('a fenced instance is announced once, also if a change aborts the transition during the fencing', () => {
   for (const change of ['', 'property batch-limit=9']) {
     const { cluster, replica, listAnnouncements } = startReplicas();
-    cluster.runSeconds(200);
+    cluster.run(200_000);
     cluster.runs.length = 0;
     cluster.world.fencingDuration = 20_000;
     cluster.destroy(replica);
-    cluster.runSeconds(10);
+    cluster.run(10_000);
     if (change !== '') cluster.configure(change);
-    cluster.runSeconds(60);
+    cluster.run(60_000);
     assert.equal(listAnnouncements(replica).filter(name => name === 'post-stop').length, 1, change);
   }
 });

@@ -10,11 +10,11 @@ for (const operation of ['migrate_to', 'migrate_from', 'stop'])
       const { dc, others } = cluster;
       const [source, target] = others;
       cluster.configure(createService('vm', source, 'meta allow-migrate=true'));
-      cluster.durations.set(`vm ${operation}`, 30);
+      cluster.durationsMs.set(`vm ${operation}`, 30_000);
       cluster.configure(`location vm-home vm 5000: ${target}`);
       const names = { 'the DC': [dc], 'the source': [source], 'all nodes': [dc, ...others] }[restarted];
       for (const name of names) cluster.node(name).endSupervisor(false);
-      cluster.runSeconds(70);
+      cluster.run(70_000);
       assert.deepEqual(cluster.listRuns('vm'), [
         `start ${source}`,
         `migrate_to ${source}`,
@@ -28,10 +28,10 @@ test('a virtual machine continues if its source is lost during the stop after a 
   const [first, second] = cluster.others;
   cluster.configure(createService('vm', first, 'meta allow-migrate=true'));
   cluster.configure(`location vm-home vm 5000: ${second}`);
-  cluster.durations.set('vm stop', 30);
+  cluster.durationsMs.set('vm stop', 30_000);
   cluster.configure(`location vm-home vm 5000: ${first}`);
   cluster.destroy(second);
-  cluster.runSeconds(60);
+  cluster.run(60_000);
   assert.deepEqual(cluster.listRuns('vm').slice(-2), [`migrate_from ${first}`, `stop ${second}`]);
   assert.deepEqual([cluster.locate('vm'), cluster.fenced], [[first], [second]]);
 });
@@ -45,10 +45,10 @@ test('after the loss of the DC, twelve services fail over at once to a node with
     id => `${createService(id, cluster.dc)}; location ${id}-next ${id} 100: ${busy}`,
   );
   cluster.configure([...placed, ...slow('')].join(';'));
-  cluster.durations.set('erp stop', 400).set('dwh stop', 400);
+  cluster.durationsMs.set('erp stop', 400_000).set('dwh stop', 400_000);
   cluster.configure(slow('meta target-role=Stopped').join(';'));
   cluster.destroy(cluster.dc);
-  cluster.runSeconds(20);
+  cluster.run(20_000);
   assert.deepEqual(new Set(addresses.map(id => cluster.locate(id).join())), new Set([busy]));
   assert.deepEqual(cluster.listRuns('erp'), [`start ${busy}`, `stop ${busy}`]);
 });

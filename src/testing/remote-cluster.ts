@@ -113,6 +113,12 @@ export class RemoteCluster {
     return this.events.splice(0);
   }
 
+  record(durationMs: number): readonly string[] {
+    return this.run(durationMs / 1000);
+  }
+
+  readonly submit = this.request;
+
   runUntil(event: string): void {
     this.world.queue.runFor(60_000, () => this.events.includes(event));
     assert.ok(this.events.splice(0).includes(event), event);

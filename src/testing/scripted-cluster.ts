@@ -12,6 +12,7 @@ import type { SimNode } from '../sim/world/node.ts';
 export class ScriptedCluster extends SteeredCluster {
   /** Seconds by `SERVICE OPERATION`. Other runs take 0.1 s. */
   readonly durations = new Map<string, number>();
+  readonly durationsMs = new Map<string, number>();
   /** Services whose monitor fails. */
   readonly failing = new Set<string>();
   /** All runs but those of monitors and metadata. */
@@ -41,7 +42,9 @@ export class ScriptedCluster extends SteeredCluster {
     const { world } = this;
     world.agentBehaviour = ({ service, action, parameters }) => ({
       ...world.settings.agents,
-      duration: 1000 * (this.durations.get(`${service} ${action}`) ?? 0.1),
+      duration:
+        this.durationsMs.get(`${service} ${action}`) ??
+        1000 * (this.durations.get(`${service} ${action}`) ?? 0.1),
       monitorFailureShare: Number(this.failing.has(service) && Number(parameters.CRM_meta_interval) > 0),
     });
     const watcher = new Checker();

@@ -55,9 +55,9 @@ export class Trial extends ProcedureSite {
   async runToEnd(line: string): Promise<CommandResult> {
     const result = await this.crm(line);
     if (result.status !== 3) return result;
-    this.cluster.runSeconds(15);
+    this.cluster.run(15_000);
     for (const host of this.names) this.execute({ host, script: START_SCRIPT }, host);
-    this.cluster.runSeconds(15);
+    this.cluster.run(15_000);
     return this.crm(line);
   }
 
@@ -73,7 +73,7 @@ export class Trial extends ProcedureSite {
   }
 
   pass(seconds: number): void {
-    this.cluster.runSeconds(seconds);
+    this.cluster.run(seconds * 1000);
     this.#readsAtEvent = this.reads;
   }
 
@@ -100,7 +100,7 @@ export class Trial extends ProcedureSite {
     // No command can know of an event after its last look at the cluster.
     const isLate = this.#readsAtEvent === this.reads && this.injector.injected !== undefined;
     const misses = isLate ? [] : [...listMisses(), ...this.listDown().map(id => `${id} is down`)];
-    this.cluster.runSeconds(REST_SECONDS);
+    this.cluster.run(REST_SECONDS * 1000);
     const configuration = this.readConfiguration();
     const hasTraces = /cli-(?:roll|drain|switchover|restore)/.test(configuration);
     const isShown = this.listShown().length > 0;
@@ -171,7 +171,7 @@ export class Trial extends ProcedureSite {
         node: 'b',
         failuresOnly: true,
       });
-    this.cluster.runSeconds(20);
+    this.cluster.run(20_000);
     return down.filter(id => !this.listDown().includes(id));
   }
 }

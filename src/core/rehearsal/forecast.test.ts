@@ -13,7 +13,7 @@ test('the bound counts the timeouts, however quick the last runs were', async co
     /ledger: start about .*s, stop not yet measured; at most 320 s$/m,
   );
   await crm('resource switchover ledger b');
-  cluster.runSeconds(5);
+  cluster.run(5000);
   assert.match(
     (await crm('resource switchover ledger a --plan')).output,
     /ledger: about [\d.]+ s; at most 320 s$/m,
@@ -27,11 +27,11 @@ test('the bound holds if slow actions wait for each other', async context => {
     `${ids.map(createService).join(';')}; group site ip web; property batch-limit=1`,
   );
   const { output } = await crm('node drain a --plan');
-  for (const id of ids) cluster.durations.set(`${id} stop`, 15).set(`${id} start`, 200);
+  for (const id of ids) cluster.durationsMs.set(`${id} stop`, 15_000).set(`${id} start`, 200_000);
   await crm('node standby a');
   const downtimes = new Map(ids.map(id => [id, 0]));
   for (let seconds = 0; seconds < 1300; seconds += 10) {
-    cluster.runSeconds(10);
+    cluster.run(10_000);
     for (const id of ids) if (cluster.locate(id).length === 0) downtimes.set(id, downtimes.get(id) + 10);
   }
   assert.ok(Math.max(...downtimes.values()) > 320, 'a service has waited for others');

@@ -20,7 +20,7 @@ primitive member ${DUMMY} meta target-role=Stopped meta ${STARTED}; group whole 
     ['start', services],
   ]) {
     assert.equal((await crm(`resource ${verb} twice ranked past present whole`)).status, 0);
-    cluster.runSeconds(5);
+    cluster.run(5000);
     assert.deepEqual(
       services.filter(id => cluster.locate(id).length > 0),
       expected,
@@ -38,7 +38,7 @@ primitive other ${DUMMY}; location l2 other 9: a`,
   await crm('resource unmanage shop');
   await crm('node standby a');
   assert.match((await crm('resource stop shop')).errors, /no effect while the cluster does not manage shop/);
-  cluster.runSeconds(5);
+  cluster.run(5000);
   assert.deepEqual(cluster.locate('shop'), ['a']);
   assert.equal(cluster.listRuns('other')[0], 'stop a');
 });

@@ -8,7 +8,7 @@ const GROUP = 'group archive volume database';
 
 function start(context: TestContext, statements: string) {
   const bench = createProcedureBench(context, `${PRIMITIVES}; ${statements}`);
-  bench.cluster.durations.set('database stop', 5).set('volume stop', 2);
+  bench.cluster.durationsMs.set('database stop', 5000).set('volume stop', 2000);
   return bench;
 }
 
@@ -34,7 +34,7 @@ for (const [statements, command] of [
 test('the members of a deleted group continue', async context => {
   const { cluster, crm } = start(context, GROUP);
   assert.equal((await crm('configure delete --force archive')).status, 0);
-  cluster.runSeconds(10);
+  cluster.run(10_000);
   assert.deepEqual(cluster.runs, []);
 });
 

@@ -22,7 +22,7 @@ async function expect(site: ProcedureSite, line: string, status: number, pattern
 }
 
 function isProven({ cluster }: ProcedureSite): boolean {
-  cluster.runSeconds(5);
+  cluster.run(5000);
   return cluster.node('a').events.some(({ text }) => text?.includes('which has passed'));
 }
 
@@ -98,7 +98,7 @@ test('a killed procedure shows as running and then as unfinished, and a colleagu
     await assert.rejects(site.crm(line), /killed/);
     site.onLine = () => undefined;
     assert.deepEqual(site.listShown(), [`${name} is running`]);
-    site.cluster.runSeconds(50);
+    site.cluster.run(50_000);
     assert.deepEqual(site.listShown(), [`${name} is unfinished`]);
     assert.ok((await site.runAsColleague('node online b')).errors.includes(`WARNING: ${name} is unfinished`));
     assert.equal((await site.runAsColleague('node show')).errors, '');
@@ -145,8 +145,7 @@ test('a roll keeps a standby that a colleague begins on a later node', async () 
 
 test('a roll stops when it loses another node, and can be given up', async () => {
   const site = new ProcedureSite(3);
-  site.onLine = line =>
-    line.includes('patched') && (site.cluster.destroy('b') ?? site.cluster.runSeconds(20));
+  site.onLine = line => line.includes('patched') && (site.cluster.destroy('b') ?? site.cluster.run(20_000));
   await expect(site, 'cluster roll --reboot patch', 2, /b is offline/);
   assert.deepEqual(site.log, ['command c']);
   await expect(site, 'cluster roll --abort', 0, /c stays in standby/);
@@ -242,7 +241,7 @@ test(
     const { cluster } = site;
     cluster.configure(`primitive disk ocf:pacemaker:Dummy; primitive shop ocf:pacemaker:Dummy meta target-role=Started
     order shop-after-disk Mandatory: disk shop`);
-    cluster.durations.set('shop stop', 5);
+    cluster.durationsMs.set('shop stop', 5000);
     cluster.runs.length = 0;
     cluster.observers.add(() => assert.ok(cluster.locate('disk').length >= cluster.locate('shop').length));
     const before = site.readConfiguration();

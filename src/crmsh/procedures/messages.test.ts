@@ -42,8 +42,7 @@ test('a drill fails if its node is fenced again between two looks', async () => 
   const site = new ProcedureSite();
   site.cluster.configure('', ['db']);
   Object.assign(site.host('b'), { startsAtBoot: false, defect: 'crash' });
-  site.onLine = line =>
-    line.includes('waiting') && site.log.includes('start b') && site.cluster.runSeconds(40);
+  site.onLine = line => line.includes('waiting') && site.log.includes('start b') && site.cluster.run(40_000);
   assert.match((await site.crm('cluster drill fence b --timeout 60s')).errors, /b was fenced again/);
 });
 
@@ -80,9 +79,9 @@ test('no procedure begins without quorum', async () => {
   const site = new ProcedureSite(3);
   for (const name of ['c', 'b']) {
     site.cluster.node(name).supervisor.handle({ kind: 'shut-down' });
-    site.cluster.runSeconds(10);
+    site.cluster.run(10_000);
     site.cluster.destroy(name);
-    site.cluster.runSeconds(10);
+    site.cluster.run(10_000);
   }
   assert.match((await site.crm('resource switchover web')).errors, /the cluster has no quorum/);
 });

@@ -49,7 +49,7 @@ test('a roll begins with the emptiest node, interrupts each service once, and le
   assert.equal(status, 0, errors);
   assert.match(output, /\| patched.*The roll has ended: b, c, a\nDowntime:/s);
   assert.deepEqual(hosts.log, ['command b', 'command c', 'command a']);
-  cluster.runSeconds(30);
+  cluster.run(30_000);
   assert.equal(cluster.listRuns('web').length, 2);
   assert.equal(cluster.listRuns('store').filter(run => run.startsWith('promote')).length, 1);
   assert.equal(readConfiguration(), before);
@@ -116,7 +116,7 @@ test('after an interruption, a kill and the reboot of its own host, each host ha
   const left = await crm(line);
   assert.match(left.output + left.errors, /No other host can continue the roll/);
   assert.equal(left.status, 3);
-  cluster.runSeconds(40);
+  cluster.run(40_000);
   hosts.process += 1;
   const { status, errors } = await crm(line);
   assert.equal(status, 0, errors);

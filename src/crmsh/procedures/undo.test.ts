@@ -25,7 +25,7 @@ test('undo takes the last change of an administrator back, and a repetition chan
   assert.match(readConfiguration(), /fake=wrong/);
   assert.equal((await crm('configure undo --token 0000')).status, 1);
   assert.equal((await crm(`configure undo --token ${/--token (\w+)/.exec(plan)?.[1]}`)).status, 0);
-  cluster.runSeconds(5);
+  cluster.run(5000);
   assert.match(
     (await crm('configure undo')).output,
     /^Nothing was changed: the last change has taken \w{6} back/,

@@ -56,8 +56,8 @@ test('the shutdown of a remote node is the reason for the stop of its connection
   const log = new Checker();
   log.logged = (_node, { text }) => /^will (?:stop|move)/.test(text) && lines.add(text);
   cluster.world.addChecker(log);
-  cluster.request({ kind: 'attribute', operation: 'update', node: 'r1', name: 'shutdown', value: '1' });
-  cluster.run(5);
+  cluster.submit({ kind: 'attribute', operation: 'update', node: 'r1', name: 'shutdown', value: '1' });
+  cluster.record(5000);
   assert.ok([...lines].some(line => line.startsWith('will stop r1 ')));
   for (const line of lines) assert.match(line, /: r1 is shutting down(?:;|$)/);
   assert.doesNotMatch([...lines].join('\n'), /fail/);
