@@ -4,11 +4,16 @@
  *
  *   npm run compare -- [--hosts 3] [--resources 100] [--rounds 1] [--only pacemaker|pacemaker-ts]
  *   npm run compare -- --outages [--rounds 9] [--only pacemaker|pacemaker-ts|early-monitor]
+ *
+ * The recoveries of the demo cluster need no root, and Pacemaker has no such cluster:
+ *
+ *   npm run compare -- --demo [--rounds 9]
  */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { findObstacle, Hosts } from '../test/lab/hosts.ts';
 import { buildPresentPackage } from '../test/lab/lab-test.ts';
+import { measureDemo } from './demo-workload.ts';
 import { type Figures, LabWorkload } from './lab-workload.ts';
 import { median } from './median.ts';
 import { OutageWorkload } from './outage-workload.ts';
@@ -16,6 +21,7 @@ import { OutageWorkload } from './outage-workload.ts';
 const { values } = parseArgs({
   options: {
     outages: { type: 'boolean', default: false },
+    demo: { type: 'boolean', default: false },
     hosts: { type: 'string', default: '3' },
     resources: { type: 'string', default: '100' },
     rounds: { type: 'string' },
@@ -23,8 +29,12 @@ const { values } = parseArgs({
   },
 });
 
+if (values.demo && values.outages) throw new Error('--demo and --outages exclude each other');
+/** The rounds of a fault share one cluster. */
+const repeatsFaults = values.outages || values.demo;
+
 function readCount(name: 'hosts' | 'resources' | 'rounds', minimum: number): number {
-  const count = Number(values[name] ?? (values.outages ? 9 : 1));
+  const count = Number(values[name] ?? (repeatsFaults ? 9 : 1));
   if (!Number.isInteger(count) || count < minimum) throw new Error(`--${name} must be at least ${minimum}`);
   return count;
 }
@@ -33,15 +43,20 @@ const hostCount = readCount('hosts', 3);
 const resourceCount = readCount('resources', hostCount);
 const rounds = readCount('rounds', 1);
 /** `early-monitor` is this project with that option. */
-const allManagers = ['pacemaker', 'pacemaker-ts', ...(values.outages ? ['early-monitor'] : [])];
+const allManagers = [
+  ...(values.demo ? [] : ['pacemaker']),
+  'pacemaker-ts',
+  ...(values.outages ? ['early-monitor'] : []),
+];
 const managers = allManagers.filter(name => name === (values.only ?? name));
 if (managers.length === 0) throw new Error(`--only must be ${allManagers.join(' or ')}`);
-const obstacle = findObstacle();
+const obstacle = values.demo ? undefined : findObstacle();
 if (obstacle !== undefined) throw new Error(obstacle);
 if (values.outages && !existsSync('/usr/sbin/nginx')) throw new Error('nginx is not installed');
 
 async function measure(manager: string): Promise<Figures> {
   console.error(`measuring ${manager}, which takes some minutes`);
+  if (values.demo) return measureDemo(rounds);
   const hosts = await Hosts.start(hostCount);
   try {
     if (manager !== 'pacemaker') await hosts.executeOnAll(`dpkg -i ${buildPresentPackage(hosts)}`);
@@ -60,21 +75,22 @@ async function measure(manager: string): Promise<Figures> {
 }
 
 const results = new Map(managers.map((name): [string, Figures[]] => [name, []]));
-// The rounds of an outage share one cluster.
-for (let run = 0; run < (values.outages ? 1 : rounds); run += 1) {
+for (let run = 0; run < (repeatsFaults ? 1 : rounds); run += 1) {
   for (const [manager, figures] of results) figures.push(await measure(manager));
 }
 
 const printRow = (title: string, cells: readonly string[]): void =>
   console.log(`${title.padEnd(72)}${cells.map(cell => cell.padStart(14)).join('')}`);
 printRow(
-  values.outages ? `median gap of ${rounds} rounds` : `${hostCount} hosts, ${resourceCount} resources`,
+  repeatsFaults
+    ? `median ${values.demo ? 'time' : 'gap'} of ${rounds} rounds`
+    : `${hostCount} hosts, ${resourceCount} resources`,
   managers,
 );
 for (const title of [...results.values()][0]?.[0]?.keys() ?? []) {
   const medians = [...results.values()].map(runs => median(runs.map(run => run.get(title) ?? Number.NaN)));
   printRow(
     title,
-    medians.map(value => value.toFixed(values.outages ? 2 : 1)),
+    medians.map(value => value.toFixed(repeatsFaults ? 2 : 1)),
   );
 }

@@ -1,15 +1,13 @@
 /**
- * Measures how long the demo cluster takes to recover from failures: until its web page is served again, and until the
- * cluster is idle. Prints median and maximum in milliseconds. If only `pacemakerd` is killed or upgraded, it also
- * checks that no resource was touched and no monitor was lost, and prints the longest pause between two monitors.
- *
- *   node bench/recovery.ts [ROUNDS (default 10)] [CASE...]
+ * How long the demo cluster takes to recover from failures: until its web page is served again, and until the cluster is
+ * idle. If only `pacemakerd` is killed or upgraded, no resource may be touched, and no monitor lost.
  */
 import assert from 'node:assert/strict';
 import { expectDefined } from '../src/core/base/assert.ts';
 import { Installation } from '../test/end-to-end/installation.ts';
 import { OperationJournal } from '../test/end-to-end/operation-journal.ts';
 import { RunningDemo } from '../test/end-to-end/running-demo.ts';
+import type { Figures } from './lab-workload.ts';
 import { median } from './median.ts';
 
 interface RecoveryTimes {
@@ -100,10 +98,10 @@ async function killNode(demo: RunningDemo, node: string): Promise<RecoveryTimes>
 
 /** Cases that leave failures in the history come last: when these expire, resources may move. */
 const CASES: Readonly<Record<string, Case>> = {
-  pacemakerd: setup => replacePacemakerd(setup, 'SIGKILL'),
+  'killed pacemakerd': setup => replacePacemakerd(setup, 'SIGKILL'),
   upgrade,
-  'pacemaker-execd': setup => replaceDaemon(setup, { name: 'pacemaker-execd', signal: 'SIGKILL' }),
-  service: async ({ demo }) => {
+  'killed executor': setup => replaceDaemon(setup, { name: 'pacemaker-execd', signal: 'SIGKILL' }),
+  'killed service': async ({ demo }) => {
     const service = expectDefined(demo.findWebServer(), 'the service');
     const elapsed = startStopwatch();
     process.kill(service.pid, 'SIGKILL');
@@ -113,7 +111,7 @@ const CASES: Readonly<Record<string, Case>> = {
     );
     return measureRecovery(demo, elapsed);
   },
-  node: async ({ demo }) => {
+  'lost node': async ({ demo }) => {
     const dc = await demo.findDc();
     const serviceNode = expectDefined(demo.findWebServer(), 'the service').node;
     return killNode(
@@ -126,7 +124,7 @@ const CASES: Readonly<Record<string, Case>> = {
         : serviceNode,
     );
   },
-  dc: async ({ demo }) => killNode(demo, await demo.findDc()),
+  'lost DC': async ({ demo }) => killNode(demo, await demo.findDc()),
   partition: async ({ demo }) => {
     const { node } = expectDefined(demo.findWebServer(), 'the service');
     const otherNodes = demo.nodes.filter(name => name !== node);
@@ -143,36 +141,37 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 };
 
-const formatTimes = (values: readonly number[]): string =>
-  `median ${median(values).toFixed(0)} worst ${Math.max(...values).toFixed(0)}`;
+const TITLES: Readonly<Record<keyof RecoveryTimes, string>> = {
+  service: 'until the page is served',
+  idle: 'until the cluster is idle',
+  longestPause: 'longest pause between two monitors',
+};
 
-const [times = '10', ...names] = process.argv.slice(2);
-const installation = new Installation();
-const demo = await RunningDemo.start({ programs: installation.programFolder });
-try {
-  const setup: Setup = { demo, installation, journal: await OperationJournal.start(demo) };
-  for (const [name, measure] of Object.entries(CASES)) {
-    if (names.length > 0 && !names.includes(name)) continue;
-    const measured: RecoveryTimes[] = [];
-    for (let i = 0; i < Number(times); i += 1) {
-      await demo.waitUntil('the cluster is idle', () => demo.isSettled(), 120_000);
-      measured.push(await measure(setup));
+export async function measureDemo(rounds: number): Promise<Figures> {
+  const figures = new Map<string, number>();
+  const installation = new Installation();
+  const demo = await RunningDemo.start({ programs: installation.programFolder });
+  try {
+    const setup: Setup = { demo, installation, journal: await OperationJournal.start(demo) };
+    for (const [fault, measure] of Object.entries(CASES)) {
+      const runs: RecoveryTimes[] = [];
+      while (runs.length < rounds) {
+        await demo.waitUntil('the cluster is idle', () => demo.isSettled(), 120_000);
+        runs.push(await measure(setup));
+      }
+      for (const [name, title] of Object.entries(TITLES)) {
+        const times = runs.flatMap(run => run[name as keyof RecoveryTimes] ?? []);
+        if (times.length > 0) figures.set(`${fault}: ${title} [s]`, median(times) / 1000);
+      }
     }
-    const service = formatTimes(measured.map(run => run.service));
-    const idle = formatTimes(measured.map(run => run.idle));
-    const pauses = measured.flatMap(({ longestPause }) => longestPause ?? []);
-    const pause = pauses.length === 0 ? '' : `  no monitor lost, longest pause: ${formatTimes(pauses)}`;
-    process.stdout.write(
-      `${name.padEnd(16)} n=${times}  page served: ${service}  cluster idle: ${idle}${pause}\n`,
-    );
+    return figures;
+  } catch (error) {
+    console.error(demo.readLogs());
+    throw error;
+  } finally {
+    const remaining = await demo.stop();
+    demo.remove();
+    installation.remove();
+    if (remaining.length > 0) console.error(`remaining processes and sockets: ${remaining.join(', ')}`);
   }
-} catch (error) {
-  process.stderr.write(`${demo.readLogs()}\n`);
-  throw error;
-} finally {
-  const remaining = await demo.stop();
-  demo.remove();
-  installation.remove();
-  if (remaining.length > 0)
-    process.stderr.write(`remaining processes and sockets: ${remaining.join(', ')}\n`);
 }
