@@ -5,6 +5,7 @@
 import { readFileSync, renameSync } from 'node:fs';
 import { appendFile, mkdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { describeError } from '../core/base/failure.ts';
 import type { LogLevel } from '../core/daemons/contract.ts';
 import type { ClusterEvent } from '../core/events/event.ts';
 import { MAX_RECORD_SIZE } from '../core/events/record.ts';
@@ -18,10 +19,6 @@ const CLOSE_PATIENCE_MS = 2000;
 const MAX_UNSAVED_EVENTS = 10_000;
 const FILE_OPTIONS = { mode: 0o600, flush: true } as const;
 const FOLDER_OPTIONS = { recursive: true, mode: 0o750 } as const;
-
-function describeError(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
 
 export class EventStore {
   readonly #path: string;

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { describeError } from '../core/base/failure.ts';
 import { readStartTime } from './agents/process-records.ts';
 import type { Cluster } from './cluster-layer.ts';
 import { waitForLocalBus } from './local-bus/bus-cluster.ts';
@@ -37,7 +38,7 @@ export async function findCluster(
       const { self, clusterName } = configuration;
       return { node: self, name: clusterName, boot, infrastructure: 'corosync', join, endMembership };
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = describeError(error);
       if (attempt === 0) log.write('notice', `waiting for Corosync: ${reason}`);
       await sleep(RETRY_MS);
     }

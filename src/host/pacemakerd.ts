@@ -57,6 +57,7 @@ export interface PacemakerdOptions {
   readonly exit: (outcome: ExitOutcome) => void;
 }
 
+import { describeError } from '../core/base/failure.ts';
 import { NewerFormatError } from './disk/cib-folder.ts';
 
 type StoreCib = Extract<SupervisorEffect, { readonly kind: 'store-cib' }>;
@@ -323,7 +324,7 @@ export class Pacemakerd {
       try {
         await this.#options.disk.store(newest.cib, newest.lineage, newest.backup);
       } catch (error) {
-        reason = error instanceof Error ? error.message : String(error);
+        reason = describeError(error);
       }
       for (const { effect } of stored) {
         if (reason === undefined) this.#loop.post({ kind: 'cib-stored', effect });

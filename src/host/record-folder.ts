@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { describeError } from '../core/base/failure.ts';
 import type { Shape } from '../core/base/shape.ts';
 import { checkShape, decodeVersioned, encodeVersioned } from '../core/messages/versioned.ts';
 import type { Format } from '../core/model/formats.ts';
@@ -57,7 +58,7 @@ export class RecordFolder<T extends object> {
         .filter(name => !name.endsWith(TEMPORARY_SUFFIX) && name !== REFUSED_FOLDER)
         .sort();
     } catch (error) {
-      reportUnreadable(`cannot read ${path}: ${describe(error)}`);
+      reportUnreadable(`cannot read ${path}: ${describeError(error)}`);
       return [];
     }
   }
@@ -74,7 +75,7 @@ export class RecordFolder<T extends object> {
       problem = checked.message;
     } catch (error) {
       if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-      problem = describe(error);
+      problem = describeError(error);
     }
     reportUnreadable(`cannot read ${file}: ${problem}; ${this.#setAside(name)}`);
     return undefined;
@@ -96,7 +97,7 @@ export class RecordFolder<T extends object> {
       renameSync(join(this.#options.path, name), join(folder, name));
       return `moved it to ${folder}`;
     } catch (error) {
-      return `cannot move it to ${folder}: ${describe(error)}`;
+      return `cannot move it to ${folder}: ${describeError(error)}`;
     }
   }
 
@@ -107,7 +108,7 @@ export class RecordFolder<T extends object> {
         this.#perform(name, this.#unsaved.get(name));
         this.#unsaved.delete(name);
       } catch (error) {
-        problem ??= describe(error);
+        problem ??= describeError(error);
       }
     }
     if (this.#unsaved.size > 0) {
@@ -151,5 +152,3 @@ function reuseSpace(file: string, text: string): boolean {
     return false;
   }
 }
-
-const describe = (error: unknown): string => (error instanceof Error ? error.message : String(error));

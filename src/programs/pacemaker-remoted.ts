@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { parseEnv } from 'node:util';
+import { describeError } from '../core/base/failure.ts';
 import { parsePort, REMOTE_PORT } from '../core/messages/remote.ts';
 import { exitNumber } from '../core/model/exit-code.ts';
 import { NODE_FOLDER_VARIABLE, pathsOf } from '../core/model/node-paths.ts';
@@ -101,8 +102,6 @@ async function runRemoted(): Promise<never> {
   if (system !== undefined) startLoopReports('pacemaker-remoted', configuration.paths, log);
   return new Promise<never>(() => {});
 }
-
-const describeError = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 /** The daemon continues, because it reads the files again for each connection. */
 async function checkKey(log: Log): Promise<void> {

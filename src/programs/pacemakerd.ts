@@ -1,3 +1,4 @@
+import { describeError } from '../core/base/failure.ts';
 import { type ExitCode, exitNumber } from '../core/model/exit-code.ts';
 import { formatBuildInfo } from '../core/model/version.ts';
 import { CibFolder, NewerFormatError } from '../host/disk/cib-folder.ts';
@@ -63,7 +64,7 @@ async function stopRunning(folder: string | undefined): Promise<ExitCode> {
     await stopPacemakerd(readNodeConfiguration(folder).paths.clientSocket);
     return 'ok';
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = describeError(error);
     throw new ToolError('disconnected', `Cannot stop pacemakerd: ${reason}`);
   }
 }

@@ -3,7 +3,7 @@ import type { Random } from '../core/base/random.ts';
 import type { CibRequest, ClientReply, ClientRequest } from '../core/messages/client.ts';
 import { type NodeName, resourceId } from '../core/model/names.ts';
 import { element, type XmlElement } from '../core/xml/element.ts';
-import { primitiveElement, TICKET } from './configuration.ts';
+import { nvpair, primitiveElement, TICKET } from './configuration.ts';
 import { ATTRIBUTE_COUNTER, COUNTERS, type Counter, readCounter, writeCounter } from './counters.ts';
 import { drawDelay, pickWeighted } from './faults.ts';
 import { CLIENT_ACTIONS, type ClientAction, type PrimitiveSpec, type Settings } from './settings.ts';
@@ -196,9 +196,6 @@ const deleteObject = (section: string, input: XmlElement): CibRequest => ({
   section,
   input,
 });
-
-const nvpair = (set: string, name: string, value: string | number | boolean): XmlElement =>
-  element('nvpair', { id: `${set}-${name}`, name, value });
 
 function setProperty(set: string, name: string, value: string | number | boolean): CibRequest {
   const properties = element('cluster_property_set', { id: set }, [nvpair(set, name, value)]);

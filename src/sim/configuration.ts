@@ -45,7 +45,7 @@ export function buildCib(settings: Settings): XmlElement {
   ]);
 }
 
-const nvpair = (set: string, name: string, value: string | number | boolean): XmlElement =>
+export const nvpair = (set: string, name: string, value: string | number | boolean): XmlElement =>
   element('nvpair', { id: `${set}-${name}`, name, value });
 
 function propertySet({

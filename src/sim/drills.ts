@@ -11,6 +11,7 @@ import { readClusterStatus } from '../core/status/read-cluster-status.ts';
 import { element, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { sendToNode } from './clients.ts';
 import { primitiveElement, withLongTimeout } from './configuration.ts';
+import { findDc } from './remote/faults.ts';
 import type { AgentRun } from './world/agents.ts';
 import { Checker } from './world/checker.ts';
 import type { SimNode } from './world/node.ts';
@@ -75,9 +76,6 @@ function runUntil(world: World, limitMs: number, isDone: () => boolean): boolean
     if (world.now > deadline) return false;
   return true;
 }
-
-const findDc = ({ nodes }: World): SimNode | undefined =>
-  nodes.find(({ supervisor }) => supervisor?.process.state.controller.dcState !== undefined);
 
 function readInput(world: World) {
   const dc = findDc(world);

@@ -8,3 +8,7 @@ export const failWith = (message: string): Failure => ({ ok: false, message });
 
 export const isFailure = (result: unknown): result is Failure =>
   typeof result === 'object' && result !== null && 'ok' in result && result.ok === false;
+
+/** The message of a thrown value. */
+export const describeError = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);

@@ -5,6 +5,7 @@
 
 import type { Failure } from '../base/failure.ts';
 import { lookUp } from '../base/table.ts';
+import { isSameList } from '../xml/edit.ts';
 import { attribute, COMMENT, child, element, idOf, type XmlElement } from '../xml/element.ts';
 
 /** Name of the element that replaces a member resource in its container. Its `id` is the id of the member. */
@@ -234,7 +235,7 @@ export function replaceEntries(cib: XmlElement, entries: readonly Entry[]): XmlE
     if (section.name === COMMENT) sections.push(section);
     else if (section.name === 'fencing-topology') sections.push(...elements);
     else {
-      const isUnchanged = hasSameElements(elements, section.children);
+      const isUnchanged = isSameList(elements, section.children);
       sections.push(isUnchanged ? section : { ...section, children: elements });
     }
   }
@@ -244,13 +245,10 @@ export function replaceEntries(cib: XmlElement, entries: readonly Entry[]): XmlE
   for (const [name, elements] of newSections) {
     sections.push(...(name === 'fencing-topology' ? elements : [element(name, {}, elements)]));
   }
-  if (hasSameElements(sections, configuration.children)) return cib;
+  if (isSameList(sections, configuration.children)) return cib;
   const otherChildren = cib.children.filter(({ name }) => name !== 'configuration');
   return { ...cib, children: [{ ...configuration, children: sections }, ...otherChildren] };
 }
-
-const hasSameElements = (left: readonly XmlElement[], right: readonly XmlElement[]): boolean =>
-  left.length === right.length && left.every((element, index) => element === right[index]);
 
 type SectionContent = readonly [section: string, element: XmlElement];
 
@@ -278,7 +276,7 @@ function embedMembers(entries: readonly Entry[], cib: XmlElement): readonly Sect
     const oldElement = oldElements.get(object.id);
     const isUnchanged =
       oldElement?.name === object.element.name &&
-      hasSameElements(children, oldElement.children) &&
+      isSameList(children, oldElement.children) &&
       hasSameAttributes(oldElement, object.element);
     return isUnchanged ? oldElement : { ...object.element, children };
   };

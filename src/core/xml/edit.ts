@@ -134,7 +134,7 @@ function reuseEqualChildren(
   return isSameList(children, updated) ? updated : children;
 }
 
-const isSameList = (left: readonly XmlElement[], right: readonly XmlElement[]): boolean =>
+export const isSameList = (left: readonly XmlElement[], right: readonly XmlElement[]): boolean =>
   left.length === right.length && left.every((element, index) => element === right[index]);
 
 /** Counts the elements that two lists share, by reference, at their start and at their end. */

@@ -1,6 +1,6 @@
 /** The options of `crm cluster init`, `join`, `remove` and `adopt`, with the names of crmsh, and those for remote nodes. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
-import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
+import { describeError, type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import type { QuorumDevice } from '../../core/corosync/quorum-device.ts';
 import type { Session } from '../shell/session.ts';
 
@@ -57,7 +57,7 @@ export function parseOptions<T extends ParseArgsOptionsConfig>(
   try {
     return parseArgs({ args: [...words], options, allowPositionals: true });
   } catch (error) {
-    session.error(error instanceof Error ? error.message : String(error));
+    session.error(describeError(error));
     return undefined;
   }
 }

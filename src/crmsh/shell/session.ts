@@ -1,5 +1,5 @@
 import type { Connection } from '../../client/connection.ts';
-import { type Failure, isFailure } from '../../core/base/failure.ts';
+import { describeError, type Failure, isFailure } from '../../core/base/failure.ts';
 import type { Draft } from '../../core/crm-language/draft.ts';
 import { type Display, getTextStyle, type TextStyle } from '../../core/crm-language/format/style.ts';
 import type { ClientReply, ClientRequest } from '../../core/messages/client.ts';
@@ -148,7 +148,7 @@ export class Session {
       return reply;
     } catch (error) {
       this.#connection = undefined;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = describeError(error);
       return { ok: false, refusal: 'not-connected', message };
     }
   }

@@ -1,5 +1,6 @@
 /** One connection to Corosync: the process group of the cluster's `pacemakerd`, and quorum. */
 import koffi, { type TypeObject } from 'koffi';
+import { describeError } from '../../core/base/failure.ts';
 import {
   CPG_REASON,
   CS_ERR_TRY_AGAIN,
@@ -188,7 +189,7 @@ export class CorosyncConnection {
       check('cfg_trackstart', library.trackStart(handle[0], 0));
       this.#poll(handle[0], library);
     } catch (error) {
-      this.#handlers.notTracked(error instanceof Error ? error.message : String(error));
+      this.#handlers.notTracked(describeError(error));
     }
   }
 

@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
+import { describeError } from '../../core/base/failure.ts';
 import { Random } from '../../core/base/random.ts';
 import { milliseconds } from '../../core/base/time.ts';
 import { computeRestartTime } from '../../core/cluster/absent-nodes.ts';
@@ -158,7 +159,7 @@ export class CorosyncLayer implements ClusterLayer {
       this.#handleReconfiguration();
       this.#flush();
     } catch (error) {
-      this.#handleLoss(error instanceof Error ? error.message : String(error));
+      this.#handleLoss(describeError(error));
     }
   }
 
@@ -228,7 +229,7 @@ export class CorosyncLayer implements ClusterLayer {
       try {
         this.#readConfiguration();
       } catch (error) {
-        const reason = error instanceof Error ? error.message : String(error);
+        const reason = describeError(error);
         log.write('warning', `cluster layer: keeping the previous node list: ${reason}`);
       }
       const { nodes } = this.#configuration;
@@ -269,7 +270,7 @@ export class CorosyncLayer implements ClusterLayer {
         sent += 1;
       }
     } catch (error) {
-      this.#handleLoss(error instanceof Error ? error.message : String(error));
+      this.#handleLoss(describeError(error));
       return;
     }
     this.#outgoing.splice(0, sent);

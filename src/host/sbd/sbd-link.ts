@@ -3,6 +3,7 @@
  * only when `sbd` watches it, and leaves when `sbd` has ended.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { describeError } from '../../core/base/failure.ts';
 import type { Notification } from '../../core/messages/client.ts';
 import { attribute, withAttribute, type XmlElement } from '../../core/xml/element.ts';
 import type { LocalClient } from '../ipc/client-listener.ts';
@@ -83,7 +84,7 @@ export class SbdLink {
         readCib: () => this.#readCib(),
       });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = describeError(error);
       this.#options.log.write('err', `sbd cannot watch this node: ${reason}`);
     }
     return this.#services;

@@ -1,6 +1,7 @@
 /** A daemon that the init system has started: log, notifications, and permissions. */
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { describeError } from '../../core/base/failure.ts';
 import type { NodePaths } from '../../core/model/node-paths.ts';
 import { readHostOption } from '../../core/model/options/registry.ts';
 import { hasTasksBesidesDisks, listStalls } from '../../system/blocking-queue.ts';
@@ -97,7 +98,7 @@ export class SystemService {
     try {
       prepareFolder(folder, account, { withFiles: true });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = describeError(error);
       this.log.write('err', `cannot prepare ${folder}: ${reason}`);
     }
   }

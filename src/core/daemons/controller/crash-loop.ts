@@ -11,7 +11,7 @@
 import { addDuration, type Instant, milliseconds, seconds } from '../../base/time.ts';
 import { updateState } from '../../base/turn.ts';
 import { mergeElement } from '../../cib/merge.ts';
-import { versionOf } from '../../cib/version.ts';
+import { formatConfigurationVersion } from '../../cib/version.ts';
 import { INTERNAL_ERROR } from '../../model/internal-errors.ts';
 import type { NodeId } from '../../model/names.ts';
 import { attribute, element, type XmlElement } from '../../xml/element.ts';
@@ -30,11 +30,6 @@ const MAX_TEXT_LENGTH = 200;
 export const listErrors = (parts: readonly XmlElement[]): readonly XmlElement[] =>
   parts.find(({ name }) => name === ERRORS_PART)?.children ?? [];
 
-function formatEpochs(cib: XmlElement): string {
-  const { adminEpoch, epoch } = versionOf(cib);
-  return `${adminEpoch}.${epoch}`;
-}
-
 /** Returns the part to save. `state` is that before the failed step, and `time` that of the host's clock. */
 export function addError(
   earlier: readonly XmlElement[],
@@ -44,7 +39,7 @@ export function addError(
   const error = element('error', {
     time: Math.floor(time),
     text: text.slice(0, MAX_TEXT_LENGTH).replace(/[^ -~]+/g, ' '),
-    epochs: cib && formatEpochs(cib),
+    epochs: cib && formatConfigurationVersion(cib),
     'under-other-dc': dc !== undefined && dcState === undefined,
   });
   return element(ERRORS_PART, {}, [...earlier, error].slice(-MAX_ERRORS));
@@ -77,7 +72,8 @@ export function continueCrashLoop(turn: Turn): boolean {
   if (crashLoop === undefined || cib === undefined || !cibAgreed) return false;
   const { name: node, id: nodeId } = turn.env.node;
   // Each DC can change the configuration before it crashes.
-  const isChanged = formatEpochs(cib) !== crashLoop.epochs && attribute(cib, 'update-client') !== 'crmd';
+  const isChanged =
+    formatConfigurationVersion(cib) !== crashLoop.epochs && attribute(cib, 'update-client') !== 'crmd';
   if (isChanged || crashLoop.until <= turn.env.now) {
     updateState(turn, { crashLoop: undefined });
     log(
