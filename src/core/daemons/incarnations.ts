@@ -14,6 +14,12 @@ export const formatIncarnation = (boot: string, process: number): string => `${b
 export const isSameBoot = (left: string, right: string): boolean =>
   left.split('/')[0] === right.split('/')[0];
 
+/** Equals no recorded incarnation, but still shows a running target that its boot was fenced. */
+export const markAsReplaced = (incarnation: string): string => `${incarnation.split('/')[0]}/replaced`;
+
+export const isMarkedAsReplaced = (incarnation: string | undefined): boolean =>
+  incarnation?.endsWith('/replaced') === true;
+
 export function readIncarnation(cib: XmlElement | undefined, node: string): string {
   const nodeState = findNodeState(cib, node);
   return (nodeState && attribute(nodeState, 'incarnation')) ?? NO_INCARNATION;

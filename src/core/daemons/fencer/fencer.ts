@@ -6,7 +6,8 @@
  * 2. A fencing succeeds only if a fence agent succeeds, the target's watchdog has had the time to reset it
  *    (`self-fencing.ts`), or an administrator confirms it. An unknown result is a failure.
  * 3. A result names the incarnation of the target from before the first agent ran (`../incarnations.ts`). A request for a
- *    fencing that is already pending gets the same result, unless another incarnation has joined since.
+ *    fencing that is already pending gets the same result, unless another incarnation has joined since. Once another one
+ *    may have joined, the result proves nothing, whichever CIB prevails later.
  * 4. The target fences itself only if no other peer has the device of its level, or after all other peers have failed.
  * 5. When a coordinator leaves the cluster, its fencings fail, unless another peer runs the last step: that peer then
  *    sends the result.
@@ -52,6 +53,8 @@ import {
   handleRunOrder,
   handleRunResult,
   mergeHistory,
+  noteJoinedTargets,
+  outdateFencings,
 } from './operation.ts';
 import {
   handleClockStep,
@@ -148,6 +151,7 @@ function handleEvent(turn: Turn, event: Event): void {
       setPlacement(turn, event.effect, event.placement);
       return;
     case 'cib-changed':
+      noteJoinedTargets(turn, event.after);
       updatePlacement(turn, event.after);
       return;
     case 'clear-node':
@@ -166,7 +170,9 @@ function handleMembership(turn: Turn, { members, peers: unsorted, quorate }: Eve
   const { peers: previousPeers } = turn.state;
   const peers = unsorted.toSorted();
   const names = members.map(({ name }) => name);
-  updateState(turn, { peers, members: names });
+  // Meanwhile a target can have joined a partition with quorum, and started services there.
+  if (quorate && !turn.state.quorate) outdateFencings(turn, () => true);
+  updateState(turn, { peers, members: names, quorate });
   handleLostPeers(
     turn,
     previousPeers.filter(peer => !peers.includes(peer)),

@@ -8,7 +8,7 @@ import { nodeName } from '../../model/names.ts';
 const listIncarnations = ({ nodes, lastResults }: FencerCluster) =>
   nodes.map(node => lastResults.get(node)?.targetIncarnation);
 
-test('a result names the incarnation from before the first agent ran, also for a target that has rebooted since', () => {
+test('a result names the boot from before the first agent ran, also for a target that has rebooted since', () => {
   const cluster = new FencerCluster();
   cluster.recordIncarnation('n3', 'n3-0/1');
   cluster.requestFencing('n1', 'n3');
@@ -17,8 +17,33 @@ test('a result names the incarnation from before the first agent ran, also for a
   cluster.recordIncarnation('n3', 'n3-1/1');
   // After two failures, the next peer gets an order, which the target receives, too.
   for (const exitStatus of [1, 1, 0]) cluster.finishAgent(exitStatus);
-  assert.deepEqual(listIncarnations(cluster), ['n3-0/1', 'n3-0/1', 'n3-0/1']);
+  assert.deepEqual(listIncarnations(cluster), Array(3).fill('n3-0/replaced'));
 });
+
+test('a result does not count again when a CIB without the join of its target prevails', () => {
+  const cluster = new FencerCluster({ nodes: ['n1', 'n2'] });
+  cluster.requestFencing('n1', 'n3');
+  cluster.recordIncarnation('n3', 'n3-1/1');
+  cluster.recordIncarnation('n3', 'none');
+  cluster.finishAgent(0);
+  assert.deepEqual(listIncarnations(cluster), ['none/replaced', 'none/replaced']);
+});
+
+for (const [title, quorums, expected] of [
+  ['counts after a change of the membership', [true], 'n3-0/1'],
+  ['counts in a partition that has lost its quorum', [false], 'n3-0/1'],
+  ['counts on no node after its coordinator has regained the quorum', [false, true], 'n3-0/replaced'],
+] as const)
+  test(`the result of a running agent ${title}`, () => {
+    const cluster = new FencerCluster({ nodes: ['n1', 'n2'] });
+    cluster.recordIncarnation('n3', 'n3-0/1');
+    cluster.requestFencing('n1', 'n3');
+    const [peers, members] = [cluster.nodes, cluster.nodes.map(name => ({ id: name, name }))];
+    for (const quorate of quorums)
+      cluster.feed('n1', { kind: 'membership', members, peers, quorate, configuredNodes: [] });
+    cluster.finishAgent(0);
+    assert.deepEqual(listIncarnations(cluster), [expected, expected]);
+  });
 
 test('a peer that has missed the first run merges its request into the pending fencing', () => {
   const cluster = new FencerCluster();

@@ -12,7 +12,7 @@ import type {
 import { isSameNodeName, type NodeName, nodeName } from '../../model/names.ts';
 import { element, type XmlElement } from '../../xml/element.ts';
 import { hostNow } from '../host-clock.ts';
-import { readIncarnation } from '../incarnations.ts';
+import { isMarkedAsReplaced, markAsReplaced, readIncarnation } from '../incarnations.ts';
 import { startFencing } from './coordinator.ts';
 import { startDeviceQuery } from './device-queries.ts';
 import { acceptRun, refuseRun } from './local-runs.ts';
@@ -72,6 +72,24 @@ const findIncarnation = ({ state, env }: Turn, target: NodeName): string =>
 
 const isForPresentTarget = (turn: Turn, { run, target, targetIncarnation }: FencingOperation): boolean =>
   run === undefined || targetIncarnation === findIncarnation(turn, target);
+
+/** Keeps the results of running fencings from counting. */
+export function outdateFencings(turn: Turn, mayHaveJoined: (operation: FencingOperation) => boolean): void {
+  for (const operation of turn.state.operations.values()) {
+    if (operation.targetIncarnation !== undefined && mayHaveJoined(operation))
+      setOperation(turn, { ...operation, targetIncarnation: markAsReplaced(operation.targetIncarnation) });
+  }
+}
+
+/** Call it before the state has the new CIB. A later one can lack the join, and would make the result count again. */
+export function noteJoinedTargets(turn: Turn, cib: XmlElement): void {
+  outdateFencings(
+    turn,
+    ({ target, targetIncarnation }) =>
+      readIncarnation(turn.state.cib, target) === targetIncarnation &&
+      readIncarnation(cib, target) !== targetIncarnation,
+  );
+}
 
 /** Requests of this node that were merged into `id` meanwhile get the result of `into`, too. */
 export function handleMerge(turn: Turn, id: string, into: string): void {
@@ -206,7 +224,7 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   const isManual = delegate === MANUAL_CONFIRMATION;
   const targetIncarnation = isManual
     ? findConfirmedIncarnation(turn, target)
-    : (operation?.targetIncarnation ?? result.targetIncarnation);
+    : findFencedIncarnation(operation, result);
   const body = {
     ...({ kind: 'fencing-ended', id, target, action, ok, origin, client, completedAt, isManual } as const),
     ...(targetIncarnation === undefined ? {} : { targetIncarnation }),
@@ -220,6 +238,17 @@ export function handleResult(turn: Turn, result: FenceResult): void {
   if (ok && action !== 'on' && targetIncarnation !== undefined)
     recordCrossedResult(turn, entry, targetIncarnation);
   if (ok && isManual) completeFencingsOf(turn, target);
+}
+
+function findFencedIncarnation(
+  operation: FencingOperation | undefined,
+  result: FenceResult,
+): string | undefined {
+  const incarnation = operation?.targetIncarnation ?? result.targetIncarnation;
+  // This node can have missed a join that the sender has noted.
+  return incarnation && isMarkedAsReplaced(result.targetIncarnation)
+    ? markAsReplaced(incarnation)
+    : incarnation;
 }
 
 /** A running node that nobody tries to fence stops its services after a confirmation, but does not count as fenced. */

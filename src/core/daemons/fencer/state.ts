@@ -12,6 +12,7 @@ import type { AgentMetadata, Device, DeviceDefinition, TargetList } from './devi
 export interface FencerState {
   readonly peers: readonly NodeName[];
   readonly members: readonly NodeName[];
+  readonly quorate: boolean;
   readonly cib?: XmlElement;
   readonly executorConnected: boolean;
   readonly placement: Placement;
@@ -191,6 +192,7 @@ export interface PendingRequest {
 export const INITIAL_STATE: FencerState = {
   peers: [],
   members: [],
+  quorate: false,
   executorConnected: false,
   placement: { configured: [], devices: [], isComputed: false },
   registeredDevices: new Map(),

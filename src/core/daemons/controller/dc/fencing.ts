@@ -126,7 +126,7 @@ export function handleFencingEvent(turn: Turn, event: FencingEnded): void {
   const { dcState, unrecordedFencings } = turn.state;
   if (incarnation !== findLastIncarnation(turn.state, target)) {
     // The target has rebooted, and may have started services before this late result.
-    requestTransition(turn, `${target} has joined again during its fencing`);
+    requestTransition(turn, `${target} may have joined again during its fencing`);
     return;
   }
   updateState(turn, {
