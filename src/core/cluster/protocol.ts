@@ -5,7 +5,7 @@
 import type { NodeName } from '../model/names.ts';
 import type { Greeting, ProcessKey, Protocol } from './process-frames.ts';
 
-export const PROTOCOL: Protocol = { version: 2, oldest: 1 };
+export const PROTOCOL: Protocol = { version: 3, oldest: 1 };
 
 /** The first protocol with each ability. An entry is deleted, with the code for its absence, when `oldest` reaches it. */
 const ABILITIES = {
@@ -13,6 +13,8 @@ const ABILITIES = {
   'owns-actions': 2,
   /** A CIB manager whose disk fails saves the term under `/run`, and reports that. */
   'saves-term': 2,
+  /** A controller keeps the parameters of the services on remote nodes. */
+  'keeps-parameters': 3,
 } as const;
 
 export interface PeerProtocols {

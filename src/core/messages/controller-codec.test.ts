@@ -37,6 +37,10 @@ const messages: readonly ControllerMessage[] = [
   },
   { kind: 'lrm_recall' },
   { kind: 'lrm_returned', transitionKeys: ['4:7:0:u', '5:7:0:u'], isRecalled: true },
+  {
+    kind: 'lrm_parameters',
+    services: [{ node: 'r1', resource: 'ip', parameters: { ip: '::1', 'a b': '<' } }],
+  },
   { kind: 'lrm_returned', transitionKeys: [], isRecalled: false },
   { kind: 'req_shutdown' },
   { kind: 'do_shutdown' },

@@ -11,6 +11,7 @@ import {
   attribute,
   attributePairs,
   child,
+  childrenNamed,
   element,
   withAttributes,
   type XmlElement,
@@ -21,6 +22,7 @@ import type {
   PingReference,
   QueuedOrder,
   ResourceOrder,
+  ServiceParameters,
 } from './controller.ts';
 
 export function encodeControllerMessage(message: ControllerMessage): XmlElement {
@@ -115,6 +117,8 @@ function encodeResourceContent(message: Exclude<ResourceMessage, { readonly kind
       return {
         attributes: { 'transition-key': message.transitionKey, ...encodeOutcome(message.outcome) },
       };
+    case 'lrm_parameters':
+      return { attributes: {}, payload: encodeServiceParameters(message.services) };
     case 'lrm_delete':
       return {
         attributes: { rsc: message.resource, on_node: message.node, 'transition-key': message.transitionKey },
@@ -203,6 +207,23 @@ const decodeParameters = (xml: XmlElement): ResourceOrder['attributes'] =>
     ...xml.children.map(param => [attribute(param, 'name') ?? '', attribute(param, 'value') ?? '']),
   ]);
 
+/** Also a part of the saved status. */
+export const encodeServiceParameters = (services: readonly ServiceParameters[]): XmlElement =>
+  element(
+    'remote_services',
+    {},
+    services.map(({ node, resource, parameters }) =>
+      element('remote_service', { on_node: node, rsc: resource }, [encodeParameters(parameters)]),
+    ),
+  );
+
+export const decodeServiceParameters = (xml: XmlElement): readonly ServiceParameters[] =>
+  childrenNamed(xml, 'remote_service').map(service => ({
+    node: nodeName(attribute(service, 'on_node') ?? ''),
+    resource: attribute(service, 'rsc') ?? '',
+    parameters: decodeParameters(child(service, 'attributes') ?? element('attributes')),
+  }));
+
 /** `undefined` for an unknown message. */
 export function decodeControllerMessage(xml: XmlElement): ControllerMessage | undefined {
   const text = (name: string) => attribute(xml, name) ?? '';
@@ -267,6 +288,8 @@ function decodeResourceMessage(xml: XmlElement, kind: string): ControllerMessage
     }
     case 'lrm_ack':
       return { kind, transitionKey: text('transition-key'), outcome: decodeOutcome(xml) };
+    case 'lrm_parameters':
+      return { kind, services: getPayload(xml)?.children.flatMap(decodeServiceParameters) ?? [] };
     case 'lrm_delete': {
       const key = attribute(xml, 'transition-key');
       return {

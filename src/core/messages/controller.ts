@@ -63,6 +63,10 @@ const QUEUED_ORDER = record({
 });
 export type QueuedOrder = TypeOf<typeof QUEUED_ORDER>;
 
+/** With these parameters a service was started on a remote node. */
+const SERVICE_PARAMETERS = record({ node: NODE, resource: TEXT, parameters: dictionary(TEXT) });
+export type ServiceParameters = TypeOf<typeof SERVICE_PARAMETERS>;
+
 /** A node returns the queued orders that it has not started within this time. */
 export const MAX_QUEUE_TIME = seconds(60);
 /** Longest wait of a result for further ones. */
@@ -96,6 +100,8 @@ export const CONTROLLER_MESSAGE = variants('kind', {
   lrm_returned: record({ transitionKeys: list(TEXT), isRecalled: BOOLEAN }),
   /** To the DC: the outcome of an order that is not recorded in the CIB. */
   lrm_ack: record({ transitionKey: TEXT, outcome: ORDER_OUTCOME }),
+  /** To all that can become the next holder (`keeps-parameters`). */
+  lrm_parameters: record({ services: list(SERVICE_PARAMETERS) }),
   /** Deletes the resource's history on the node, so that it is probed again. `node`: a remote node of the receiver. */
   lrm_delete: record({ resource: RESOURCE, node: optional(NODE), transitionKey: optional(TEXT) }),
   /** Deletes the record of the resource's last failure on the node. */

@@ -82,6 +82,12 @@ import { routeExecutorReply } from './remote/connections.ts';
 import { continueRemoteNodes } from './remote/holder.ts';
 import { routeHistoryRequest, routeOrder } from './remote/routing.ts';
 import { loadServedHistories, onAllNodes, onNodeOfWrite } from './remote/served-node.ts';
+import {
+  dropObsoleteParameters,
+  informNewPeers,
+  keepParameters,
+  loadParameters,
+} from './remote/service-parameters.ts';
 import { type ControllerState, INITIAL_STATE } from './state.ts';
 import {
   type Effect,
@@ -174,7 +180,7 @@ export function deadline(state: State): Instant | undefined {
 function handleEvent(turn: Turn, event: Event): void {
   switch (event.kind) {
     case 'started':
-      for (const load of [loadCrashLoop, loadSavedHistory, loadServedHistories])
+      for (const load of [loadCrashLoop, loadSavedHistory, loadServedHistories, loadParameters])
         load(turn, event.status ?? []);
       return;
     case 'membership':
@@ -206,14 +212,7 @@ function handleEvent(turn: Turn, event: Event): void {
       handleCibChange(turn, event);
       return;
     case 'cib-agreed':
-      updateState(turn, {
-        cibAgreed: event.agreed,
-        isCibRefused: event.isRefused === true,
-        hasCibTerm: event.hasTerm === true,
-      });
-      if (!event.agreed) return;
-      onAllNodes(turn, scheduleRewrite);
-      resumeJoinLimits(turn);
+      handleAgreement(turn, event);
       return;
     case 'cib-storage':
       handleStorageChange(turn, event.problem);
@@ -289,14 +288,27 @@ function handleClockStep(turn: Turn, { step }: ClockStepped): void {
   requestTransition(turn, reason);
 }
 
+function handleAgreement(
+  turn: Turn,
+  { agreed, isRefused, hasTerm }: Extract<Event, { kind: 'cib-agreed' }>,
+): void {
+  updateState(turn, { cibAgreed: agreed, isCibRefused: isRefused === true, hasCibTerm: hasTerm === true });
+  if (!agreed) return;
+  informNewPeers(turn);
+  onAllNodes(turn, scheduleRewrite);
+  resumeJoinLimits(turn);
+}
+
 function handleCibChange(turn: Turn, { before, after }: Extract<Event, { kind: 'cib-changed' }>): void {
   const isFirst = turn.state.cib === undefined;
   const haveOptionsChanged =
     before === undefined || sectionOf(before, 'crm_config') !== sectionOf(after, 'crm_config');
   const options = haveOptionsChanged ? readOptions(after, ruleTime(turn.env)) : turn.state.options;
   updateState(turn, { cib: after, options });
-  if (haveOptionsChanged || sectionOf(before, 'resources') !== sectionOf(after, 'resources'))
+  if (haveOptionsChanged || sectionOf(before, 'resources') !== sectionOf(after, 'resources')) {
     checkWatchdog(turn, after);
+    dropObsoleteParameters(turn);
+  }
   if (isFirst) announceNode(turn);
   handleRemoteStateChanges(turn, before, after);
   if (turn.state.dcState !== undefined) handleCibChanges(turn, findCibChanges(before, after));
@@ -405,6 +417,18 @@ function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): 
     case 'ping-response':
       handlePingReply(turn, from, message.reference, message.state);
       return;
+    default:
+      handleActionMessage(turn, from, message);
+  }
+}
+
+type ActionMessage = Extract<
+  ControllerMessage,
+  { readonly kind: `lrm_${string}` | 'clear_failcount' | 'do_shutdown' }
+>;
+
+function handleActionMessage(turn: Turn, from: NodeName, message: ActionMessage): void {
+  switch (message.kind) {
     case 'lrm_ack':
       handleAcknowledgement(turn, from, message.transitionKey, message.outcome);
       return;
@@ -420,6 +444,9 @@ function handleMessage(turn: Turn, from: NodeName, message: ControllerMessage): 
       return;
     case 'lrm_invoke':
       handleOrder(turn, from, message.order);
+      return;
+    case 'lrm_parameters':
+      for (const service of message.services) keepParameters(turn, service);
       return;
     case 'do_shutdown':
       if (from === turn.state.dc) stopController(turn, 'ordered by the DC');

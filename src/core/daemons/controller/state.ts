@@ -7,7 +7,12 @@ import * as election from '../../cluster/election.ts';
 import type { LoadReport } from '../../cluster/load.ts';
 import { EMPTY_VIEW, type View } from '../../cluster/view.ts';
 import type { ConfiguredNode } from '../../cluster/votes.ts';
-import type { ControllerMessage, QueuedOrder, ResourceOrder } from '../../messages/controller.ts';
+import type {
+  ControllerMessage,
+  QueuedOrder,
+  ResourceOrder,
+  ServiceParameters,
+} from '../../messages/controller.ts';
 import type { ExecutorAction, ExecutorReply } from '../../messages/executor.ts';
 import type { RemoteDaemon } from '../../messages/remote.ts';
 import { EMPTY_OPTION_TABLE, type ExecutorOptionTable } from '../../model/executor-options.ts';
@@ -60,6 +65,10 @@ export interface ControllerState {
   readonly local: LocalState;
   /** Remote and guest nodes whose connection is on this node, see `remote/holder.ts`. */
   readonly servedNodes: ReadonlyMap<NodeName, ServedNode>;
+  /** The last versions for each service on a remote node, the newest last: see `remote/service-parameters.ts`. */
+  readonly serviceParameters: ReadonlyMap<string, readonly ServiceParameters[]>;
+  /** Some peers have not got them from this node yet. */
+  readonly hasNewPeers: boolean;
   /** Present once this node has been asked to shut down. */
   readonly shutdown: Shutdown | undefined;
   /** Successful fencings that the CIB does not show yet, by target. Every node has them, because it may become the DC. */
@@ -134,6 +143,8 @@ export interface LocalState {
   readonly cancelling: ReadonlyMap<string, string>;
   /** Parameters that each resource was last started with. It is stopped with the same ones. */
   readonly runningParameters: ReadonlyMap<string, Readonly<Record<string, string>>>;
+  /** The agents of the services of an earlier connection, until their next result or cleanup. */
+  readonly inheritedAgents: ReadonlyMap<string, ResourceHistory['agent']>;
   /** Resources that have no history although they may be active. */
   readonly unrecordedResources: ReadonlyMap<string, UnrecordedResource>;
   /** Live migrations to this node, by source node and resource; see `migration/protocol.ts`. */
@@ -374,6 +385,7 @@ const INITIAL_LOCAL_STATE: LocalState = {
   running: new Map(),
   cancelling: new Map(),
   runningParameters: new Map(),
+  inheritedAgents: new Map(),
   unrecordedResources: new Map(),
   incomingMigrations: new Map(),
   migrationInputs: [],
@@ -418,6 +430,8 @@ export const INITIAL_STATE: ControllerState = {
   peersWithoutDc: new Set(),
   local: INITIAL_LOCAL_STATE,
   servedNodes: new Map(),
+  serviceParameters: new Map(),
+  hasNewPeers: false,
   unrecordedFencings: new Map(),
   joinLimits: new Map(),
   hasAppliedStartState: false,

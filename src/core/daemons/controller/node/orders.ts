@@ -20,6 +20,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { changeTimeAfterPeers, migrateToKey } from '../migration/protocol.ts';
+import { shareParameters } from '../remote/service-parameters.ts';
 import type { LocalState, ResourceHistory } from '../state.ts';
 import { acknowledgeOrder, executingNode, sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { addToBurst, isRecordedAfterBurst } from './burst.ts';
@@ -70,7 +71,8 @@ function cancelOperation(turn: Turn, order: ResourceOrder): void {
  * active, the executor reports that, and `local-probes.ts` handles the report.
  */
 export function deleteResourceHistory(turn: Turn, resource: string, remainder?: ResourceHistory): void {
-  const { runningParameters } = turn.state.local;
+  const { runningParameters, inheritedAgents } = turn.state.local;
+  updateLocal(turn, { inheritedAgents: withoutEntry(inheritedAgents, resource) });
   sendToExecutor(turn, { kind: 'forget', resource });
   // A stop that the DC has already planned needs the parameters of the active service.
   if (!mayBeActive(listRecords(turn.state, resource)))
@@ -183,7 +185,10 @@ export function createExecutorAction(turn: Turn, order: ResourceOrder): Executor
     interval: intervalOf(order),
     timeout: timeoutOf(order),
     startDelay: milliseconds(Number(parameters.CRM_meta_start_delay ?? 0)),
-    parameters: operation === 'stop' ? stopParameters(turn, resource.id, parameters) : parameters,
+    parameters:
+      operation === 'stop' || isProbeOfInherited(turn, order)
+        ? withStartParameters(turn, resource.id, parameters)
+        : parameters,
     userData: order.transitionKey,
   };
 }
@@ -200,16 +205,27 @@ function selectAgent(turn: Turn, { operation, resource }: ResourceOrder): Resour
 
 type Parameters = ExecutorAction['parameters'];
 
+const isActivation = ({ operation }: ExecutorAction): boolean =>
+  operation === 'start' || operation === 'migrate_from';
+
 /** The parameters with which a resource is active, or is being started. Its stop needs them, also after its deletion. */
 export function findStartParameters(local: LocalState, resource: string): Parameters | undefined {
   const start = [...local.running.values()].findLast(
-    action => action.resource === resource && ['start', 'migrate_from'].includes(action.operation),
+    action => action.resource === resource && isActivation(action),
   );
   return start?.parameters ?? local.runningParameters.get(resource);
 }
 
-/** A resource is stopped with the parameters that it was started with. Meta-attributes are those of the order. */
-function stopParameters(turn: Turn, resource: string, orderParameters: Parameters): Parameters {
+/** With changed parameters, the probe of a new connection would miss the service, and a second copy would start. */
+function isProbeOfInherited({ state: { local }, holder }: Turn, order: ResourceOrder): boolean {
+  if (holder === undefined || order.operation !== 'monitor' || intervalOf(order) > 0) return false;
+  const history = local.history?.get(order.resource.id);
+  const agent = history?.needsProbe ? history.agent : local.inheritedAgents.get(order.resource.id);
+  return agent?.type === order.resource.type;
+}
+
+/** Meta-attributes are those of the order. */
+function withStartParameters(turn: Turn, resource: string, orderParameters: Parameters): Parameters {
   const startParameters = findStartParameters(turn.state.local, resource);
   if (startParameters === undefined) return orderParameters;
   const isMeta = ([name]: readonly [string, string]) => name.startsWith('CRM_meta_');
@@ -240,6 +256,7 @@ export function recordPending(turn: Turn, action: ExecutorAction): void {
 export function addPendingRecord(turn: Turn, action: ExecutorAction): void {
   // Until the result of its probe, the resource must count as running.
   if (action.operation === 'monitor' && turn.state.local.history?.get(action.resource)?.needsProbe) return;
+  if (isActivation(action)) shareParameters(turn, action.resource, action.parameters);
   const reloadRules = reloadRulesOf(turn, action.agent);
   const records = createRecords({
     ...action,

@@ -30,6 +30,7 @@ import {
 } from '../../../operation-history/operation-record.ts';
 import { formatTransitionMagic } from '../../../operation-history/transition-key.ts';
 import { migrateToKey, selectLostMigration } from '../migration/protocol.ts';
+import { findActiveParameters, shareParameters } from '../remote/service-parameters.ts';
 import type { History, Listing, ResourceHistory } from '../state.ts';
 import { sendToExecutor, type Turn, updateLocal } from '../turn.ts';
 import { expectAnswer } from './executor-check.ts';
@@ -68,13 +69,17 @@ export function reconcileHistory(turn: Turn): void {
     runningParameters: new Map([
       ...listParameters(turn.holder === undefined ? [] : listing.recurring),
       ...local.runningParameters,
-      ...listParameters([...listing.known, ...listing.begun.filter(isUnfinishedStart)]),
+      ...listParameters(listing.known),
+      ...findActiveParameters(turn, oldHistory),
+      ...listParameters(listing.begun.filter(isUnfinishedStart)),
     ]),
     rewriteAt: turn.env.now,
     // Pending migrations are recorded again.
     incomingMigrations: new Map(),
     migrationInputs: [],
   });
+  for (const [resource, parameters] of turn.state.local.runningParameters)
+    shareParameters(turn, resource, parameters);
   deleteOutdatedRecords(turn, listing, results);
   // The results are compared with the history from before any of them is recorded.
   const { history } = turn.state.local;

@@ -15,6 +15,7 @@ import {
 import { needsStop, setNeedsStop } from '../../../operation-history/migration.ts';
 import { isFailure, isProbe, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { changeTimeAfterPeers } from '../migration/protocol.ts';
+import { shareParameters } from '../remote/service-parameters.ts';
 import { acknowledgeOrder, executingNode, sendAlerts, type Turn, updateLocal } from '../turn.ts';
 import { findSendTime } from './burst.ts';
 import { addRecords, deleteRecords, listRecords } from './history.ts';
@@ -59,14 +60,17 @@ export function handleCancellation(turn: Turn, { resource, operation, interval, 
 }
 
 function recordResult(turn: Turn, result: ExecutorResult): void {
-  const { runningParameters } = turn.state.local;
+  const { runningParameters, inheritedAgents } = turn.state.local;
   const { action } = result;
   const { resource } = action;
-  // After a move of its connection, only a monitor shows the parameters of a service on a remote node.
+  // If the last holder had an earlier release, only a monitor shows the parameters of a service on a remote node.
   const isInherited = turn.holder !== undefined && action.interval > 0 && !runningParameters.has(resource);
   if (setsParameters(result) || isInherited) {
     updateLocal(turn, { runningParameters: new Map(runningParameters).set(resource, action.parameters) });
+    shareParameters(turn, resource, action.parameters);
   }
+  if (inheritedAgents.has(resource))
+    updateLocal(turn, { inheritedAgents: withoutEntry(inheritedAgents, resource) });
   const superseded = hasRunningSuccessor(turn, action);
   const records = createRecords(createOperationResult(turn, result), { superseded });
   const ended = endsMigration(result)

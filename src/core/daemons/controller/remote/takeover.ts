@@ -36,6 +36,7 @@ import { acknowledgeOrder, executingNode, type Turn, updateLocal } from '../turn
 import { hasMonitor, isProbeCertain } from './discovery.ts';
 import { hasFailedSince, selectRunningRecord } from './running-history.ts';
 import { onServedNode, updateServedNode } from './served-node.ts';
+import { findActiveParameters } from './service-parameters.ts';
 
 const EMPTY_LISTING: Listing = {
   kind: 'listed',
@@ -60,6 +61,8 @@ export function startServing(turn: Turn, name: NodeName, takeover: Takeover): vo
     const resources = (history && child(history, 'lrm_resources'))?.children ?? [];
     const recorded = readResources(resources.map(resource => adoptRecords(resource, turn.env.node.name)));
     updateLocal(inner, {
+      runningParameters: findActiveParameters(inner, recorded),
+      inheritedAgents: new Map([...recorded].map(([resource, { agent }]) => [resource, agent])),
       history:
         takeover === 'moved'
           ? requestParameters(inner, cib, recorded)
@@ -76,7 +79,7 @@ function adoptRecords(resource: XmlElement, holder: string): XmlElement {
   );
 }
 
-/** The stop of a changed or deleted service needs its old parameters. A new holder gets them by a monitor, or else by a probe. */
+/** A holder of 0.3.0 has shared no parameters. Then the new one gets them by a monitor, or else by a probe. */
 function requestParameters({ env }: Turn, cib: XmlElement, recorded: History): History {
   const lacksParameters = (resource: string, { records }: ResourceHistory): boolean =>
     mayBeActive([...records.values()]) &&
