@@ -9,6 +9,13 @@ import { applyFindings } from './actions/findings.ts';
 import { scheduleProbes } from './actions/probes.ts';
 import { findLostGuests, orderRemoteActions } from './actions/remote.ts';
 import { assignAll } from './assign/assign-all.ts';
+import {
+  type Arrival,
+  isCompleted,
+  isDiverted,
+  keepOnTarget,
+  listArrivals,
+} from './assign/partial-migrations.ts';
 import { applyHealth, applyNodeCriteria } from './constraints/node-criteria.ts';
 import { unpackConstraints } from './constraints/unpack.ts';
 import { buildGraph, selectActions } from './graph/build-graph.ts';
@@ -78,6 +85,27 @@ export class Schedule {
 
 /** Computes the transition for a CIB. The same CIB and time always give the same result. */
 export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule {
+  const first = runPass(input, []);
+  // Each further pass gives up the migrations that the last one could not complete.
+  for (let kept = first.arrivals.some(isDiverted) ? first.arrivals.filter(hasNode) : []; kept.length > 0; ) {
+    const ids = kept.map(({ resource }) => resource.id);
+    const { cluster, actions, arrivals } = runPass(input, ids);
+    kept = arrivals.filter(arrival => ids.includes(arrival.resource.id) && isCompleted(arrival, actions));
+    if (kept.length === ids.length) return new Schedule(cluster, actions, transition);
+  }
+  return new Schedule(first.cluster, first.actions, transition);
+}
+
+const hasNode = ({ resource }: Arrival): boolean => resource.assignedNode !== undefined;
+
+interface Pass {
+  readonly cluster: Cluster;
+  readonly actions: readonly Action[];
+  readonly arrivals: readonly Arrival[];
+}
+
+/** `keptIds`: the resources that stay on the targets of their migrations. */
+function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
   const status = readClusterStatus(input);
   const cluster = buildCluster(status, VARIANT_METHODS);
   applyFindings(cluster);
@@ -85,6 +113,8 @@ export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule 
   unpackConstraints(cluster);
   for (const [, message] of describeInvalidPatterns(status.cib)) cluster.problems.push(`error: ${message}`);
   applyNodeCriteria(cluster);
+  const arrivals = listArrivals(cluster);
+  for (const arrival of arrivals) if (keptIds.includes(arrival.resource.id)) keepOnTarget(arrival);
   for (const resource of cluster.resources) resource.methods.createInternalConstraints(resource);
   handleConfigurationChanges(cluster);
   recordCapacities(cluster, 'original');
@@ -97,8 +127,8 @@ export function schedule({ transition = 1, ...input }: ScheduleInput): Schedule 
   for (const resource of cluster.resources) correctRoles(resource);
   const actions = selectActions(cluster);
   const lostGuests = findLostGuests(cluster, actions);
-  if (lostGuests.length === 0) return new Schedule(cluster, actions, transition);
-  return schedule({ ...input, transition, lostGuests: [...(input.lostGuests ?? []), ...lostGuests] });
+  if (lostGuests.length === 0) return { cluster, actions, arrivals };
+  return runPass({ ...input, lostGuests: [...(input.lostGuests ?? []), ...lostGuests] }, keptIds);
 }
 
 function scheduleResourceActions(cluster: Cluster): void {

@@ -1,6 +1,8 @@
 /** Accidents that need a certain configuration or several faults. Each test fails if its situation does not arise. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { element } from '../../core/xml/element.ts';
+import { createObject } from '../clients.ts';
 import { injectFault, type Scene } from './faults.ts';
 import { OPERATIONS, type Operation, service, withRemote } from './operations.ts';
 import { type Injection, runTrial } from './trial.ts';
@@ -137,6 +139,47 @@ test('a move that is taken back during the migration completes it, and migrates 
     OPERATIONS.migrate,
     [['begin migrate_to vm n2', move('vm', 'n2')]],
     ['end migrate_from vm n3', 'end migrate_from vm n2'],
+  );
+});
+
+const ban =
+  (rsc: string, node: string) =>
+  ({ cluster }: Scene) =>
+    cluster.request(
+      createObject('constraints', element('rsc_location', { id: 'ban', rsc, node, score: '-INFINITY' })),
+    );
+const STORAGE = `primitive fs ocf:sim:Service op monitor interval=10s\nlocation at-fs fs 500: n3
+order fs-first Mandatory: fs vm`;
+
+for (const [title, fault] of [
+  ['is no longer preferred', move('vm', 'n1')],
+  ['is banned', ban('vm', 'n3')],
+  ['goes into standby', 'standby:n3'],
+  ['shuts down', 'shutdown:n3'],
+] as const) {
+  for (const step of ['begin migrate_to vm n2', 'begin migrate_from vm n3'])
+    test(`a machine whose target ${title} at "${step}" arrives, and migrates again`, () => {
+      play(OPERATIONS.migrate, [[step, fault]], ['end migrate_from vm n3', 'end migrate_to vm n3']);
+    });
+}
+
+test('a target in standby keeps the service on which an arriving machine depends', () => {
+  play(
+    { ...configure(OPERATIONS.migrate, STORAGE), stops: ['vm'] },
+    [['begin migrate_to vm n2', 'standby:n3']],
+    ['end migrate_from vm n3', 'end stop vm n3', 'begin stop fs n3'],
+  );
+});
+
+test('a target in standby gets no other service while a machine arrives', () => {
+  const step = 'begin migrate_to vm n2';
+  play(
+    configure(OPERATIONS.migrate, service('web', 'n1')),
+    [
+      [step, 'standby:n3'],
+      [step, move('web', 'n3')],
+    ],
+    ['end migrate_from vm n3'],
   );
 });
 

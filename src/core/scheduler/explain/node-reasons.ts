@@ -12,7 +12,7 @@ export function nodeStateReasons(node: Node): readonly Reason[] {
   if (node.unclean) reasons.push(uncleanReason(node), ...fencingObstacles(node));
   else if (node.pending) reasons.push({ kind: 'node-pending', node: name, undo: [online] });
   else if (!node.online) reasons.push({ kind: 'node-offline', node: name, undo: [online] });
-  if (node.online && node.shutdown) reasons.push(shutdownReason(node));
+  if (node.online && (node.shutdown || node.status.shutdown)) reasons.push(shutdownReason(node));
   if (!node.pending) reasons.push(...standbyReasons(node));
   return [...reasons, ...maintenanceReasons(node)];
 }

@@ -122,7 +122,6 @@ function assignToBestNode(resource: Resource, requested: Node | undefined, stopI
   const largest = banInsufficientCapacity(resource);
   const preferred = requested ?? largest;
   if (resource.isAssigned) return;
-  keepMigrationTarget(resource);
   const best = findBestCandidate(resource, findCurrentNode(resource));
   let chosen =
     preferred === undefined || best === undefined ? undefined : resource.allowedNodes.get(preferred);
@@ -131,18 +130,6 @@ function assignToBestNode(resource: Resource, requested: Node | undefined, stopI
   }
   if (chosen === undefined && best !== undefined) chosen = preferCurrentNode(resource, best);
   assignTo(resource, chosen, { force: false, stopIfFail });
-}
-
-/** Any other node would turn a half-done migration into a restart. The next transition can migrate the resource again. */
-function keepMigrationTarget(resource: Resource): void {
-  const { partialMigration, allowedNodes, flags, cluster } = resource;
-  if (partialMigration === undefined || flags.failed || !cluster.status.hasOwnStatus) return;
-  const { source, target } = partialMigration;
-  const candidate = allowedNodes.get(target);
-  if (candidate === undefined || !isEligible(candidate) || source.unclean) return;
-  for (const { node, score } of [...allowedNodes.values()])
-    if (node !== target && score >= candidate.score)
-      addNodeScore(resource, node, MINUS_INFINITY, 'partial-migration');
 }
 
 /** The current node instead of the best one, if its score is the same. */

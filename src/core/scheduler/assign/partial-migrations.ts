@@ -1,0 +1,58 @@
+/**
+ * From `migrate_to` until the stop on the source, any other node than the target would turn a live migration into a restart.
+ * So a second pass of the scheduler completes the migration, and the next transition can migrate the resource again.
+ */
+import { MINUS_INFINITY } from '../../model/score.ts';
+import type { Action } from '../model/action.ts';
+import type { Cluster } from '../model/cluster.ts';
+import { isOnlineAndClean, type Node } from '../model/node.ts';
+import type { Resource } from '../model/resource.ts';
+import { addNodeScore, setScore } from './node-scores.ts';
+
+export interface Arrival {
+  readonly resource: Resource;
+  readonly target: Node;
+}
+
+/** The healthy migrations that are half done. Call it before the actions are scheduled. */
+export const listArrivals = ({ status, resources }: Cluster): readonly Arrival[] =>
+  status.hasOwnStatus ? resources.flatMap(listArrivalsOf) : [];
+
+function listArrivalsOf(resource: Resource): readonly Arrival[] {
+  const { partialMigration, danglingMigrations, activeOn, flags, children } = resource;
+  const { source, target } = partialMigration ?? { source: danglingMigrations[0], target: activeOn[0] };
+  if (source === undefined || target === undefined) return children.flatMap(listArrivalsOf);
+  if (flags.failed || !flags.migratable || flags.remoteConnection || source.unclean) return [];
+  return isOnlineAndClean(target) && !target.pending && !target.status.failStandby
+    ? [{ resource, target }]
+    : [];
+}
+
+/** A resource without any node has to stop in any case. */
+export const isDiverted = ({ resource, target }: Arrival): boolean =>
+  (resource.assignedNode ?? target) !== target;
+
+/** Whether the actions stop the resource on the source, and not on the target. */
+export function isCompleted({ resource, target }: Arrival, actions: readonly Action[]): boolean {
+  const stops = actions.filter(action => action.resource === resource && action.task === 'stop');
+  return resource.assignedNode === target && stops.length > 0 && stops.every(({ node }) => node !== target);
+}
+
+/** Also postpones a ban, standby or shutdown of the target. */
+export function keepOnTarget({ resource, target }: Arrival): void {
+  if (target.standby || target.shutdown) postponeEvacuation(target);
+  for (const { node } of [...resource.allowedNodes.values()])
+    if (node !== target) addNodeScore(resource, node, MINUS_INFINITY, 'partial-migration');
+  const candidate = resource.allowedNodes.get(target);
+  if (candidate !== undefined && candidate.score < 0) setScore(candidate, 0, 'partial-migration');
+}
+
+/** The arriving resource may depend on those of the node, so they stay, too. The node gets no others. */
+function postponeEvacuation(node: Node): void {
+  const isPresent = ({ activeOn, children, launcher }: Resource): boolean =>
+    activeOn.includes(node) || children.some(isPresent) || launcher?.activeOn.includes(node) === true;
+  node.standby = false;
+  node.shutdown = false;
+  for (const resource of node.cluster.resources)
+    if (!isPresent(resource)) addNodeScore(resource, node, MINUS_INFINITY, 'node-unavailable');
+}
