@@ -15,8 +15,6 @@ export class AgentInputChecker extends Checker {
   readonly #world: World;
   /** By service and node. */
   readonly #settings = new Map<string, string | undefined>();
-  /** By service and node: the connection to the remote node on which the cluster has last had the parameters. */
-  readonly #connections = new Map<string, unknown>();
   /** Until the stop, which gets the parameters of that start and not those of a probe. */
   readonly #interruptedStarts: InterruptedStarts;
 
@@ -41,11 +39,6 @@ export class AgentInputChecker extends Checker {
     }
     const started = this.#settings.get(this.#keyOf(service, node));
     const isActive = this.#world.truth.roleOn(service, node) !== undefined;
-    const hasNewConnection = this.#connections.get(this.#keyOf(service, node)) !== this.#findConnection(node);
-    if (action === 'stop' && started !== undefined && started !== parameters.setting && hasNewConnection) {
-      this.#world.verdicts.excuse('earlier-connection');
-      return;
-    }
     if (action === 'stop' && started === undefined && isActive && parameters.setting !== undefined)
       this.#world.verdicts.excuse('unknown-parameters');
     else this.#world.verdicts.judge('agent-input');
@@ -68,8 +61,6 @@ export class AgentInputChecker extends Checker {
     ) {
       this.#settings.set(key, isActive ? parameters.setting : undefined);
     }
-    if (isActive && parameters.setting === this.#settings.get(key))
-      this.#connections.set(key, this.#findConnection(node));
     const isStopped = action === 'stop' ? status === OCF.ok : isProbe && status === OCF.notRunning;
     if (isStopped) this.#settings.delete(key);
     this.#interruptedStarts.actionEnded(run, status);
@@ -77,10 +68,6 @@ export class AgentInputChecker extends Checker {
 
   override actionInterrupted(run: AgentRun): void {
     this.#interruptedStarts.actionInterrupted(run);
-  }
-
-  #findConnection(node: NodeName): unknown {
-    return this.#world.remoteHosts.find(({ name }) => name === node)?.daemon?.newestClient;
   }
 
   readonly #keyOf = (service: string, node: NodeName): string =>

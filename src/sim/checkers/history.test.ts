@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterEvent } from '../../core/events/event.ts';
+import { LOST_MIGRATION_REASON } from '../../core/operation-history/migration.ts';
 import { createCib } from '../../playground/example.ts';
 import { SteeredCluster } from '../steered-cluster.ts';
 import { HistoryChecker } from './history.ts';
@@ -28,6 +29,10 @@ test('the checker accepts a true record, and finds a false result and a missing 
   };
   assert.match(
     falsify(() => ({ exitStatus: 3 })),
+    /this has not happened/,
+  );
+  assert.match(
+    falsify(() => ({ operation: 'migrate_to', exitReason: LOST_MIGRATION_REASON })),
     /this has not happened/,
   );
   assert.match(

@@ -2,7 +2,8 @@
  * The record of events does not contradict what has happened:
  *
  * 1. In the end, all nodes have the same record, and no recorder has failed.
- * 2. Each result is one that an executor has reported, and a fenced node has lost its power or its storage.
+ * 2. Each result is one that an executor has reported, or stands for one that a fault has destroyed. A fenced node has
+ *    lost its power or its storage.
  * 3. No absence is invented: the service has been unavailable since its last start, or an agent has reported a failure.
  * 4. No absence is lost: a recorded start or promotion that ends an outage also ends an absence.
  * 5. A service that is available in the end is not away.
@@ -19,9 +20,11 @@ import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { NodeName } from '../../core/model/names.ts';
 import { INTERRUPTION_REASON } from '../../core/operation-history/interruption.ts';
 import { LOST_MIGRATION_REASON } from '../../core/operation-history/migration.ts';
-import { Checker } from '../world/checker.ts';
+import { Checker, type ComputedPlan } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import type { World } from '../world/world.ts';
+import { LostMigrations } from './lost-migrations.ts';
+import { isFailedResult } from './operations.ts';
 import { QuorumLosses } from './quorum-losses.ts';
 
 /** How long a fault can hold messages back. */
@@ -54,6 +57,7 @@ export class HistoryChecker extends Checker {
   /** When each node first had an active service. */
   readonly #firstUses = new Map<string, number>();
   readonly #quorumLosses = new QuorumLosses();
+  readonly #lostMigrations: LostMigrations;
   /** By author and id: how far the clock of the author was ahead of the virtual time. */
   readonly #offsets = new Map<string, number>();
 
@@ -61,6 +65,11 @@ export class HistoryChecker extends Checker {
     super();
     this.#world = world;
     this.#limits = limits;
+    this.#lostMigrations = new LostMigrations(world);
+  }
+
+  override transitionComputed(plan: ComputedPlan): void {
+    this.#lostMigrations.addPlanned(plan);
   }
 
   override serviceChanged(service: string): void {
@@ -98,7 +107,8 @@ export class HistoryChecker extends Checker {
   }
 
   override resultReported(node: NodeName, result: ExecutorResult): void {
-    const { resource } = result.action;
+    const { resource, operation } = result.action;
+    if (operation === 'stop' && !isFailedResult(result)) this.#lostMigrations.end(resource, node);
     if (!this.#results.has(resource)) this.#results.set(resource, []);
     this.#results.get(resource)?.push({ time: this.#world.now, node, result });
   }
@@ -176,8 +186,9 @@ export class HistoryChecker extends Checker {
   }
 
   /** The next holder records an operation on a remote node that has no result as a failed probe. */
-  #isInterruption({ node, operation, exitReason }: EventOfKind<'result'>): boolean {
-    if (operation === 'migrate_to') return exitReason === LOST_MIGRATION_REASON;
+  #isInterruption({ resource, node, operation, exitReason }: EventOfKind<'result'>): boolean {
+    if (operation === 'migrate_to')
+      return exitReason === LOST_MIGRATION_REASON && this.#lostMigrations.has(resource, node);
     return (
       operation === 'probe' &&
       exitReason === INTERRUPTION_REASON &&

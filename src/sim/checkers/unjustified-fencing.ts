@@ -20,6 +20,7 @@ import type { World } from '../world/world.ts';
 import { isFailedResult } from './operations.ts';
 import { AFTERMATH_MS, type Outages } from './outages.ts';
 import { isMember, type Plans } from './plans.ts';
+import { RemoteFencingCauses } from './remote-fencing.ts';
 
 /** From the order to use a device until it switches: the agent may wait for others, and for a hanging executor. */
 const MAX_RUN_MS = 5 * 60_000;
@@ -74,6 +75,7 @@ export class UnjustifiedFencingChecker extends Checker {
   readonly #lastRuns = new Map<NodeName, number>();
   readonly #memberships = new Map<NodeName, EventOf<'membership'>>();
   readonly #timesWithoutQuorum = new Map<NodeName, number>();
+  readonly #remoteCauses: RemoteFencingCauses;
   #wasDiskLost = false;
 
   constructor(world: World, { outages, plans }: { readonly outages: Outages; readonly plans: Plans }) {
@@ -81,13 +83,25 @@ export class UnjustifiedFencingChecker extends Checker {
     this.#world = world;
     this.#outages = outages;
     this.#plans = plans;
+    this.#remoteCauses = new RemoteFencingCauses(world, outages);
     outages.observers.add(() => this.#recordDownNodes());
   }
 
   override messageSent(from: NodeName, { to, body }: PeerMessage): void {
     if (to !== 'fencer') return;
-    if (body.kind === 'request' && body.action !== 'on') this.#checkRequest(from, body);
-    else if (body.kind === 'run' && body.action !== 'on') this.#checkRun(body);
+    if (body.kind === 'run' && body.action !== 'on') this.#checkRun(body);
+    if (body.kind !== 'request' || body.action === 'on') return;
+    if (this.#world.findRemoteHost(body.target) === undefined) this.#checkRequest(from, body);
+    else this.#checkRemoteRequest(from, body);
+  }
+
+  #checkRemoteRequest(from: NodeName, { target, client }: FenceRequest): void {
+    const event = `${from} requests the fencing of ${target}`;
+    const cause =
+      client === CONTROLLER_CLIENT
+        ? this.#remoteCauses.find(target, this.#plans.findLastOf(from)?.cib)
+        : 'client-request';
+    this.#world.verdicts.justify(cause ?? this.#fail(`${event} without a cause`), event);
   }
 
   #checkRequest(from: NodeName, { id, target: name, action, client }: FenceRequest): void {
@@ -234,7 +248,9 @@ export class UnjustifiedFencingChecker extends Checker {
     const hasOnFailFence = this.#world.settings.resources
       .flatMap(primitivesOf)
       .some(({ id, onFail }) => onFail === 'fence' && id === service.split(':')[0]);
-    if (operation === 'stop' || hasOnFailFence) this.#fatalFailures.set(node, Number.POSITIVE_INFINITY);
+    if (operation !== 'stop' && !hasOnFailFence) return;
+    if (this.#world.findRemoteHost(node) !== undefined) this.#remoteCauses.add(node, 'fatal-failure');
+    else this.#fatalFailures.set(node, Number.POSITIVE_INFINITY);
   }
 
   #fail(text: string): never {

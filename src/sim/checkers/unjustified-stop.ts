@@ -311,7 +311,7 @@ export class UnjustifiedStopChecker extends Checker {
 }
 
 /** The node takes part in a cluster that manages its resources, and runs nothing but monitors. */
-function isIdle(node: SimNode): boolean {
+export function isIdle(node: SimNode): boolean {
   const { view, dcState, cib } = node.supervisor?.process.state.controller ?? {};
   // A change can wait for a slow disk.
   if (node.supervisor?.process.state.cib.unsent.length !== 0) return false;

@@ -4,6 +4,8 @@ import type { AgentRun } from '../world/agents.ts';
 import type { Client } from './daemon.ts';
 import type { RemoteHost } from './host.ts';
 
+type Receiver = Pick<Client, 'receive'>;
+
 /** The request needs a response. */
 const WANTS_RESPONSE = 0x200;
 
@@ -23,7 +25,7 @@ export class AgentTools {
   }
 
   /** Like a real agent of a promotable service: in each start and monitor that finds it active. */
-  setPromotionScore(client: Client | undefined, { service, node, action, parameters }: AgentRun): void {
+  setPromotionScore(client: Receiver | undefined, { service, node, action, parameters }: AgentRun): void {
     const { world } = this.#host;
     const isActive = world.truth.roleOn(service, node) !== undefined;
     if (client === undefined || parameters.CRM_meta_promoted_max === undefined || !isActive) return;
@@ -40,7 +42,7 @@ export class AgentTools {
     });
   }
 
-  handle(client: Client, { kind, channel }: ChannelOutput): void {
+  handle(client: Receiver, { kind, channel }: ChannelOutput): void {
     const { world, name } = this.#host;
     if (kind === 'destroy') this.#channels.delete(channel);
     if (kind !== 'response' || !this.#channels.has(channel)) return;

@@ -1,8 +1,6 @@
-/**
- * A model of Pacemaker's `pacemaker-remoted`, with its traps: it obeys every connection, sends each result to all of them and
- * keeps none, numbers its calls from 1 at each start, and reports times by its own clock.
- */
-import { milliseconds } from '../../core/base/time.ts';
+/** The connections and the agents of a simulated `pacemaker-remoted`. A subclass adds the protocol. */
+import { type Instant, instant } from '../../core/base/time.ts';
+import type { ExecutorResult } from '../../core/messages/executor.ts';
 import type { RemoteAction, RemoteMessage, RemoteRequest } from '../../core/messages/remote.ts';
 import { EXECUTION, OCF } from '../../core/model/operation-status.ts';
 import { type AgentRun, planAgentRun, type RunPlan } from '../world/agents.ts';
@@ -24,36 +22,37 @@ interface Call {
   child?: { readonly plan: RunPlan; readonly takesEffectAt: number };
 }
 
-const NOT_REGISTERED = -19;
+export interface EndedCall extends Call {
+  readonly outcome: Pick<ExecutorResult, 'status' | 'exitStatus' | 'output'>;
+}
 
-export class RemoteDaemon {
-  readonly #host: RemoteHost;
-  readonly #startedAt: number;
+export abstract class RemoteDaemon {
+  protected readonly host: RemoteHost;
   /** The newest last, each with its place among all connections. */
-  readonly #clients = new Map<Client, number>();
-  readonly #resources = new Set<string>();
+  protected readonly clients = new Map<Client, number>();
+  protected readonly tools: AgentTools;
   /** By resource. The first call runs. */
   readonly #queues = new Map<string, Call[]>();
-  readonly #tools: AgentTools;
   #lastClient = 0;
   /** The newest connection that has given an order. */
   #commander = { name: '', place: 0 };
-  #lastCall = 0;
-  #isShuttingDown = false;
-  #isAlive = true;
 
   constructor(host: RemoteHost) {
-    this.#host = host;
-    this.#startedAt = host.world.now;
-    this.#tools = new AgentTools(host);
+    this.host = host;
+    this.tools = new AgentTools(host);
   }
 
-  get newestClient(): Client | undefined {
-    return [...this.#clients.keys()].at(-1);
-  }
+  abstract readonly newestClient: Client | undefined;
+  abstract readonly isShuttingDown: boolean;
+  abstract remove(client: Client): void;
+  abstract handle(client: Client, request: RemoteRequest): void;
+  /** SIGTERM. */
+  abstract terminate(): void;
+  protected abstract report(call: EndedCall): void;
 
-  get isShuttingDown(): boolean {
-    return this.#isShuttingDown;
+  protected get clock(): Instant {
+    const { world } = this.host;
+    return instant(world.node(0).clock() + 1000 * (world.settings.remotes?.clockOffset ?? 0));
   }
 
   get runningActions(): readonly AgentRun[] {
@@ -61,75 +60,32 @@ export class RemoteDaemon {
   }
 
   get unansweredRequests(): number {
-    return this.#tools.unansweredRequests;
+    return this.tools.unansweredRequests;
   }
 
   accept(client: Client): void {
-    this.#host.note(`accepts a connection of ${client.name}`);
-    for (const other of this.#clients.keys()) other.receive({ kind: 'new-client' });
+    this.host.note(`accepts a connection of ${client.name}`);
     this.#lastClient += 1;
-    this.#clients.set(client, this.#lastClient);
-    this.#tools.dropChannels();
-  }
-
-  remove(client: Client): void {
-    if (client === this.newestClient) this.#tools.dropChannels();
-    if (!this.#clients.delete(client) || !this.#isAlive) return;
-    if (this.#isShuttingDown && this.#clients.size === 0) this.#exit();
-  }
-
-  handle(client: Client, request: RemoteRequest): void {
-    const reply = { kind: 'reply', id: request.id, code: 0, call: 0 } as const;
-    if (request.kind === 'execute') {
-      // A cut can delay a request from before a move. These two change nothing.
-      if (!['monitor', 'meta-data'].includes(request.action.operation)) this.checkCommander(client);
-      const isRegistered = this.#resources.has(request.action.resource);
-      client.receive({ ...reply, code: isRegistered ? this.#lastCall + 1 : NOT_REGISTERED });
-      if (isRegistered) this.#enqueue(request.action);
-      return;
-    }
-    client.receive(request.kind === 'register' ? { ...reply, daemon: this.#describe() } : reply);
-    if (request.kind === 'register-resource') this.#resources.add(request.resource);
-    else if (request.kind === 'unregister-resource') this.#resources.delete(request.resource);
-    else if (request.kind === 'channel') this.#tools.handle(client, request.message);
-    else if (request.kind === 'shutdown-answer' && !request.isAccepted) this.#exit();
-  }
-
-  get #isOldRelease(): boolean {
-    return this.#host.world.settings.remotes?.release === '2.1.5';
-  }
-
-  #describe() {
-    const uptimeSeconds = Math.floor((this.#host.world.now - this.#startedAt) / 1000);
-    return { version: '1.1', ...(this.#isOldRelease ? {} : { uptimeSeconds }) };
+    this.clients.set(client, this.#lastClient);
   }
 
   /** No two holders give orders to one daemon: after an order of a newer connection, no older one sends an order. */
   checkCommander(client: Client): void {
-    const { world, name } = this.#host;
-    const place = this.#clients.get(client) ?? 0;
+    const { world, name } = this.host;
+    const place = this.clients.get(client) ?? 0;
     if (place < this.#commander.place)
       world.fail('single-holder', `${client.name} gives an order to ${name} after ${this.#commander.name}`);
     world.verdicts.judge('single-holder');
     this.#commander = { name: client.name, place };
   }
 
-  /** SIGTERM. */
-  terminate(): void {
-    const client = this.newestClient;
-    this.#isShuttingDown = true;
-    client?.receive({ kind: 'shutdown-request' });
-    if (client === undefined || this.#isOldRelease) this.#exit();
-  }
-
-  #exit(): void {
-    this.#host.endDaemon(this.#host.random.within(2000, 30_000));
+  protected exit(): void {
+    this.host.endDaemon(this.host.random.within(2000, 30_000));
   }
 
   /** With `leavesAgents` only the process ends, and the system closes its connections. */
   end({ leavesAgents }: { readonly leavesAgents: boolean }): void {
-    const { world, orphans } = this.#host;
-    this.#isAlive = false;
+    const { world, orphans } = this.host;
     for (const call of [...this.#queues.values()].flat()) {
       if (call.child === undefined) continue;
       world.notifyCheckers(checker => checker.actionInterrupted(call.run));
@@ -138,21 +94,20 @@ export class RemoteDaemon {
       if (leavesAgents && delay > 0) orphans.adopt(call.run, delay, () => this.#applyEffect(call));
     }
     this.#queues.clear();
-    if (leavesAgents) for (const client of this.#clients.keys()) client.disconnect('connection closed');
+    if (leavesAgents) for (const client of this.clients.keys()) client.disconnect('connection closed');
   }
 
-  #enqueue(action: RemoteAction): void {
-    const { world, name: node } = this.#host;
+  protected enqueue(number: number, action: RemoteAction): void {
+    const { world, name: node } = this.host;
     const { resource, operation, parameters } = action;
-    this.#lastCall += 1;
     const run = { node, service: world.serviceOf(resource), action: operation, parameters };
-    const queue = [...(this.#queues.get(resource) ?? []), { number: this.#lastCall, action, run }];
+    const queue = [...(this.#queues.get(resource) ?? []), { number, action, run }];
     this.#queues.set(resource, queue);
     if (queue.length === 1) this.#startNext(resource);
   }
 
   #startNext(resource: string): void {
-    const host = this.#host;
+    const host = this.host;
     const { world, random } = host;
     const [call] = this.#queues.get(resource) ?? [];
     if (call === undefined) return;
@@ -182,29 +137,23 @@ export class RemoteDaemon {
   }
 
   #applyEffect({ child, run }: Call): void {
-    if (run.action === 'stop') this.#host.orphans.finishMigration(run.service);
+    if (run.action === 'stop') this.host.orphans.finishMigration(run.service);
     child?.plan.effect?.();
-    this.#host.world.notifyCheckers(checker => checker.serviceChanged(run.service));
+    this.host.world.notifyCheckers(checker => checker.serviceChanged(run.service));
   }
 
   /** Without an outcome, the agent was killed at its timeout. */
   #finish({ number, action, run }: Call, outcome: ReturnType<RunPlan['outcome']> | undefined): void {
-    const { world } = this.#host;
+    const { world } = this.host;
     this.#queues.set(action.resource, this.#queues.get(action.resource)?.slice(1) ?? []);
-    this.#host.note(`${run.action} of ${action.resource} ends with ${outcome?.status ?? 'a timeout'}`);
+    this.host.note(`${run.action} of ${action.resource} ends with ${outcome?.status ?? 'a timeout'}`);
     world.notifyCheckers(checker => checker.actionEnded(run, outcome?.status));
-    this.#tools.setPromotionScore(this.newestClient, run);
-    const seconds = Math.floor(world.node(0).clock() / 1000) + (world.settings.remotes?.clockOffset ?? 0);
-    for (const client of this.#clients.keys()) {
-      client.receive({
-        ...{ kind: 'result', call: number, action, isResourceDeleted: false },
-        status: outcome === undefined ? EXECUTION.timeout : EXECUTION.done,
-        exitStatus: outcome?.status ?? OCF.unknownError,
-        ...(outcome?.stdout === undefined ? {} : { output: outcome.stdout }),
-        ...{ startedAtSeconds: seconds, changedAtSeconds: seconds },
-        ...{ runTime: milliseconds(0), queueTime: milliseconds(0) },
-      });
-    }
+    const result = {
+      status: outcome === undefined ? EXECUTION.timeout : EXECUTION.done,
+      exitStatus: outcome?.status ?? OCF.unknownError,
+      ...(outcome?.stdout === undefined ? {} : { output: outcome.stdout }),
+    };
+    this.report({ number, action, run, outcome: result });
     this.#startNext(action.resource);
   }
 }

@@ -5,7 +5,9 @@ import type { SimNode } from '../world/node.ts';
 import { Orphans } from '../world/orphans.ts';
 import type { World } from '../world/world.ts';
 import type { HostSpec } from './configuration.ts';
-import { RemoteDaemon } from './daemon.ts';
+import type { RemoteDaemon } from './daemon.ts';
+import { OwnDaemon } from './own-daemon.ts';
+import { PacemakerDaemon } from './pacemaker-daemon.ts';
 
 const THAW_CHECK_MS = 200;
 
@@ -123,7 +125,8 @@ export class RemoteHost {
       if (this.#daemon !== undefined) return;
       this.note('pacemaker-remoted starts');
       this.orphans.killAgents();
-      this.#daemon = new RemoteDaemon(this);
+      this.#daemon =
+        this.world.settings.remotes?.release === 'own' ? new OwnDaemon(this) : new PacemakerDaemon(this);
     });
   }
 

@@ -42,8 +42,8 @@ export interface RemoteSettings {
   readonly replicas: number;
   /** In seconds; 0: none. */
   readonly reconnectInterval: number;
-  /** `2.1.5` reports no uptime, and exits right after its request for a shutdown. */
-  readonly release: '2.1.5' | '3.0';
+  /** Of the daemon. Pacemaker's `2.1.5` reports no uptime, and exits right after its request for a shutdown. */
+  readonly release: '2.1.5' | '3.0' | 'own';
   /** Of the remote hosts' clocks, in seconds. */
   readonly clockOffset: number;
   /** The only faults are `HARMLESS_REMOTE_FAULTS`. */
@@ -66,7 +66,7 @@ export function addRemotes(settings: Settings): Settings {
     isGuestMigratable: random.chance(0.3),
     replicas: random.chance(0.3) ? 2 : 0,
     reconnectInterval: random.pick([0, 0, 30]),
-    release: random.pick(['2.1.5', '3.0']),
+    release: random.pick(['2.1.5', '3.0', 'own', 'own']),
     clockOffset: random.pick([0, 0, -7200, 40]),
     isHarmless,
     faults: {
@@ -77,7 +77,6 @@ export function addRemotes(settings: Settings): Settings {
   const supported: Settings = {
     ...settings,
     remotes,
-    longActions: [],
     drill: undefined,
     // The remote hosts have power switches only, and no size.
     watchdogs: false,

@@ -49,9 +49,9 @@ export class Judge extends Checker {
   readonly #evacuatedHosts = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable: Set<string>;
-  /** By service: the hosts on which it has run, with the action that has brought it there. */
-  readonly #hosts = new Map<string, Map<string, 'start' | 'migrate_to'>>();
-  /** The actions that change a service, by their transition key. */
+  /** By service: the hosts on which it has run. */
+  readonly #hosts = new Map<string, Set<string>>();
+  /** The actions that change a service on a remote node, by their transition key. */
   readonly #actions = new Map<string | undefined, Action>();
   #transitions = 0;
 
@@ -62,7 +62,7 @@ export class Judge extends Checker {
     this.#disconnects = disconnects;
     this.#stoppable = new Set(stops);
     for (const service of world.truth.services())
-      for (const node of world.truth.activeOn(service).keys()) this.#addHost(service, node, 'start');
+      for (const node of world.truth.activeOn(service).keys()) this.#addHost(service, node);
   }
 
   damage(host: string): void {
@@ -72,14 +72,15 @@ export class Judge extends Checker {
     if (launcher !== undefined) this.#stoppable.add(launcher);
   }
 
-  /** The member will not record the results of its present actions, also on remote nodes. */
+  /** The member will not record the results of its present actions on remote nodes. */
   loseResults(member: string): void {
     const state = this.#world.findNode(member)?.supervisor?.process.state.controller;
     const disabled = readRemoteStates(state?.cib ?? readCibOfDc(this.#world)).get(this.#disconnects ?? '');
     if (disabled?.holder === member) this.#damagedHosts.add(disabled.name);
     // For all other nodes, an action has begun with its pending record.
-    const nodes = state === undefined ? [] : [state, ...state.servedNodes.values()];
-    for (const { order, record } of nodes.flatMap(({ local }) => local.waitingOrders))
+    for (const { order, record } of [...(state?.servedNodes.values() ?? [])].flatMap(
+      ({ local }) => local.waitingOrders,
+    ))
       if (record !== undefined) this.#stoppable.add(this.#world.serviceOf(order.resource.id));
     for (const { service, executor, endedAt = this.#world.now } of this.#actions.values())
       if (executor === member && this.#world.now - endedAt < RECORDING_MS) this.#stoppable.add(service);
@@ -95,15 +96,15 @@ export class Judge extends Checker {
 
   override executorRequested(index: number, request: ExecutorRequest): void {
     if (request.kind !== 'execute') return;
-    const { operation, resource, userData } = request.action;
+    const { operation, resource, userData, node } = request.action;
     const [service, executor] = [this.#world.serviceOf(resource), this.#world.node(index).member.name];
-    if (changesService(operation)) this.#actions.set(userData, { service, executor });
+    if (node !== undefined && changesService(operation)) this.#actions.set(userData, { service, executor });
     if (operation === 'stop' && this.#nodesWithoutQuorum.has(executor)) this.#stoppable.add(service);
   }
 
   override actionStarted({ node, service, action, parameters }: AgentRun): void {
-    if (action === 'start') this.#addHost(service, node, action);
-    if (action === 'migrate_to') this.#addHost(service, parameters.CRM_meta_migrate_target ?? '', action);
+    if (action === 'start') this.#addHost(service, node);
+    if (action === 'migrate_to') this.#addHost(service, parameters.CRM_meta_migrate_target ?? '');
     if (action === 'stop' && this.#world.truth.roleOn(service, node) && !this.#mayStop(service))
       this.#world.fail('needless-stop', `the healthy ${service} is stopped on ${node}`);
   }
@@ -136,8 +137,8 @@ export class Judge extends Checker {
       this.#world.fail('progress', text);
   }
 
-  #addHost(service: string, host: string, action: 'start' | 'migrate_to'): void {
-    this.#hosts.set(service, new Map(this.#hosts.get(service)).set(host, action));
+  #addHost(service: string, host: string): void {
+    this.#hosts.set(service, new Set(this.#hosts.get(service)).add(host));
   }
 
   #mayStop(service: string): boolean {
@@ -149,13 +150,10 @@ export class Judge extends Checker {
 
   #hasCause(service: string): boolean {
     if (this.#stoppable.has(service)) return true;
-    return [...(this.#hosts.get(service) ?? [])].some(([host, arrival]) => {
+    return [...(this.#hosts.get(service) ?? [])].some(host => {
       const launcher = this.#world.findRemoteHost(host)?.launcher;
       if (this.#damagedHosts.has(host) || (launcher !== undefined && this.#mayStop(launcher))) return true;
-      // A migration cannot be completed on a node that must run nothing.
-      return (
-        this.#evacuatedHosts.has(host) && (arrival === 'migrate_to' || !this.#migratable.includes(service))
-      );
+      return this.#evacuatedHosts.has(host) && !this.#migratable.includes(service);
     });
   }
 }

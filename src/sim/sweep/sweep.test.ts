@@ -12,7 +12,7 @@ const listViolations = (findings: readonly Finding[]): readonly string[] =>
 
 for (const name of OPERATION_NAMES) {
   test(`${name}: no single fault causes a violation`, () => {
-    const findings = [...sweepSingleFaults(name, { isShort: true })];
+    const findings = [...sweepSingleFaults(name)];
     assert.ok(findings.length > 1, 'the operation has steps');
     assert.deepEqual(listViolations(findings), []);
   });

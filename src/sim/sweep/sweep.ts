@@ -23,12 +23,10 @@ function listDistinctSteps(steps: readonly string[]): readonly number[] {
 /** n1 is only the DC in most operations. Pairs have its other faults, too. */
 const isSingleFault = (fault: Fault): boolean => !fault.endsWith(':n1') || /^(reload|power)/.test(fault);
 
-/** `isShort` omits the ends of starts and stops, which the beginning of the next action follows at once. */
-export function* sweepSingleFaults(name: OperationName, { isShort = false } = {}): Generator<Finding> {
+export function* sweepSingleFaults(name: OperationName): Generator<Finding> {
   const undisturbed = attempt(name, []);
   yield undisturbed;
   for (const step of listDistinctSteps(undisturbed.steps)) {
-    if (isShort && /^end (start|stop) /.test(undisturbed.steps[step] ?? '')) continue;
     for (const fault of listFaults(OPERATIONS[name]).filter(isSingleFault))
       if (!fault.startsWith('agent') || undisturbed.steps[step]?.startsWith('begin'))
         yield attempt(name, [[step, fault]]);
