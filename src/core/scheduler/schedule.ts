@@ -13,7 +13,7 @@ import {
   type Arrival,
   isCompleted,
   isDiverted,
-  keepOnTarget,
+  keepOnTargets,
   listArrivals,
 } from './assign/partial-migrations.ts';
 import { applyHealth, applyNodeCriteria } from './constraints/node-criteria.ts';
@@ -114,7 +114,10 @@ function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
   for (const [, message] of describeInvalidPatterns(status.cib)) cluster.problems.push(`error: ${message}`);
   applyNodeCriteria(cluster);
   const arrivals = listArrivals(cluster);
-  for (const arrival of arrivals) if (keptIds.includes(arrival.resource.id)) keepOnTarget(arrival);
+  keepOnTargets(
+    cluster,
+    arrivals.filter(({ resource }) => keptIds.includes(resource.id)),
+  );
   for (const resource of cluster.resources) resource.methods.createInternalConstraints(resource);
   handleConfigurationChanges(cluster);
   recordCapacities(cluster, 'original');

@@ -85,7 +85,7 @@ const SCORE_PARTS = {
     `location constraint ${constraint} limits ${resource} to certain nodes (resource-discovery=exclusive)`,
   'shutdown-lock': ({ resource, lockedTo = 'its node' }) =>
     `${resource} is locked to ${lockedTo}, which was shut down (shutdown-lock=true)`,
-  'partial-migration': ({ resource }) => `the live migration of ${resource} is completed first`,
+  'partial-migration': () => 'a live migration is completed first',
   'no-capacity': fact => capacityText(fact),
   'promotion-score': ({ resource, node, score }) =>
     `${resource} has a promotion score of ${formatScoreValue(score)} on ${node}`,

@@ -38,8 +38,23 @@ export function isCompleted({ resource, target }: Arrival, actions: readonly Act
   return resource.assignedNode === target && stops.length > 0 && stops.every(({ node }) => node !== target);
 }
 
+export function keepOnTargets(cluster: Cluster, arrivals: readonly Arrival[]): void {
+  if (arrivals.length === 0) return;
+  for (const resource of cluster.resources) preferPresentNode(resource);
+  for (const arrival of arrivals) keepOnTarget(arrival);
+}
+
+/** The targets have more load only for one transition, which must not move a resource without stickiness. */
+function preferPresentNode(resource: Resource): void {
+  const { kind, children, stickiness, activeOn, allowedNodes } = resource;
+  if (kind === 'group') for (const member of children) preferPresentNode(member);
+  if (kind !== 'primitive' || stickiness !== 0) return;
+  for (const node of activeOn)
+    if ((allowedNodes.peek(node)?.score ?? -1) >= 0) addNodeScore(resource, node, 1, 'partial-migration');
+}
+
 /** Also postpones a ban, standby or shutdown of the target. */
-export function keepOnTarget({ resource, target }: Arrival): void {
+function keepOnTarget({ resource, target }: Arrival): void {
   if (target.standby || target.shutdown) postponeEvacuation(target);
   for (const { node } of [...resource.allowedNodes.values()])
     if (node !== target) addNodeScore(resource, node, MINUS_INFINITY, 'partial-migration');
