@@ -10,7 +10,7 @@ import { queryVotes } from './votes.ts';
 
 test('a switchover moves a service once, prints its downtime, and leaves the configuration as it was', async context => {
   const { crm, cluster, readConfiguration } = createProcedureBench(context, SERVICES);
-  cluster.durations.set('web start', 3);
+  cluster.durationsMs.set('web start', 3000);
   const before = readConfiguration();
   const { status, output } = await crm('resource switchover web c');
   assert.equal(status, 0);
@@ -131,7 +131,7 @@ test('a failed start ends a switchover with status 2, and the service returns', 
 test('an interrupted or slow switchover leaves no constraint, and a killed one is completed by its repetition', async context => {
   const bench = createProcedureBench(context, SERVICES);
   const { crm, cluster, readConfiguration } = bench;
-  cluster.durations.set('web stop', 5);
+  cluster.durationsMs.set('web stop', 5000);
   assert.equal((await crm('resource switchover web c --timeout 1s')).status, 2);
   assert.doesNotMatch(readConfiguration(), /cli-/);
   bench.onLine = interruptAt(/^move web/);

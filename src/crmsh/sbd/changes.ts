@@ -1,6 +1,7 @@
 /** `crm cluster init sbd`, and the commands of the level `sbd` that change something. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';
 import { lookUp } from '../../core/base/table.ts';
 import { PROCEDURE_PROPERTY } from '../../core/cib/procedure-records.ts';
 import { isTrue } from '../../core/model/boolean.ts';
@@ -156,10 +157,10 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
 /** The delay `auto` follows from the other values. */
 type SbdRequest = Omit<SbdSetup, 'startDelay'> & { readonly startDelay: StartDelay | 'auto' };
 
-/** Applies what `change` makes of the present setup. It returns a text for an error. */
+/** Applies what `change` makes of the present setup. */
 export async function changeSbd(
   session: Session,
-  change: (setup: SbdSetup, options: { readonly isRepetition: boolean }) => SbdRequest | string,
+  change: (setup: SbdSetup, options: { readonly isRepetition: boolean }) => SbdRequest | Failure,
 ): Promise<boolean> {
   const cluster = await readSbdCluster(session);
   if (cluster === undefined) return false;
@@ -186,7 +187,7 @@ export async function changeSbd(
     startDelay: parseStartDelay(host.variables.SBD_DELAY_START),
   };
   const request = change(present, { isRepetition: isUnfinished(cluster) });
-  if (typeof request === 'string') return session.error(request);
+  if (isFailure(request)) return session.error(request.message);
   const setup = resolveDelay(cluster, present, request);
   // Up to 0.3.0, an interrupted change left only the maintenance mode.
   const isRepetition =
@@ -239,7 +240,7 @@ const parseDelayWord = (text: string): SbdRequest['startDelay'] | undefined =>
   lookUp(DELAY_KEYWORDS, text) ?? (/^\d{1,5}$/.test(text) && Number(text) !== 1 ? Number(text) : undefined);
 
 /** Parses the words of `sbd configure`. If only one of the timeouts `watchdog` and `msgwait` is given, the other follows. */
-export function configureSetup(present: SbdSetup, words: readonly string[]): SbdRequest | string {
+export function configureSetup(present: SbdSetup, words: readonly string[]): SbdRequest | Failure {
   const names = [
     'crashdump-watchdog',
     ...(present.disks.length > 0 ? DISK_TIMEOUTS.map(([name]) => name) : ['watchdog']),
@@ -252,12 +253,15 @@ export function configureSetup(present: SbdSetup, words: readonly string[]): Sbd
     if (word.startsWith('watchdog-device=')) watchdog = word.slice(word.indexOf('=') + 1);
     else if (word.startsWith('delay-start=')) {
       const delay = parseDelayWord(word.slice(word.indexOf('=') + 1));
-      if (delay === undefined) return `"${word}": use auto, yes, no, or a number of seconds from 2 on`;
+      if (delay === undefined)
+        return failWith(`"${word}": use auto, yes, no, or a number of seconds from 2 on`);
       startDelay = delay;
     } else if (!names.includes(name))
-      return `unknown argument "${word}"; use watchdog-device=DEVICE, delay-start=SECONDS, ${names.map(key => `${key}-timeout=SECONDS`).join(', ')}`;
+      return failWith(
+        `unknown argument "${word}"; use watchdog-device=DEVICE, delay-start=SECONDS, ${names.map(key => `${key}-timeout=SECONDS`).join(', ')}`,
+      );
     else if (!/^[1-9]\d{0,4}$/.test(value))
-      return `${name}-timeout must be a number of seconds, not "${value}"`;
+      return failWith(`${name}-timeout must be a number of seconds, not "${value}"`);
     else given.set(name, Number(value));
   }
   const crashdumpTimeout = given.get('crashdump-watchdog') ?? present.crashdumpTimeout;
@@ -283,16 +287,17 @@ export function changeDisks(
   action: 'add' | 'remove',
   paths: readonly string[],
   { isRepetition }: { readonly isRepetition: boolean },
-): SbdSetup | string {
-  if (present.disks.length === 0) return 'sbd has no disks; "crm cluster init sbd -s DISK" configures them';
+): SbdSetup | Failure {
+  if (present.disks.length === 0)
+    return failWith('sbd has no disks; "crm cluster init sbd -s DISK" configures them');
   if (action === 'add') return { ...present, disks: [...new Set([...present.disks, ...paths])] };
   const unknown = paths.find(path => !present.disks.includes(path));
   if (unknown !== undefined && !isRepetition)
-    return `${unknown} is not a disk of sbd: ${present.disks.join(', ')}`;
+    return failWith(`${unknown} is not a disk of sbd: ${present.disks.join(', ')}`);
   const disks = present.disks.filter(disk => !paths.includes(disk));
   return disks.length > 0
     ? { ...present, disks }
-    : 'the last disk cannot be removed; use "crm cluster init sbd -S" or "crm sbd purge"';
+    : failWith('the last disk cannot be removed; use "crm cluster init sbd -S" or "crm sbd purge"');
 }
 
 export async function purgeSbd(session: Session): Promise<boolean> {
