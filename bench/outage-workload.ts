@@ -36,8 +36,10 @@ const run =
   (hosts, host) =>
     hosts.execute(host, command);
 
+/** systemd can end the workers before the signal reaches them. */
 const killServer = (site: Site): Fault['inject'] =>
-  run(`read -r master </run/${site}.pid && kill -KILL $master $(ps -o pid= --ppid $master)`);
+  run(`read -r master </run/${site}.pid && workers=$(ps -o pid= --ppid $master) &&
+    kill -KILL $master && { kill -KILL $workers || :; }`);
 
 const FAULTS: readonly Fault[] = [
   { title: 'the processes of an OCF service are killed', site: 'by-agent', inject: killServer('by-agent') },
