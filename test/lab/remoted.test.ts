@@ -7,7 +7,8 @@ import { testWithRemotes } from './remote-cluster.ts';
 import { installDaemon, installKey } from './remote-daemons.ts';
 
 const TIMEOUT_MS = 180_000;
-const MAX_MEMORY_KIB = 50 * 1024;
+/** Of private memory. The code is locked on purpose. */
+const MAX_MEMORY_KIB = 32 * 1024;
 
 const RESOURCES = `<resources>
   <primitive id="node2" class="ocf" provider="pacemaker" type="remote"/>
@@ -44,8 +45,11 @@ testOnHosts("our pacemaker-remoted runs resources for Debian's Pacemaker", 2, as
     'crm_failcount -G -r state | grep -q "value=[12]" && test -e /run/Stateful-state.state',
   );
 
-  const memory = await hosts.execute('node2', 'ps -o rss= -p $(systemctl show -P MainPID pacemaker_remote)');
-  context.diagnostic(`memory of the daemon: ${memory.trim()} KiB`);
+  const memory = await hosts.execute(
+    'node2',
+    "awk '/^RssAnon/ {print $2}' /proc/$(systemctl show -P MainPID pacemaker_remote)/status",
+  );
+  context.diagnostic(`private memory of the daemon: ${memory.trim()} KiB`);
   assert.ok(Number(memory) <= MAX_MEMORY_KIB, memory);
 
   await hosts.execute('node2', 'systemctl stop pacemaker_remote && test ! -e /run/Stateful-state.state');
