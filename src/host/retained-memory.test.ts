@@ -41,9 +41,12 @@ test('2,000 replaces of a configuration of 100 KB add less than 10 MiB of heap',
     cluster.request('a', { kind: 'cib', operation: 'replace', section: 'resources', input: root });
     cluster.run(20);
   }
+  // The recorder sends its events in batches.
+  cluster.run(5000);
   const growth = (measureHeap() - before) / MEBIBYTE;
   context.diagnostic(`${growth.toFixed(1)} MiB`);
   assert.equal(cluster.replies.filter(({ ok }) => ok).length, 2000);
-  assert.ok(cluster.node('a').supervisor.recorder.record.events.length >= 2000);
+  const { events } = cluster.node('a').supervisor.recorder.record;
+  assert.ok(events.filter(({ kind }) => kind === 'configuration').length >= 2000);
   assert.ok(growth < 10);
 });

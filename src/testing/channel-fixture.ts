@@ -10,11 +10,11 @@ export class ChannelBench extends Bench {
   readonly outputs: ChannelOutput[] = [];
   #lastId = 0;
 
-  override stepExecutor(node: Parameters<Bench['stepExecutor']>[0], event: ExecutorEvent): void {
+  override observeExecutor = (event: ExecutorEvent, step: () => void): void => {
     if (event.kind === 'request' && event.request.kind === 'channel')
       this.outputs.push(event.request.message);
-    else super.stepExecutor(node, event);
-  }
+    else step();
+  };
 
   receive(message: ChannelInput, node = 'far'): void {
     this.stepSupervisor(this.node('a'), {

@@ -31,7 +31,7 @@ function runWithFullDisk(strategy: string): {
   };
   cluster.run(30_000);
   const before = [...active];
-  cluster.fullDisks.add(before[0] ?? '');
+  cluster.node(before[0]).disk.fail('ENOSPC');
   const input = element('node', { id: 'new', uname: 'new' });
   cluster.request('a', { kind: 'cib', operation: 'create', section: 'nodes', input });
   cluster.run(30_000);

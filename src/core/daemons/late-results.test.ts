@@ -52,7 +52,7 @@ for (const [subject, node, holds, timeout] of [
 
 test('an executor is killed only after the reading', () => {
   const { bench } = createRunningBench();
-  bench.hangingExecutors.add('b');
+  bench.node('b').execd.process.suspend();
   bench.run(15_000);
   const state = bench.node('b').supervisor.controller;
   expectTimeoutAfterReading(

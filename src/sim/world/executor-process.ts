@@ -1,5 +1,4 @@
 import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
-import * as executor from '../../core/daemons/executor/executor.ts';
 import { nodeName } from '../../core/model/names.ts';
 import { EXECUTION } from '../../core/model/operation-status.ts';
 import { ServiceWatches } from '../executor-options.ts';
@@ -7,12 +6,9 @@ import { Links } from '../remote/link.ts';
 import type { RunPlan } from './agents.ts';
 import { type AgentRun, planAgentRun } from './agents.ts';
 import { describeExecutorEffect, describeExecutorEvent } from './describe.ts';
+import { Execd, type Of } from './execd.ts';
 import { planFencing, switchesOff } from './fence-devices.ts';
 import type { SimNode } from './node.ts';
-import { Process } from './process.ts';
-import type { SupervisorProcess } from './supervisor-process.ts';
-
-type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
 
 /** A running agent. */
 interface AgentChild {
@@ -25,41 +21,28 @@ interface AgentChild {
   readonly takesEffectAt: number | undefined;
 }
 
-/** A process `pacemaker-execd` of a simulated node, with its running agents. */
-export class ExecutorProcess {
-  readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
+/** `pacemaker-execd` on a node of the `World`, with the agents of `agents.ts` and `fence-devices.ts`. */
+export class ExecutorProcess extends Execd {
   readonly links: Links;
   readonly watches: ServiceWatches;
   readonly #node: SimNode;
   readonly #children = new Map<number, AgentChild>();
-  #client: SupervisorProcess | undefined;
   #lastReplyTime = 0;
 
   constructor(node: SimNode) {
+    const clock = node.clockFromNow();
+    super(node, () => ({ now: clock(), clockOffset: node.clock() - clock() }), {
+      note: line => node.note(`execd ${line}`),
+      describeEvent: describeExecutorEvent,
+      describeEffect: describeExecutorEffect,
+      fail: message => node.world.fail('assertion', `pacemaker-execd on ${node.member.name}: ${message}`),
+    });
     this.#node = node;
     this.links = new Links(node, event => this.handle(event));
     this.watches = new ServiceWatches(node, {
       post: event => this.handle(event),
       isAlive: () => this.process.isAlive,
     });
-    const clock = node.clockFromNow();
-    this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
-      env: () => ({ now: clock(), clockOffset: node.clock() - clock() }),
-      tick: { kind: 'tick' },
-      perform: effect => {
-        for (const executorEffect of node.world.bug?.executorEffect?.(effect, node) ?? [effect])
-          this.#perform(executorEffect);
-      },
-      schedule: (delay, run) => node.schedule(delay, run),
-      note: line => node.note(`execd ${line}`),
-      describeEvent: describeExecutorEvent,
-      describeEffect: describeExecutorEffect,
-      fail: message => node.world.fail('assertion', `pacemaker-execd on ${node.member.name}: ${message}`),
-    });
-  }
-
-  get connected(): boolean {
-    return this.#client !== undefined;
   }
 
   get isOnlyMonitoring(): boolean {
@@ -71,20 +54,9 @@ export class ExecutorProcess {
     return [...this.#children.values()].map(({ run, action }) => `${run.service} ${action}`);
   }
 
-  handle(event: ExecutorEvent): void {
+  override handle(event: ExecutorEvent): void {
     for (const executorEvent of this.#node.world.bug?.executorEvent?.(event, this.#node) ?? [event])
       this.process.handle(executorEvent);
-  }
-
-  connect(supervisor: SupervisorProcess): void {
-    this.#client = supervisor;
-    this.handle({ kind: 'connected' });
-  }
-
-  disconnect(): void {
-    if (this.#client === undefined) return;
-    this.#client = undefined;
-    this.handle({ kind: 'disconnected' });
   }
 
   /** The process ends. Its agents end with it, unless `leavesAgents` is set. */
@@ -101,38 +73,35 @@ export class ExecutorProcess {
     this.#children.clear();
   }
 
-  #perform(effect: ExecutorEffect): void {
-    const perform = PERFORMERS[effect.kind] as (process: this, effect: ExecutorEffect) => void;
-    perform(this, effect);
+  protected override perform(original: ExecutorEffect): void {
+    for (const effect of this.#node.world.bug?.executorEffect?.(original, this.#node) ?? [original]) {
+      if (effect.kind === 'reply' && this.connected) this.#reportResults(effect);
+      super.perform(effect);
+    }
   }
 
-  reply({ reply }: Of<'reply'>): void {
-    const supervisor = this.#client;
-    if (supervisor === undefined) return;
-    const node = this.#node;
+  #reportResults({ reply }: Of<'reply'>): void {
+    const { world, member } = this.#node;
     const kept =
       reply.kind === 'listed'
         ? [reply, ...(reply.connections ?? [])].flatMap(part => part.unacknowledged)
         : [];
     for (const result of reply.kind === 'result' ? [reply.result] : kept)
-      node.world.notifyCheckers(checker =>
-        checker.resultReported(nodeName(result.action.node ?? node.member.name), result),
+      world.notifyCheckers(checker =>
+        checker.resultReported(nodeName(result.action.node ?? member.name), result),
       );
-    this.#lastReplyTime = Math.max(node.world.now + node.random.within(0, 3), this.#lastReplyTime);
-    node.schedule(this.#lastReplyTime - node.world.now, () => {
-      if (node.supervisor === supervisor && supervisor.executor === this) {
-        supervisor.handle({ kind: 'executor-reply', reply });
-      }
-    });
   }
 
-  keep({ resource, action }: Of<'save-active-resource'>): void {
-    const { activeResources } = this.#node;
-    if (action === undefined) activeResources.delete(resource);
-    else activeResources.set(resource, action);
+  protected override findReplyDelay(): number {
+    const { world, random } = this.#node;
+    this.#lastReplyTime = Math.max(world.now + random.within(0, 3), this.#lastReplyTime);
+    return this.#lastReplyTime - world.now;
   }
 
-  spawn(effect: Of<'spawn'>): void {
+  /** The checkers read the requests for alerts. Their agents never end. */
+  protected spawnAlert(): void {}
+
+  protected spawn(effect: Of<'spawn'>): void {
     const { world, member, random } = this.#node;
     const fencing = effect.agent.standard === 'stonith';
     const { action, parameters } = effect;
@@ -178,7 +147,8 @@ export class ExecutorProcess {
     if (!fencing) world.notifyCheckers(checker => checker.serviceChanged(run.service));
   }
 
-  kill({ effect, signal }: Of<'kill-group'>): void {
+  protected kill(request: Of<'kill-group'>): void {
+    const { effect, signal } = request;
     const child = this.#children.get(effect);
     if (child === undefined || (signal === 'TERM' && child.plan.ignoresTerm)) return;
     this.#scheduleForChild(child, this.#node.random.within(1, 30), () => {
@@ -186,7 +156,7 @@ export class ExecutorProcess {
       this.#reportEnd(child, undefined);
       if (child.action === 'migrate_to')
         this.#node.orphans.adopt(child.run, 0, () => this.#applyEffect(child));
-      this.handle({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
+      this.reportKill(request);
     });
   }
 
@@ -197,7 +167,7 @@ export class ExecutorProcess {
     });
   }
 
-  killClient(): void {
+  protected override killClient(): void {
     this.#node.endSupervisor(false);
   }
 
@@ -217,25 +187,3 @@ export class ExecutorProcess {
     }
   }
 }
-
-type Performers = {
-  readonly [Kind in ExecutorEffect['kind']]: (process: ExecutorProcess, effect: Of<Kind>) => void;
-};
-
-const PERFORMERS: Performers = {
-  reply: (process, effect) => process.reply(effect),
-  spawn: (process, effect) => process.spawn(effect),
-  // The simulated cluster has no alerts, and its executors end without a request.
-  'spawn-alert': () => {},
-  exit: () => {},
-  'kill-group': (process, effect) => process.kill(effect),
-  'kill-client': process => process.killClient(),
-  'save-active-resource': (process, effect) => process.keep(effect),
-  log: () => {},
-  watch: ({ watches }, effect) => watches.perform(effect),
-  unwatch: ({ watches }, effect) => watches.perform(effect),
-  'kill-service': ({ watches }, effect) => watches.perform(effect),
-  'open-link': ({ links }, effect) => links.perform(effect),
-  'send-on-link': ({ links }, effect) => links.perform(effect),
-  'close-link': ({ links }, effect) => links.perform(effect),
-};

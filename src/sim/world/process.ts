@@ -1,19 +1,26 @@
+import { assert } from '../../core/base/assert.ts';
 import type { Instant } from '../../core/base/time.ts';
 import type { Machine } from '../../core/daemons/contract.ts';
 import type { ScheduledEvent } from './event-queue.ts';
 
-export interface ProcessContext<Event, Effect, Env> {
+/** How a process is observed. Without it, a process has no trace, and a failure throws. */
+export interface Tracing<Event, Effect> {
+  readonly note?: (line: string) => void;
+  /** Returns undefined for events that are not logged. */
+  readonly describeEvent?: (event: Event) => string | undefined;
+  readonly describeEffect?: (effect: Effect) => string | undefined;
+  /** Reports an exception of the machine, or an endless series of ticks. */
+  readonly fail?: (message: string) => void;
+  /** Called in the place of each step. */
+  readonly observe?: (event: Event, step: () => void) => void;
+}
+
+export interface ProcessContext<Event, Effect, Env> extends Tracing<Event, Effect> {
   readonly env: () => Env & { readonly now: Instant };
   readonly tick: Event;
   readonly perform: (effect: Effect) => void;
   /** Schedules a function, which is dropped if the node loses its power. */
   readonly schedule: (delay: number, run: () => void) => ScheduledEvent;
-  readonly note: (line: string) => void;
-  /** Returns undefined for events that are not logged. */
-  readonly describeEvent: (event: Event) => string | undefined;
-  readonly describeEffect: (effect: Effect) => string | undefined;
-  /** Reports an exception of the machine, or an endless series of ticks. */
-  readonly fail: (message: string) => void;
 }
 
 const MAX_LATE_TICKS = 200;
@@ -78,7 +85,12 @@ export class Process<State, Event, Effect, Env> {
   #handleWaiting(): void {
     if (this.#isBusy || this.#isSuspended) return;
     this.#isBusy = true;
-    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) this.#step(next);
+    const { observe } = this.#context;
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
+      const event = next;
+      if (observe === undefined) this.#step(event);
+      else observe(event, () => this.#step(event));
+    }
     this.#isBusy = false;
   }
 
@@ -86,22 +98,22 @@ export class Process<State, Event, Effect, Env> {
     if (!this.#isAlive) return;
     this.#steps += 1;
     const context = this.#context;
-    const description = context.describeEvent(event);
-    if (description !== undefined) context.note(`< ${description}`);
+    const description = context.describeEvent?.(event);
+    if (description !== undefined) context.note?.(`< ${description}`);
     let effects: readonly Effect[];
     try {
       // As on a host, only a tick enforces a timeout.
       const env = { ...context.env(), isReading: event !== context.tick };
       [this.#state, effects] = this.#machine.step(this.#state, event, env);
     } catch (error) {
-      if (!(error instanceof Error)) throw error;
+      if (!(error instanceof Error) || context.fail === undefined) throw error;
       context.fail(`${error.stack ?? error.message}\nafter the event ${description}`);
       return;
     }
     for (const effect of effects) {
       if (!this.#isAlive) return;
-      const line = context.describeEffect(effect);
-      if (line !== undefined) context.note(`> ${line}`);
+      const line = context.describeEffect?.(effect);
+      if (line !== undefined) context.note?.(`> ${line}`);
       context.perform(effect);
     }
     if (this.#isAlive) this.#updateTimer();
@@ -135,7 +147,9 @@ export class Process<State, Event, Effect, Env> {
     const { now } = this.#context.env();
     this.#lateTicks = due !== undefined && due <= now ? this.#lateTicks + 1 : 0;
     if (this.#lateTicks > MAX_LATE_TICKS) {
-      this.#context.fail(`endless ticks: the deadline ${due} is still in the past at ${now}`);
+      const message = `endless ticks: the deadline ${due} is still in the past at ${now}`;
+      assert(this.#context.fail !== undefined, message);
+      this.#context.fail(message);
     }
   }
 

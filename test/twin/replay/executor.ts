@@ -1,13 +1,12 @@
 /** The executor of a simulated host. The runners of a real host prepare the environment and the input of its agents. */
 import { join } from 'node:path';
-import type { ExecutorEffect, ExecutorEvent } from '../../../src/core/daemons/contract.ts';
-import * as executor from '../../../src/core/daemons/executor/executor.ts';
-import type { ExecutorReply } from '../../../src/core/messages/executor.ts';
+import type { ExecutorEvent } from '../../../src/core/daemons/contract.ts';
+import type { LinkEffect } from '../../../src/core/daemons/remote-link.ts';
 import type { Program } from '../../../src/host/agents/agent-process.ts';
 import { AgentRunner } from '../../../src/host/agents/agent-runner.ts';
 import { AlertRunner } from '../../../src/host/agents/alert-runner.ts';
 import { readRemotePort } from '../../../src/host/remote-port.ts';
-import type { Process } from '../../../src/sim/world/process.ts';
+import { Execd, type Of, refuseEffect } from '../../../src/sim/world/execd.ts';
 import type { Host } from './host.ts';
 import { Link } from './link.ts';
 import { runStandIn } from './stand-in.ts';
@@ -17,19 +16,18 @@ const OCF_ROOT = '/usr/lib/ocf';
 /** The runners look for programs in threads. One search at a time keeps the order of the agents. */
 let lastSpawn: Promise<unknown> = Promise.resolve();
 
-export class Executor {
-  readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
+export class Executor extends Execd {
   readonly #host: Host;
-  readonly #reply: (reply: ExecutorReply) => void;
   readonly #agents: AgentRunner;
   readonly #alerts: AlertRunner;
   readonly #running = new Set<number>();
   readonly #links = new Map<number, Link>();
   #program: Program | undefined;
 
-  constructor(host: Host, reply: (reply: ExecutorReply) => void, environment = host.settings) {
+  constructor(host: Host, environment = host.settings) {
+    const remotePort = readRemotePort(host.settings, { write: () => undefined });
+    super(host, () => ({ remotePort, now: host.world.time.now() }));
     this.#host = host;
-    this.#reply = reply;
     const { folder } = host.world;
     const settings = {
       commandFolder: '/usr/lib/pacemaker-ts/bin',
@@ -42,65 +40,36 @@ export class Executor {
         },
       },
     };
-    const post = (event: ExecutorEvent) => host.schedule(1, () => this.process.handle(event));
+    const post = (event: ExecutorEvent) => host.schedule(1, () => this.handle(event));
     const folders = { ocfRoot: folder, project: join(folder, 'none'), initScripts: folder, fence: [folder] };
     const secretFolder = join(folder, 'none');
     this.#agents = new AgentRunner({ ...settings, folders, secretFolder, environment, post });
     this.#alerts = new AlertRunner({ ...settings, ocfRoot: OCF_ROOT, inherited: host.settings }, post);
-    const remotePort = readRemotePort(host.settings, { write: () => undefined });
-    this.process = host.createProcess(
-      executor,
-      () => ({ remotePort }),
-      effect => this.#perform(effect),
-    );
-    this.process.handle({ kind: 'started', activeResources: [] });
-    this.process.handle({ kind: 'connected' });
+    this.start();
   }
 
-  #perform(effect: ExecutorEffect): void {
-    const host = this.#host;
-    switch (effect.kind) {
-      case 'reply':
-        host.schedule(1, () => this.#reply(effect.reply));
-        break;
-      case 'spawn':
-        if (!/^(?:ocf|stonith)$/.test(effect.agent.standard))
-          throw new Error(`${effect.resource} is no stand-in`);
-        this.#spawn(effect.effect, () => this.#agents.spawn(effect));
-        break;
-      case 'spawn-alert':
-        this.#spawn(effect.effect, () => this.#alerts.spawn(effect));
-        break;
-      case 'kill-group':
-        if (!this.#running.delete(effect.effect)) break;
-        host.schedule(1, () =>
-          this.process.handle({
-            kind: 'exited',
-            effect: effect.effect,
-            signal: `SIG${effect.signal}`,
-            stdout: '',
-            stderr: '',
-          }),
-        );
-        break;
-      case 'open-link':
-        this.#links.set(effect.link, new Link(host, effect, event => this.process.handle(event)));
-        break;
-      case 'send-on-link':
-        this.#links.get(effect.link)?.sendRequest(effect.request);
-        break;
-      case 'close-link':
-        this.#links.get(effect.link)?.closeAtMember();
-        break;
-      case 'log':
-        host.log(effect.text);
-        break;
-      // Only a restarted daemon would read this, and no replay has one.
-      case 'save-active-resource':
-        break;
-      default:
-        throw new Error(`the replay cannot perform the effect ${effect.kind}`);
-    }
+  readonly watches = { perform: refuseEffect };
+  readonly links = {
+    perform: (effect: LinkEffect): void => {
+      if (effect.kind === 'open-link')
+        this.#links.set(effect.link, new Link(this.#host, effect, event => this.handle(event)));
+      else if (effect.kind === 'send-on-link') this.#links.get(effect.link)?.sendRequest(effect.request);
+      else this.#links.get(effect.link)?.closeAtMember();
+    },
+  };
+
+  protected spawn(effect: Of<'spawn'>): void {
+    if (!/^(?:ocf|stonith)$/.test(effect.agent.standard))
+      throw new Error(`${effect.resource} is no stand-in`);
+    this.#spawn(effect.effect, () => this.#agents.spawn(effect));
+  }
+
+  protected spawnAlert(effect: Of<'spawn-alert'>): void {
+    this.#spawn(effect.effect, () => this.#alerts.spawn(effect));
+  }
+
+  protected kill(request: Of<'kill-group'>): void {
+    if (this.#running.delete(request.effect)) this.#host.schedule(1, () => this.reportKill(request));
   }
 
   #spawn(effect: number, callRunner: () => Promise<unknown>): void {
@@ -128,7 +97,7 @@ export class Executor {
       schedule: (delay, run) => host.schedule(delay, () => this.#running.has(effect) && run()),
       exit: result => {
         this.#running.delete(effect);
-        this.process.handle({ kind: 'exited', effect, ...result });
+        this.handle({ kind: 'exited', effect, ...result });
       },
     });
   }

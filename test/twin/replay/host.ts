@@ -1,13 +1,17 @@
 /** A simulated host of a scenario. Like a lab host, it starts no cluster software by itself, unless it is a guest. */
 import { join } from 'node:path';
-import type { Machine, Member, SupervisorEvent } from '../../../src/core/daemons/contract.ts';
+import type { Member } from '../../../src/core/daemons/contract.ts';
+import type { ClusterEvent } from '../../../src/core/events/event.ts';
+import type { AttributeState } from '../../../src/core/messages/attributes.ts';
+import type { ExecutorAction } from '../../../src/core/messages/executor.ts';
 import { nodeId, nodeName } from '../../../src/core/model/names.ts';
+import type { XmlElement } from '../../../src/core/xml/element.ts';
+import { Disk } from '../../../src/sim/world/disk.ts';
 import type { ScheduledEvent } from '../../../src/sim/world/event-queue.ts';
-import { Process } from '../../../src/sim/world/process.ts';
 import type { CommandResult } from '../cluster.ts';
 import { createFirstCib } from '../configuration.ts';
 import { listHosts, listSettings, type Scenario } from '../scenario.ts';
-import { Pacemakerd } from './pacemakerd.ts';
+import { MemberDaemons } from './pacemakerd.ts';
 import { Remoted } from './remoted.ts';
 import type { SimulatedCluster } from './simulated-cluster.ts';
 import { runTool } from './tools.ts';
@@ -24,11 +28,15 @@ export class Host {
   settings: Readonly<Record<string, string>>;
   readonly services = new Map<string, 'started' | 'promoted'>();
   readonly #role: 'member' | 'remote' | 'guest';
-  disk: Pick<Extract<SupervisorEvent, { kind: 'started' }>, 'cib' | 'lineage' | 'events'>;
+  readonly disk: Disk;
+  events: readonly ClusterEvent[] = [];
+  attributes: readonly AttributeState[] = [];
+  readonly status = new Map<string, XmlElement>();
+  readonly activeResources = new Map<string, ExecutorAction>();
   boots = 0;
   isOn: boolean;
   isIsolated = false;
-  daemon: Pacemakerd | Remoted | undefined;
+  daemon: MemberDaemons | Remoted | undefined;
 
   constructor(world: SimulatedCluster, scenario: Scenario, name: string) {
     const { all, members, guests } = listHosts(scenario);
@@ -38,7 +46,7 @@ export class Host {
     this.member = { id: nodeId(String(this.index + 1)), name: nodeName(name) };
     this.#role = members.includes(name) ? 'member' : guests.includes(name) ? 'guest' : 'remote';
     this.isOn = this.#role !== 'guest';
-    this.disk = { cib: createFirstCib(scenario) };
+    this.disk = new Disk(createFirstCib(scenario));
     const pairs = listSettings(scenario, name).map(line => line.replace(/="(.*)"$/, '=$1').split(/=(.*)/, 2));
     this.settings = Object.fromEntries(pairs);
   }
@@ -53,27 +61,8 @@ export class Host {
     return this.world.time.queue.schedule(delay, () => this.boots === boots && run());
   }
 
-  log(text: string): void {
+  log({ text }: { readonly text: string }): void {
     this.world.log.push(`${(this.world.now() / 1000).toFixed(3)} ${this.name} ${text}`);
-  }
-
-  createProcess<State, Event, Effect, Env>(
-    machine: Machine<State, Event, Effect, Env>,
-    createEnv: () => Omit<Env, 'now'>,
-    perform: (effect: Effect) => void,
-  ): Process<State, Event, Effect, Env> {
-    return new Process(machine, {
-      env: () => ({ ...createEnv(), now: this.world.time.now() }),
-      tick: { kind: 'tick' },
-      perform,
-      schedule: (delay, run) => this.schedule(delay, run),
-      note: () => undefined,
-      describeEvent: () => undefined,
-      describeEffect: () => undefined,
-      fail: message => {
-        throw new Error(`${this.name}: ${message}`);
-      },
-    });
   }
 
   /** Without a daemon, the tool looks for its socket in a folder that does not exist. */
@@ -101,12 +90,17 @@ export class Host {
     // As from systemd. By it, the first run of a monitor after a restart differs from the runs before.
     if (this.daemon === undefined)
       this.settings = { ...this.settings, INVOCATION_ID: String(this.world.countEvent()) };
-    this.daemon ??= this.#role === 'member' ? new Pacemakerd(this) : new Remoted(this);
+    this.daemon ??= this.#role === 'member' ? new MemberDaemons(this) : new Remoted(this);
   }
 
   endDaemon(): void {
     this.daemon?.end();
     this.daemon = undefined;
+    // In a replay, a daemon ends only with the whole node.
+    this.disk.replace(this.disk.stored);
+    this.attributes = [];
+    this.status.clear();
+    this.activeResources.clear();
   }
 
   endCorosync(end: 'stopped' | 'killed'): void {

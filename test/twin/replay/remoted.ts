@@ -4,7 +4,8 @@ import type { RemoteRequest } from '../../../src/core/messages/remote.ts';
 import { REMOTE_SERVICE } from '../../../src/host/agents/environment.ts';
 import { readHostProperties } from '../../../src/host/host-properties.ts';
 import { readRemotePort } from '../../../src/host/remote-port.ts';
-import type { Process } from '../../../src/sim/world/process.ts';
+import { refuseEffect } from '../../../src/sim/world/execd.ts';
+import { Process } from '../../../src/sim/world/process.ts';
 import { Clients } from './clients.ts';
 import { Executor } from './executor.ts';
 import type { Host } from './host.ts';
@@ -27,16 +28,17 @@ export class Remoted {
       startState: readHostProperties(host.settings).startState,
       readWatchdogTimeout: () => undefined,
     };
-    this.#process = host.createProcess(
-      remoted,
-      () => env,
-      effect => this.#perform(effect),
-    );
+    this.#process = new Process(remoted, {
+      env: () => ({ ...env, now: host.world.time.now() }),
+      tick: { kind: 'tick' },
+      perform: effect => this.#perform(effect),
+      schedule: (delay, run) => host.schedule(delay, run),
+    });
     this.clients = new Clients(host.world.time, event => this.#process.handle(event));
     this.#process.handle({ kind: 'started' });
-    this.#executor = new Executor(host, reply => this.#process.handle({ kind: 'executor-reply', reply }), {
-      ...host.settings,
-      PCMK_service: REMOTE_SERVICE,
+    this.#executor = new Executor(host, { ...host.settings, PCMK_service: REMOTE_SERVICE });
+    this.#executor.connect({
+      receiveReply: reply => this.#process.handle({ kind: 'executor-reply', reply }),
     });
   }
 
@@ -65,7 +67,7 @@ export class Remoted {
         this.#links[effect.link]?.closeAtRemote();
         break;
       case 'send-to-executor':
-        this.#executor.process.handle({ kind: 'request', request: effect.request });
+        this.#executor.handle({ kind: 'request', request: effect.request });
         break;
       case 'reply':
         this.clients.reply(effect);
@@ -77,14 +79,14 @@ export class Remoted {
         this.clients.disconnect(effect.client);
         break;
       case 'log':
-        this.#host.log(effect.text);
+        this.#host.log(effect);
         break;
       case 'exit':
         for (const link of this.#links) link.closeAtRemote();
         this.#host.endDaemon();
         break;
       default:
-        throw new Error(`the replay cannot perform the effect ${effect.kind}`);
+        refuseEffect(effect);
     }
   }
 

@@ -244,7 +244,7 @@ test('a node does not join without its executor, and does not write an empty his
   const { bench } = createRunningBench();
   const history = bench.history('b');
   bench.killSupervisor('b');
-  bench.node('b').executor = undefined;
+  bench.killExecutor('b');
   bench.startSupervisor('b');
   bench.run(59_000);
   assert.deepEqual([formatState(bench.controller('b')), bench.history('b')], ['S_PENDING', history]);

@@ -57,16 +57,12 @@ test('a node whose disk is full sends an alert, and another one when the disk wo
       section: 'nodes',
       input: element('node', { id }),
     });
-  bench.fullDisks.add('b');
+  bench.node('b').disk.fail('ENOSPC');
   addNode('x');
   bench.run(8000);
-  const reason = 'unable to save the CIB: disk full';
-  assert.deepEqual(takeAlerts(bench), [
-    'a: b #health-cib red',
-    'a: b cib-problem disk full',
-    `b: b ${reason}`,
-  ]);
-  bench.fullDisks.clear();
+  const reason = 'unable to save the CIB: ENOSPC';
+  assert.deepEqual(takeAlerts(bench), ['a: b #health-cib red', 'a: b cib-problem ENOSPC', `b: b ${reason}`]);
+  bench.node('b').disk.repair();
   bench.run(8000);
   assert.deepEqual(takeAlerts(bench), [
     'a: b #health-cib green',

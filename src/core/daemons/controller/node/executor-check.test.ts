@@ -6,11 +6,10 @@ test('a hanging executor is killed, and its successor continues the monitors', (
   const { bench, running } = createRunningBench();
   bench.run(60_000);
   assert.ok(bench.node('b').executor, 'an executor that answers is not killed');
-  bench.hangingExecutors.add('b');
+  bench.node('b').execd.process.suspend();
   bench.run(31_000);
   assert.equal(bench.node('b').executor, undefined);
   assert.ok(bench.log.some(line => /^b crit: .* has not answered for 20 s/.test(line)));
-  bench.hangingExecutors.clear();
   bench.startExecutor('b');
   const runs = bench.node('b').agentRuns;
   runs.length = 0;
@@ -21,10 +20,13 @@ test('a hanging executor is killed, and its successor continues the monitors', (
 
 test('a pacemakerd that was stopped itself does not kill the executor', () => {
   const { bench } = createRunningBench();
-  bench.hangingExecutors.add('b');
+  bench.node('b').execd.process.suspend();
   bench.run(15_000);
-  bench.now = (bench.now + 300_000) as typeof bench.now;
-  bench.hangingExecutors.clear();
+  const { pacemakerd, execd } = bench.node('b');
+  pacemakerd.process.suspend();
+  bench.run(300_000);
+  pacemakerd.process.resume();
+  execd.process.resume();
   bench.run(15_000);
   assert.ok(bench.node('b').executor);
 });

@@ -1,0 +1,118 @@
+/** `pacemaker-execd` in virtual time: the one place where simulated clusters perform its effects. A subclass adds the agents. */
+import type { ExecutorEffect, ExecutorEvent } from '../../core/daemons/contract.ts';
+import * as executor from '../../core/daemons/executor/executor.ts';
+import type { LinkEffect } from '../../core/daemons/remote-link.ts';
+import type { ExecutorAction, ExecutorReply } from '../../core/messages/executor.ts';
+import type { ScheduledEvent } from './event-queue.ts';
+import { Process, type Tracing } from './process.ts';
+
+export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
+
+interface Host {
+  /** What an executor has saved for its successor. */
+  readonly activeResources: Map<string, ExecutorAction>;
+  schedule(delay: number, run: () => void): ScheduledEvent;
+  log?(entry: Of<'log'>): void;
+}
+
+/** `pacemakerd` or `pacemaker-remoted`. */
+interface Client {
+  receiveReply(reply: ExecutorReply, sender: Execd): void;
+}
+
+interface Performer<Effect> {
+  perform(effect: Effect): void;
+}
+
+/** For an effect that a cluster does not model. To drop it would hide a difference from a real host. */
+export function refuseEffect({ kind }: { readonly kind: string }): never {
+  throw new Error(`this simulated cluster cannot perform the effect ${kind}`);
+}
+
+export abstract class Execd {
+  readonly process: Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>;
+  abstract readonly links: Performer<LinkEffect>;
+  abstract readonly watches: Performer<Of<'watch' | 'unwatch' | 'kill-service'>>;
+  readonly #host: Host;
+  #client: Client | undefined;
+
+  constructor(host: Host, env: () => executor.Env, tracing?: Tracing<ExecutorEvent, ExecutorEffect>) {
+    this.#host = host;
+    this.process = new Process<executor.State, ExecutorEvent, ExecutorEffect, executor.Env>(executor, {
+      ...tracing,
+      env,
+      tick: { kind: 'tick' },
+      perform: effect => this.perform(effect),
+      schedule: (delay, run) => host.schedule(delay, run),
+    });
+  }
+
+  protected abstract spawn(effect: Of<'spawn'>): void;
+  protected abstract spawnAlert(effect: Of<'spawn-alert'>): void;
+  protected abstract kill(effect: Of<'kill-group'>): void;
+
+  protected killClient(effect: Of<'kill-client'>): void {
+    refuseEffect(effect);
+  }
+
+  /** In milliseconds. The replies must keep their order. */
+  protected findReplyDelay(): number {
+    return 1;
+  }
+
+  get connected(): boolean {
+    return this.#client !== undefined;
+  }
+
+  start(): void {
+    this.handle({ kind: 'started', activeResources: [...this.#host.activeResources.values()] });
+  }
+
+  handle(event: ExecutorEvent): void {
+    this.process.handle(event);
+  }
+
+  connect(client: Client): void {
+    this.#client = client;
+    this.handle({ kind: 'connected' });
+  }
+
+  disconnect(): void {
+    if (this.#client === undefined) return;
+    this.#client = undefined;
+    this.handle({ kind: 'disconnected' });
+  }
+
+  protected reportKill({ effect, signal }: Of<'kill-group'>): void {
+    this.handle({ kind: 'exited', effect, signal: `SIG${signal}`, stdout: '', stderr: '' });
+  }
+
+  protected perform(effect: ExecutorEffect): void {
+    (this.#performers[effect.kind] as (effect: ExecutorEffect) => void)(effect);
+  }
+
+  readonly #performers: { readonly [Kind in ExecutorEffect['kind']]: (effect: Of<Kind>) => void } = {
+    reply: ({ reply }) => {
+      const client = this.#client;
+      if (client !== undefined)
+        this.#host.schedule(this.findReplyDelay(), () => client.receiveReply(reply, this));
+    },
+    spawn: effect => this.spawn(effect),
+    'spawn-alert': effect => this.spawnAlert(effect),
+    // A simulated executor ends without a request.
+    exit: refuseEffect,
+    'kill-group': effect => this.kill(effect),
+    'kill-client': effect => this.killClient(effect),
+    'save-active-resource': ({ resource, action }) => {
+      if (action === undefined) this.#host.activeResources.delete(resource);
+      else this.#host.activeResources.set(resource, action);
+    },
+    log: entry => this.#host.log?.(entry),
+    watch: effect => this.watches.perform(effect),
+    unwatch: effect => this.watches.perform(effect),
+    'kill-service': effect => this.watches.perform(effect),
+    'open-link': effect => this.links.perform(effect),
+    'send-on-link': effect => this.links.perform(effect),
+    'close-link': effect => this.links.perform(effect),
+  };
+}
