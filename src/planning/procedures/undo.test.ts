@@ -119,5 +119,6 @@ test('undo refuses what it cannot take back without the loss of a later change',
     /^a later change depends on it: o: /,
   );
   assert.match(undo(`${A} params passwd=p`, 'primitive b Dummy'), /passwd: the value is hidden/);
+  assert.match(undo(`${A} params passwd=p`, `${A} params passwd=q`), /has set a password/);
   assert.match(undoDifferences(createCib(A), []).message, /too large/);
 });
