@@ -1,7 +1,8 @@
 /** Opens the files in `test/releases/`, which the demo of each released commit has written. They must never be edited. */
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { EventEmitter } from 'node:events';
-import { appendFileSync, cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { restoreStatus } from '../../src/core/daemons/cib-manager/storage/saved-status.ts';
@@ -18,7 +19,10 @@ import { ActiveResourceStore } from '../../src/host/executor/active-resource-sto
 import { QUORUM_CONFIGURATION } from '../../src/host/local-bus/hub.ts';
 import { readNodeConfiguration } from '../../src/host/node-configuration.ts';
 import { StatusStore } from '../../src/host/status-store.ts';
+import { ServiceRecords } from '../../src/host/watch/service-records.ts';
+import { readXmlFile } from '../../src/system/input-file.ts';
 import { withTemporaryFolder } from '../../src/system/temporary-folder.ts';
+import { openEndedSessions } from '../../src/web/ended-sessions.ts';
 import { History } from '../../src/web/history.ts';
 
 const SAMPLES = join(import.meta.dirname, '..', 'releases');
@@ -33,7 +37,7 @@ const withSample = (commit: string, body: (node: string) => void | Promise<void>
 const readConfigurationSection = (xml: string) =>
   /<configuration>.*<\/configuration>/s.exec(xml)?.[0].replace(/>\s+</g, '><');
 
-for (const commit of readdirSync(SAMPLES).filter(name => existsSync(join(SAMPLES, name, 'pannier')))) {
+for (const commit of readdirSync(SAMPLES)) {
   test(
     `${commit}: the CIB opens whole`,
     withSample(commit, node => {
@@ -42,6 +46,16 @@ for (const commit of readdirSync(SAMPLES).filter(name => existsSync(join(SAMPLES
       assert.deepEqual(problems, []);
       assert.match(text, /name="precious"/);
       assert.equal(readConfigurationSection(formatXml(cib as never)), readConfigurationSection(text));
+    }),
+  );
+
+  test(
+    `${commit}: an input of the scheduler opens`,
+    { skip: spawnSync('bzip2', { input: '' }).status !== 0 && 'the program bzip2 is not installed' },
+    withSample(commit, node => {
+      const input = readXmlFile(join(pathsOf(node).schedulerInputFolder, 'pe-input-2.bz2'));
+      assert.ok(input.ok, input.message);
+      assert.match(formatXml(input.root), /<node_state [^>]*uname="pannier"/);
     }),
   );
 
@@ -93,34 +107,70 @@ test(
   }),
 );
 
+const LINEAGES = [
+  { commit: '19510635', cluster: '64eda0eb46f802a0', term: 1798351309067, writes: 42, changedAt: 42 },
+  { commit: '046eacae', cluster: '449ef3e9e7de2aee', term: 1798474307394, writes: 54, changedAt: 53 },
+];
+
+for (const { commit, cluster, term, writes, changedAt } of LINEAGES) {
+  test(
+    `${commit}: the lineage, the saved status, the attributes and the events open whole`,
+    withSample(commit, node => {
+      const paths = pathsOf(node);
+      const { cib, lineage } = new CibFolder(paths.cibFolder).load();
+      const mark = { term, writes: changedAt };
+      assert.deepEqual(lineage, {
+        term,
+        writes,
+        cluster,
+        voters: ['pannier'],
+        changed: mark,
+        confirmed: mark,
+      });
+      const status = new StatusStore({ path: paths.statusFolder, ...WITHOUT_PROBLEM }).read();
+      assert.deepEqual([...readResources(status).keys()].sort(), ['res-Web-IP', 'slow']);
+      const restored = restoreStatus({ cib, lineage: { ...lineage, writes: 0 } }, status);
+      assert.equal(restored.lineage.writes, changedAt);
+      assert.match(formatXml(restored.cib), /<ticket_state id="site" granted="true"/);
+      const saved = JSON.parse(readFileSync(join(paths.attributeFolder, 'attributes.json'), 'utf8'));
+      assert.deepEqual(
+        new AttributeStore({ path: paths.attributeFolder, ...WITHOUT_PROBLEM }).read(),
+        saved.attributes,
+      );
+      const lines = readFileSync(join(paths.eventFolder, 'events.jsonl'), 'utf8').trim().split('\n');
+      assert.deepEqual(
+        new EventStore(paths.eventFolder, assert.fail).read(),
+        lines.map(line => JSON.parse(line)).map(({ version: _, ...event }) => event),
+      );
+    }),
+  );
+}
+
 test(
-  '19510635: the lineage, the saved status, the attributes and the events open whole',
-  withSample('19510635', node => {
-    const paths = pathsOf(node);
-    const { cib, lineage } = new CibFolder(paths.cibFolder).load();
-    const mark = { term: 1798351309067, writes: 42 };
-    assert.deepEqual(lineage, {
-      ...mark,
-      cluster: '64eda0eb46f802a0',
-      voters: ['pannier'],
-      changed: mark,
-      confirmed: mark,
+  '046eacae: the processes of a service open',
+  withSample('046eacae', node => {
+    const records = new ServiceRecords(pathsOf(node).agentStateFolder, assert.fail);
+    assert.deepEqual(records.get('res-Web'), {
+      processes: [{ pid: 28990, startTime: '1594073' }],
+      borrowed: [],
+      objects: [],
     });
-    const status = new StatusStore({ path: paths.statusFolder, ...WITHOUT_PROBLEM }).read();
-    assert.deepEqual([...readResources(status).keys()].sort(), ['res-Web-IP', 'slow']);
-    const restored = restoreStatus({ cib, lineage: { ...lineage, writes: 0 } }, status);
-    assert.equal(restored.lineage.writes, 42);
-    assert.match(formatXml(restored.cib), /<ticket_state id="site" granted="true"/);
-    const saved = JSON.parse(readFileSync(join(paths.attributeFolder, 'attributes.json'), 'utf8'));
-    assert.deepEqual(
-      new AttributeStore({ path: paths.attributeFolder, ...WITHOUT_PROBLEM }).read(),
-      saved.attributes,
-    );
-    const lines = readFileSync(join(paths.eventFolder, 'events.jsonl'), 'utf8').trim().split('\n');
-    assert.deepEqual(
-      new EventStore(paths.eventFolder, assert.fail).read().map(({ id }) => id),
-      lines.map(line => JSON.parse(line).id),
-    );
+  }),
+);
+
+test(
+  '046eacae: the logouts and the saved CIBs of pacemaker-web open',
+  withSample('046eacae', async node => {
+    const { webFolder } = pathsOf(node);
+    assert.deepEqual(openEndedSessions(join(webFolder, 'ended-sessions.json')).initial, [
+      { id: 'MMIjUUNTlUzr', endsAt: 1798517546 },
+    ]);
+    const history = new History(new EventEmitter() as never, join(webFolder, 'history'), assert.fail);
+    history.journal.addEvents(new EventStore(pathsOf(node).eventFolder, assert.fail).read(), {
+      isLive: false,
+    });
+    const inputs = await Promise.all(history.journal.entries.map(({ id }) => history.readInput(id)));
+    assert.match(inputs.join(''), /^<cib .*name="precious".*<\/cib>\s*$/s);
   }),
 );
 
