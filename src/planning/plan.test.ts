@@ -182,5 +182,6 @@ test('a plan includes the interruptions of the following transition', () => {
   const update = 'primitive a Dummy\norder o Mandatory: a ms-Drbd-R0';
   const interruptsDatabase = (isQuick: boolean) =>
     planner.plan({ update, isQuick }).interruptions.some(({ resource }) => resource === 'res-Mysql');
-  assert.deepEqual([interruptsDatabase(true), interruptsDatabase(false)], [false, true]);
+  assert.equal(interruptsDatabase(true), false);
+  assert.equal(interruptsDatabase(false), true);
 });

@@ -113,7 +113,8 @@ test('no queued start begins after a change of the configuration, and none stays
   const changedAt = world.now;
   cluster.runUntilIdle(() => true);
   assert.ok(world.now - changedAt < 3000, 'the transition ends with its running actions');
-  assert.deepEqual([startsSince(changedAt + 10), countPending()], [[], 0]);
+  assert.deepEqual(startsSince(changedAt + 10), []);
+  assert.equal(countPending(), 0);
   setProperty('maintenance-mode', false);
   cluster.runUntilIdle();
 });
@@ -214,7 +215,9 @@ test('orders that wait behind starts of minutes do not time out, and are not sho
   const problems = [];
   world.note = line => line.includes('no result from') && problems.push(line);
   cluster.measureStart(15);
-  assert.deepEqual([starts.length, problems, peak], [15, [], 3]);
+  assert.equal(starts.length, 15);
+  assert.deepEqual(problems, []);
+  assert.equal(peak, 3);
 });
 
 test('a restarted pacemakerd writes only the histories that the CIB lacks', () => {

@@ -171,7 +171,9 @@ for (const [operation, change] of Object.entries({
     crash('app');
     crash('web');
     run(5);
-    assert.deepEqual([locate('web') !== '', locate('app'), log.includes('ended')], [true, '', false]);
+    assert.equal(locate('web') !== '', true);
+    assert.equal(locate('app'), '');
+    assert.equal(log.includes('ended'), false);
     finish();
     assert.ok(locate('db') !== '' && locate('app') !== '' && !log.some(line => line.startsWith('fence')));
   });

@@ -18,11 +18,14 @@ function createClocks() {
 
 test('the offset follows steps of the clock in both directions, and ignores rounding', () => {
   const { clocks, measure } = createClocks();
-  const offsets = [1, 7_200_000, 7_200_001, -500].map(offset => {
+  const [rounding, forward, laterRounding, back] = [1, 7_200_000, 7_200_001, -500].map(offset => {
     clocks.offset = offset;
     return measure();
   });
-  assert.deepEqual(offsets, [0, 7_200_000, 7_200_000, -500]);
+  assert.deepEqual(
+    { rounding, forward, laterRounding, back },
+    { rounding: 0, forward: 7_200_000, laterRounding: 7_200_000, back: -500 },
+  );
 });
 
 test('an interruption between the readings of the clocks is no step', () => {

@@ -127,7 +127,8 @@ test('the ACLs of an account limit its session', async context => {
   const server = await startServer(context, startCluster(acls));
   const headers = toCookie(await logIn(server));
   const { body } = await server.call('GET configuration', { headers });
-  assert.deepEqual([/primitive res-Apache/.test(body), /primitive res-Mail/.test(body)], [true, false]);
+  assert.equal(/primitive res-Apache/.test(body), true);
+  assert.equal(/primitive res-Mail/.test(body), false);
   for (const line of [
     'GET history',
     'POST nodes/trug/standby',
@@ -146,7 +147,8 @@ test('a token works on each node, from its networks, until it expires or is revo
   const readFrom = async (remoteAddress: string) =>
     (await second.app.request('/api/v1/status', { headers }, { incoming: { socket: { remoteAddress } } }))
       .status;
-  assert.deepEqual([await readFrom('::ffff:192.0.2.7'), await readFrom('192.0.3.7')], [200, 401]);
+  assert.equal(await readFrom('::ffff:192.0.2.7'), 200);
+  assert.equal(await readFrom('192.0.3.7'), 401);
   assert.equal((await second.call('GET status', { headers: expired })).status, 401);
   await first.call('DELETE tokens/script');
   await first.settle();

@@ -42,7 +42,8 @@ test('a long span has its last lines, and a damaged file is named', async contex
     writeFolder(context, { 'a.log': lines.join(''), 'a.log.1.gz': 'no gzip' }),
     span,
   );
-  assert.deepEqual([excerpt.lines.length, excerpt.omitted], [2000, 3001]);
+  assert.equal(excerpt.lines.length, 2000);
+  assert.equal(excerpt.omitted, 3001);
   assert.match(excerpt.lines.slice(-2).join('\n'), /line 4999\nerror: cannot read a.log.1.gz: /);
   assert.deepEqual(await readLogFiles('/nonexistent', span), { lines: [], omitted: 0 });
 });

@@ -57,10 +57,8 @@ test('the streams of one token leave room for other users', async context => {
   const replies = [];
   for (let count = 0; count < 51; count += 1) replies.push(await app.request('/api/v1/events', { headers }));
   replies.push(await app.request('/api/v1/events', { headers: { Authorization: `Bearer ${KEY}` } }));
-  assert.deepEqual(
-    replies.slice(49).map(({ status }) => status),
-    [200, 429, 200],
-  );
+  const [lastAllowed, tooMany, otherUser] = replies.slice(49).map(({ status }) => status);
+  assert.deepEqual({ lastAllowed, tooMany, otherUser }, { lastAllowed: 200, tooMany: 429, otherUser: 200 });
   for (const reply of replies) await reply.body.cancel();
 });
 
@@ -81,11 +79,9 @@ test('without TLS, the server answers to addresses, its name and its proxy', asy
       headers: { Origin },
       body: '{"user":"alice","password":"right"}',
     });
-  const hosts = ['localhost:1', '127.0.0.1', '[::1]:1', 'node1', 'other.example'];
-  assert.deepEqual(
-    (await Promise.all(hosts.map(host => logIn(host)))).map(({ status }) => status),
-    [200, 200, 200, 200, 403],
-  );
+  const hosts = ['localhost:1', '127.0.0.1', '[::1]:1', 'node1'];
+  for (const host of hosts) assert.equal((await logIn(host)).status, 200, host);
+  assert.equal((await logIn('other.example')).status, 403);
   assert.match((await logIn('127.0.0.1', 'https://ha.example')).headers.get('Set-Cookie'), /Secure/);
   assert.equal((await logIn('127.0.0.1', 'https://other.example')).status, 403);
 });

@@ -9,6 +9,7 @@ import { nodeId } from '../../src/core/model/names.ts';
 import { formatXml } from '../../src/core/xml/format.ts';
 import { parseXml } from '../../src/core/xml/parse.ts';
 import { readCib, SteeredCluster } from '../../src/sim/steered-cluster.ts';
+import { tabulate } from '../../src/testing/tabulate.ts';
 import { tool as attrdUpdater } from '../../src/tools/attrd-updater.ts';
 import { tool as crmAttribute } from '../../src/tools/crm-attribute.ts';
 import { tool as crmNode } from '../../src/tools/crm-node.ts';
@@ -120,8 +121,8 @@ test('a pattern updates and deletes the matching attributes, if there are any', 
     '-P nothing -D',
   );
   assert.deepEqual(
-    ['disk-a', 'disk-b', 'net'].map(name => readAfter(500, name)),
-    ['9', undefined, undefined],
+    tabulate(['disk-a', 'disk-b', 'net'], name => readAfter(500, name)),
+    { 'disk-a': '9', 'disk-b': undefined, net: undefined },
   );
 });
 

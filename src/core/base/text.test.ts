@@ -19,7 +19,11 @@ test('names with a common prefix are sorted by the rest, where numbers count as 
 });
 
 test('an integer is parsed from the beginning of a text', () => {
-  assert.deepEqual(['12', ' 7x', '-3', 'x', ''].map(parseInteger), [12, 7, -3, undefined, undefined]);
+  assert.equal(parseInteger('12'), 12);
+  assert.equal(parseInteger(' 7x'), 7);
+  assert.equal(parseInteger('-3'), -3);
+  assert.equal(parseInteger('x'), undefined);
+  assert.equal(parseInteger(''), undefined);
 });
 
 test('a text is encoded in UTF-8', () => {

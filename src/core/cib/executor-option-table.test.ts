@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../testing/tabulate.ts';
 import { EMPTY_OPTION_TABLE, findExecutorOptions } from '../model/executor-options.ts';
 import { parseXml } from '../xml/parse.ts';
 import { readOptionTable } from './executor-option-table.ts';
@@ -35,10 +36,20 @@ test('a primitive overrides its template, that its parents, and those the defaul
     </group></clone>${primitive('e')}${primitive('f', retries(0))}${primitive('h', retries(99))}`,
     retries(4),
   );
-  const counts = ['a', 'b', 'd:1', 'e', 'f', 'h', 'deleted', 'constructor'].map(
+  const counts = tabulate(
+    ['a', 'b', 'd:1', 'e', 'f', 'h', 'deleted', 'constructor'],
     id => findExecutorOptions(table, id).monitorRetries,
   );
-  assert.deepEqual(counts, [1, 2, 3, 4, undefined, 10, undefined, undefined]);
+  assert.deepEqual(counts, {
+    a: 1,
+    b: 2,
+    'd:1': 3,
+    e: 4,
+    f: undefined,
+    h: 10,
+    deleted: undefined,
+    constructor: undefined,
+  });
 });
 
 test('an unmanaged resource, and one in maintenance, has no early monitor', () => {
@@ -50,10 +61,11 @@ test('the containers of a bundle have its options, a primitive with a similar na
   const { table } = read(
     `<bundle id="web">${EARLY}${primitive('inner')}</bundle>${primitive('web-ip-other')}`,
   );
-  const values = ['web-podman-0', 'inner', 'web-ip-other'].map(
+  const values = tabulate(
+    ['web-podman-0', 'inner', 'web-ip-other'],
     id => findExecutorOptions(table, id).monitorsEarly,
   );
-  assert.deepEqual(values, [true, true, undefined]);
+  assert.deepEqual(values, { 'web-podman-0': true, inner: true, 'web-ip-other': undefined });
 });
 
 test('rules select agents and times', () => {

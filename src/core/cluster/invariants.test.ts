@@ -109,10 +109,10 @@ test('membership 4: a silent process is excluded after 15 s, and reports itself 
   assert.deepEqual(listPeers(first), ['a b']);
   cluster.settle();
   assert.deepEqual(
-    third.memberships.map(({ peers, quorate }) => [peers.length, quorate]),
+    third.memberships.map(({ peers, quorate }) => ({ peers: peers.length, quorate })),
     [
-      [1, false],
-      [3, true],
+      { peers: 1, quorate: false },
+      { peers: 3, quorate: true },
     ],
   );
 });
@@ -134,7 +134,7 @@ test('membership 6: a message to one node arrives there only', () => {
   first.handle({ kind: 'send', payload: 'for b', to: second.node.name });
   cluster.settle();
   assert.deepEqual(
-    cluster.hosts.map(({ delivered }) => delivered.size),
-    [0, 1, 0],
+    Object.fromEntries(cluster.hosts.map(({ node, delivered }) => [node.name, delivered.size])),
+    { a: 0, b: 1, c: 0 },
   );
 });

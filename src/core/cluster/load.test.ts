@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../testing/tabulate.ts';
 import { computeLoadLevel, getActionLimit, getBatchLimit, type LoadLevel } from './load.ts';
 
 const levelsOf = (processors: number, threshold: number, loads: readonly number[]): LoadLevel[] =>
@@ -24,11 +25,9 @@ test('a busy pacemakerd is a load, too', () => {
 
 test('load divides the number of parallel actions of a node, but one is always allowed', () => {
   const limitsOf = (actionLimit: number) =>
-    (['normal', 'low', 'medium', 'high', 'extreme'] as const).map(level =>
-      getActionLimit({ level, actionLimit }),
-    );
-  assert.deepEqual(limitsOf(16), [16, 8, 4, 1, 1]);
-  assert.deepEqual(limitsOf(2), [2, 1, 1, 1, 1]);
+    tabulate(['normal', 'low', 'medium', 'high', 'extreme'], level => getActionLimit({ level, actionLimit }));
+  assert.deepEqual(limitsOf(16), { normal: 16, low: 8, medium: 4, high: 1, extreme: 1 });
+  assert.deepEqual(limitsOf(2), { normal: 2, low: 1, medium: 1, high: 1, extreme: 1 });
 });
 
 test('one node with a high load limits the whole cluster, unless batch-limit is negative', () => {

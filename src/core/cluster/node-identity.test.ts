@@ -30,10 +30,13 @@ test('an entry without nodeid has its IPv4 address as its id', () => {
 });
 
 test('an address names a node only if it is no IP address', () => {
-  const names = ['db1.example', '10.0.0.1', 'fd00::1', undefined].map(address =>
+  const [hostName, ipv4, ipv6, absent] = ['db1.example', '10.0.0.1', 'fd00::1', undefined].map(address =>
     findConfiguredName({ name: undefined, address }),
   );
-  assert.deepEqual(names, ['db1.example', undefined, undefined, undefined]);
+  assert.deepEqual(
+    { hostName, ipv4, ipv6, absent },
+    { hostName: 'db1.example', ipv4: undefined, ipv6: undefined, absent: undefined },
+  );
   assert.equal(findConfiguredName({ name: 'DB1', address: 'db1.example' }), 'DB1');
 });
 

@@ -87,10 +87,13 @@ test('a node that reboots after its loss was reported is reported as joined once
   cluster.settle();
   cluster.start(first);
   cluster.settle();
-  const memberships = second.memberships.map(({ members, peers }) => [members.length, peers.length]);
+  const memberships = second.memberships.map(({ members, peers }) => ({
+    members: members.length,
+    peers: peers.length,
+  }));
   assert.deepEqual(memberships, [
-    [3, 2],
-    [3, 3],
+    { members: 3, peers: 2 },
+    { members: 3, peers: 3 },
   ]);
 });
 
@@ -291,7 +294,10 @@ test('restarted processes get an absent node from their peers, with its remainin
   startAll(cluster);
   const [first, ...others] = cluster.hosts;
   assert.ok(first !== undefined);
-  const countMembers = () => others.map(({ memberships }) => memberships.at(-1)?.members.length);
+  const countMembers = () =>
+    Object.fromEntries(
+      others.map(({ node, memberships }) => [node.name, memberships.at(-1)?.members.length]),
+    );
   cluster.stop(first);
   cluster.partition([1, 0, 0]);
   cluster.settle();
@@ -301,9 +307,9 @@ test('restarted processes get an absent node from their peers, with its remainin
     cluster.start(host);
     cluster.settle();
   }
-  assert.deepEqual(countMembers(), [3, 3]);
+  assert.deepEqual(countMembers(), { b: 3, c: 3 });
   cluster.tick(3000);
-  assert.deepEqual(countMembers(), [2, 2]);
+  assert.deepEqual(countMembers(), { b: 2, c: 2 });
 });
 
 test('a node that fails, or loses its connection, leaves the membership at once', () => {

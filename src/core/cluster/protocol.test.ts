@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FakeCorosync } from '../../testing/fake-corosync.ts';
+import { tabulate } from '../../testing/tabulate.ts';
 import { PROTOCOL, peerCan } from './protocol.ts';
 
 /** Starts the hosts a, b and c one after the other. */
@@ -40,8 +41,8 @@ test('a node of this release waits until a running cluster has no node of 0.1.0'
 test('an ability follows from the protocol, and an unknown peer has none', () => {
   const env = { protocolOf: node => ({ a: 1, b: 2 })[node] };
   assert.deepEqual(
-    ['a', 'b', 'c'].map(node => peerCan(env, node, 'owns-actions')),
-    [false, true, false],
+    tabulate(['a', 'b', 'c'], node => peerCan(env, node, 'owns-actions')),
+    { a: false, b: true, c: false },
   );
   assert.ok(peerCan({}, 'a', 'owns-actions'));
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TEST_HOST } from '../../testing/host-properties.ts';
+import { tabulate } from '../../testing/tabulate.ts';
 import { instant, milliseconds } from '../base/time.ts';
 import type { ExecutorResult } from '../messages/executor.ts';
 import { nodeId, nodeName } from '../model/names.ts';
@@ -130,17 +131,23 @@ test('each recipient gets a call, with its own settings before those of the aler
 });
 
 test('an alert is called for the selected events only; by default for all except attributes', () => {
-  const isCalled = (select: string) =>
-    [LOST, ATTRIBUTE, createResult('start')].map(
-      event => callsFor(`<alert id="a" path="/a">${select}</alert>`, event).length,
+  const events = { node: LOST, attribute: ATTRIBUTE, resource: createResult('start') };
+  const countCalls = (select: string) =>
+    tabulate(
+      Object.keys(events),
+      kind => callsFor(`<alert id="a" path="/a">${select}</alert>`, events[kind]).length,
     );
-  assert.deepEqual(isCalled(''), [1, 0, 1]);
-  assert.deepEqual(isCalled('<select><select_nodes/></select>'), [1, 0, 0]);
-  assert.deepEqual(isCalled('<select><select_attributes/></select>'), [0, 1, 0]);
+  assert.deepEqual(countCalls(''), { node: 1, attribute: 0, resource: 1 });
+  assert.deepEqual(countCalls('<select><select_nodes/></select>'), { node: 1, attribute: 0, resource: 0 });
+  assert.deepEqual(countCalls('<select><select_attributes/></select>'), {
+    node: 0,
+    attribute: 1,
+    resource: 0,
+  });
   const selectName = (name: string) =>
     `<select><select_attributes><attribute id="x" name="${name}"/></select_attributes></select>`;
-  assert.deepEqual(isCalled(selectName('ping')), [0, 1, 0]);
-  assert.deepEqual(isCalled(selectName('other')), [0, 0, 0]);
+  assert.deepEqual(countCalls(selectName('ping')), { node: 0, attribute: 1, resource: 0 });
+  assert.deepEqual(countCalls(selectName('other')), { node: 0, attribute: 0, resource: 0 });
 });
 
 test('rules of an alert compare the local time', () => {

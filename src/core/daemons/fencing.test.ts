@@ -137,5 +137,6 @@ test('of the nodes without sbd, only those that a device fence_watchdog names le
     resources: `${fenceDevice()}<primitive id="watchdog" class="stonith" type="fence_watchdog">${list}</primitive>`,
   });
   cluster.run(60_000);
-  assert.deepEqual([isRunning(cluster, 'a'), isRunning(cluster, 'b')], [true, false]);
+  assert.equal(isRunning(cluster, 'a'), true);
+  assert.equal(isRunning(cluster, 'b'), false);
 });

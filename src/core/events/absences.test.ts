@@ -20,7 +20,8 @@ test('the stop after a failed probe begins an absence only on the node of the se
       result(2000, node, 'probe', { outcome: 'failed' }),
       result(3000, node, 'stop', { awaySince: 2900 }),
     ]).map(({ from }) => from);
-  assert.deepEqual([listBegins('a'), listBegins('b')], [[2900], []]);
+  assert.deepEqual(listBegins('a'), [2900]);
+  assert.deepEqual(listBegins('b'), []);
 });
 
 test('an absence is withdrawn if the service runs when the cluster has settled', () => {
@@ -29,7 +30,8 @@ test('an absence is withdrawn if the service runs when the cluster has settled',
       result(3000, 'a', 'stop', { awaySince: 2900 }),
       { kind: 'settled', author: 'b', time: 4000, hasQuorum: true, ...rest },
     ]).length;
-  assert.deepEqual([countAbsences({}), countAbsences({ running: ['db'] })], [1, 0]);
+  assert.equal(countAbsences({}), 1);
+  assert.equal(countAbsences({ running: ['db'] }), 0);
 });
 
 const FENCING = { kind: 'fencing', author: 'b', node: 'a', action: 'off', time: 5000, lastSeen: 4000 };
@@ -52,7 +54,8 @@ test('a clone that a probe finds on another node was not away', () => {
       { ...FENCING, services: [{ resource: 'db', since: 4000 }] },
       result(6000, 'b', operation, { outcome, isAvailable: true }),
     ]).length;
-  assert.deepEqual([countAbsences('start', 'ok'), countAbsences('probe', 'active')], [1, 0]);
+  assert.equal(countAbsences('start', 'ok'), 1);
+  assert.equal(countAbsences('probe', 'active'), 0);
 });
 
 for (const [situation, cause, precision] of [

@@ -7,6 +7,7 @@ import {
   formatSet,
   readStatedCluster,
 } from '../../testing/stated-cluster.ts';
+import { tabulate } from '../../testing/tabulate.ts';
 import { isIncompleteOn } from './expectations.ts';
 import { createOverview } from './overview.ts';
 import { selectFailures } from './problems.ts';
@@ -80,8 +81,8 @@ test('a group needs each member, on each node of a clone', () => {
   assert.equal(rowsOf(facts)[0], 'c failed 1 not running');
   for (const id of ['c', 'g'])
     assert.deepEqual(
-      ['n1', 'n2'].map(node => isIncompleteOn(readStatedCluster(facts), id, node)),
-      [false, true],
+      tabulate(['n1', 'n2'], node => isIncompleteOn(readStatedCluster(facts), id, node)),
+      { n1: false, n2: true },
     );
 });
 

@@ -24,7 +24,8 @@ const check = (facts: ClusterFacts, times: HostTimes = {}) =>
   ).join('\n');
 
 test('the token timeout grows with the nodes, and the consensus must follow it', () => {
-  assert.deepEqual([corosyncOf(3).tokenMs, corosyncOf(3).consensusMs], [3650, 4380]);
+  assert.equal(corosyncOf(3).tokenMs, 3650);
+  assert.equal(corosyncOf(3).consensusMs, 4380);
   assert.equal(check({}, { corosync: corosyncOf(3) }), '');
   assert.match(
     check({}, { corosync: corosyncOf(3, 'token: 10000\nconsensus: 3600') }),

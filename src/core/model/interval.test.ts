@@ -32,10 +32,12 @@ for (const [text, expected] of INTERVALS) {
 }
 
 test('a missing or invalid interval can be read as 0', () => {
-  assert.deepEqual(
-    ['10', '10s', '2min', '500ms', 'often', undefined].map(parseIntervalOrZero),
-    [10_000, 10_000, 120_000, 500, 0, 0],
-  );
+  assert.equal(parseIntervalOrZero('10'), 10_000);
+  assert.equal(parseIntervalOrZero('10s'), 10_000);
+  assert.equal(parseIntervalOrZero('2min'), 120_000);
+  assert.equal(parseIntervalOrZero('500ms'), 500);
+  assert.equal(parseIntervalOrZero('often'), 0);
+  assert.equal(parseIntervalOrZero(undefined), 0);
 });
 
 test('a duration can be negative, an interval cannot', () => {
@@ -54,7 +56,7 @@ test('a duration is formatted with the largest unit that it exceeds', () => {
 });
 
 test('a boolean has five spellings for true and five for false', () => {
-  assert.deepEqual(['1', 'YES', 'y', 'on', 'True'].map(parseBoolean), [true, true, true, true, true]);
+  for (const text of ['1', 'YES', 'y', 'on', 'True']) assert.equal(parseBoolean(text), true, text);
   assert.deepEqual(['0', 'No', 'n', 'OFF', 'false'].map(parseBoolean), Array(5).fill(false));
-  assert.deepEqual(['', 'maybe', undefined].map(parseBoolean), [undefined, undefined, undefined]);
+  for (const text of ['', 'maybe', undefined]) assert.equal(parseBoolean(text), undefined, text);
 });

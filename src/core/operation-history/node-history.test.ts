@@ -13,9 +13,12 @@ test('only changed resource histories are read again', () => {
   const xml = element('lrm_resources', {}, [a, b, c]);
   const previous = readNodeHistory(xml);
   const changed = withChildren(xml, [a, createHistory('b'), c, createHistory('d')]);
+  const current = readNodeHistory(changed, { previous });
   assert.deepEqual(
-    readNodeHistory(changed, { previous }).resources.map(history => previous.resources.includes(history)),
-    [true, false, true, false],
+    Object.fromEntries(
+      current.resources.map(history => [history.id, previous.resources.includes(history) ? 'kept' : 'read']),
+    ),
+    { a: 'kept', b: 'read', c: 'kept', d: 'read' },
   );
   const { resources } = readNodeHistory(withChildren(xml, [b, c]), { previous });
   assert.deepEqual(resources, previous.resources.slice(1));

@@ -141,17 +141,20 @@ test('an instance has the promoted role after a promotion', () => {
 
 test('a lost node is unclean with fencing, and only offline without', () => {
   const fenced = readStatus({ stateOfB: LOST }).nodeByName.get('b');
-  assert.deepEqual([fenced?.online, fenced?.unclean], [false, true]);
+  assert.equal(fenced?.online, false);
+  assert.equal(fenced?.unclean, true);
   const unfenced = readStatus({ stateOfB: LOST, options: option('stonith-enabled', 'false') }).nodeByName.get(
     'b',
   );
-  assert.deepEqual([unfenced?.online, unfenced?.unclean], [false, false]);
+  assert.equal(unfenced?.online, false);
+  assert.equal(unfenced?.unclean, false);
 });
 
 test('the node attributes standby and maintenance set the state of the node', () => {
   const attributes = `<instance_attributes id="i">${option('standby', 'on')}${option('maintenance', 'true')}</instance_attributes>`;
   const node = readStatus({ attributes }).nodeByName.get('b');
-  assert.deepEqual([node?.standby, node?.maintenance], [true, true]);
+  assert.equal(node?.standby, true);
+  assert.equal(node?.maintenance, true);
 });
 
 test('the fencing action poweroff means off, and an invalid one means reboot', () => {
@@ -270,5 +273,6 @@ test('a pending start on a lost node does not repeat the start of a resource tha
   const b = history(record('start', 193, -1).replace('op-status="0"', 'op-status="-1"'));
   const isPending = (stateOfB: string) =>
     readStatus({ resources, b, stateOfB }).resourceById.get('r').flags.startPending;
-  assert.deepEqual([isPending(ONLINE), isPending(LOST)], [true, false]);
+  assert.equal(isPending(ONLINE), true);
+  assert.equal(isPending(LOST), false);
 });

@@ -170,7 +170,8 @@ test('an unfencing or a shutdown in flight holds the actions on its node only', 
 test('a node is not unfenced during one of its actions', () => {
   const scenario = { running: BASE, change: 'primitive disk stonith:fence_scsi meta provides=unfencing' };
   const count = (action: string) => split(scenario, action).held.includes('stonith');
-  assert.deepEqual([count('start slow n1'), count('start absent n3')], [true, false]);
+  assert.equal(count('start slow n1'), true);
+  assert.equal(count('start absent n3'), false);
 });
 
 test('a held unfencing holds the new actions on its node', () => {
@@ -257,12 +258,16 @@ test('only the arrival of a resource with a utilization waits for capacity', () 
 
 test('capacity is certain during a promotion, and during a start that the graph counts', () => {
   const waits = (action: string) => listHeld(SIZED, ['start web n1', action], [action]).length > 1;
-  assert.deepEqual(['promote slow n1', 'start slow n1', 'stop slow n1'].map(waits), [false, false, true]);
+  assert.equal(waits('promote slow n1'), false);
+  assert.equal(waits('start slow n1'), false);
+  assert.equal(waits('stop slow n1'), true);
 });
 
 test('an action on a remote node holds the stop of its connection, but not its start or monitor', () => {
   const running = `${BASE}; primitive far ocf:pacemaker:remote`;
   const waits = (operation: string) =>
     listHeld(running, [`${operation} far n1`], ['start web far n1']).length > 0;
-  assert.deepEqual(['stop', 'start', 'monitor'].map(waits), [true, false, false]);
+  assert.equal(waits('stop'), true);
+  assert.equal(waits('start'), false);
+  assert.equal(waits('monitor'), false);
 });

@@ -12,10 +12,9 @@ test('a hanging stop is one incident with the request as its only cause, and the
   cluster.run(90_000);
   const { incidents, lines } = describeRecord(cluster.readEvents('node3'), { from });
   const [incident, ...others] = JSON.parse(toJson(incidents));
-  assert.deepEqual(
-    [incident.causes, incident.complete, others],
-    [['root (crm on node2) set standby=on for node1'], true, []],
-  );
+  assert.deepEqual(incident.causes, ['root (crm on node2) set standby=on for node1']);
+  assert.equal(incident.complete, true);
+  assert.deepEqual(others, []);
   const { seconds, to } = incident.absences.find(({ resource }: { resource: string }) => resource === 'db');
   assert.equal(
     to,

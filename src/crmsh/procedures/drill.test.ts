@@ -80,5 +80,6 @@ test('a drill that is unsafe, unclear or not confirmed causes no fault', async c
     assert.equal(status, 1, line);
     assert.match(errors, reason);
   }
-  assert.deepEqual([scripts, cluster.listRuns('local')], [[], []]);
+  assert.deepEqual(scripts, []);
+  assert.deepEqual(cluster.listRuns('local'), []);
 });

@@ -249,7 +249,8 @@ test(
     await expect(site, line, 130);
     assert.equal(site.readConfiguration(), before);
     await expect(site, line, 0);
-    assert.deepEqual([cluster.locate('disk'), cluster.listRuns('web')], [[], []]);
+    assert.deepEqual(cluster.locate('disk'), []);
+    assert.deepEqual(cluster.listRuns('web'), []);
   }),
 );
 

@@ -135,7 +135,9 @@ test('a roll does not begin if a later node has the last copy of a service, and 
   const before = readConfiguration();
   const { status, errors } = await crm('cluster roll patch');
   assert.match(errors, /without a, local cannot run anywhere/);
-  assert.deepEqual([status, hosts.log, cluster.runs], [1, [], []]);
+  assert.equal(status, 1);
+  assert.deepEqual(hosts.log, []);
+  assert.deepEqual(cluster.runs, []);
   assert.equal((await crm('cluster roll patch --may-stop local')).status, 0);
   assert.equal(readConfiguration(), before);
   for (const words of ['', 'apt upgrade', 'patch -N z', '--wait patch'])

@@ -70,7 +70,8 @@ test('the nodes without a key get that of the others, and no key is replaced', a
   const { key = '', written } = await share('', '');
   assert.deepEqual([Buffer.from(key, 'base64').length, written], [256, [`0=${key}`, `1=${key}`]]);
   const refused = await share('a2V5', '', 'b3RoZXI=');
-  assert.deepEqual([refused.key, refused.written], [undefined, []]);
+  assert.equal(refused.key, undefined);
+  assert.deepEqual(refused.written, []);
   assert.match(refused.errors, /different keys .*\(n0 \/ n2\)/);
 });
 

@@ -47,7 +47,8 @@ test('the release restores the configuration', async () => {
   const held = await hold('hosts');
   const args = RELEASE_HOLDS.replaceAll('"', '').split(' ').slice(1);
   const { cib } = await runToolOnCib(cibadmin, held, ...args);
-  assert.deepEqual([hasHolds(readXml(held)), hasHolds(readXml(cib))], [true, false]);
+  assert.equal(hasHolds(readXml(held)), true);
+  assert.equal(hasHolds(readXml(cib)), false);
   assert.equal(formatText(readXml(cib)), formatText(readXml(RESTARTED)));
   assert.equal((await runToolOnCib(cibadmin, cib, ...args)).exit, 'ok');
 });

@@ -15,6 +15,7 @@ import { createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, test } from 'node:test';
+import { OCF } from '../../core/model/operation-status.ts';
 import { attribute, child, childrenNamed, type XmlElement } from '../../core/xml/element.ts';
 import { parseXml } from '../../core/xml/parse.ts';
 import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
@@ -60,8 +61,15 @@ function run(agent: string, action: string, parameters: Record<string, string> =
   return { status, stdout, stderr };
 }
 
-const runActions = (agent: string, actions: readonly string[], parameters = {}): (number | null)[] =>
-  actions.map(action => run(agent, action, parameters).status);
+const LIFE_CYCLE = 'monitor notRunning, start ok, monitor ok, stop ok, monitor notRunning';
+
+/** Each step is an action and the name of its exit status. */
+function expectResults(agent: string, steps: string, parameters = {}): void {
+  for (const [i, step] of steps.split(', ').entries()) {
+    const [action, status] = step.split(' ');
+    assert.equal(run(agent, action, parameters).status, OCF[status], `${agent}, step ${i + 1}: ${step}`);
+  }
+}
 
 function readMetadata(agent: string, action: string): XmlElement {
   const { status, stdout } = run(agent, action);
@@ -87,9 +95,9 @@ test('the metadata of each agent lists exactly the actions that it supports', ()
 });
 
 test('Dummy is active while its state file exists, and reports a reason if it is missing', () => {
-  assert.deepEqual(
-    runActions('ocf/pacemaker/Dummy', ['monitor', 'start', 'start', 'monitor', 'stop', 'stop']),
-    [7, 0, 0, 0, 0, 0],
+  expectResults(
+    'ocf/pacemaker/Dummy',
+    'monitor notRunning, start ok, start ok, monitor ok, stop ok, stop ok',
   );
   const result = run('ocf/pacemaker/Dummy', 'monitor', { CRM_meta_interval: '10000' });
   assert.deepEqual([result.status, result.stderr], [7, 'ocf-exit-reason:No process state file found\n']);
@@ -97,18 +105,10 @@ test('Dummy is active while its state file exists, and reports a reason if it is
 });
 
 test('Stateful changes its role and sets its promotion score', () => {
-  const actions = [
-    'monitor',
-    'start',
-    'monitor',
-    'promote',
-    'monitor',
-    'demote',
-    'monitor',
-    'stop',
-    'monitor',
-  ];
-  assert.deepEqual(runActions('ocf/pacemaker/Stateful', actions), [7, 0, 0, 0, 8, 0, 0, 0, 7]);
+  expectResults(
+    'ocf/pacemaker/Stateful',
+    'monitor notRunning, start ok, monitor ok, promote ok, monitor runningPromoted, demote ok, monitor ok, stop ok, monitor notRunning',
+  );
   assert.deepEqual(takeCalls(), [
     'crm_attribute --promotion -v 1',
     'crm_attribute --promotion -v 10',
@@ -132,9 +132,9 @@ test('ping sets its attribute to the number of reachable hosts', context => {
 
 test('HealthCPU and SysInfo set their node attributes', () => {
   const recurring = { CRM_meta_interval: '10000' };
-  assert.deepEqual(runActions('ocf/pacemaker/HealthCPU', ['start', 'monitor', 'stop'], recurring), [0, 0, 0]);
+  expectResults('ocf/pacemaker/HealthCPU', 'start ok, monitor ok, stop ok', recurring);
   assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-cpu -U (green|yellow|red) -d 30s$/);
-  assert.deepEqual(runActions('ocf/pacemaker/SysInfo', ['start', 'monitor', 'stop'], recurring), [0, 0, 0]);
+  expectResults('ocf/pacemaker/SysInfo', 'start ok, monitor ok, stop ok', recurring);
   const updates = takeCalls().join('\n');
   for (const name of ['arch', 'os', 'cpu_cores', 'cpu_load', 'ram_total', 'root_free']) {
     assert.match(updates, new RegExp(`-n ${name} -[BU] \\S`));
@@ -143,8 +143,7 @@ test('HealthCPU and SysInfo set their node attributes', () => {
 
 test('HealthIOWait and HealthSMART set their node attributes', () => {
   const recurring = { CRM_meta_interval: '10000' };
-  const actions = ['monitor', 'start', 'monitor', 'stop', 'monitor'];
-  assert.deepEqual(runActions('ocf/pacemaker/HealthIOWait', actions, recurring), [7, 0, 0, 0, 7]);
+  expectResults('ocf/pacemaker/HealthIOWait', LIFE_CYCLE, recurring);
   assert.match(takeCalls()[0] ?? '', /^attrd_updater -n #health-iowait -U (green|yellow|red) -d 5s$/);
   const smartctl = join(root, 'smartctl');
   const setReport = (report: string) => writeFileSync(smartctl, `#!/bin/sh\ncat <<END\n${report}\nEND\n`);
@@ -159,7 +158,7 @@ test('HealthIOWait and HealthSMART set their node attributes', () => {
     setReport(report);
     chmodSync(smartctl, 0o755);
     const parameters = { ...recurring, smartctl };
-    assert.deepEqual(runActions('ocf/pacemaker/HealthSMART', actions, parameters), [7, 0, 0, 0, 7]);
+    expectResults('ocf/pacemaker/HealthSMART', LIFE_CYCLE, parameters);
     assert.deepEqual(takeCalls(), [`attrd_updater -n #health-smart -U ${health} -d 5s`], report);
   }
   assert.equal(run('ocf/pacemaker/HealthSMART', 'start', { smartctl: '/none' }).status, 5);
@@ -207,8 +206,7 @@ const NETWORKS: readonly (readonly [string, Readonly<Record<string, string>>, nu
 for (const [description, files, speed] of NETWORKS) {
   test(`ifspeed sets its attribute to the speed of ${description}`, () => {
     networkFolder = createNetwork(files);
-    const actions = ['monitor', 'start', 'monitor', 'stop', 'monitor'];
-    assert.deepEqual(runActions('ocf/pacemaker/ifspeed', actions, { iface: 'eth0' }), [7, 0, 0, 0, 7]);
+    expectResults('ocf/pacemaker/ifspeed', LIFE_CYCLE, { iface: 'eth0' });
     assert.deepEqual(takeCalls(), [
       `attrd_updater -n ifspeed -v ${speed} -d 5`,
       'attrd_updater -D -n ifspeed -d 5',
@@ -234,8 +232,11 @@ test('ClusterMon runs crm_mon in the background', () => {
   chmodSync(join(commands, 'crm_mon'), 0o755);
   const [pidfile, htmlfile] = [join(root, 'monitor.pid'), join(root, 'status.html')];
   const parameters = { pidfile, htmlfile, update: '5000', extra_options: '-n -r', user: userInfo().username };
-  const actions = ['monitor', 'start', 'start', 'monitor', 'stop', 'monitor', 'stop'];
-  assert.deepEqual(runActions('ocf/pacemaker/ClusterMon', actions, parameters), [7, 0, 0, 0, 0, 7, 0]);
+  expectResults(
+    'ocf/pacemaker/ClusterMon',
+    'monitor notRunning, start ok, start ok, monitor ok, stop ok, monitor notRunning, stop ok',
+    parameters,
+  );
   assert.deepEqual(takeCalls(), [
     `--daemonize --pid-file ${pidfile} --interval 5 -n -r --output-as=html --output-to=${htmlfile}`,
   ]);
@@ -264,20 +265,19 @@ test('controld is healthy while DLM waits for a fencing, and fails after a merge
       writeFileSync(join(commands, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     return run('ocf/pacemaker/controld', 'monitor').status;
   };
-  assert.deepEqual([monitor(0), monitor(1)], [0, 1]);
+  assert.equal(monitor(0), 0, 'waits for a fencing');
+  assert.equal(monitor(1), 1, 'after a merge');
   rmSync(join(commands, 'pidof'));
 });
 
 test('demo:Filesystem is active while its link exists', () => {
   mkdirSync(join(root, 'n1'), { recursive: true });
   const parameters = { device: 'shared/web', directory: 'mnt/web' };
-  const actions = ['monitor', 'start', 'monitor', 'stop', 'monitor'];
-  assert.deepEqual(runActions('ocf/demo/Filesystem', actions, parameters), [7, 0, 0, 0, 7]);
+  expectResults('ocf/demo/Filesystem', LIFE_CYCLE, parameters);
 });
 
 test('demo:Address accepts only loopback addresses', () => {
-  const actions = ['monitor', 'start', 'monitor', 'stop', 'monitor'];
-  assert.deepEqual(runActions('ocf/demo/Address', actions, { ip: '127.0.0.42' }), [7, 0, 0, 0, 7]);
+  expectResults('ocf/demo/Address', LIFE_CYCLE, { ip: '127.0.0.42' });
   assert.equal(run('ocf/demo/Address', 'start', { ip: '10.0.0.1' }).status, 6);
 });
 
@@ -286,19 +286,13 @@ test('demo:Web serves files, and its monitor detects a killed server', async () 
   mkdirSync(join(root, 'n1/www'), { recursive: true });
   writeFileSync(join(root, 'n1/www/index.html'), '<p>Hello</p>');
   const parameters = { root: 'www', port: String(port) };
-  assert.deepEqual(
-    runActions('ocf/demo/Web', ['monitor', 'start', 'start', 'monitor'], parameters),
-    [7, 0, 0, 0],
-  );
+  expectResults('ocf/demo/Web', 'monitor notRunning, start ok, start ok, monitor ok', parameters);
   assert.equal(await fetchPage(port, '/'), '<p>Hello</p>');
   assert.equal(await fetchPage(port, '/node'), 'n1\n');
   assert.equal(await fetchPage(port, '/%2e%2e/%2e%2e/etc/passwd'), 'There is no such page.\n');
   process.kill(Number(readFileSync(join(root, 'run/Web-thing.pid'), 'utf8')), 'SIGKILL');
   await assert.rejects(fetchPage(port, '/'));
-  assert.deepEqual(
-    runActions('ocf/demo/Web', ['monitor', 'start', 'stop', 'monitor'], parameters),
-    [7, 0, 0, 7],
-  );
+  expectResults('ocf/demo/Web', 'monitor notRunning, start ok, stop ok, monitor notRunning', parameters);
 });
 
 const fetchPage = (port: number, path: string): Promise<string> =>

@@ -83,17 +83,16 @@ test('on a host without systemd, a unit is not installed and its stop succeeds',
   const results = ['status', 'start', 'stop'].map(action =>
     systemd.run({ agent: 'web', action }, new AbortController().signal),
   );
-  assert.deepEqual(
-    (await Promise.all(results)).map(({ status }) => status),
-    [150, 5, 0],
-  );
+  const [status, start, stop] = (await Promise.all(results)).map(result => result.status);
+  assert.deepEqual({ status, start, stop }, { status: 150, start: 5, stop: 0 });
 });
 
 test('without signals and without a unit file, the state decides each result', { skip }, async context => {
   const { status, changes } = await startFake(context);
   const statuses = [];
-  for (const action of ['status', 'start', 'status', 'stop', 'status']) statuses.push(await status(action));
-  assert.deepEqual(statuses, [3, 0, 0, 0, 3]);
+  for (const action of ['status', 'start', 'status', 'stop', 'status'])
+    statuses.push(`${action} ${await status(action)}`);
+  assert.deepEqual(statuses, ['status 3', 'start 0', 'status 0', 'stop 0', 'status 3']);
   assert.deepEqual(changes, ['Reload', 'StartUnit', 'StopUnit']);
 });
 

@@ -23,6 +23,7 @@ for (const [statement, offered, absent] of [
 ] as const) {
   test(`after ${JSON.stringify(statement)}, ${offered} is offered`, async () => {
     const labels = (await listCandidates(statement, VOCABULARY)).map(({ label }) => label);
-    assert.deepEqual([labels.includes(offered), labels.includes(absent)], [true, false]);
+    assert.equal(labels.includes(offered), true);
+    assert.equal(labels.includes(absent), false);
   });
 }

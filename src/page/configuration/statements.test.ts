@@ -22,10 +22,8 @@ test('address, user and password stand first, under the names of the agent', () 
 });
 
 test('a device is restricted to its node; only a switch or hypervisor has plugs', () => {
-  assert.deepEqual(
-    [hasPlugs(toParameters('ip plug')), hasPlugs(toParameters('ip plug port_as_ip'))],
-    [true, false],
-  );
+  assert.equal(hasPlugs(toParameters('ip plug')), true);
+  assert.equal(hasPlugs(toParameters('ip plug port_as_ip')), false);
   const format = (plug: string) =>
     formatPrimitive(
       'f',

@@ -107,11 +107,8 @@ function checkSeed(seed: number): boolean {
   const exported = exportFile(start);
   assert.doesNotMatch(exported, /s3cr3t|cli-|REPL_INFO|drbd-fence|standby=|master-db/);
   const adoption = mergeFile(start, { text: exported });
-  assert.deepEqual(
-    [adoption.problems, listChangedObjects(start, adoption.cib)],
-    [[], []],
-    'the export changes nothing',
-  );
+  assert.deepEqual(adoption.problems, [], 'the export changes nothing');
+  assert.deepEqual(listChangedObjects(start, adoption.cib), [], 'the export changes nothing');
 
   const text = editFile(random, adoption.cib);
   const before = setValue(

@@ -179,8 +179,8 @@ test('a minority has no quorum and receives no messages from the majority', () =
   trial.runFor(1000);
   const labels = [...NODES.keys()].map(node => trial.labels(node));
   assert.deepEqual(labels, [['to the majority'], ['to the majority'], ['to the majority'], [], []]);
-  const quorate = [...NODES.keys()].map(node => trial.lastMembership(node)?.quorate);
-  assert.deepEqual(quorate, [true, true, true, false, false]);
+  const quorateNodes = [...NODES.keys()].filter(node => trial.lastMembership(node)?.quorate);
+  assert.deepEqual(quorateNodes, [0, 1, 2]);
 });
 
 test('a node that reboots before its loss is detected is reported as left, then as joined', () => {

@@ -26,6 +26,6 @@ test('a long line continues in the next row, with the color of its state', () =>
 });
 
 test('the arrow up scrolls, and the letter A does not', () => {
-  const distances = splitKeys('\x1b[AA\x1b[6~').map(key => getScrollDistance(key, 10));
-  assert.deepEqual(distances, [-1, undefined, 8]);
+  const [arrowUp, letter, pageDown] = splitKeys('\x1b[AA\x1b[6~').map(key => getScrollDistance(key, 10));
+  assert.deepEqual({ arrowUp, letter, pageDown }, { arrowUp: -1, letter: undefined, pageDown: 8 });
 });

@@ -23,7 +23,9 @@ const parse = (line: string) => parseCommandLine(command, line.split(' '));
 
 test('combined short options end at the first one with a value', () => {
   const { values, operands } = parse('-1ri5 operand');
-  assert.deepEqual([values.once, values.inactive, values.interval], [true, true, '5']);
+  assert.equal(values.once, true);
+  assert.equal(values.inactive, true);
+  assert.equal(values.interval, '5');
   assert.deepEqual(operands, ['operand']);
 });
 

@@ -8,7 +8,7 @@ import { before, test } from 'node:test';
 interface AgentReport {
   readonly agent: string;
   readonly results: Readonly<Record<string, string>>;
-  readonly activeStates: readonly boolean[];
+  readonly activeStates: Readonly<Record<string, boolean>>;
 }
 
 const PROGRAM = new URL('run-agents.ts', import.meta.url).pathname;
@@ -59,6 +59,6 @@ for (const agent of ['Dummy', 'Filesystem', 'IPaddr2', 'nginx']) {
       { probe: '0/7', start: '0/0', monitor: '0/0', stop: '0/0', 'probe again': '0/7' },
       JSON.stringify(report.results),
     );
-    assert.deepEqual(report.activeStates, [false, true, false]);
+    assert.deepEqual(report.activeStates, { activeBefore: false, activeDuring: true, activeAfter: false });
   });
 }

@@ -98,7 +98,7 @@ async function runLifecycle(resource: TestResource): Promise<void> {
   const activeAfter = resource.isActive();
   results['probe again'] = formatResult(await run(resource, 'monitor'));
   process.stdout.write(
-    `${JSON.stringify({ agent: resource.type, results, activeStates: [activeBefore, activeDuring, activeAfter] })}\n`,
+    `${JSON.stringify({ agent: resource.type, results, activeStates: { activeBefore, activeDuring, activeAfter } })}\n`,
   );
 }
 

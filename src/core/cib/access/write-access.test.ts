@@ -14,7 +14,7 @@ test('the user of a role has only its permissions, also while ACLs are off', () 
   assert.equal(areAclsEnabled(parsed.root, instant(0)), false);
   const names = ['alice', ...['whole', 'part', 'missing'].map(id => `${ROLE_USER_PREFIX}${id}`)];
   assert.deepEqual(
-    names.map(name => canWriteSection(parsed.root, 'status', { name }, instant(0))),
-    [true, true, false, false],
+    names.filter(name => canWriteSection(parsed.root, 'status', { name }, instant(0))),
+    ['alice', `${ROLE_USER_PREFIX}whole`],
   );
 });

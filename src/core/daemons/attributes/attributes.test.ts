@@ -441,5 +441,6 @@ test('a value of the local node is saved at once, one of another node later', ()
     const [, effects] = attributes.step(attributes.initial, { kind: 'message', from: other, body }, env);
     return effects.some(({ kind }) => kind === 'save-attributes');
   };
-  assert.deepEqual([local, other].map(isSavedAtOnce), [true, false]);
+  assert.equal(isSavedAtOnce(local), true);
+  assert.equal(isSavedAtOnce(other), false);
 });

@@ -20,27 +20,32 @@ const createResponse = (syncedPeers: readonly NodeName[], value: string): Attrib
 });
 
 /** The merged values of the nodes a, b, c and remote. */
-function mergeValues(...responses: readonly AttributeSyncResponse[]): readonly (string | undefined)[] {
+function mergeValues(...responses: readonly AttributeSyncResponse[]) {
   const merge = responses.reduce(addResponse, createMerge('x', new Map()));
   const values = computeTable(merge, instant(0), [a, b, c]).get('size')?.values;
-  return [a, b, c, remote].map(node => values?.get(node));
+  return { a: values?.get(a), b: values?.get(b), c: values?.get(c), remote: values?.get(remote) };
 }
 
 test('a node keeps the value of its own partition; for a node of none, that of the largest one counts', () => {
   const values = mergeValues(createResponse([a], 'small'), createResponse([b, c], 'large'));
-  assert.deepEqual(values, ['small', 'large', 'large', 'large']);
+  assert.deepEqual(values, { a: 'small', b: 'large', c: 'large', remote: 'large' });
 });
 
 test('saved values count only if pacemakerd was restarted on all nodes, and not for a node whose host was', () => {
   const saved = { ...createResponse([a], 'saved'), isOutdated: true };
-  assert.deepEqual(mergeValues(saved, createResponse([b, c], 'recent')), Array(4).fill('recent'));
+  assert.deepEqual(mergeValues(saved, createResponse([b, c], 'recent')), {
+    a: 'recent',
+    b: 'recent',
+    c: 'recent',
+    remote: 'recent',
+  });
   const empty = { ...createResponse([b], ''), isOutdated: true, attributes: [] };
-  assert.deepEqual(mergeValues(saved, empty), ['saved', undefined, 'saved', 'saved']);
+  assert.deepEqual(mergeValues(saved, empty), { a: 'saved', b: undefined, c: 'saved', remote: 'saved' });
 });
 
 test('a value of a remote node that the largest partition has deleted does not return', () => {
   const small = createResponse([a], 'small');
   const attributes = small.attributes.map(attribute => ({ ...attribute, name: 'other' }));
   const large = { ...createResponse([b, c], 'large'), attributes };
-  assert.deepEqual(mergeValues(small, large), ['small', undefined, undefined, undefined]);
+  assert.deepEqual(mergeValues(small, large), { a: 'small', b: undefined, c: undefined, remote: undefined });
 });

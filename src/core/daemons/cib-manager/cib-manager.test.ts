@@ -361,6 +361,7 @@ for (const isCorrect of [true, false]) {
     cluster.setPartitions([cluster.nodes.map(({ name }) => name)]);
     cluster.settle();
     assertSameCib(cluster);
-    assert.deepEqual([documents, third.state.needsFullCib], [isCorrect ? 1 : 2, false]);
+    assert.equal(documents, isCorrect ? 1 : 2);
+    assert.equal(third.state.needsFullCib, false);
   });
 }

@@ -9,6 +9,7 @@ import {
   hasMatch,
   startCibCluster,
 } from '../../../testing/cib-cluster.ts';
+import { tabulate } from '../../../testing/tabulate.ts';
 import { attribute, element } from '../../xml/element.ts';
 import { parseXml } from '../../xml/parse.ts';
 import { deadline } from './cib-manager.ts';
@@ -79,7 +80,8 @@ test('a write that may wait is sent at its time, or at a flush', () => {
   ]) {
     const { cluster, first } = start();
     delay(cluster, first, 1, addHistory('r'));
-    assert.deepEqual([takeSizes(first), deadline(first.state)], [[], cluster.now + 9999]);
+    assert.deepEqual(takeSizes(first), []);
+    assert.equal(deadline(first.state), cluster.now + 9999);
     send(cluster, first);
     assert.deepEqual(takeSizes(first), [1]);
   }
@@ -136,8 +138,8 @@ test('a write is validated on the result of those before it in its message', () 
   cluster.settle();
   assert.deepEqual(takeSizes(first), [1, 3]);
   assert.deepEqual(
-    [0, 1, 2, 3].map(i => cluster.daemonReplies.get(i).ok),
-    [true, true, true, false],
+    tabulate([0, 1, 2, 3], i => cluster.daemonReplies.get(i).ok),
+    { 0: true, 1: true, 2: true, 3: false },
   );
   assertSameCib(cluster);
 });
@@ -151,8 +153,8 @@ test('a history reaches all nodes, and only its own write is answered', () => {
   cluster.tick(200);
   cluster.tick(200);
   assert.deepEqual(
-    [1, 2].map(request => cluster.daemonReplies.get(request)?.ok),
-    [true, undefined],
+    tabulate([1, 2], request => cluster.daemonReplies.get(request)?.ok),
+    { 1: true, 2: undefined },
   );
   assert.ok(cluster.nodes.every(({ state }) => hasMatch(state.cib, "//lrm_resource[@id='r']")));
 });
@@ -165,19 +167,19 @@ test('histories of two senders that arrive during a round are both answered', ()
   cluster.writeAsDaemon(second, 2, addHistory('s'));
   cluster.settle();
   assert.deepEqual(
-    [1, 2].map(request => cluster.daemonReplies.get(request)?.ok),
-    [true, true],
+    tabulate([1, 2], request => cluster.daemonReplies.get(request)?.ok),
+    { 1: true, 2: true },
   );
 });
 
 test('every node announces a change once, and a write without a change not at all', () => {
   const { cluster, first, second } = start();
-  const counts = [1, 2].map(request => {
+  const [change, repetition] = [1, 2].map(request => {
     cluster.request(first, request, modify('nodes', '<node id="a"/>'));
     cluster.settle();
     return take(second, 'announce').length;
   });
-  assert.deepEqual(counts, [1, 0]);
+  assert.deepEqual({ change, repetition }, { change: 1, repetition: 0 });
 });
 
 test("the attribute manager gets a client's change of the status, and the recorder each change of the configuration", () => {
@@ -245,10 +247,9 @@ test('only force ends the maintenance while a service may run on a stopped node'
     return cluster.replies.get(3).ok;
   };
   assert.equal(endMaintenance('ocf'), false);
-  assert.deepEqual(
-    [endMaintenance('ocf', { force: true }), endMaintenance('stonith'), endMaintenance('ocf', {}, false)],
-    [true, true, true],
-  );
+  assert.equal(endMaintenance('ocf', { force: true }), true, 'forced');
+  assert.equal(endMaintenance('stonith'), true, 'a fence device');
+  assert.equal(endMaintenance('ocf', {}, false), true);
 });
 
 test('with full disks, a client can write the status, but a repeated change is not confirmed', () => {
@@ -277,7 +278,10 @@ test('the peers are asked for their progress after 100 ms, then after twice that
     cluster.step(first, { kind: 'tick' });
     return take(first, 'multicast').filter(({ message }) => message.body.kind === 'progress-request').length;
   };
-  assert.deepEqual([99, 1, 199, 1].map(count), [0, 1, 0, 1]);
+  assert.equal(count(99), 0);
+  assert.equal(count(1), 1);
+  assert.equal(count(199), 0);
+  assert.equal(count(1), 1);
   cluster.settle();
   assert.equal(count(10_000), 0);
 });
@@ -285,7 +289,7 @@ test('the peers are asked for their progress after 100 ms, then after twice that
 test('a request for the progress of another round, or of the node itself, gets no report', () => {
   const { cluster, first } = start();
   const { round } = first.state.agreement;
-  const counts = [
+  const [otherRound, ownRequest, peerRequest] = [
     ['n2', 'other'],
     ['n1', round],
     ['n2', round],
@@ -293,7 +297,7 @@ test('a request for the progress of another round, or of the node itself, gets n
     cluster.step(first, { kind: 'message', from, body: { kind: 'progress-request', round } });
     return take(first, 'multicast').length;
   });
-  assert.deepEqual(counts, [0, 0, 1]);
+  assert.deepEqual({ otherRound, ownRequest, peerRequest }, { otherRound: 0, ownRequest: 0, peerRequest: 1 });
 });
 
 test('only a report of this round, with the write applied, confirms a write', () => {
@@ -310,12 +314,10 @@ test('only a report of this round, with the write applied, confirms a write', ()
     return cluster.daemonReplies.has(1);
   };
   const problem = { durable: -1, problem: 'disk full' };
-  assert.deepEqual([{ round: 'other' }, { applied: applied - 1 }, problem, {}].map(isConfirmed), [
-    false,
-    false,
-    false,
-    true,
-  ]);
+  assert.equal(isConfirmed({ round: 'other' }), false, 'another round');
+  assert.equal(isConfirmed({ applied: applied - 1 }), false, 'an earlier write');
+  assert.equal(isConfirmed(problem), false, 'a full disk');
+  assert.equal(isConfirmed({}), true, 'a complete report');
 });
 
 test('the record of a confirmed change is only replaced by a later one of this round', () => {
@@ -330,10 +332,9 @@ test('the record of a confirmed change is only replaced by a later one of this r
     });
     return first.state.lineage.confirmed.writes - lineage.confirmed.writes;
   };
-  assert.deepEqual(
-    [receive(agreement.round, -1), receive('other', 1), receive(agreement.round, 1)],
-    [0, 0, 1],
-  );
+  assert.equal(receive(agreement.round, -1), 0, 'an earlier change');
+  assert.equal(receive('other', 1), 0, 'another round');
+  assert.equal(receive(agreement.round, 1), 1, 'a later change');
 });
 
 test("only a client's change of the configuration is recorded as the last change", () => {
@@ -399,7 +400,8 @@ test('the record of a confirmation is sent after 250 ms, and not before', () => 
     cluster.tick(ms);
     return take(first, 'multicast').some(({ message }) => message.body.confirmed !== undefined);
   };
-  assert.deepEqual([100, 200].map(isSent), [false, true]);
+  assert.equal(isSent(100), false);
+  assert.equal(isSent(200), true);
 });
 
 test('with full disks, the write of a daemon is answered, also if it changes nothing', () => {

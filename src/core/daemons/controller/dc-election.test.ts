@@ -71,8 +71,7 @@ test('a DC without an executor that is recorded as down votes as a new node, onc
     resignIfDown(turn);
     return turn.effects.find(({ message }) => message?.body.kind === 'vote')?.message.body.uptime;
   };
-  assert.deepEqual(
-    [resign('down', 'confirmed'), resign('member', 'confirmed'), resign('down', 'offered')],
-    [0, undefined, undefined],
-  );
+  assert.equal(resign('down', 'confirmed'), 0, 'the uptime of a new node');
+  assert.equal(resign('member', 'confirmed'), undefined, 'not recorded as down');
+  assert.equal(resign('down', 'offered'), undefined, 'no other node has joined');
 });

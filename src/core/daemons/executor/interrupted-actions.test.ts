@@ -25,12 +25,13 @@ function interrupt(operation: string): ExecutorBench {
 test('after an interrupted start or migration, every probe fails until a stop has succeeded', () => {
   for (const operation of ['start', 'migrate_from', 'migrate_to']) {
     const second = interrupt(operation);
-    assert.deepEqual(
-      [run(second, 'monitor', 7), run(second, 'monitor', 0), run(second, 'stop', 1)],
-      [1, 1, 1],
-    );
+    assert.equal(run(second, 'monitor', 7), 1, 'a probe finds it stopped');
+    assert.equal(run(second, 'monitor', 0), 1, 'a probe finds it running');
+    assert.equal(run(second, 'stop', 1), 1, 'the stop fails');
     const third = restart(second);
-    assert.deepEqual([run(third, 'monitor', 7), run(third, 'stop', 0), run(third, 'monitor', 7)], [1, 0, 7]);
+    assert.equal(run(third, 'monitor', 7), 1, 'before the stop');
+    assert.equal(run(third, 'stop', 0), 0, 'the stop succeeds');
+    assert.equal(run(third, 'monitor', 7), 7, 'after the stop');
   }
 });
 

@@ -72,7 +72,9 @@ test('5: above 5000 results, the oldest one is dropped with a warning', () => {
   bench.state = { ...bench.state, unacknowledged: [oldest, ...others] };
   bench.exit(2, 0);
   const kept = listKept(bench);
-  assert.deepEqual([kept.length, kept[0], kept.at(-1)], [5000, 9, 2]);
+  assert.equal(kept.length, 5000);
+  assert.equal(kept[0], 9);
+  assert.equal(kept.at(-1), 2);
   assert.ok(bench.messages.some(line => line.startsWith('warning dropped the oldest result')));
 });
 

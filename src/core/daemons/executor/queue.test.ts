@@ -101,5 +101,6 @@ test('the list has no run for metadata, and no resource of the fencer', () => {
   ]);
   bench.request({ kind: 'metadata', asker: 'controller', request: 1, agent: { standard: 'lsb', type: 'x' } });
   const { running, known } = list(bench);
-  assert.deepEqual([running.length, known.length], [1, 0]);
+  assert.equal(running.length, 1);
+  assert.equal(known.length, 0);
 });

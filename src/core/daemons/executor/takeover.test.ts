@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createAction, ExecutorBench } from '../../../testing/executor-fixture.ts';
+import { tabulate } from '../../../testing/tabulate.ts';
 import { instant, milliseconds } from '../../base/time.ts';
 import type { ExecutorListing } from '../../messages/executor.ts';
 import * as executor from './executor.ts';
@@ -123,8 +124,8 @@ test('an executor is taken over with idle connections that are open or lost', ()
   const idle = list(new ExecutorBench());
   const accepts = changes => canBeTakenOver({ ...idle, connections: [{ ...idle, node: 'far', ...changes }] });
   assert.deepEqual(
-    ['open', 'lost', 'connecting', 'leaving'].map(phase => accepts({ phase })),
-    [true, true, false, false],
+    tabulate(['open', 'lost', 'connecting', 'leaving'], phase => accepts({ phase })),
+    { open: true, lost: true, connecting: false, leaving: false },
   );
   assert.ok(!accepts({ phase: 'open', running: [createAction(1, 'start')] }));
 });

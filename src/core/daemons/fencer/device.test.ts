@@ -103,10 +103,13 @@ test('a device that switches on only on the target stays off in a reboot; pcmk_o
 });
 
 test('by default, a device runs one action at a time', () => {
-  const limits = [undefined, '3', '-1', '0', 'x'].map(value =>
+  const [unset, three, negative, zero, invalid] = [undefined, '3', '-1', '0', 'x'].map(value =>
     getActionLimit(createDevice(value === undefined ? {} : { pcmk_action_limit: value })),
   );
-  assert.deepEqual(limits, [1, 3, Number.POSITIVE_INFINITY, 1, 1]);
+  assert.deepEqual(
+    { unset, three, negative, zero, invalid },
+    { unset: 1, three: 3, negative: Number.POSITIVE_INFINITY, zero: 1, invalid: 1 },
+  );
 });
 
 test('the delay is between pcmk_delay_base, which can differ for each node, and pcmk_delay_max', () => {

@@ -244,7 +244,11 @@ test('the result of the successor counts after the former coordinator has report
   cluster.finishAgent(0);
   assert.ok(cluster.takeLog().includes('n1 outcome 2 ok'));
   for (const state of cluster.states.values()) {
-    assert.deepEqual([state.operations.size, state.history.map(({ ok }) => ok)], [0, [true]]);
+    assert.equal(state.operations.size, 0);
+    assert.deepEqual(
+      state.history.map(({ ok }) => ok),
+      [true],
+    );
   }
 });
 

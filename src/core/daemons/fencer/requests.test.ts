@@ -41,8 +41,11 @@ test('only a success of the same action for the same target within the tolerance
     while (cluster.runningAgents.length > 0) cluster.finishAgent(exitStatus);
     return isFenced;
   };
-  assert.deepEqual([fence('n3', 'off', 1), fence('n3', 'off'), fence('N3', 'off')], [true, true, false]);
-  assert.deepEqual([fence('n3', 'reboot'), fence('n2', 'off')], [true, true]);
+  assert.equal(fence('n3', 'off', 1), true);
+  assert.equal(fence('n3', 'off'), true);
+  assert.equal(fence('N3', 'off'), false);
+  assert.equal(fence('n3', 'reboot'), true);
+  assert.equal(fence('n2', 'off'), true);
   cluster.advanceTo(cluster.now + 30_001);
   assert.ok(fence('n3', 'off'));
 });
@@ -194,5 +197,7 @@ test('a tolerance of 0 accepts no earlier fencing, and a step of the clock count
   };
   cluster.feed('n1', { kind: 'clock-stepped', step: 5000 });
   cluster.advanceTo(20_000);
-  assert.deepEqual([0, 0, 10_000].map(countRuns), [1, 1, 0]);
+  assert.equal(countRuns(0), 1, 'no earlier fencing');
+  assert.equal(countRuns(0), 1, 'no tolerance');
+  assert.equal(countRuns(10_000), 0, 'within the tolerance');
 });

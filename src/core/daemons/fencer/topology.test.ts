@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';
+import { tabulate } from '../../../testing/tabulate.ts';
 import { findLevels } from '../../cib/fencing-levels.ts';
 import { nodeName } from '../../model/names.ts';
 import { isVerified } from '../../operation-history/device-history.ts';
@@ -26,8 +27,8 @@ test('the levels for the name of a node count, else those of the first pattern o
   ]);
   const cib = element('cib', {}, [element('configuration', {}, [nodes, topology])]);
   assert.deepEqual(
-    ['db1', 'db2', 'web', 'mail'].map(name => findLevels(nodeName(name), cib, [])),
-    [[['a', 'b'], ['c']], [['pattern']], [['attribute']], undefined],
+    tabulate(['db1', 'db2', 'web', 'mail'], name => findLevels(nodeName(name), cib, [])),
+    { db1: [['a', 'b'], ['c']], db2: [['pattern']], web: [['attribute']], mail: undefined },
   );
 });
 
@@ -85,8 +86,7 @@ test('a device is verified on a node if its last operation there has succeeded, 
     return isVerified(element('node_state', {}, [element('lrm', {}, [resources])]), 'd');
   };
   assert.ok(check(['monitor', 7], ['start', 0]));
-  assert.deepEqual(
-    [check(), check(['start', 0], ['stop', 0]), check(['start', 0], ['monitor', 1])],
-    [false, false, false],
-  );
+  assert.equal(check(), false, 'no operation');
+  assert.equal(check(['start', 0], ['stop', 0]), false, 'stopped');
+  assert.equal(check(['start', 0], ['monitor', 1]), false, 'a failed monitor');
 });

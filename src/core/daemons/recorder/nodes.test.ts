@@ -48,10 +48,8 @@ test('a lost node takes the services that only it has provided, and is lost once
   });
   const [loss] = recorder.setMembers(['n1', 'n3']);
   assert.deepEqual(describe([loss]), ['n2 was lost: it does not answer; it ran web, vm, mail']);
-  assert.deepEqual(
-    loss.services.map(({ since }) => recorder.now - since),
-    [4000, 4000, 10_000],
-  );
+  const [web, vm, mail] = loss.services.map(({ since }) => recorder.now - since);
+  assert.deepEqual({ web, vm, mail }, { web: 4000, vm: 4000, mail: 10_000 });
   assert.deepEqual(recorder.setNode('n2', { state: OFFLINE }), []);
   assert.deepEqual(describe(recorder.setMembers(['n1'])), [
     'n3 was lost: n1 cannot reach it',

@@ -199,7 +199,10 @@ test('the daemon exits for good if the cluster counts on a watchdog that is abse
   };
   assert.deepEqual(['0', '10s', '-1'].map(check), [undefined, 'fatal', 'fatal']);
   daemon.watchdogTimeout = seconds(15);
-  assert.deepEqual(['0', '10s', '30s', '-1'].map(check), [undefined, 'fatal', undefined, undefined]);
+  assert.equal(check('0'), undefined);
+  assert.equal(check('10s'), 'fatal');
+  assert.equal(check('30s'), undefined);
+  assert.equal(check('-1'), undefined);
 });
 
 test('a tool is answered by the connection of its channel, and disconnected with it', () => {

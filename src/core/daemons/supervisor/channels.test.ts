@@ -110,7 +110,8 @@ test('a subscriber gets one notification until it reads the CIB again', () => {
   const channel = bench.open('cib_ro');
   bench.send(channel, '<m cib_op="cib_notify" cib_notify_type="cib_diff_notify" cib_notify_activate="1"/>');
   const isNotified = (id: string) => bench.call('cib_rw', createResource(id)).includes('cib_diff_notify');
-  assert.deepEqual([isNotified('x'), isNotified('y')], [true, false]);
+  assert.equal(isNotified('x'), true);
+  assert.equal(isNotified('y'), false);
   bench.send(channel, cibCall('query'));
   assert.equal(isNotified('z'), true);
 });
@@ -140,15 +141,14 @@ test('clear-failure deletes only the failures that it names', () => {
     bench.call('attrd', `<m task="update" attr_name="${name}" attr_value="1" attr_host="b"/>`);
   const clear = (attributes: string) => {
     bench.call('attrd', `<m task="clear-failure" ${attributes}/>`);
-    return names.map(name => bench.attributes('b').includes(`${name}=1`));
+    return names.filter(name => bench.attributes('b').includes(`${name}=1`));
   };
-  assert.deepEqual(clear('attr_host="c"'), [true, true, true]);
+  assert.deepEqual(clear('attr_host="c"'), names);
   assert.deepEqual(clear('attr_resource="r.1" attr_clear_operation="monitor" attr_clear_interval="10s"'), [
-    true,
-    false,
-    true,
+    'fail-count-r.1#start_0',
+    'fail-count-rx1#monitor_10000',
   ]);
-  assert.deepEqual(clear(''), [false, false, false]);
+  assert.deepEqual(clear(''), []);
 });
 
 test('the controller names the remote node, the cluster nodes and the DC', () => {

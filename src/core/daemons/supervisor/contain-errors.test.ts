@@ -52,10 +52,9 @@ test('after a dropped message to the fencer, a process restarts unless it has ju
       { ...MESSAGE, message: { to, body: { kind: 'x' } } },
       { ...env, now },
     )[1].some(effect => effect.kind === 'exit' && effect.outcome === 'restart');
-  assert.deepEqual(
-    [restarts('fencer', 60_000), restarts('fencer', 59_000), restarts('cib', 60_000)],
-    [true, false, false],
-  );
+  assert.equal(restarts('fencer', 60_000), true);
+  assert.equal(restarts('fencer', 59_000), false);
+  assert.equal(restarts('cib', 60_000), false);
 });
 
 test('an exception after another event is not contained', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { tabulate } from '../../../testing/tabulate.ts';
 import { InstanceMetaAttributes } from './meta-attributes.ts';
 
 test('a meta-attribute that is set for one instance changes no other instance', () => {
@@ -17,8 +18,8 @@ test('a meta-attribute that is set for one instance changes no other instance', 
     ['1', '3', '1', undefined],
   );
   assert.deepEqual(
-    ['clone', 'priority'].map(name => otherInstance.has(name)),
-    [false, true],
+    tabulate(['clone', 'priority'], name => otherInstance.has(name)),
+    { clone: false, priority: true },
   );
   assert.equal(otherInstance.get('clone-max'), '2');
 });

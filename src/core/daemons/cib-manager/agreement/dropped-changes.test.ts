@@ -49,7 +49,8 @@ test('dropped changes are named and saved, also if the majority has made more ch
   assert.equal(readNote(), 'maintenance-mode, spare, site (saved in cib.replaced.TIME.xml)');
   assert.ok(third.log.some(line => /are dropped.*: maintenance-mode, spare, site/.test(line)));
   assert.ok(hasMatch(third.backups[0].cib, "//nvpair[@name='maintenance-mode']"));
-  assert.deepEqual([third.disk.lineage.unshared, third.state.droppedChanges], [undefined, undefined]);
+  assert.equal(third.disk.lineage.unshared, undefined);
+  assert.equal(third.state.droppedChanges, undefined);
 });
 
 test('the names outlast a reboot, and a second loss is added to the note', () => {

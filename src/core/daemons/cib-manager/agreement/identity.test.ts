@@ -116,7 +116,8 @@ for (const choice of ['ours', 'foreign']) {
     assert.deepEqual(bump(cluster, chosen), { ok: true });
     assertSameCib(cluster);
     assert.ok(has(other, choice));
-    assert.deepEqual([chosen.backups.length, other.backups.length], [0, 1]);
+    assert.equal(chosen.backups.length, 0);
+    assert.equal(other.backups.length, 1);
     regroup(cluster, cluster.nodes);
     assert.deepEqual(change(cluster, other, 'later'), { ok: true });
   });
@@ -185,10 +186,11 @@ for (const [source, version] of [
     regroup(cluster, cluster.nodes.toReversed());
     assertSameCib(cluster);
     assert.ok(cluster.nodes.every(node => has(node, 'n1')));
-    assert.deepEqual(
-      cluster.nodes.map(({ backups }) => backups.length),
-      [0, 0, 1],
-    );
+    assert.deepEqual(Object.fromEntries(cluster.nodes.map(({ name, backups }) => [name, backups.length])), {
+      n1: 0,
+      n2: 0,
+      n3: 1,
+    });
   });
 }
 

@@ -118,7 +118,8 @@ test('only the first peer sends the check, and a check that a write has overtake
   );
   cluster.tick(61_000);
   cluster.tick(61_000);
-  assert.deepEqual([listMessages('check').length, listMessages('round')], [2, []]);
+  assert.equal(listMessages('check').length, 2);
+  assert.deepEqual(listMessages('round'), []);
 });
 
 test('an applied write is refused when the nodes turn out to have the CIBs of different clusters', () => {

@@ -91,7 +91,8 @@ for (const [count, fencing, kind] of [
     cluster.request(first, 1, addNode('kept'));
     cluster.settle();
     for (const target of cluster.nodes.slice(count / 2)) {
-      assert.deepEqual([cluster.replies.get(1), cluster.replies.get(101)], [undefined, undefined]);
+      assert.equal(cluster.replies.get(1), undefined);
+      assert.equal(cluster.replies.get(101), undefined);
       assert.deepEqual([storedTerm(first), storedTerm(last)], [term, term]);
       record(cluster, first, target, 'down');
     }
@@ -357,8 +358,6 @@ test('one CIB manager of three continues when an administrator has confirmed tha
     cluster.settle();
     return cluster.confirmed.has(2);
   };
-  assert.deepEqual(
-    [isConfirmed({}), isConfirmed({ 'crm-debug-origin': 'manual_confirmation' })],
-    [false, true],
-  );
+  assert.equal(isConfirmed({}), false);
+  assert.equal(isConfirmed({ 'crm-debug-origin': 'manual_confirmation' }), true);
 });

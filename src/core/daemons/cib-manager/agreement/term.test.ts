@@ -75,12 +75,12 @@ test('each history that has changed counts as a write, but only in a term of the
       });
     }
     cluster.settle();
-    return [first.state.lineage.writes - writes, first.state.pending.size];
+    return { writes: first.state.lineage.writes - writes, pending: first.state.pending.size };
   };
   cluster.request(first, 1, addNode('old'));
   cluster.settle();
-  assert.deepEqual(writeHistories('a', 'b', 'c', 'a'), [3, 0]);
+  assert.deepEqual(writeHistories('a', 'b', 'c', 'a'), { writes: 3, pending: 0 });
   for (const node of [second, third]) cluster.stop(node);
   cluster.settle();
-  assert.deepEqual(writeHistories('d', 'e'), [0, 0]);
+  assert.deepEqual(writeHistories('d', 'e'), { writes: 0, pending: 0 });
 });

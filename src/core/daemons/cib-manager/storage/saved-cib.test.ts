@@ -57,10 +57,8 @@ test('the history of a remote node is saved beside its node_state, and deleted w
   cluster.writeAsDaemon(first, 1, create(element('node_state', fields, [history])));
   cluster.settle();
   const { cib } = restart(second);
-  assert.deepEqual(
-    [hasMatch(cib, "//lrm_resource[@id='db']"), hasMatch(cib, '//node_state/lrm')],
-    [true, false],
-  );
+  assert.equal(hasMatch(cib, "//lrm_resource[@id='db']"), true);
+  assert.equal(hasMatch(cib, '//node_state/lrm'), false);
   cluster.settle();
   cluster.writeAsDaemon(first, 2, { kind: 'cib', operation: 'delete', xpath: '//node_state' });
   cluster.settle();

@@ -10,6 +10,7 @@ import {
   type Node,
   startCibCluster,
 } from '../../../../testing/cib-cluster.ts';
+import { tabulate } from '../../../../testing/tabulate.ts';
 import { sectionOf } from '../../../cib/sections.ts';
 import type { CibRequest } from '../../../messages/client.ts';
 import { element, type XmlElement } from '../../../xml/element.ts';
@@ -35,8 +36,8 @@ test('a write that throws an exception only when it arrives is refused, and the 
   cluster.validate = failFor('y');
   cluster.settle();
   assert.deepEqual(
-    [1, 2].map(request => cluster.replies.get(request)?.ok),
-    [true, false],
+    tabulate([1, 2], request => cluster.replies.get(request)?.ok),
+    { 1: true, 2: false },
   );
   assertSameCib(cluster);
 });
@@ -69,8 +70,8 @@ test('text in status is refused, because it would make the CIB invalid', () => {
   cluster.request(firstNode(cluster), 3, addStatus('x'));
   cluster.settle();
   assert.deepEqual(
-    [2, 3].map(request => cluster.replies.get(request)?.ok),
-    [false, true],
+    tabulate([2, 3], request => cluster.replies.get(request)?.ok),
+    { 2: false, 3: true },
   );
   for (const node of cluster.nodes) assert.ok(!hasMatch(node.state.cib, '//status/text()'));
 });
@@ -103,7 +104,8 @@ test('of two concurrent writes that are invalid together, all nodes refuse the s
   cluster.request(firstNode(cluster), 1, addNode('x'));
   cluster.request(cluster.nodes[1] as Node, 2, addNode('y'));
   settleWithCopies(cluster);
-  assert.deepEqual([cluster.replies.get(1)?.ok, cluster.replies.get(2)?.ok], [true, false]);
+  assert.equal(cluster.replies.get(1)?.ok, true);
+  assert.equal(cluster.replies.get(2)?.ok, false);
   assert.ok(cluster.nodes.every(({ state }) => !hasMatch(state.cib, "//node[@id='y']")));
   assertSameCib(cluster);
 });

@@ -126,8 +126,6 @@ test('a result is found once: not twice for a failure, and not again when its en
   };
   const failed = createCib(['r_last_0', 'first'], ['r_last_failure_0', 'first']);
   const rewritten = createCib(['r_last_0', 'second'], ['r_last_failure_0', 'second']);
-  assert.deepEqual(
-    [findCibChanges(createCib(), failed).length, findCibChanges(failed, rewritten).length],
-    [1, 0],
-  );
+  assert.equal(findCibChanges(createCib(), failed).length, 1);
+  assert.equal(findCibChanges(failed, rewritten).length, 0);
 });

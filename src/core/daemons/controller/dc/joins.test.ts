@@ -65,7 +65,8 @@ test('the time of a fencing does not make a waiting node overdue, and the schedu
     assert.equal(isOverdue(ended.state, b), wasOverdue);
     const late = after(ended, 5000);
     enforceJoinLimits(late);
-    assert.deepEqual([continueJoins(late), isOverdue(late.state, b)], [false, true]);
+    assert.equal(continueJoins(late), false);
+    assert.equal(isOverdue(late.state, b), true);
   }
 });
 

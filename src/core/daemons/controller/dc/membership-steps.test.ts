@@ -28,10 +28,10 @@ test('a fencing has the timeout of the graph, its delay, and a number of its own
     settings: { 'stonith-timeout': '7s' },
   });
   const [first, second] = listRequests(dc);
-  assert.deepEqual(
-    [first.timeout, first.delay, second.delay, second.request - first.request],
-    [7000, 5000, undefined, 1],
-  );
+  assert.equal(first.timeout, 7000);
+  assert.equal(first.delay, 5000);
+  assert.equal(second.delay, undefined);
+  assert.equal(second.request - first.request, 1);
   assert.equal(dc.take(/requesting/)[1], 'log info: requesting fencing of c (off)');
   assert.equal(listRequests(startDc().plan(['stonith - c']))[0].timeout, 60_000);
 });
@@ -90,10 +90,9 @@ test('a fenced member is recorded as down without history and attributes, loses 
     dc.readFields('c', 'in_ccm crmd join expected crm-debug-origin'),
     'false offline down down do_state_transition',
   );
-  assert.deepEqual(
-    [dc.readHistory('c'), dc.select('c', 'nvpair'), dc.state.dcState.actionDeadlines.size],
-    [[], [], 0],
-  );
+  assert.deepEqual(dc.readHistory('c'), []);
+  assert.deepEqual(dc.select('c', 'nvpair'), []);
+  assert.equal(dc.state.dcState.actionDeadlines.size, 0);
   assert.deepEqual(dc.take(/^attribute|has left/), [
     'log info: node c has left the cluster',
     'attribute clear-node c',
@@ -160,10 +159,9 @@ test('the scheduler gets the instances of a fenced node until their notification
     return hasInstance(dc.release().advance(1000).setOptions({ change: 'next' }).advance(1000));
   };
   const other = { ...NOTIFY, attributes: [] };
-  assert.deepEqual(
-    [isKept(), isKept(announce()), isKept(other, announce([{ id: 1 }]))],
-    [false, false, true],
-  );
+  assert.equal(isKept(), false);
+  assert.equal(isKept(announce()), false);
+  assert.equal(isKept(other, announce([{ id: 1 }])), true);
 });
 
 function offer(holds = /join_offer/, settings = {}) {
@@ -210,7 +208,8 @@ test('a member that does not join within its limit loses its actions, and counts
 test('a limit that has passed without an agreed CIB leaves the time for one join', () => {
   const { dc } = offer();
   dc.feed({ kind: 'cib-agreed', agreed: false }).advance(70_000).feed({ kind: 'cib-agreed', agreed: true });
-  assert.deepEqual([dc.advance(4999).take(/^log err/).length, dc.advance(1).take(/^log err/).length], [0, 1]);
+  assert.equal(dc.advance(4999).take(/^log err/).length, 0);
+  assert.equal(dc.advance(1).take(/^log err/).length, 1);
 });
 
 test('the limit of a join continues if this node wins another election', () => {
@@ -296,11 +295,9 @@ test('a node joins during its unfencing and during the fencing of another node, 
       .clear()
       .receive('c', { kind: 'join_announce' })
       .take(/join_ack/).length > 0;
-  assert.deepEqual(['stonith - c stonith_action=on', 'stonith - b', 'stonith - c'].map(joins), [
-    true,
-    true,
-    false,
-  ]);
+  assert.equal(joins('stonith - c stonith_action=on'), true);
+  assert.equal(joins('stonith - b'), true);
+  assert.equal(joins('stonith - c'), false);
 });
 
 test('a node that is no peer gets no offer', () =>
@@ -342,11 +339,9 @@ test('only the fencing of the transition, not its unfencing, may delete attribut
       .clear();
     return dc.setAttributes('c', { x: 1 }).take(/requested/).length > 0;
   };
-  assert.deepEqual(['stonith - c', 'stonith - c stonith_action=on', 'clear_failcount r c'].map(aborts), [
-    false,
-    true,
-    true,
-  ]);
+  assert.equal(aborts('stonith - c'), false);
+  assert.equal(aborts('stonith - c stonith_action=on'), true);
+  assert.equal(aborts('clear_failcount r c'), true);
 });
 
 test('a node that leaves by its order aborts the transition only if it has further actions', () => {
@@ -394,7 +389,9 @@ test('a pending migrate_from is adopted only after the end of the migrate_to of 
     dc.record(`migrate_from r c ${ends}`, 'pending', { transitionKey: '2:2:0:x' }).plan([]);
     return dc.take(/still running on c/).length > 0;
   };
-  assert.deepEqual([isAdopted('r', 0), isAdopted('r', 'pending'), isAdopted('s', 0)], [true, false, false]);
+  assert.equal(isAdopted('r', 0), true, 'ended');
+  assert.equal(isAdopted('r', 'pending'), false, 'pending');
+  assert.equal(isAdopted('s', 0), false, 'another resource');
 });
 
 test('the join of a node does not fail its unfencing', () => {

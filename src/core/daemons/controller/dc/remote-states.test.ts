@@ -59,12 +59,18 @@ test('a connection aborts the transition, and a node stays expected if the CIB f
   const change = (before: string, after: string) => {
     const turn = createDcTurn({ transitionRequest: undefined });
     handleRemoteStateChanges(turn, setCib(turn, before, CONFIGURED), setCib(turn, after, CONFIGURED));
-    return [turn.state.dcState.transitionRequest, describeWrites(turn).includes('expected_up="true"')];
+    return {
+      abortReason: turn.state.dcState.transitionRequest,
+      isExpected: describeWrites(turn).includes('expected_up="true"'),
+    };
   };
-  assert.deepEqual(change(far(''), far('in_ccm="true"')), ['far is connected', false]);
-  assert.deepEqual(change(far('holder="a"'), far('holder="b"')), [
-    'the connection to far has changed',
-    false,
-  ]);
-  assert.deepEqual(change(far('expected_up="true"'), ''), [undefined, true]);
+  assert.deepEqual(change(far(''), far('in_ccm="true"')), {
+    abortReason: 'far is connected',
+    isExpected: false,
+  });
+  assert.deepEqual(change(far('holder="a"'), far('holder="b"')), {
+    abortReason: 'the connection to far has changed',
+    isExpected: false,
+  });
+  assert.deepEqual(change(far('expected_up="true"'), ''), { abortReason: undefined, isExpected: true });
 });

@@ -29,15 +29,17 @@ test('the scheduler runs after a change of the incarnation, the holder or the ex
       .clear()
       .setNodeState('far', fields)
       .take(/^compute/).length;
-  assert.deepEqual(
-    [{ incarnation: 'x' }, { holder: 'b' }, { expected_up: 'false' }, { x: 1 }].map(count),
-    [1, 1, 1, 0],
-  );
+  assert.equal(count({ incarnation: 'x' }), 1);
+  assert.equal(count({ holder: 'b' }), 1);
+  assert.equal(count({ expected_up: 'false' }), 1);
+  assert.equal(count({ x: 1 }), 0);
 });
 
 test('an unconfigured remote node is deleted with its attributes when it is down and has no holder', () => {
   const isDeleted = fields => startDc().setNodeState('far', fields).readFields('far') === undefined;
-  assert.deepEqual([{}, { holder: 'c' }, { expected_up: 'true' }].map(isDeleted), [true, false, false]);
+  assert.equal(isDeleted({}), true);
+  assert.equal(isDeleted({ holder: 'c' }), false);
+  assert.equal(isDeleted({ expected_up: 'true' }), false);
   assert.deepEqual(
     startDc()
       .setNodeState('far', {})
@@ -50,10 +52,8 @@ test('a remote node whose state is lost stays expected, with a saved history unt
   const lose = () => connect().record('start r far').delete("//node_state[@id='far']");
   const count = (dc: LoneController) => dc.select('far', 'saved_history').length;
   assert.deepEqual([lose().readFields('far', 'expected_up'), count(lose())], ['true', 1]);
-  assert.deepEqual(
-    [count(lose().record('stop r far')), count(lose().setNodeState('far', { node_fenced: 5 }))],
-    [0, 0],
-  );
+  assert.equal(count(lose().record('stop r far')), 0);
+  assert.equal(count(lose().setNodeState('far', { node_fenced: 5 })), 0);
   assert.equal(
     connect().setNodeState('far', { expected_up: 'false' }).readFields('far', 'expected_up'),
     'false',
@@ -82,7 +82,14 @@ test('the transition is aborted if the history of a remote node was lost with it
     const dc = prepare(connect()).plan(['stop r b']);
     return dc.setNodeState('far', { holder: 'd' }).state.dcState.activeTransition.abortPriority > 0;
   };
-  assert.deepEqual([aborts(dc => dc), aborts(dc => dc.record('stop r far'))], [true, false]);
+  assert.equal(
+    aborts(dc => dc),
+    true,
+  );
+  assert.equal(
+    aborts(dc => dc.record('stop r far')),
+    false,
+  );
 });
 
 const createPseudo = fields => ({

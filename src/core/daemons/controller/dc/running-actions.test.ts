@@ -38,7 +38,8 @@ function createBusyTurn() {
 test('a join without news leaves the transition as it is', () => {
   const turn = createBusyTurn();
   replaceRunningActions(turn, b, [createOrder(`1:4:0:${RUN}`), createOrder(`2:4:0:${RUN}`, 'r_stop_0')]);
-  assert.deepEqual([listRunning(turn).length, turn.state.dcState.transitionRequest], [3, undefined]);
+  assert.equal(listRunning(turn).length, 3);
+  assert.equal(turn.state.dcState.transitionRequest, undefined);
 });
 
 test('the actions that a joining node does not report have failed', () => {

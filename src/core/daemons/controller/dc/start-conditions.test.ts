@@ -51,7 +51,8 @@ test('a failure is cleared during the stop of another resource, but after that o
     startDc()
       .plan([`stop ${resource} b`, 'clear_failcount r b'])
       .take(/clear_failcount/).length > 0;
-  assert.deepEqual(['s', 'r'].map(isCleared), [true, false]);
+  assert.equal(isCleared('s'), true);
+  assert.equal(isCleared('r'), false);
 });
 
 test('a promotion waits for a probe on a remote node only if that is expected to be up', () => {
@@ -59,7 +60,8 @@ test('a promotion waits for a probe on a remote node only if that is expected to
     const dc = startDc().setNodeState('far', { holder: 'c', expected_up }).record('stop r far');
     return listSent(dc, 'monitor r far via=c', 'promote r b clone=0').includes('promote r');
   };
-  assert.deepEqual(['true', 'false'].map(promotes), [false, true]);
+  assert.equal(promotes('true'), false);
+  assert.equal(promotes('false'), true);
 });
 
 test('migration-limit holds only migrations', () => {

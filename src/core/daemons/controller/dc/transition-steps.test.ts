@@ -103,8 +103,10 @@ test('a second result of an ended action matters only if a monitor has changed',
         .record(text, ...result),
     ) !== undefined;
   const monitor = 'monitor r b interval=5';
-  assert.deepEqual([repeat('start r b', 1), repeat(monitor, 0)], [false, false]);
-  assert.deepEqual([repeat(monitor, 7), repeat(monitor, 0, { executionStatus: 2 })], [true, true]);
+  assert.equal(repeat('start r b', 1), false, 'a failed start');
+  assert.equal(repeat(monitor, 0), false, 'the same result');
+  assert.equal(repeat(monitor, 7), true, 'not running');
+  assert.equal(repeat(monitor, 0, { executionStatus: 2 }), true, 'a timeout');
   const dc = startDc().plan(TWO_STEPS).clear();
   const transitionKey = dc.orders[0].transitionKey.replace(/^1/, '2');
   assert.notEqual(takeReason(dc.record('start r c', 0, { transitionKey })), undefined);
@@ -121,7 +123,8 @@ test('a change of a ticket or of an attribute requests a transition', () => {
 test('the deletion of a history aborts the transition, unless that has ordered it', () => {
   const aborts = (...actions: string[]) =>
     takeReason(startDc().record('stop r b').plan(actions).clear().delete('//lrm_resource')) !== undefined;
-  assert.deepEqual([aborts('delete r b'), aborts('lrm_delete r b')], [false, false]);
+  assert.equal(aborts('delete r b'), false);
+  assert.equal(aborts('lrm_delete r b'), false);
   for (const actions of [['stop r b'], ['delete s b'], ['delete r c'], ['stop s c', 'delete r b after=1']])
     assert.ok(aborts(...actions), actions.join());
 });
@@ -257,7 +260,8 @@ for (const [cause, begin, end] of [
 ]) {
   test(`the scheduler does not run while ${cause}`, () => {
     const dc = startDc().feed(begin).setOptions({ change: 1 }).advance(500);
-    assert.deepEqual([countRuns(dc), countRuns(dc.feed(end))], [0, 1]);
+    assert.equal(countRuns(dc), 0);
+    assert.equal(countRuns(dc.feed(end)), 1);
   });
   test(`no action starts while ${cause}, and that is no stall`, () => {
     const dc = startDc().plan(TWO_STEPS).clear().feed(begin).record('stop r b').advance(70_000);
@@ -286,7 +290,8 @@ test('one computation runs at a time, and an outdated or unrequested graph is dr
 
 test('transition-delay delays the scheduler', () => {
   const dc = startDc().setOptions({ 'transition-delay': '2s' });
-  assert.deepEqual([countRuns(dc.advance(1999)), countRuns(dc.advance(1))], [0, 1]);
+  assert.equal(countRuns(dc.advance(1999)), 0);
+  assert.equal(countRuns(dc.advance(1)), 1);
 });
 
 test('the scheduler runs again after cluster-recheck-interval, unless that is 0', () => {
@@ -304,7 +309,8 @@ test('the scheduler runs at the time that the graph names, also during a long ac
   for (const actions of [[], ['start r b']]) {
     const dc = startDc();
     dc.plan(actions, { recheckAt: dc.now + 5300 }).clear();
-    assert.deepEqual([countRuns(dc.advance(4999)), countRuns(dc.advance(1))], [0, 1]);
+    assert.equal(countRuns(dc.advance(4999)), 0);
+    assert.equal(countRuns(dc.advance(1)), 1);
   }
 });
 
@@ -364,7 +370,8 @@ test('an action starts when its node has joined, or when its load allows it', ()
 test('probes fill only half of the queue of a node', () => {
   const countSent = (operation: string) =>
     startDc().plan(Array.from({ length: 1400 }, (_, i) => `${operation} r${i} b`)).orders.length;
-  assert.deepEqual([countSent('monitor'), countSent('stop')], [1366 + 16, 1400]);
+  assert.equal(countSent('monitor'), 1366 + 16);
+  assert.equal(countSent('stop'), 1400);
 });
 
 test('an abort recalls the orders of the joined nodes that still have some, and returned ones end the transition', () => {
@@ -388,10 +395,9 @@ test('a request for a restart is deleted when its resource has no stop left', ()
       dc.merge('resources', `<primitive id="r">${request}</primitive>`).release().cib,
     ).includes('cli-restart');
   };
-  assert.deepEqual(
-    [isDeleted('stop r b'), isDeleted('stop s b'), isDeleted('stop r b kind=pseudo_event')],
-    [false, true, true],
-  );
+  assert.equal(isDeleted('stop r b'), false);
+  assert.equal(isDeleted('stop s b'), true);
+  assert.equal(isDeleted('stop r b kind=pseudo_event'), true);
   const dc = startDc();
   dc.holds = /^write/;
   dc.merge('resources', `<primitive id="r">${request}</primitive>`);
@@ -430,26 +436,31 @@ test('without quorum a fence device may start on a node that has joined since, b
 });
 
 test('no service starts while a connected remote node has no history', () => {
-  const list = (fields, prepare = dc => dc) =>
+  const countStarts = (fields, prepare = dc => dc) =>
     prepare(startDc().setNodeState('far', { holder: 'c', expected_up: 'true', ...fields })).plan([
       'start r b',
       'start device b class=stonith',
       'start far b',
     ]).orders.length;
-  assert.equal(list({}), 2);
-  assert.deepEqual(
-    [list({ holder: '' }), list({ expected_up: 'false' }), list({}, dc => dc.record('stop r far'))],
-    [3, 3, 3],
+  const [all, withoutService] = [3, 2];
+  assert.equal(countStarts({}), withoutService);
+  assert.equal(countStarts({ holder: '' }), all, 'no connection host');
+  assert.equal(countStarts({ expected_up: 'false' }), all, 'not expected');
+  assert.equal(
+    countStarts({}, dc => dc.record('stop r far')),
+    all,
+    'with a history',
   );
 });
 
 test('an instance is promoted beside a lost node only if its last demotion there has succeeded', () => {
-  const promote = (exitStatus: number) =>
+  const isPromotedAfter = (result: 'successful demotion' | 'failed demotion') =>
     startDc()
-      .record('demote r c', exitStatus)
+      .record('demote r c', result === 'failed demotion' ? 1 : 0)
       .setMembers(['a', 'b'], { quorate: false })
-      .plan(['promote r b clone=0']).orders.length;
-  assert.deepEqual([promote(0), promote(1)], [1, 0]);
+      .plan(['promote r b clone=0']).orders.length === 1;
+  assert.ok(isPromotedAfter('successful demotion'));
+  assert.ok(!isPromotedAfter('failed demotion'));
 });
 
 test('an action on a remote node needs a holder, and does not overlap with the arrival of its connection', () => {

@@ -126,7 +126,8 @@ test('an aborted transition ends when its short actions have ended, and starts n
   assert.equal(bench.schedulerRuns, runs);
   bench.stepExecutor(bench.node('b'), { kind: 'exited', effect: 1, status: 0, stdout: '', stderr: '' });
   bench.run(1000);
-  assert.deepEqual([bench.schedulerRuns > runs, bench.node('c').agentRuns], [true, []]);
+  assert.equal(bench.schedulerRuns > runs, true);
+  assert.deepEqual(bench.node('c').agentRuns, []);
 });
 
 test('no action starts on a node that has not joined, and none anywhere while a peer is joining', () => {
@@ -144,10 +145,8 @@ test('no action starts on a node that has not joined, and none anywhere while a 
   bench.run(4000);
   assert.deepEqual(bench.node('b').agentRuns, []);
   bench.run(3000);
-  assert.deepEqual(
-    [bench.node('b').agentRuns.includes('r start'), bench.controller('c').local.waitingOrders],
-    [true, []],
-  );
+  assert.equal(bench.node('b').agentRuns.includes('r start'), true);
+  assert.deepEqual(bench.controller('c').local.waitingOrders, []);
 });
 
 test('without quorum, the DC does not start a resource that may be active on a lost node', () => {
@@ -156,7 +155,8 @@ test('without quorum, the DC does not start a resource that may be active on a l
   bench.run(1000);
   bench.startTransition(createAction(1, 'a', 'start'));
   bench.run(5000);
-  assert.deepEqual([bench.graphs, bench.node('a').agentRuns], [[], []]);
+  assert.deepEqual(bench.graphs, []);
+  assert.deepEqual(bench.node('a').agentRuns, []);
 });
 
 /** `r` stops on b, and then starts on a. Node c leaves during the stop. */
@@ -193,5 +193,6 @@ test('a new member without pacemakerd causes a scheduler run only if node-pendin
     bench.run(3000);
     return bench.schedulerRuns - runsBefore;
   };
-  assert.deepEqual([countRuns('0'), countRuns('5s')], [0, 1]);
+  assert.equal(countRuns('0'), 0);
+  assert.equal(countRuns('5s'), 1);
 });

@@ -116,10 +116,10 @@ test('only a probe that finds the resource stopped deletes the record of migrate
       .run(...result)
       .readHistory()
       .some(line => line.includes('migrate_to'));
-  assert.deepEqual(
-    [isKept(PROBE, 7), isKept(PROBE, 0), isKept(PROBE, 7, { status: 2 }), isKept('stop r', 7)],
-    [false, true, true, true],
-  );
+  assert.equal(isKept(PROBE, 7), false, 'stopped');
+  assert.equal(isKept(PROBE, 0), true, 'running');
+  assert.equal(isKept(PROBE, 7, { status: 2 }), true, 'a timeout');
+  assert.equal(isKept('stop r', 7), true, 'no probe');
 });
 
 test('a later record of the resource ends the pending one before the CIB has it', () => {
@@ -192,10 +192,9 @@ test('the history of an instance is deleted in place of its monitor only if it h
       .clear()
       .order('monitor r interval=5 clone=0')
       .take(/^forget/).length > 0;
-  assert.deepEqual(
-    [migrateAway(), startMember(), startMember().run('start r').order('stop r')].map(forgets),
-    [true, false, false],
-  );
+  assert.equal(forgets(migrateAway()), true, 'migrated away');
+  assert.equal(forgets(startMember()), false, 'no history');
+  assert.equal(forgets(startMember().run('start r').order('stop r')), false, 'a pending stop');
 });
 
 test('only a successful start of an instance deletes the record of migrate_to', () => {

@@ -26,10 +26,8 @@ test('the options wait for an agreed CIB and for the executor, and precede the o
   const change = (node: LoneController) =>
     node.clear().merge('resources', formatResource({ 'monitor-retries': 3 }));
   const node = change(start().feed({ kind: 'cib-agreed', agreed: false }));
-  assert.deepEqual(
-    [takeTables(node).length, takeTables(node.feed({ kind: 'cib-agreed', agreed: true })).length],
-    [0, 1],
-  );
+  assert.equal(takeTables(node).length, 0);
+  assert.equal(takeTables(node.feed({ kind: 'cib-agreed', agreed: true })).length, 1);
   const other = change(start().feed({ kind: 'executor-disconnected' })).order('stop r');
   assert.deepEqual(other.feed({ kind: 'executor-connected' }).take(/^(list|set-options|execute)/), [
     'list',

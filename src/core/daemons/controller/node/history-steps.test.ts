@@ -347,8 +347,13 @@ test('metadata are requested for the first action of an agent with parameters, a
     'start far',
   ];
   assert.deepEqual(
-    actions.map(text => node.run(text).take(/^metadata/).length),
-    [1, 0, 1, 0, 0, 1, 0],
+    actions.flatMap(text =>
+      node
+        .run(text)
+        .take(/^metadata/)
+        .map(() => text),
+    ),
+    [PROBE, 'start r', 'start u class=stonith'],
   );
 });
 

@@ -53,7 +53,8 @@ test('only the answer of the DC to the present request counts, and a refusal sto
     .start('b')
     .receive('c', refusal)
     .receive('b', { ...refusal, join: 2 });
-  assert.deepEqual([node.take(/^exit/), startMember().receive('b', refusal).take(/^exit/)], [[], []]);
+  assert.deepEqual(node.take(/^exit/), []);
+  assert.deepEqual(startMember().receive('b', refusal).take(/^exit/), []);
   assert.deepEqual(node.receive('b', refusal).take(/^(exit|log)/), [
     'log notice: stopping: the DC refused the join: too old',
     'exit stopped the DC refused the join: too old',

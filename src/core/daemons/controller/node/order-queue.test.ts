@@ -100,7 +100,8 @@ test('a start is returned only when the withdrawal of its record is written', ()
   assert.ok(turn.state.local.history.has('p'));
   handleRecall(turn);
   continueOrderQueue(turn);
-  assert.deepEqual([turn.state.local.history.has('p'), listReturned(turn)], [false, []]);
+  assert.equal(turn.state.local.history.has('p'), false);
+  assert.deepEqual(listReturned(turn), []);
   settle(turn);
   settle(turn);
   assert.deepEqual([listReturned(turn), listSent(turn)[0].isRecalled], [['p'], true]);

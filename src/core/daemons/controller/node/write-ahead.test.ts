@@ -65,7 +65,8 @@ test('a start does not run if its record was deleted before the confirmation', (
   order(bench, 'start');
   receive(bench, 'a', { kind: 'lrm_delete', resource: resourceId('r') });
   bench.run(2000);
-  assert.deepEqual([listRuns(bench, 'start'), bench.history('b')], [[], []]);
+  assert.deepEqual(listRuns(bench, 'start'), []);
+  assert.deepEqual(bench.history('b'), []);
 });
 
 test('the end of the DC withdraws the record of a promotion, and restores that of the start', () => {
@@ -86,5 +87,6 @@ test('the loss of the quorum withdraws a start that is not confirmed', () => {
   for (const node of bench.nodes)
     bench.stepSupervisor(node, { kind: 'membership', members, peers, quorate: false, configuredNodes });
   bench.run(2000);
-  assert.deepEqual([listRuns(bench, 'start'), bench.history('b')], [[], []]);
+  assert.deepEqual(listRuns(bench, 'start'), []);
+  assert.deepEqual(bench.history('b'), []);
 });

@@ -10,6 +10,7 @@ import {
   startDc,
   startMember,
 } from '../../../../testing/lone-controller.ts';
+import { tabulate } from '../../../../testing/tabulate.ts';
 import { attribute } from '../../../xml/element.ts';
 import { formatXml } from '../../../xml/format.ts';
 
@@ -147,7 +148,8 @@ test('the stop of a connection records the node as down, and deletes its attribu
     ['false - false', ['attribute clear-node far']],
   );
   assert.equal(node.effects.find(({ name }) => name === 'remote-far/history-r').content, undefined);
-  assert.deepEqual([node.state.servedNodes.size, node.readHistory('far').length], [0, 2]);
+  assert.equal(node.state.servedNodes.size, 0);
+  assert.equal(node.readHistory('far').length, 2);
 });
 
 test('a lost connection leaves the node expected, and ends the orders for it', () => {
@@ -347,19 +349,17 @@ test('the watchdog of a remote node is checked once for each configuration, if t
   const count = (node: LoneController) => node.take(/^check-watchdog/).length;
   const node = createMember(settings).order('start far');
   node.holds = /^write/;
-  assert.deepEqual(
-    [count(node.finish('start far')), count(node.release()), count(node.setOptions({ x: 1 }))],
-    [1, 0, 1],
-  );
-  assert.deepEqual(
-    [connect(), connect(createMember(settings), {}, 'start far container=vm')].map(count),
-    [0, 0],
-  );
+  assert.equal(count(node.finish('start far')), 1);
+  assert.equal(count(node.release()), 0);
+  assert.equal(count(node.setOptions({ x: 1 })), 1);
+  assert.equal(count(connect()), 0);
+  assert.equal(count(connect(createMember(settings), {}, 'start far container=vm')), 0);
   const list = (hosts: string) => {
     const resources = `<primitive id="w" type="fence_watchdog">${formatPairs('instance_attributes', 'i', { pcmk_host_list: hosts })}</primitive>`;
     return connect(createMember({ ...settings, resources }));
   };
-  assert.deepEqual([list('a far'), list('a')].map(count), [1, 0]);
+  assert.equal(count(list('a far')), 1);
+  assert.equal(count(list('a')), 0);
 });
 
 test('a daemon that requests its shutdown gets one answer, and in maintenance its connection is stopped', () => {
@@ -429,8 +429,8 @@ test('a refresh leaves the last record of a working guest and its connection, un
       .readHistory()
       .some(line => line.startsWith(resource));
   assert.deepEqual(
-    ['vm', 'far', 'other'].map(resource => refresh(start(), resource)),
-    [true, true, false],
+    tabulate(['vm', 'far', 'other'], resource => refresh(start(), resource)),
+    { vm: true, far: true, other: false },
   );
   assert.ok(!refresh(start().run('monitor vm interval=5', 7), 'vm'));
   assert.ok(refresh(start().run('monitor vm interval=5', 7).run('start vm'), 'vm'));

@@ -73,7 +73,8 @@ test('a fencing ends only the connection that it names', () => {
     follow(turn);
     return turn.effects.some(({ request }) => request?.kind === 'node-fenced');
   };
-  assert.deepEqual([isEnded('mine'), isEnded('earlier')], [true, false]);
+  assert.equal(isEnded('mine'), true);
+  assert.equal(isEnded('earlier'), false);
 });
 
 test('a failed connection leaves the node expected, a stopped one does not, and both delete its attributes', () => {

@@ -280,13 +280,14 @@ test('the output of a failed action counts as its errors, and an impossible exit
     bench.orderService(1, 'start');
     bench.acceptCall()(exitStatus, properties);
     const { status, output, errorOutput } = bench.state.unacknowledged.at(-1);
-    return [status, output, errorOutput];
+    return { status, output, errorOutput };
   };
-  assert.deepEqual(run(0, { output: 'x' }), [0, 'x', undefined]);
-  assert.deepEqual(run(0, {}), [0, undefined, undefined]);
-  assert.deepEqual(run(1, { output: 'x' }), [0, undefined, 'x']);
-  assert.deepEqual(run(0, { output: 'x', status: 2 }), [2, undefined, 'x']);
-  for (const exitStatus of [-1, 256]) assert.deepEqual(run(exitStatus, {}), [4, undefined, undefined]);
+  assert.deepEqual(run(0, { output: 'x' }), { status: 0, output: 'x', errorOutput: undefined });
+  assert.deepEqual(run(0, {}), { status: 0, output: undefined, errorOutput: undefined });
+  assert.deepEqual(run(1, { output: 'x' }), { status: 0, output: undefined, errorOutput: 'x' });
+  assert.deepEqual(run(0, { output: 'x', status: 2 }), { status: 2, output: undefined, errorOutput: 'x' });
+  for (const exitStatus of [-1, 256])
+    assert.deepEqual(run(exitStatus, {}), { status: 4, output: undefined, errorOutput: undefined });
 });
 
 test('the log names the remote node of an action', () => {
@@ -302,5 +303,6 @@ test('clearing a resource on a remote node leaves the one of the same name on th
   bench.orderService(1, 'monitor', EVERY_SECOND);
   bench.request({ kind: 'forget', node: 'far', resource: 'web' });
   const { recurring, connections } = bench.list();
-  assert.deepEqual([recurring.length, connections?.[0]?.recurring.length], [2, 0]);
+  assert.equal(recurring.length, 2);
+  assert.equal(connections?.[0]?.recurring.length, 0);
 });

@@ -95,7 +95,13 @@ test('waiting messages are delivered once, are limited, and end with their link'
     for (const _ of [1, 2]) bench.list();
     return listMessages(bench.replies).filter(line => line.endsWith(' c0')).length;
   };
-  assert.deepEqual([deliver(1), deliver(129), deliver(1, bench => bench.closeLink())], [2, 0, 0]);
+  assert.equal(deliver(1), 2, 'one channel');
+  assert.equal(deliver(129), 0, 'too many channels');
+  assert.equal(
+    deliver(1, bench => bench.closeLink()),
+    0,
+    'a closed link',
+  );
 });
 
 test('the end of a channel is reported once, although the connection is closed after its loss', () => {

@@ -122,7 +122,8 @@ test('a monitor of the connection, and migrate_to, wait for the next link', () =
     const bench = openOldConnection();
     bench.closeLink();
     bench.orderConnection(3, operation, properties);
-    assert.deepEqual([bench.requests, bench.takeResults()], [[], []]);
+    assert.deepEqual(bench.requests, []);
+    assert.deepEqual(bench.takeResults(), []);
     bench.accept(KEEPS_RESULTS);
     if (operation === 'monitor') bench.answer('poke');
     assert.deepEqual(bench.takeResults(), [`result 3 ${operation} 0/0`]);
