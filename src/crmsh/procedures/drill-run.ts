@@ -151,8 +151,16 @@ export class DrillRun {
   async #report(): Promise<ActionResult> {
     const { session, client, drill } = this.#setting;
     const downtimes = await queryDowntimes(client, this.#lastOrder);
-    const table = formatPhases(measurePhases(drill, await this.#readEvents(), this.#faultAt), drill);
+    const events = await this.#readEvents();
+    const table = formatPhases(measurePhases(drill, events, this.#faultAt), drill);
     reportResult(session, { outcome: 'done', lines: ['The drill has passed.', ...table], downtimes });
+    // The node was empty, or has returned before the end of its fencing.
+    const hasMoved = events.some(
+      event =>
+        event.kind === 'result' && event.outcome === 'ok' && event.isAvailable && event.node !== drill.node,
+    );
+    if (!hasMoved && events.some(({ kind }) => kind === 'fencing'))
+      session.warn('no service has started on another node: this has proven the fencing, but no failover');
     return OK;
   }
 
