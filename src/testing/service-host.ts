@@ -2,9 +2,11 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import fs, { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { TestContext } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Service } from '../core/daemons/contract.ts';
 import { trackOperation } from '../core/daemons/executor/options.ts';
@@ -29,6 +31,30 @@ export const awaitFile = (name: string): string => `until [ -s ${name} ]; do sle
 /** It leaves the session, has no environment, ignores SIGTERM, and has a worker. */
 export const daemon = (name: string): string =>
   `setsid -f env -i sh -c 'trap "" TERM; sleep 100 & echo $! >${name}-worker; echo $$ >${name}; exec sleep 100'; ${awaitFile(name)}`;
+
+/** Until the end of the test, also for modules that have imported the function by its name. */
+export function replaceInFs(
+  context: TestContext,
+  name: keyof typeof fs,
+  replacement: (...args: never[]) => unknown,
+): void {
+  const { mock } = context.mock.method(fs, name, replacement);
+  syncBuiltinESMExports();
+  context.after(() => {
+    mock.restore();
+    syncBuiltinESMExports();
+  });
+}
+
+/** The process seems to belong to a unit of systemd. */
+export function moveToUnit(context: TestContext, getPid: () => number): void {
+  const read = fs.readFileSync;
+  replaceInFs(context, 'readFileSync', (path: string, options: 'utf8') =>
+    String(path).endsWith('/cgroup') && path === `/proc/${getPid()}/cgroup`
+      ? '0::/system.slice/stranger.service\n'
+      : read(path, options),
+  );
+}
 
 export class ServiceHost {
   readonly folder = mkdtempSync(join(tmpdir(), 'service-host-'));

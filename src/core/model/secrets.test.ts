@@ -17,7 +17,7 @@ import { createMask } from '../../tools/report/mask.ts';
 import { quote } from '../crm-language/words.ts';
 import { decodeEvents, encodeEvents } from '../messages/recorder.ts';
 import { formatXml } from '../xml/format.ts';
-import { hasSecret, hideInText } from './secrets.ts';
+import { hasSecret, hideInOutput, hideInText, hideValue } from './secrets.ts';
 
 const SECRETS = {
   passwd: 'plum1 and "plum2"',
@@ -120,4 +120,14 @@ test('a text with hidden secrets keeps them when it is hidden again and loaded',
   assert.equal(hideInText(hidden), hidden);
   const loaded = applyChange(cib, { update: hidden }, 0);
   assert.deepEqual([loaded.problems, formatText(loaded.cib)], [[], formatText(cib)]);
+});
+
+test('a long password is hidden inside a word, and a short one only as a whole word', () => {
+  assert.equal(hideInOutput('mysql -pswordfish', [['passwd', 'swordfish']]), 'mysql -p******');
+  assert.equal(hideInOutput('ate a late meal', [['passwd', 'ate']]), '****** a late meal');
+});
+
+test('a value is hidden by its name', () => {
+  assert.equal(hideValue('passwd', 'x'), '******');
+  assert.equal(hideValue('user', 'x'), 'x');
 });

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { ServiceHost, service, until } from '../../testing/service-host.ts';
-import { listNamedThings } from './host-objects.ts';
+import { listNamedThings, selectNamed } from './host-objects.ts';
 
 const UNSHARE = ['--user', '--map-root-user', '--net', '--mount'];
 const ADD_LINK = 'ip link add front type veth peer name port';
@@ -131,4 +131,12 @@ test('parameters name addresses and mounts in any spelling', () => {
   });
   for (const name of ['2001:db8::1', '10.0.0.1', 'eth0', '/srv/my data']) assert.ok(names.has(name), name);
   assert.ok(!names.has('lo'));
+});
+
+test('a parameter also names a mount by its device', () => {
+  const mounts = [
+    { name: '/srv', device: '/dev/sdb' },
+    { name: '/', device: '/dev/sda' },
+  ];
+  assert.deepEqual(selectNamed(mounts, service('files', { device: '/dev/sdb' })), [mounts[0]]);
 });

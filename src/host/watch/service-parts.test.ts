@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readProcess } from '../../system/process-table.ts';
-import { awaitFile, daemon, ServiceHost, service, until } from '../../testing/service-host.ts';
+import { awaitFile, daemon, moveToUnit, ServiceHost, service, until } from '../../testing/service-host.ts';
 import { isRunning, signalProcess, waitForKilled } from './process-handle.ts';
 
 /** As `su` does. */
@@ -168,4 +168,52 @@ test('a login through the service is neither killed nor left', {
   await host.parts.kill(web);
   assert.deepEqual(readStates(processes), ['ended', 'running']);
   assert.deepEqual(await host.act('stop', web), []);
+});
+
+test('a kill spares the process of another unit, even if the pid file names it', async context => {
+  const host = new ServiceHost(context);
+  const pid = join(host.folder, 'web');
+  moveToUnit(context, () => Number(readFileSync(pid, 'utf8')));
+  await host.act('start', service('web', { pid }), `${RESET_LIMITS} ${daemon('web')}`);
+  await host.find('web', 'web-worker');
+  assert.deepEqual(await host.parts.kill(web), { processes: [] });
+});
+
+test('a kill stops the processes before it searches for further children', async context => {
+  const host = new ServiceHost(context);
+  await host.act('start', web, daemon('web'));
+  const [main] = await host.find('web', 'web-worker');
+  const { census } = host.parts.processes;
+  const list = census.list.bind(census);
+  let searches = 0;
+  // The first search reads the environments, and the second finds the members.
+  census.list = () => {
+    searches += 1;
+    for (const end = performance.now() + 30_000; searches > 2 && readProcess(main.pid).state !== 'stopped'; )
+      assert.ok(performance.now() < end, 'the daemon still runs');
+    return list();
+  };
+  assert.equal((await host.parts.kill(web)).problem, undefined);
+  assert.equal(searches, 3);
+});
+
+test('a kill whose time has passed sends no signal', async context => {
+  const host = new ServiceHost(context);
+  await host.act('start', web, daemon('web'));
+  const processes = await host.find('web', 'web-worker');
+  await assert.rejects(host.parts.processes.kill('web', AbortSignal.abort()));
+  assert.deepEqual(readStates(processes), ['running', 'running']);
+});
+
+test('a program that a search has found stays a member after a crash of its parent', async context => {
+  const host = new ServiceHost(context);
+  await host.act('start', service('web', { pid: join(host.folder, 'web') }), `${RESET_LIMITS} ${SERVER}`);
+  await host.run(launch('job'));
+  const [main, job] = await host.find('web', 'job');
+  await host.parts.processes.list('web');
+  signalProcess(main, 'SIGKILL');
+  await waitForKilled([main]);
+  assert.deepEqual(listIds((await host.parts.kill(web)).processes), [job.pid]);
+  await host.act('stop', { ...web, listsParts: false });
+  assert.ok(!existsSync(join(host.folder, 'services/web')));
 });

@@ -1,11 +1,9 @@
 /** A function answers in the place of systemd. test/lab/verified-stops.test.ts uses the real one. */
 import assert from 'node:assert/strict';
 import { EventEmitter } from 'node:events';
-import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ServiceHost, until } from '../../testing/service-host.ts';
+import { replaceInFs, ServiceHost, until } from '../../testing/service-host.ts';
 import { Refusal, SystemdConnection } from '../agents/systemd-connection.ts';
 import { isRunning, signalProcess } from './process-handle.ts';
 
@@ -64,14 +62,7 @@ test('an unloaded unit has no process, and after any other error a stop does not
 test('each failure of a watched unit is a hint, and its restart is none', async context => {
   const { host, unit } = await startUnit(context);
   const folder = Object.assign(new EventEmitter(), { close: () => folder.removeAllListeners() });
-  const { mock } = context.mock.method(fs, 'watch', (_path, _options, listener) =>
-    folder.on('change', listener),
-  );
-  syncBuiltinESMExports();
-  context.after(() => {
-    mock.restore();
-    syncBuiltinESMExports();
-  });
+  replaceInFs(context, 'watch', (_path, _options, listener) => folder.on('change', listener));
   const change = async state => {
     unit.state = state;
     folder.emit('change', 'rename', 'invocation:real.service');

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { release } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readProcessFile } from '../../system/process-table.ts';
-import { awaitFile, daemon, ServiceHost, service, until } from '../../testing/service-host.ts';
+import { awaitFile, daemon, moveToUnit, ServiceHost, service, until } from '../../testing/service-host.ts';
 import { signalProcess } from './process-handle.ts';
 
 const isWatched = ({ pid }) =>
@@ -89,4 +90,30 @@ test('a clean exit is no hint', { skip: !hasExitStatuses && 'needs Linux 6.15' }
   await host.run(': >quit');
   await wait(1300);
   assert.deepEqual(host.hints, []);
+});
+
+test('a crash in another unit is no hint, because systemd may restart it', async context => {
+  const host = new ServiceHost(context);
+  await host.run('sleep 100 & echo $! >web.pid');
+  const [main] = await host.find('web.pid');
+  moveToUnit(context, () => main.pid);
+  host.watches.watch(service('web', { file: join(host.folder, 'web.pid') }));
+  await until(() => isWatched(main));
+  signalProcess(main, 'SIGKILL');
+  await wait(600);
+  assert.deepEqual(host.hints, []);
+});
+
+test('the descriptors for addresses and mounts are closed with the last watch', context => {
+  const { watches } = new ServiceHost(context);
+  const count = () =>
+    spawnSync('ls', ['-l', `/proc/${process.pid}/fd`], { encoding: 'utf8' }).stdout.match(
+      /mountinfo|eventpoll/g,
+    ).length;
+  const before = count();
+  for (const resource of ['web', 'db']) watches.watch(service(resource));
+  watches.unwatch('db');
+  assert.ok(count() > before);
+  watches.unwatch('web');
+  assert.equal(count(), before);
 });

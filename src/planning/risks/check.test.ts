@@ -6,7 +6,11 @@ import { createCib } from '../../playground/example.ts';
 import { startOnPaper } from '../../testing/paper-cluster.ts';
 import { createBench } from '../../testing/shell-fixture.ts';
 import { startServer } from '../../testing/simulated-server.ts';
+import { readStatedCluster } from '../../testing/stated-cluster.ts';
 import { Planner } from '../planner.ts';
+import { listRisks as checkChange } from './check.ts';
+import { keepAgentNotes } from './keep-notes.ts';
+import { repeatAsWarnings } from './risk.ts';
 
 const now = Date.UTC(2030, 0, 1);
 const BASE = `node 1: ash; node 2: elm; primitive power stonith:fence_apc; primitive disk ocf:heartbeat:Filesystem
@@ -97,6 +101,21 @@ for (const [title, before, after, expected] of [
   ['an ended maintenance', 'property p: maintenance-mode=true', '', 'operator-state p'],
   ['an ended stop', 'primitive db Dummy meta target-role=Stopped', '', 'operator-state db'],
   ['a dissolved unmanaged group', 'group g db web meta is-managed=false', '', 'operator-state g'],
+  [
+    'a standby that is switched off',
+    'node 1: ash attributes standby=on',
+    'node 1: ash attributes standby=off',
+    'operator-state ash',
+  ],
+  ['the deleted progress of a roll', 'property cli-roll: roll-position=1', '', 'operator-state cli-roll'],
+  ['a deleted stopped resource', 'primitive old Dummy meta target-role=Stopped', ''],
+  ['a deleted node with a note', 'node 3: oak attributes store-data-status=DISCONNECT', ''],
+  ['no fencing at the start', '', 'property startup-fencing=false', 'protection startup-fencing'],
+  [
+    'a ban that goes with its service',
+    'primitive old Dummy; location drbd-fence-by-handler-r1 old -inf: ash',
+    '',
+  ],
   ['an ended ban', BAN, '', 'operator-state cli-ban-db-on-ash'],
   ['a parameter with the name of a switch', 'primitive db Dummy params standby=on', ''],
 ])
@@ -110,6 +129,7 @@ test('the risks of a step leave out the state that it ends on purpose', () => {
     listRisks(`rsc_defaults resource-stickiness=9; ${before}`, { steps: [{ verb, subject }] });
   assert.deepEqual(listFor('node 1: ash attributes standby=on', 'online', 'ash'), []);
   assert.deepEqual(listFor(BAN, 'clear', 'db'), []);
+  assert.deepEqual(listFor('location cli-prefer-db db inf: ash', 'clear', 'db'), []);
   assert.deepEqual(listFor('', 'stop', 'db'), ['interruption db']);
   assert.deepEqual(listFor('rsc_ticket t east: db', 'grant', 'east'), ['protection east']);
   assert.deepEqual(listFor('rsc_ticket t east: db', 'delete', 't'), ['protection t']);
@@ -171,4 +191,54 @@ test('the plan of an undo warns of a kept password, and of a deleted ticket cons
   const ticket = await planUndoOf('rsc_ticket guard east: mail');
   assert.equal(ticket.risks[0].kind, 'protection');
   assert.match(ticket.warnings[0].message, /two sites/);
+});
+
+const listMessages = (cib, changed, circumstances = {}) =>
+  checkChange({ cib, now }, changed, { interruptions: [], ...circumstances })
+    .map(({ message }) => message)
+    .join('\n');
+
+test('to turn fencing off is a risk once the cluster has a device, or has run an agent', () => {
+  const turnOff = (text, cib = createCib(text)) =>
+    listMessages(cib, createCib(`${text}\nproperty fencing-enabled=false`));
+  const text = 'node 1: ash\nprimitive db Dummy';
+  assert.equal(turnOff(text), '');
+  assert.match(turnOff('primitive power stonith:fence_apc'), /fencing/);
+  const used = readStatedCluster({ options: { 'stonith-enabled': 'true' }, history: ['n1 db start'] });
+  assert.match(turnOff(text, used.cib), /fencing/);
+});
+
+test('a new note is a risk only if an agent can read it', () => {
+  const addNote = text => listMessages(createCib(text), createCib(`${text}\nproperty r: db_REPL_INFO=ash`));
+  assert.equal(addNote('primitive power stonith:fence_apc'), '');
+  assert.match(addNote('primitive db Dummy'), /from nothing to ash/);
+});
+
+test('a load keeps the notes and names them, unless it replaces all resources', () => {
+  const present = createCib(toText(`property r: store_REPL_INFO=ash; ${DRBD}`));
+  assert.deepEqual(keepAgentNotes(present, createCib(toText(''))).kept, [
+    'drbd-fence-by-handler-r0',
+    'store_REPL_INFO',
+  ]);
+  assert.deepEqual(keepAgentNotes(present, createCib('primitive new Dummy\nproperty r: x=1')).kept, []);
+});
+
+test('the sentence of a risk names what is lost', () => {
+  const before = createCib(toText('colocation c inf: db disk; location cli-prefer-db db inf: ash'));
+  const text = listMessages(before, createCib(toText('')), {
+    interruptions: [{ resource: 'db', durationMs: null }],
+  });
+  assert.match(text, /tie db to the storage disk.*\nthis ends a move of db.*\nthis stops db$/);
+  assert.equal(
+    repeatAsWarnings([{ kind: 'rejection', object: 'db', message: 'db runs:\nno' }])[0].message,
+    'it runs: no',
+  );
+});
+
+test('the revocation of a ticket of booth is a risk for the other site', () => {
+  const cib = createCib(toText('primitive booth ocf:pacemaker:booth-site; rsc_ticket t east: db'));
+  assert.match(
+    listMessages(cib, cib, { steps: [{ verb: 'revoke', subject: 'east' }] }),
+    /at the site that has it/,
+  );
 });

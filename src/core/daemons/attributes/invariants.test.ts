@@ -1,89 +1,11 @@
 /** The numbered invariants of `attributes.ts`, on one node whose messages the test delivers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { TEST_HOST } from '../../../testing/host-properties.ts';
-import { formatSet } from '../../../testing/stated-cluster.ts';
-import { Random } from '../../base/random.ts';
-import { instant } from '../../base/time.ts';
-import { nodeId, nodeName } from '../../model/names.ts';
-import { attribute, element } from '../../xml/element.ts';
-import { parseXml } from '../../xml/parse.ts';
-import * as attributes from './attributes.ts';
-
-const member = (name: string) => ({ id: nodeId(name), name: nodeName(name) });
-
-const createCib = (...pairs) =>
-  element('cib', {}, [
-    element('status', {}, [
-      element('node_state', { id: 'a', uname: 'a' }, [
-        element('transient_attributes', { id: 'a' }, [element('instance_attributes', { id: 'set' }, pairs)]),
-      ]),
-    ]),
-  ]);
-
-const update = (name: string, node = 'a') => ({
-  kind: 'update',
-  operation: 'update',
-  names: { name },
-  node,
-  value: '1',
-});
-
-/** The attribute manager of the node a, which starts alone. */
-class Bench {
-  state = attributes.initial;
-  now = 0;
-  effects = [];
-
-  constructor(saved = []) {
-    this.feed({ kind: 'started', attributes: saved, problems: [] });
-  }
-
-  feed(event): void {
-    const env = { now: instant(this.now), node: member('a'), random: new Random(1), host: TEST_HOST };
-    const [state, effects] = attributes.step(this.state, event, env);
-    this.state = state;
-    this.effects.push(...effects);
-  }
-
-  join(members: string, peers = members): this {
-    const membership = { members: members.split(' ').map(member), peers: peers.split(' ') };
-    this.feed({ kind: 'membership', ...membership, quorate: true, configuredNodes: [] });
-    return this;
-  }
-
-  agree(): this {
-    this.feed({ kind: 'cib-changed', after: createCib() });
-    this.feed({ kind: 'cib-agreed', agreed: true });
-    return this;
-  }
-
-  receive(body, from = 'a'): void {
-    this.feed({ kind: 'message', from, body });
-  }
-
-  /** Removes and returns the effects of a kind. */
-  take(kind: string) {
-    const taken = this.effects.filter(effect => effect.kind === kind);
-    this.effects = this.effects.filter(effect => effect.kind !== kind);
-    return taken;
-  }
-
-  advanceTo(time: number): void {
-    for (let next = attributes.deadline(this.state); next <= time; next = attributes.deadline(this.state)) {
-      this.now = next;
-      this.feed({ kind: 'tick' });
-    }
-    this.now = time;
-  }
-
-  read(name: string, node = 'a') {
-    return this.state.table.get(name)?.values.get(node);
-  }
-}
+import { createCib, LoneAttributes, update } from '../../../testing/lone-attributes.ts';
+import { element } from '../../xml/element.ts';
 
 test('1 and 6: the value changes, and the client gets its reply, when the own message arrives', () => {
-  const bench = new Bench().join('a b', 'a');
+  const bench = new LoneAttributes().join('a b', 'a');
   const body = { kind: 'attribute', operation: 'update', name: 'x', value: '1' };
   bench.feed({ kind: 'client-request', client: 1, request: 1, identity: { user: 'root', groups: [] }, body });
   const own = bench.take('multicast')[0].message.body;
@@ -94,7 +16,7 @@ test('1 and 6: the value changes, and the client gets its reply, when the own me
 });
 
 test('2: nothing is written before the tables of all peers are merged', () => {
-  const bench = new Bench().join('a b').agree();
+  const bench = new LoneAttributes().join('a b').agree();
   const request = bench.take('multicast')[0].message.body;
   bench.receive(request);
   bench.receive(update('x'));
@@ -107,15 +29,15 @@ test('2: nothing is written before the tables of all peers are merged', () => {
 });
 
 test('3: the next pacemakerd has the saved values of the members, with or without pacemakerd', () => {
-  const bench = new Bench().join('a b c', 'a');
+  const bench = new LoneAttributes().join('a b c', 'a');
   for (const node of ['b', 'c']) bench.receive(update('x', node));
   bench.advanceTo(1000);
-  const next = new Bench(bench.take('save-attributes').at(-1).attributes).join('a b', 'a');
+  const next = new LoneAttributes(bench.take('save-attributes').at(-1).attributes).join('a b', 'a');
   assert.deepEqual([next.read('x', 'b'), next.read('x', 'c')], ['1', undefined]);
 });
 
 test('4: nothing is written without an agreed CIB, or before the last write has a result', () => {
-  const bench = new Bench().join('a').agree();
+  const bench = new LoneAttributes().join('a').agree();
   bench.feed({ kind: 'cib-agreed', agreed: false });
   bench.receive(update('x'));
   assert.deepEqual(bench.take('send-to-cib'), []);
@@ -129,7 +51,7 @@ test('4: nothing is written without an agreed CIB, or before the last write has 
 });
 
 test('4: a write without a result is repeated after a minute', () => {
-  const bench = new Bench().join('a').agree();
+  const bench = new LoneAttributes().join('a').agree();
   bench.receive(update('x'));
   bench.advanceTo(59_999);
   assert.equal(bench.take('send-to-cib').length, 1);
@@ -139,7 +61,7 @@ test('4: a write without a result is repeated after a minute', () => {
 
 test('7: the node of the client sends its write as an update, and no node undoes the write meanwhile', () => {
   for (const origin of ['a', 'b']) {
-    const bench = new Bench().join('a b', 'a').agree();
+    const bench = new LoneAttributes().join('a b', 'a').agree();
     const after = createCib(element('nvpair', { id: 'x', name: 'x', value: '1' }));
     const request = { kind: 'cib', operation: 'modify' };
     bench.feed({ kind: 'client-status-write', origin, request, before: createCib(), after });
@@ -194,7 +116,7 @@ for (const [title, request, expected, after = createCib()] of [
   ],
 ])
   test(`7: ${title}`, () => {
-    const bench = new Bench().join('a');
+    const bench = new LoneAttributes().join('a');
     bench.feed({ kind: 'client-status-write', origin: 'a', request, before: BEFORE, after });
     const sent = bench
       .take('multicast')
@@ -202,104 +124,103 @@ for (const [title, request, expected, after = createCib()] of [
     assert.deepEqual(sent, expected.length === 0 ? [] : [...expected, 'refresh']);
   });
 
-/** Delivers the messages of the request. Returns the refusal, or the values of a query. */
-function request(bench, body, user = 'root') {
-  bench.feed({ kind: 'client-request', client: 1, request: 1, identity: { user, groups: [] }, body });
-  for (const { message } of bench.take('multicast')) bench.receive(message.body);
-  const [{ reply }] = bench.take('reply');
-  return reply.refusal ?? reply.output?.children.map(formatValue).join(' ') ?? 'ok';
+test('2: a table is outdated until its node has quorum, and all members are its peers', () => {
+  assert.ok(new LoneAttributes().join('a', 'a', false).state.isOutdated);
+  assert.ok(new LoneAttributes().join('a b', 'a').state.isOutdated);
+  assert.ok(!new LoneAttributes().join('a').state.isOutdated);
+});
+
+const respond = (bench, from, more = {}) =>
+  bench.receive({ kind: 'sync-response', syncId: 's', syncedPeers: [from], attributes: [], ...more }, from);
+
+function beginMerge(members, peers) {
+  const bench = new LoneAttributes().join(members, peers);
+  bench.receive({ kind: 'sync-request', syncId: 's' });
+  return bench;
 }
 
-const formatValue = entry =>
-  `${attribute(entry, 'name')}[${attribute(entry, 'host')}]=${attribute(entry, 'value') ?? ''}`;
-
-test('a query selects by name, pattern and node, and sorts its values', () => {
-  const bench = new Bench().join('a b', 'a');
-  for (const message of [update('y', 'b'), update('x', 'b'), update('x')]) bench.receive(message);
-  for (const [query, expected] of [
-    [{ name: 'x' }, 'x[a]=1'],
-    [{ name: 'x', node: 'B' }, 'x[b]=1'],
-    [{ name: 'y' }, 'y[a]='],
-    [{ name: 'z' }, 'no-such-object'],
-    [{ pattern: '.', node: 'all' }, 'x[a]=1 x[b]=1 y[b]=1'],
-    [{ pattern: 'y' }, 'no-such-object'],
-    [{}, 'invalid'],
-  ])
-    assert.equal(request(bench, { operation: 'query', ...query }), expected);
+test('2: a merge of outdated tables stays outdated while a member is missing', () => {
+  for (const isOutdated of [true, false]) {
+    const bench = beginMerge('a b c', 'a b');
+    respond(bench, 'a', { isOutdated: true });
+    respond(bench, 'b', { isOutdated });
+    assert.equal(bench.state.isOutdated, isOutdated);
+  }
 });
 
-const readCib = (configuration, status = '') =>
-  parseXml(`<cib><configuration>${configuration}</configuration><status>${status}</status></cib>`).root;
-const formatState = (node, pairs, more = '') =>
-  `<node_state id="${node}" uname="${node}" ${more}><transient_attributes id="${node}">${formatSet('instance_attributes', node, pairs)}</transient_attributes></node_state>`;
-
-test('a client changes only the attributes that its ACL lets it write, and private ones', () => {
-  const bench = new Bench().join('a b', 'a');
-  for (const node of ['a', 'b']) bench.receive(update('x', node));
-  const configuration = `<crm_config>${formatSet('cluster_property_set', 'o', { 'enable-acl': 'true' })}</crm_config>
-    <acls><acl_target id="ann"><role id="r"/></acl_target><acl_role id="r"><acl_permission id="p" kind="read" xpath="/cib"/>
-    <acl_permission id="q" kind="write" xpath="//node_state[@id='a']"/></acl_role></acls>`;
-  bench.feed({
-    kind: 'cib-changed',
-    after: readCib(configuration, formatState('a', { x: 1 }) + formatState('b', { x: 1 })),
-  });
-  for (const [body, expected] of [
-    [{ node: 'a' }, 'ok'],
-    [{}, 'denied'],
-    [{ name: 'new' }, 'denied'],
-    [{ node: 'all' }, 'denied'],
-    [{ operation: 'delete', name: undefined, pattern: '^x' }, 'denied'],
-    [{ private: true }, 'denied'],
-    [{ name: 'note', private: true }, 'ok'],
-    [{ operation: 'query' }, 'x[b]=1'],
-  ])
-    assert.equal(
-      request(bench, { operation: 'update', name: 'x', node: 'b', value: '2', ...body }, 'ann'),
-      expected,
-      JSON.stringify(body),
-    );
+test('2: the response of a peer does not count for its next incarnation, and each merge has its own id', () => {
+  const bench = beginMerge('a b c');
+  respond(bench, 'b');
+  bench.join('a b c', 'a c').join('a b c');
+  for (const peer of ['a', 'c']) respond(bench, peer);
+  assert.deepEqual(bench.state.syncedPeers, ['a']);
+  const requests = bench.take('multicast').filter(({ message }) => message.body.kind === 'sync-request');
+  assert.equal(new Set(requests.map(({ message }) => message.body.syncId)).size, 3);
 });
 
-test('the first peer sends an alert for each changed attribute of a peer, without a password', () => {
-  const create = pairs =>
-    readCib(
-      '<alerts><alert id="m" path="/mail"><select><select_attributes/></select></alert></alerts>',
-      formatState('a', pairs) + formatState('b', pairs),
-    );
-  const listAlerts = peers => {
-    const bench = new Bench().join('0 a b', peers);
-    bench.feed({
-      kind: 'cib-changed',
-      before: create({ same: 1, old: 1 }),
-      after: create({ same: 1, passwd: 'x' }),
+test('2: of equal groups, the first by name gives the value and its settings, and the change is published', () => {
+  const bench = beginMerge('a b c', 'a b').join('a b c', 'a b');
+  for (const peer of ['b', 'a'])
+    respond(bench, peer, {
+      attributes: [{ name: 'x', private: true, values: [['c', `of ${peer}`]], failures: [] }],
     });
-    return bench.take('send-to-executor').map(effect => JSON.stringify(effect));
-  };
-  const [deletion, addition, ...others] = listAlerts('a');
-  assert.match(deletion, /attribute_name":"old"/);
-  assert.match(addition, /attribute_value":"\*{6}"/);
-  assert.deepEqual(others, []);
-  assert.deepEqual(listAlerts('0 a'), []);
+  assert.deepEqual(
+    bench.take('publish').map(({ body }) => body),
+    [element('attribute', { name: 'x', host: 'c', value: 'of a' })],
+  );
+  assert.ok(bench.state.table.get('x').private);
 });
 
-test('a change is published and logged, a password without its value, and a private one is not logged', () => {
-  const bench = new Bench().join('a');
-  for (const body of [
-    { name: 'x', dampening: 5000 },
-    { name: 'master-db' },
-    { name: 'cpu', utilization: true },
-    { name: 'note', private: true },
-  ])
-    request(bench, { operation: 'update', value: '1', ...body });
+test('3: a cleared node loses its values and its recorded failures', () => {
+  const bench = new LoneAttributes().join('a');
+  const failure = {
+    kind: 'failure',
+    node: 'a',
+    operation: 'web#start_0',
+    failureId: 'f',
+    count: '1',
+    epochSeconds: 1,
+  };
+  bench.receive(failure);
+  bench.receive({ kind: 'update', operation: 'delete', names: { pattern: 'web' }, node: 'a' });
+  bench.receive(update('x'));
+  bench.take('publish');
+  bench.feed({ kind: 'clear-node', node: 'a' });
+  bench.receive(bench.take('multicast')[0].message.body);
   assert.deepEqual(
-    bench.take('log').map(({ level, text }) => `${level}: ${text}`),
-    [
-      'notice: Setting x[a] in instance_attributes: (unset) -> 1 with 5s write delay',
-      'info: Setting master-db[a] in instance_attributes: (unset) -> 1',
-      'notice: Setting cpu[a] in utilization: (unset) -> 1',
-    ],
+    bench.take('publish').map(({ body }) => body),
+    [element('attribute', { name: 'x', host: 'a' })],
   );
-  assert.equal(formatValue(bench.take('publish')[0].body), 'x[a]=1');
-  bench.receive(update('passwd'));
-  assert.match(bench.take('log')[0].text, /-> \*{6}$/);
+  bench.receive(failure);
+  assert.equal(bench.read('fail-count-web#start_0', 'a'), '1');
+});
+
+test('4: a value that disappears from the CIB is written again, and only the failure of that write is logged', () => {
+  const bench = new LoneAttributes().join('a');
+  bench.receive(update('x'));
+  bench.feed({ kind: 'cib-changed', after: createCib(pair('x')) });
+  bench.feed({ kind: 'cib-agreed', agreed: true });
+  bench.feed({ kind: 'cib-changed', after: createCib() });
+  const [{ body }] = bench.take('send-to-cib');
+  bench.effects = [];
+  bench.feed({ kind: 'tick' });
+  const outcome = { ok: false, message: 'full' };
+  bench.feed({ kind: 'cib-write-result', request: body.request + 1, outcome });
+  assert.deepEqual(bench.effects, []);
+  bench.feed({ kind: 'cib-write-result', request: body.request, outcome });
+  assert.match(bench.take('log')[0].text, /cannot write attributes to the CIB: full/);
+});
+
+test('4: two writes are repeated if one has no result', () => {
+  const bench = new LoneAttributes().join('a');
+  bench.receive(update('x'));
+  bench.feed({ kind: 'cib-changed', after: createCib(pair('old')) });
+  bench.feed({ kind: 'cib-agreed', agreed: true });
+  bench.feed({
+    kind: 'cib-write-result',
+    request: bench.take('send-to-cib')[0].body.request,
+    outcome: { ok: true },
+  });
+  bench.advanceTo(60_000);
+  assert.equal(bench.take('send-to-cib').length, 2);
 });

@@ -204,3 +204,11 @@ test('a cleanup ends the fallback', () => {
   const cleanUp = bench => bench.request({ kind: 'forget', resource: 'web' });
   assert.deepEqual(listDetections([1000, 1000], cleanUp), ['early', 'early']);
 });
+
+test('a hint during the fallback is logged, and still dates the failure', () => {
+  const benches = [];
+  listDetections([1000, 1000], bench => benches.push({ ...bench }));
+  const { messages, state } = benches[1];
+  assert.ok(messages.includes('notice no early monitor of web, which keeps failing: it has ended'));
+  assert.equal(state.unacknowledged.at(-1).hintedAt, 3000);
+});

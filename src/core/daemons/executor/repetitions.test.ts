@@ -161,3 +161,12 @@ test('a process that survives the kill fails the stop', () => {
     'result 1 stop 0/1 the service may have survived its kill: 812 (postgres) did not end',
   ]);
 });
+
+test('the log names the processes that a kill has spared', () => {
+  const bench = setUp({ killsService: true }, 'stop');
+  bench.exit(1, 1);
+  bench.feed({ kind: 'service-killed', effect: 2, processes: [], spared: ['9 (tmux)'] });
+  assert.ok(
+    bench.messages.includes('warning stop of web: killed no process; spared 9 (tmux), which others may use'),
+  );
+});

@@ -127,3 +127,18 @@ test('a probe that misses a started service fails, so that a stop follows', () =
   assert.equal(run(3, 'monitor', 7, SERVER), `result 3 monitor 0/1 the agent has overlooked ${SERVER}`);
   assert.equal(run(4, 'monitor', 7, []), 'result 4 monitor 0/7');
 });
+
+test('a probe that finds a service without parts reports that', () => {
+  const { bench, exit } = setUp('monitor');
+  exit(8, []);
+  assert.deepEqual(bench.takeLog(), [`result 1 monitor 0/8 ${NO_PARTS_REASON}`]);
+});
+
+test('a repetition of a stop is logged if it fails', () => {
+  const { bench, exit } = setUp('stop');
+  exit(0, SERVER);
+  bench.advanceTo(100);
+  bench.messages.length = 0;
+  exit(1, SERVER);
+  assert.match(bench.messages.join(), /stop/);
+});

@@ -1,0 +1,28 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { awaitFile, ServiceHost, until } from '../../testing/service-host.ts';
+import { watchProcess } from './process-handle.ts';
+
+for (const [command, expected] of [
+  ['exit 0', 'clean'],
+  ['exit 1', 'crash'],
+  ['kill -9 $$', 'crash'],
+  ['kill $$', 'unknown'],
+  ['exit 143', 'unknown'],
+])
+  test(`the end of a process by "${command}" is ${expected}`, async context => {
+    const host = new ServiceHost(context);
+    // Its parent never reads the exit status, so each kernel keeps it.
+    await host.run(`mkfifo go; (sh -c 'echo $$ >web; read line <go; ${command}' & exec sleep 100) & echo $! >parent
+      ${awaitFile('web')}; until grep -q sleep /proc/$!/comm; do sleep 0.01; done`);
+    const [entry] = await host.find('web', 'parent');
+    const ends = [];
+    const close = watchProcess(entry, end => ends.push(end));
+    await host.run('echo >go');
+    await until(() => ends.length > 0);
+    close();
+    assert.deepEqual(ends.splice(0), [expected]);
+    watchProcess(entry, end => ends.push(end));
+    await until(() => ends.length > 0);
+    assert.deepEqual(ends, ['unknown'], 'a watch that begins too late');
+  });
