@@ -54,8 +54,22 @@ function listOptionParagraphs(): readonly string[] {
   ];
 }
 
+const MAX_REPEATED_CHARACTERS = 300;
+
+/** The help of each command is complete. On one page, a long paragraph such as the syntax of rules is needed only once. */
+function replaceRepetitions(details: string, usage: string, firstUses: Map<string, string>): string {
+  const paragraphs = details.split('\n\n').map(paragraph => {
+    const command = firstUses.get(paragraph);
+    if (command !== undefined) return `See also "${command}".`;
+    if (paragraph.length > MAX_REPEATED_CHARACTERS) firstUses.set(paragraph, usage.replace(/ [^a-z].*/, ''));
+    return paragraph;
+  });
+  return [...new Set(paragraphs)].join('\n\n');
+}
+
 async function listShellParagraphs(): Promise<readonly string[]> {
   const levels = (await createShellPage()).parts.filter(part => listItems(part).length > 0);
+  const firstUses = new Map<string, string>();
   return [
     '# The shell `crm`',
     'All commands of the shell. On a server, `man crm` and `crm help LEVEL COMMAND` have the same text. The syntax of resources, constraints and alerts is under [crm configure](#crm-configure).',
@@ -65,7 +79,7 @@ async function listShellParagraphs(): Promise<readonly string[]> {
       `## ${level.title.toLowerCase()}`,
       ...listItems(level).flatMap(({ term, text, details }) => [
         `**\`${term}\`**: ${escapeText(text)}.`,
-        ...(details === undefined ? [] : [formatVerbatim(details)]),
+        ...(details === undefined ? [] : [formatVerbatim(replaceRepetitions(details, term, firstUses))]),
       ]),
     ]),
   ];
