@@ -1,16 +1,30 @@
+import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
+import { setTimeout as wait } from 'node:timers/promises';
 import { waitUntil } from '../lab/hosts.ts';
-import { findObstacle, Guests } from './guests.ts';
+import { formatCorosyncConfiguration } from './configuration.ts';
+import { FENCE_AGENT, findObstacle, Guests } from './guests.ts';
 
 const MINUTE_MS = 60_000;
+/** Each login costs a guest about a second. */
+const PAUSE_MS = 8000;
+
+/** The defaults of `crm cluster init`, and timeouts for emulated processors. */
+const BASE_CONFIGURATION = `
+property stonith-enabled=true load-threshold=1000%
+rsc_defaults resource-stickiness=1 early-monitor=true
+op_defaults timeout=300s
+primitive power stonith:fence_guest params pcmk_host_list="node1 node2" pcmk_delay_base=20s pcmk_monitor_timeout=120s
+`;
 
 /** Declares a test in new guests. After a failure, it prints their logs. */
 export function testInGuests(
   title: string,
   count: number,
   body: (context: TestContext, guests: Guests) => Promise<void>,
+  neededPrograms: readonly string[] = [],
 ): void {
-  test(title, { skip: findObstacle() ?? false, timeout: 60 * MINUTE_MS }, async context => {
+  test(title, { skip: findObstacle(neededPrograms) ?? false, timeout: 60 * MINUTE_MS }, async context => {
     const guests = await Guests.start(count);
     try {
       await body(context, guests);
@@ -30,7 +44,31 @@ export const waitForAnswer = (description: string, ask: () => Promise<unknown>):
   const isAnswered = (): Promise<boolean> =>
     ask().then(
       () => true,
-      () => false,
+      () => wait(PAUSE_MS, false),
     );
-  return waitUntil(description, isAnswered, 10 * MINUTE_MS);
+  return waitUntil(description, isAnswered, 15 * MINUTE_MS);
 };
+
+/** Starts a cluster whose nodes can fence each other. */
+export async function startTwoNodes(guests: Guests): Promise<void> {
+  await guests.writeFile('/etc/corosync/corosync.conf', formatCorosyncConfiguration([1, 2]));
+  await guests.writeFile('/usr/sbin/fence_guest', FENCE_AGENT);
+  await guests.executeOnAll(
+    'chmod +x /usr/sbin/fence_guest && systemctl enable --now corosync pacemaker && sync',
+  );
+  await loadConfiguration(guests, BASE_CONFIGURATION);
+}
+
+/** Waits until all guests are members. */
+export const loadConfiguration = (guests: Guests, text: string): Promise<void> =>
+  waitForAnswer('the cluster has its configuration', () =>
+    guests.execute(
+      'node1',
+      `test "$(crm_node -p | wc -w)" = ${guests.names.length} && crm --force configure load update - <<'END'${text}END`,
+    ),
+  );
+
+export async function findNode(guests: Guests, resource: string): Promise<string> {
+  const output = await guests.execute('node1', `crm_resource --locate --resource ${resource}`);
+  return / is running on: (\S+)/.exec(output)?.[1] ?? assert.fail(output);
+}

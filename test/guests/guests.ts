@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { buildPackage, waitUntil } from '../lab/hosts.ts';
+import { findBuiltPackage } from '../lab/lab-test.ts';
 import { buildImage, formatMacAddress, type Image } from './image.ts';
 
 const PROGRAMS = ['qemu-system-x86_64', 'mmdebstrap', 'mkfs.ext4', 'ip', 'ssh', 'cc', 'dpkg-deb'];
@@ -19,7 +20,7 @@ const DATA_BYTES = 400 * 1024 * 1024;
 const ROUTER = '10.77.0.254';
 const MONITOR_PORT = 7000;
 
-/** A fence agent for the guests. It presses the reset button, and waits until the emulator has done that. */
+/** A fence agent for the guests. It resets a guest, switches it on, and waits until the emulator has done that. */
 export const FENCE_AGENT = `#!/bin/bash
 input=$(cat)
 case $input in
@@ -28,7 +29,7 @@ case $input in
     echo '<actions><action name="reboot"/><action name="monitor"/></actions></resource-agent>' ;;
   *action=reboot*)
     exec 3<>/dev/tcp/${ROUTER}/$((${MONITOR_PORT} + $(sed -n 's/^port=node//p' <<<"$input"))) || exit 1
-    printf 'system_reset\\ninfo status\\n' >&3
+    printf 'system_reset\\ncont\\ninfo status\\n' >&3
     grep -q -m 1 'VM status' <&3 ;;
   *action=monitor*) ;;
   *) exit 1 ;;
@@ -38,9 +39,11 @@ esac
 const runProgram = promisify(execFile);
 
 /** Why this machine cannot run the guests, if it cannot. */
-export function findObstacle(): string | undefined {
+export function findObstacle(furtherPrograms: readonly string[]): string | undefined {
   if (process.getuid?.() !== 0) return 'only root can create the network of the guests';
-  const missing = PROGRAMS.find(program => !SEARCH_PATH.some(folder => existsSync(join(folder, program))));
+  const missing = [...PROGRAMS, ...furtherPrograms].find(
+    program => !SEARCH_PATH.some(folder => existsSync(join(folder, program))),
+  );
   return missing === undefined ? undefined : `${missing} is not installed`;
 }
 
@@ -69,11 +72,12 @@ export class Guests {
   async #start(): Promise<void> {
     const key = join(this.#folder, 'key');
     execFileSync('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', key]);
-    const image = buildImage(this.#folder, buildPackage(this.#folder, '0.0.1'), `${key}.pub`);
+    const packageFile = findBuiltPackage('pacemaker-ts') || buildPackage(this.#folder, '0.0.1');
+    const image = buildImage(this.#folder, packageFile, `${key}.pub`);
     this.#createNetwork();
     createDisk(join(this.#folder, 'shared.img'));
     for (const index of this.names.keys()) this.#processes.push(this.#startGuest(index + 1, image));
-    for (const name of this.names) await this.waitUntilStarted(name);
+    for (const name of this.names) await this.#waitUntilStarted(name);
   }
 
   #createNetwork(): void {
@@ -120,16 +124,16 @@ export class Guests {
 
   readonly #monitorOf = (name: string): string => join(this.#folder, `${name}.monitor`);
 
-  /** Presses the reset button. */
-  reset(name: string): Promise<void> {
+  /** The guest runs no further instruction. Only the fence agent starts it again, with an empty memory. */
+  cutPower(name: string): Promise<void> {
     return new Promise((resolve, reject) => {
       const socket = createConnection(this.#monitorOf(name));
       socket.on('error', reject).on('close', () => resolve());
-      socket.resume().end('system_reset\n');
+      socket.resume().end('stop\n');
     });
   }
 
-  waitUntilStarted(name: string): Promise<void> {
+  #waitUntilStarted(name: string): Promise<void> {
     const isStarted = (): Promise<boolean> =>
       this.execute(name, 'systemctl is-system-running --wait || true').then(
         () => true,
@@ -138,11 +142,13 @@ export class Guests {
     return waitUntil(`${name} has started`, isStarted, START_MS);
   }
 
-  /** Runs a shell command as root in a guest, or on `router`, the machine's end of the network. */
+  /** Runs a shell command as root in a guest, or on `router`, the machine's end of the network, in a temporary folder. */
   async execute(name: string, command: string): Promise<string> {
     const login = ['ssh', ...SSH_OPTIONS, '-i', join(this.#folder, 'key'), `root@10.77.0.${name.slice(4)}`];
     const words = name === 'router' ? ['sh', '-c', command] : [...login, command];
-    const { stdout } = await runProgram('ip', ['netns', 'exec', this.#network, ...words]);
+    const { stdout } = await runProgram('ip', ['netns', 'exec', this.#network, ...words], {
+      cwd: this.#folder,
+    });
     return stdout;
   }
 
@@ -158,7 +164,7 @@ export class Guests {
 
   async stop(): Promise<void> {
     for (const guest of this.#processes) {
-      if (guest.exitCode !== null) continue;
+      if (guest.exitCode !== null || guest.signalCode !== null) continue;
       guest.kill();
       await new Promise(resolve => guest.once('exit', resolve));
     }
@@ -176,7 +182,9 @@ const SSH_OPTIONS = [
   'StrictHostKeyChecking=no',
   'UserKnownHostsFile=/dev/null',
   'LogLevel=ERROR',
-  'ConnectTimeout=10',
+  'ConnectTimeout=60',
+  // The default takes seconds under emulation.
+  'KexAlgorithms=curve25519-sha256',
   // A connection to a guest that is reset would stay open.
   'ServerAliveInterval=20',
 ].flatMap(option => ['-o', option]);

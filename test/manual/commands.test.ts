@@ -1,6 +1,6 @@
 /** Compares the commands in the manual with the definitions of the programs. Tests in test/lab also run those of the guides. */
 import assert from 'node:assert/strict';
-import { readdirSync } from 'node:fs';
+import { globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { loadDefinition } from '../../packaging/manual/documentation.ts';
@@ -107,10 +107,8 @@ test('a wrong option, subcommand or script is found', async () => {
   assert.equal(problems.filter(Boolean).length, 5);
 });
 
-test('a test of test/lab runs the commands of each guide', () => {
-  const folder = 'test/lab';
-  const files = readdirSync(join(ROOT, folder), { recursive: true }).filter(name => name.endsWith('.ts'));
-  const tests = files.map(name => readFile(join(folder, name))).join();
+test('a test on hosts or guests runs the commands of each guide', () => {
+  const tests = globSync('test/{lab,guests}/**/*.ts', { cwd: ROOT }).map(readFile).join();
   const unread = [...PAGES]
     .filter(([path, text]) => /^```sh$/m.test(text) && !tests.includes(`'${path.replace('docs/', '')}'`))
     .map(([path]) => path);
