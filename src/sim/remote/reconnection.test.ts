@@ -24,10 +24,10 @@ for (const subject of [`rsc="${SERVICE}"`, 'rsc-pattern="^resident"']) {
       'constraints',
       `<rsc_location id="l" ${subject} resource-discovery="never">${ON_MEMBERS}</rsc_location>`,
     );
-    cluster.run(2);
+    cluster.record(2000);
     cluster.holder().endExecutor();
     assert.deepEqual(
-      cluster.run(30).filter(event => event.includes(SERVICE)),
+      cluster.record(30_000).filter(event => event.includes(SERVICE)),
       [`probe ${SERVICE} r1`],
     );
   });
@@ -35,17 +35,17 @@ for (const subject of [`rsc="${SERVICE}"`, 'rsc-pattern="^resident"']) {
 
 test('a host that is off is shown as offline while its connection starts', () => {
   const cluster = new RemoteCluster();
-  cluster.request(setConnectionRole('r1', 'Stopped'));
-  cluster.run(22);
+  cluster.submit(setConnectionRole('r1', 'Stopped'));
+  cluster.record(22_000);
   cluster.host().powerOff();
-  cluster.request(setConnectionRole('r1', 'Started'));
-  cluster.run(5);
+  cluster.submit(setConnectionRole('r1', 'Started'));
+  cluster.record(5000);
   const { nodes, resources, problems } = readOverview(cluster);
   assert.equal(resources.find(({ id }) => id === 'r1')?.remark, 'starting');
   assert.equal(nodes.find(({ name }) => name === 'r1')?.state, 'offline');
   assert.ok(problems.some(({ text }) => text === 'r1 is offline'));
   cluster.host().powerOn();
-  cluster.run(20);
+  cluster.record(20_000);
   assert.equal(readOverview(cluster).nodes.find(({ name }) => name === 'r1')?.state, 'online');
 });
 
@@ -54,7 +54,7 @@ test('the health names the certificates of a member and of its remote node from 
   const holder = cluster.holder();
   const expiries = [{ expiry: '2040-03-01T00:00:00Z' }, { node: 'r1', expiry: '2040-02-01T00:00:00Z' }];
   holder.supervisor?.handle({ kind: 'executor-reply', reply: { kind: 'certificates', expiries } });
-  cluster.run(2);
+  cluster.record(2000);
   const listAt = (date: string) =>
     readOverview(cluster, instant(Date.parse(date)))
       .problems.filter(({ kind }) => kind === 'node-certificate')
@@ -69,8 +69,8 @@ test('the health names the certificates of a member and of its remote node from 
 test('a refresh of a guest, of its machine or of everything only probes', () => {
   const cluster = new RemoteCluster({ hasGuest: true });
   for (const resource of [resourceId('guest'), resourceId('machine'), undefined]) {
-    cluster.request({ kind: 'controller', operation: 'refresh', ...(resource && { resource }) });
-    const events = cluster.run(20);
+    cluster.submit({ kind: 'controller', operation: 'refresh', ...(resource && { resource }) });
+    const events = cluster.record(20_000);
     assert.deepEqual(
       events.filter(event => !event.startsWith('probe')),
       [],
@@ -86,15 +86,15 @@ test('a connection starts at once, although that of a host that is off is still 
     'resources',
     '<primitive id="r1"><operations><op id="o" name="start" interval="0" timeout="60s"/></operations></primitive>',
   );
-  cluster.request(setConnectionRole('r1', 'Stopped'));
-  cluster.run(22);
-  cluster.request(setConnectionRole('r2', 'Stopped'));
-  cluster.run(10);
+  cluster.submit(setConnectionRole('r1', 'Stopped'));
+  cluster.record(22_000);
+  cluster.submit(setConnectionRole('r2', 'Stopped'));
+  cluster.record(10_000);
   for (const { index } of cluster.world.nodes) cluster.host().cuts.set(index, Number.POSITIVE_INFINITY);
-  cluster.request(setConnectionRole('r1', 'Started'));
-  cluster.run(3);
-  cluster.request(setConnectionRole('r2', 'Started'));
-  cluster.run(5);
+  cluster.submit(setConnectionRole('r1', 'Started'));
+  cluster.record(3000);
+  cluster.submit(setConnectionRole('r2', 'Started'));
+  cluster.record(5000);
   assert.equal(cluster.state('r2').isConnected, true);
 });
 
@@ -102,11 +102,11 @@ test('a deleted service is stopped, although the holder has lost its power while
   const cluster = new RemoteCluster();
   cluster.holder().reset();
   for (const node of cluster.world.nodes) if (node.isPowered) node.endSupervisor(false);
-  cluster.run(3);
+  cluster.record(3000);
   const survivor = cluster.world.nodes.find(node => node.isPowered);
   for (const xpath of ['//rsc_location[@id="home-r1"]', `//primitive[@id="${SERVICE}"]`])
-    assert.equal(cluster.request({ kind: 'cib', operation: 'delete', xpath }, survivor), true);
-  assert.ok(cluster.run(60).includes(`stop ${SERVICE} r1`));
+    assert.equal(cluster.submit({ kind: 'cib', operation: 'delete', xpath }, survivor), true);
+  assert.ok(cluster.record(60_000).includes(`stop ${SERVICE} r1`));
   assert.equal(child(cluster.state().xml, SAVED_HISTORY), undefined);
 });
 
@@ -117,18 +117,18 @@ test('a node in maintenance whose daemon is killed is connected again, and fence
     'nodes',
     `<node id="r1" uname="r1" type="remote"><instance_attributes id="i">${pair}</instance_attributes></node>`,
   );
-  cluster.run(5);
+  cluster.record(5000);
   cluster.host().endDaemon(1000);
-  assert.deepEqual(cluster.run(30), [`probe ${SERVICE} r1`]);
+  assert.deepEqual(cluster.record(30_000), [`probe ${SERVICE} r1`]);
   assert.equal(cluster.state().isConnected, true);
   for (const { index } of cluster.world.nodes) cluster.host().cuts.set(index, Number.POSITIVE_INFINITY);
-  assert.equal(cluster.run(150)[0], 'fenced r1');
+  assert.equal(cluster.record(150_000)[0], 'fenced r1');
 });
 
 test('the health names actions that wait for each other, until their constraints are gone', () => {
   const cluster = new RemoteCluster();
   const listTexts = () => {
-    cluster.run(5);
+    cluster.record(5000);
     return readOverview(cluster).problems.flatMap(({ kind, text }) =>
       kind === 'stalled-transition' ? text : [],
     );
@@ -142,6 +142,6 @@ test('the health names actions that wait for each other, until their constraints
     `<resources>${primitives.join('')}</resources><constraints>${orders}</constraints>`,
   );
   assert.deepEqual(listTexts(), ['The cluster cannot begin its next actions: start of x, start of y']);
-  cluster.request({ kind: 'cib', operation: 'delete', xpath: '//rsc_order[@id="yx"]' });
+  cluster.submit({ kind: 'cib', operation: 'delete', xpath: '//rsc_order[@id="yx"]' });
   assert.deepEqual(listTexts(), []);
 });

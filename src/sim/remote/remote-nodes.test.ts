@@ -13,7 +13,7 @@ test('a connection moves without an action on the services; history, call ids an
   const next = cluster.other.member.name;
   cluster.setAttribute();
   cluster.prefer(R1, next);
-  assert.deepEqual(cluster.run(20), []);
+  assert.deepEqual(cluster.record(20_000), []);
   assert.deepEqual(
     [cluster.state().holder, cluster.state().isConnected, cluster.attributes],
     [next, true, ['color']],
@@ -30,17 +30,17 @@ test('after the loss of the holder, the services are probed when that node is fe
   const cluster = new RemoteCluster();
   const holder = cluster.holder();
   cluster.setAttribute();
-  cluster.run(1);
+  cluster.record(1000);
   holder.powerOff();
-  assert.deepEqual(cluster.run(9).slice(0, 2), [`fenced ${holder.member.name}`, `probe ${SERVICE} r1`]);
-  assert.deepEqual(withoutProbes(cluster.run(30)), []);
+  assert.deepEqual(cluster.record(9000).slice(0, 2), [`fenced ${holder.member.name}`, `probe ${SERVICE} r1`]);
+  assert.deepEqual(withoutProbes(cluster.record(30_000)), []);
   assert.deepEqual([cluster.locate(), cluster.attributes], [[R1], ['color']]);
 });
 
 test('a restart of pacemakerd on the holder or on all nodes touches nothing', () => {
   const cluster = new RemoteCluster();
   cluster.setAttribute();
-  cluster.run(1);
+  cluster.record(1000);
   const describe = () => [
     cluster.state().incarnation,
     cluster.attributes,
@@ -49,7 +49,7 @@ test('a restart of pacemakerd on the holder or on all nodes touches nothing', ()
   const before = describe();
   for (const nodes of [[cluster.holder()], cluster.world.nodes]) {
     for (const node of nodes) node.endSupervisor(false);
-    assert.deepEqual(cluster.run(30), []);
+    assert.deepEqual(cluster.record(30_000), []);
     assert.deepEqual(describe(), before);
   }
 });
@@ -57,7 +57,7 @@ test('a restart of pacemakerd on the holder or on all nodes touches nothing', ()
 test('after the end of the executor, the connection starts again and the services are only probed', () => {
   const cluster = new RemoteCluster();
   cluster.holder().endExecutor();
-  const events = cluster.run(30);
+  const events = cluster.record(30_000);
   assert.ok(events.includes(`probe ${SERVICE} r1`));
   assert.deepEqual(withoutProbes(events), []);
 });
@@ -66,7 +66,7 @@ test('a lost remote node is fenced before its service starts elsewhere, and is c
   const cluster = new RemoteCluster({ reconnectInterval: 60 });
   cluster.setAttribute();
   cluster.host().endDaemon();
-  const [fencing, start] = withoutProbes(cluster.run(30));
+  const [fencing, start] = withoutProbes(cluster.record(30_000));
   assert.equal(fencing, 'fenced r1');
   assert.match(start ?? '', /^start resident-r1 n\d$/);
   const { isFenced, isConnected, holder } = cluster.state();
@@ -74,17 +74,17 @@ test('a lost remote node is fenced before its service starts elsewhere, and is c
     [isFenced, isConnected, holder, cluster.records, cluster.attributes],
     [true, false, undefined, [], []],
   );
-  cluster.run(50);
+  cluster.record(50_000);
   assert.deepEqual([cluster.state().isFenced, cluster.locate()], [false, [R1]]);
 });
 
 test('the fencing by an administrator ends the connection at once, and is not repeated', () => {
   const cluster = new RemoteCluster();
-  assert.equal(cluster.request({ kind: 'fencer', operation: 'fence', target: R1, action: 'reboot' }), true);
+  assert.equal(cluster.submit({ kind: 'fencer', operation: 'fence', target: R1, action: 'reboot' }), true);
   cluster.world.queue.runFor(500);
   assert.equal(cluster.state().holder, undefined);
   assert.deepEqual(
-    cluster.run(100).filter(event => event.startsWith('fenced')),
+    cluster.record(100_000).filter(event => event.startsWith('fenced')),
     ['fenced r1'],
   );
 });
@@ -95,20 +95,20 @@ test('a daemon that is terminated has its services moved away, and its node is n
   daemon?.terminate();
   cluster.world.queue.runFor(10_000, () => cluster.host().daemon !== daemon);
   assert.deepEqual(cluster.events.slice(0, 1), [`stop ${SERVICE} r1`]);
-  assert.ok(!cluster.run(60).includes('fenced r1'));
+  assert.ok(!cluster.record(60_000).includes('fenced r1'));
   assert.deepEqual([cluster.attributes, cluster.locate()], [[], [R1]]);
 });
 
 test('in maintenance mode the daemon exits without a failure, and the services continue', () => {
   const cluster = new RemoteCluster();
   cluster.setMaintenance(true);
-  cluster.run(2);
+  cluster.record(2000);
   assert.equal(cluster.state().isInMaintenance, true);
   cluster.host().daemon?.terminate();
-  cluster.run(40);
+  cluster.record(40_000);
   assert.equal(cluster.state().isConnected, false);
   cluster.setMaintenance(false);
-  assert.deepEqual(withoutProbes(cluster.run(20)), []);
+  assert.deepEqual(withoutProbes(cluster.record(20_000)), []);
   assert.deepEqual(
     [cluster.state().isInMaintenance, cluster.state().isConnected, cluster.locate()],
     [false, true, [R1]],
@@ -118,37 +118,37 @@ test('in maintenance mode the daemon exits without a failure, and the services c
 test('in maintenance mode the early exit of Pacemaker 2.1.5 is no failure', () => {
   const cluster = new RemoteCluster({ release: '2.1.5' });
   cluster.setMaintenance(true);
-  cluster.run(2);
+  cluster.record(2000);
   cluster.host().daemon?.terminate();
-  cluster.run(40);
+  cluster.record(40_000);
   assert.doesNotMatch(JSON.stringify(readCibOfDc(cluster.world)), /last_failure|fail-count/);
 });
 
 test('a start that has ended with its holder and its daemon is followed by a stop', () => {
   const cluster = new RemoteCluster();
-  cluster.request({ kind: 'controller', operation: 'fail', resource: SERVICE, node: R1 }, cluster.other);
+  cluster.submit({ kind: 'controller', operation: 'fail', resource: SERVICE, node: R1 }, cluster.other);
   cluster.runUntil(`start ${SERVICE} r1`);
   cluster.holder().endExecutor();
   cluster.host().endDaemon(300);
-  assert.deepEqual(withoutProbes(cluster.run(30)), [`stop ${SERVICE} r1`, `start ${SERVICE} r1`]);
+  assert.deepEqual(withoutProbes(cluster.record(30_000)), [`stop ${SERVICE} r1`, `start ${SERVICE} r1`]);
 });
 
 test('a remote node whose connection has vanished and cannot start again is fenced, even without a history', () => {
   const cluster = new RemoteCluster();
-  cluster.request({ kind: 'controller', operation: 'refresh', resource: SERVICE, node: R1 }, cluster.other);
+  cluster.submit({ kind: 'controller', operation: 'refresh', resource: SERVICE, node: R1 }, cluster.other);
   cluster.runUntil(`probe ${SERVICE} r1`);
   cluster.holder().endExecutor();
-  cluster.request(setConnectionRole(R1, 'Stopped'));
-  assert.equal(withoutProbes(cluster.run(30))[0], 'fenced r1');
+  cluster.submit(setConnectionRole(R1, 'Stopped'));
+  assert.equal(withoutProbes(cluster.record(30_000))[0], 'fenced r1');
 });
 
 test('a service that the DC does not probe keeps its history when the holder is lost', () => {
   const cluster = new RemoteCluster();
   cluster.configure('constraints', '<rsc_location id="home-r1" resource-discovery="never"/>');
-  cluster.run(2);
+  cluster.record(2000);
   cluster.holder().reset();
   assert.deepEqual(
-    cluster.run(60).filter(event => event.endsWith('r1 r1')),
+    cluster.record(60_000).filter(event => event.endsWith('r1 r1')),
     [],
   );
   assert.equal(cluster.records[0]?.operation, 'start');
@@ -158,19 +158,19 @@ test('a node is removed only without its connection, whose stop keeps the histor
   const cluster = new RemoteCluster();
   const { name } = cluster.holder().member;
   const remove = { kind: 'controller', operation: 'remove-node', node: R1 } as const;
-  assert.equal(cluster.request(remove), `node r1 is still connected to ${name}: stop its connection first`);
+  assert.equal(cluster.submit(remove), `node r1 is still connected to ${name}: stop its connection first`);
   cluster.configure(
     'configuration',
     '<alerts><alert id="a" path="/a"><select><select_nodes/></select></alert></alerts>',
   );
-  cluster.request(setConnectionRole(R1, 'Stopped'));
-  assert.ok(!cluster.run(10).includes('fenced r1'));
+  cluster.submit(setConnectionRole(R1, 'Stopped'));
+  assert.ok(!cluster.record(10_000).includes('fenced r1'));
   assert.equal(cluster.records[0]?.operation, 'stop');
   const senders = new Set([name, findDc(cluster.world)?.member.name]);
   assert.deepEqual(cluster.alerts.toSorted(), [...senders].map(node => `lost on ${node}`).toSorted());
-  cluster.request({ kind: 'cib', operation: 'delete', xpath: "//primitive[@id='r1']" });
-  assert.equal(cluster.request(remove), true);
-  assert.deepEqual(cluster.run(10), []);
+  cluster.submit({ kind: 'cib', operation: 'delete', xpath: "//primitive[@id='r1']" });
+  assert.equal(cluster.submit(remove), true);
+  assert.deepEqual(cluster.record(10_000), []);
   assert.equal(readRemoteStates(readCibOfDc(cluster.world)).size, 0);
 });
 
@@ -193,7 +193,7 @@ test('a guest whose daemon is killed is recovered by a restart of its machine, w
     [cluster.state('guest').isFenced, child(cluster.state('guest').xml, 'lrm')],
     [true, undefined],
   );
-  assert.deepEqual(withoutProbes(cluster.run(30)), ['start resident-guest guest']);
+  assert.deepEqual(withoutProbes(cluster.record(30_000)), ['start resident-guest guest']);
 });
 
 test('a bundle promotes another replica after the host of the promoted one is fenced', () => {
@@ -202,7 +202,7 @@ test('a bundle promotes another replica after the host of the promoted one is fe
     [...cluster.world.truth.activeOn('store')].find(([, role]) => role === 'promoted')?.[0];
   const [host = ''] = cluster.locate(`cell-podman-${findPromoted()?.at(-1)}`);
   cluster.world.findHost(host)?.powerOff();
-  const events = cluster.run(100).filter(event => /^(fenced|promote)/.test(event));
+  const events = cluster.record(100_000).filter(event => /^(fenced|promote)/.test(event));
   assert.equal(events[0], `fenced ${host}`);
   assert.ok(findPromoted() !== undefined);
 });
