@@ -18,6 +18,7 @@ import type { GraphAction } from '../../../transition/graph.ts';
 import { assertCurrentCib, assertDispatch } from '../assertions.ts';
 import { isWaitingForFirstRun } from '../long-delay.ts';
 import { xpathOfResource } from '../node/history.ts';
+import { isConfigured } from '../node/local-probes.ts';
 import { findServingPeer } from '../remote/conditions.ts';
 import { sendHistoryRequest } from '../remote/routing.ts';
 import {
@@ -32,6 +33,7 @@ import {
 import { findRunningAction } from './carried-actions.ts';
 import { clearFailCounts } from './fail-counts.ts';
 import { requestFencing } from './fencing.ts';
+import { hasOpenStop } from './limits.ts';
 import { endRecall, findQueuePlaces, isQueued, nodeOf, recordQueuedOrders } from './queues.ts';
 import { completeAction } from './results.ts';
 import { requestTransition } from './transition-requests.ts';
@@ -162,6 +164,8 @@ function startClusterAction(turn: Turn, action: GraphAction): boolean {
     case 'clear_failcount':
       if (resource === undefined) return false;
       clearFailCounts(turn, { resource, node });
+      // Without its failure, a deleted resource would count as running. Its whole history is deleted after the stop.
+      if (hasOpenStop(getTransition(turn), action) && !isConfigured(turn.state.cib, resource)) return false;
       sendHistoryRequest(turn, node, { kind: 'clear_failcount', resource });
       return false;
     case 'lrm_delete': {

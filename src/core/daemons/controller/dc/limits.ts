@@ -81,18 +81,19 @@ const hasOpenActions = (transition: ActiveTransition, node: NodeName | undefined
   );
 
 /** The graph orders the stop of a deleted resource, and the start of a connection, after the end of the failure. */
-function followsStop(transition: ActiveTransition, { id, resource, node }: GraphAction): boolean {
-  const { graph, index } = transition;
-  const isOpenStop = (action: GraphAction) =>
-    action.operation === 'stop' &&
-    action.resource?.id === resource?.id &&
-    action.node?.name === node?.name &&
-    isOpen(transition, action.id);
-  return (
-    index.actions.some(isOpenStop) &&
-    !graph.synapses.some(({ inputs }) => inputs.some(input => input.id === id))
+const followsStop = (transition: ActiveTransition, action: GraphAction): boolean =>
+  hasOpenStop(transition, action) &&
+  !transition.graph.synapses.some(({ inputs }) => inputs.some(input => input.id === action.id));
+
+/** Of the same resource on the same node. */
+export const hasOpenStop = (transition: ActiveTransition, { resource, node }: GraphAction): boolean =>
+  transition.index.actions.some(
+    action =>
+      action.operation === 'stop' &&
+      action.resource?.id === resource?.id &&
+      action.node?.name === node?.name &&
+      isOpen(transition, action.id),
   );
-}
 
 const hasIncomingMigration = ({ cib }: ControllerState, node: NodeName | undefined): boolean =>
   node !== undefined && [...findMigrationsTo(node, cib).values()].some(({ hasEnded }) => !hasEnded);
