@@ -19,6 +19,8 @@ export interface RemoteState {
   readonly isExpectedUp: boolean;
   /** `node_fenced`: the node has not been connected since its fencing. */
   readonly isFenced: boolean;
+  /** `shut_down` has the id of the last connection: that was stopped because the daemon wanted to exit. */
+  readonly hasShutDown: boolean;
   readonly isInMaintenance: boolean;
 }
 
@@ -48,6 +50,7 @@ export const readRemoteState = memoize((xml: XmlElement): RemoteState => {
     incarnation: attribute(xml, 'incarnation'),
     isExpectedUp: isTrue(attribute(xml, 'expected_up')),
     isFenced: isPositive('node_fenced'),
+    hasShutDown: attribute(xml, 'shut_down') === (attribute(xml, 'incarnation') ?? ''),
     isInMaintenance: isPositive('node_in_maintenance'),
   };
 });

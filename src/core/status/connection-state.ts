@@ -2,6 +2,7 @@
  * The state of a remote or guest node, from the fields that its holder writes: docs/internals/remote-connections.md. It is
  * known before any operation history is read, and outranks the records of the connection.
  */
+import { readRemoteState } from '../cib/remote-states.ts';
 import type { ClusterStatus, NodeStatus, ResourceStatus } from './cluster-status.ts';
 
 /**
@@ -31,3 +32,11 @@ export function mayRunServices({ options }: ClusterStatus, node: NodeStatus): bo
   const state = getConnectionState(node);
   return node.online || state === 'held' || (state === 'unheld' && options.fencingEnabled);
 }
+
+/** The daemon has had its services stopped, and has exited. Its return is uncertain, so no service waits for the next connection. */
+export const hasShutDown = ({ kind, nodeState, unclean, activeResources }: NodeStatus): boolean =>
+  kind === 'remote' &&
+  !unclean &&
+  activeResources.length === 0 &&
+  nodeState !== undefined &&
+  readRemoteState(nodeState).hasShutDown;

@@ -1,5 +1,6 @@
 import { compareRoles, type Role } from '../../model/role.ts';
 import { MINUS_INFINITY } from '../../model/score.ts';
+import { hasShutDown } from '../../status/connection-state.ts';
 import { ensureFencing } from '../actions/fencing.ts';
 import { canMigrate, orderStopsOfOpenMigration, scheduleMigration } from '../actions/migration.ts';
 import { createProbe } from '../actions/probes.ts';
@@ -146,7 +147,7 @@ function updateRemoteNode(connection: Resource): void {
   const node = connection.cluster.nodeByName.get(connection.id);
   if (node === undefined) return;
   if (connection.assignedNode !== undefined && connection.nextRole !== 'Stopped') {
-    node.online = true;
+    node.online = !hasShutDown(node.status);
     if (!node.seen) node.unclean = false;
   } else {
     node.shutdown = true;

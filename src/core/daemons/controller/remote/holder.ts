@@ -22,7 +22,7 @@ import {
   readRemoteStates,
 } from '../../../cib/remote-states.ts';
 import { sectionOf } from '../../../cib/sections.ts';
-import { type NodeName, nodeName } from '../../../model/names.ts';
+import { type NodeName, nodeId, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { lastRecordId } from '../../../operation-history/format-record.ts';
 import {
@@ -31,10 +31,12 @@ import {
   type OperationRecord,
 } from '../../../operation-history/operation-record.ts';
 import { type AttributeValues, child } from '../../../xml/element.ts';
+import { readIncarnation } from '../../incarnations.ts';
 import { listMigrationTargets, migrateFromKey, migrateToKey } from '../migration/protocol.ts';
 import { listRecords, readRecords } from '../node/history.ts';
 import { scheduleRewrite } from '../node/history-writes.ts';
 import { runLocally } from '../node/local-probes.ts';
+import { findShutdownTime } from '../node/shutdown.ts';
 import { rejectOrders } from '../node/waiting-orders.ts';
 import type { Connection, ControllerState, LocalState } from '../state.ts';
 import {
@@ -202,7 +204,13 @@ function release(turn: Turn, name: NodeName, remote: RemoteState | undefined): v
 /** `vanished`: the connection has ended with the executor, or is being replaced. */
 function writeDisconnection(turn: Turn, name: NodeName, cause: 'stopped' | 'failed' | 'vanished'): void {
   if (cause !== 'vanished') deleteAttributes(turn, name);
-  writeFields(turn, name, { ...DISCONNECTED, expected_up: cause === 'stopped' ? 'false' : undefined });
+  const { cib } = turn.state;
+  const isShutdown = cause === 'stopped' && findShutdownTime(cib, nodeId(name)) !== undefined;
+  writeFields(turn, name, {
+    ...DISCONNECTED,
+    expected_up: cause === 'stopped' ? 'false' : undefined,
+    shut_down: isShutdown ? readIncarnation(cib, name) : undefined,
+  });
 }
 
 const writeFields = (turn: Turn, name: NodeName, fields: AttributeValues): void =>
