@@ -2,10 +2,10 @@
  * Requires a cause for each fencing, and for each stop of a running service. It accepts no exception.
  *
  * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
- *    its holder while its connection is disabled: nothing else can prove that its services have ended.
+ *    its holder while its connection has to stop: nothing else can prove that its services have ended.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
- * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there.
+ * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. If no member is left, all may.
  * 4. A guest shares the fate of its machine or container, and a container that of its address.
  */
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
@@ -18,6 +18,7 @@ import { GUEST_BUNDLE } from '../remote/settings.ts';
 import type { AgentRun } from '../world/agents.ts';
 import { Checker } from '../world/checker.ts';
 import type { World } from '../world/world.ts';
+import { MEMBERS } from './cluster.ts';
 
 const MAX_TRANSITIONS = 100;
 /** From the result of an action until the CIB has it. */
@@ -33,7 +34,7 @@ export interface Expectations {
   /** The services that the operation itself stops. */
   readonly stops: readonly string[];
   readonly migratable: readonly string[];
-  /** The remote node whose connection the operation disables. */
+  /** The remote node whose connection the operation stops. */
   readonly disconnects: string | undefined;
 }
 
@@ -149,7 +150,9 @@ export class Judge extends Checker {
   }
 
   #hasCause(service: string): boolean {
-    if (this.#stoppable.has(service)) return true;
+    const isLeft = (host: string): boolean =>
+      !this.#evacuatedHosts.has(host) && !this.#damagedHosts.has(host);
+    if (this.#stoppable.has(service) || !MEMBERS.some(isLeft)) return true;
     return [...(this.#hosts.get(service) ?? [])].some(host => {
       const launcher = this.#world.findRemoteHost(host)?.launcher;
       if (this.#damagedHosts.has(host) || (launcher !== undefined && this.#mayStop(launcher))) return true;

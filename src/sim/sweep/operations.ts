@@ -7,7 +7,7 @@ export interface Operation extends Layout {
   readonly begin: (scene: Scene) => void;
   /** The services that the operation itself stops. */
   readonly stops?: readonly string[];
-  /** A remote node that is offline afterwards. */
+  /** A remote node whose connection the operation stops. */
   readonly disconnects?: string;
 }
 
@@ -78,6 +78,15 @@ export const OPERATIONS = {
       judge.evacuate('r1');
       cluster.setStandby('r1');
     },
+  },
+  'shut-down-remote': {
+    ...withRemote(),
+    begin: ({ cluster, judge }) => {
+      judge.evacuate('r1');
+      cluster.findRemoteHost('r1')?.daemon?.terminate();
+    },
+    stops: ['app'],
+    disconnects: 'r1',
   },
   'move-guest': { ...withGuest(), begin: move('machine', 'n3'), stops: ['machine', 'app'] },
   'migrate-guest': { ...withGuest('allow-migrate=true'), begin: move('machine', 'n3') },

@@ -191,6 +191,31 @@ test('an old migration from the holder to its remote node does not count as unfi
   );
 });
 
+test('a machine continues if the executor of its holder ends just before its migration to the remote node', () => {
+  play(
+    OPERATIONS['drain-holder'],
+    [['end migrate_to r1 n2', 'executor:n2']],
+    ['end start r1 n1', 'end migrate_from vm r1'],
+  );
+});
+
+test('the services of a remote node that has shut down do not wait for its next connection', () => {
+  const operation = configure(
+    OPERATIONS['shut-down-remote'],
+    `${service('shop', 'r1')}order app-first Mandatory: app shop`,
+  );
+  const stayOff = ({ cluster }: Scene): void => cluster.findRemoteHost('r1')?.reset(12_000);
+  const steps = play(
+    { ...operation, stops: ['app', 'shop'] },
+    [
+      ['end stop r1 n2', stayOff],
+      ['end stop r1 n2', 'attribute'],
+    ],
+    ['end start r1 n2', 'end start shop r1'],
+  );
+  assert.match(steps.join(), /end start shop n\d.*end start r1 n2/);
+});
+
 test('the connection of a guest follows its machine, also after an aborted transition', () => {
   for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
     play(
@@ -339,6 +364,18 @@ test('the services of a remote node continue when its holder returns before the 
     cluster.node(1).reset(4000);
   };
   play({ ...OPERATIONS['lose-holder'], begin }, [], ['end probe app r1', 'fence n2']);
+});
+
+test('a holder that is cut off is fenced before its connection starts elsewhere', () => {
+  const operation = configure(
+    OPERATIONS['lose-holder'],
+    'property frozen: no-quorum-policy=freeze\nlocation next r1 50: n3',
+  );
+  play(
+    { ...operation, begin: scene => injectFault(scene, 'isolate:n2') },
+    [],
+    ['fence n2', 'begin start r1 n3'],
+  );
 });
 
 test('a holder with a failed stop is fenced before its connection starts elsewhere', () => {

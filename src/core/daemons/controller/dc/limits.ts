@@ -50,6 +50,7 @@ export function limitsFor(state: ControllerState, transition: ActiveTransition, 
         // After an abort no connection starts. The order is rejected, which ends it.
         (transition.abortPriority > 0 || !waitsForConnection(state, action, running)) &&
         !(action.operation === 'promote' && hasOpenProbe(state, transition, action)) &&
+        !precedesFencingOfHolder(state, transition, action) &&
         !mayBeActiveElsewhere(state, action) &&
         !isOnUnknownNode(state, action)
       );
@@ -73,6 +74,19 @@ function isOnUnknownNode({ view, options, quorumMembers }: ControllerState, acti
   const target = getActionAttribute(action, 'CRM_meta_migrate_target');
   const node = action.operation === 'migrate_to' && target !== undefined ? nodeName(target) : nodeOf(action);
   return node !== undefined && !quorumMembers.has(node);
+}
+
+/** A holder that is cut off would take the connection back, and that failure would have the healthy remote node fenced. */
+function precedesFencingOfHolder(
+  { cib, view }: ControllerState,
+  transition: ActiveTransition,
+  action: GraphAction,
+): boolean {
+  const { holder } = readRemoteStates(cib).get(action.resource?.id ?? '') ?? {};
+  if (action.operation !== 'start' || holder === undefined || view.members.has(holder)) return false;
+  return transition.index.actions.some(
+    ({ id, operation, node }) => operation === 'stonith' && node?.name === holder && isOpen(transition, id),
+  );
 }
 
 const hasOpenActions = (transition: ActiveTransition, node: NodeName | undefined): boolean =>

@@ -135,8 +135,12 @@ function setMigration(turn: Turn, key: string, migration: IncomingMigration): vo
   updateLocal(turn, { incomingMigrations: withEntry(turn.state.local.incomingMigrations, key, migration) });
 }
 
-/** For a migration after which a result shows whether the resource is here: deletes its pending record, too. */
-function removeMigration(turn: Turn, key: string, { resource, transitionKey }: IncomingMigration): void {
+/** For a migration that will not begin, or after which a result shows whether the resource is here: deletes its pending record, too. */
+export function removeMigration(
+  turn: Turn,
+  key: string,
+  { resource, transitionKey }: IncomingMigration,
+): void {
   updateLocal(turn, { incomingMigrations: withoutEntry(turn.state.local.incomingMigrations, key) });
   const record = migrateFromRecord(turn, resource);
   if (record === undefined || !isPending(record) || record.transitionKey !== transitionKey) return;

@@ -11,11 +11,13 @@ import { type ConnectionChange, isConnectionAgent } from '../../../messages/exec
 import { type NodeName, nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { isRecurring } from '../../../operation-history/operation-record.ts';
+import { removeMigration } from '../migration/target.ts';
 import { deleteRecords } from '../node/history.ts';
 import { acknowledgeResults, writeResourceHistory } from '../node/history-writes.ts';
 import { runLocally } from '../node/local-probes.ts';
 import { dropOperations, SUCCESS } from '../node/orders.ts';
-import type { Connection } from '../state.ts';
+import { rejectOrders } from '../node/waiting-orders.ts';
+import type { Connection, WaitingOrder } from '../state.ts';
 import { acknowledgeOrder, log, type Turn, updateLocal } from '../turn.ts';
 import { endsConnection } from './conditions.ts';
 import { writeCertificateExpiries } from './daemon-requests.ts';
@@ -57,12 +59,26 @@ function handleListings(turn: Turn, listings: readonly ConnectionListing[] | und
     const listing = byName.get(name);
     const connection = listing && readConnection(listing);
     const previous = getServedNode(turn.state, name).connection;
-    if (previous !== undefined && previous.id !== connection?.id) stopServing(turn, name);
+    if (previous !== undefined && previous.id !== connection?.id) {
+      withdrawMigrationsTo(turn, name);
+      stopServing(turn, name);
+    }
     updateServedNode(turn, name, { connection });
     if (listing === undefined) continue;
     const results = listing.unacknowledged.map(({ result }) => result);
     if (connection === undefined) acknowledgeResults(turn, results);
     else onServedNode(turn, name, inner => setListing(inner, listing));
+  }
+}
+
+/** Only this node knows that its own migration has not begun. The next holder would count the resource as arrived. */
+function withdrawMigrationsTo(turn: Turn, name: NodeName): void {
+  if (readRemoteStates(turn.state.cib).get(name)?.holder !== turn.env.node.name) return;
+  for (const [key, migration] of getServedNode(turn.state, name).local.incomingMigrations) {
+    const isItsOrder = ({ order }: WaitingOrder): boolean => order.transitionKey === migration.transitionKey;
+    if (!turn.state.local.waitingOrders.some(isItsOrder)) continue;
+    rejectOrders(turn, isItsOrder, `the connection to ${name} has ended`);
+    onServedNode(turn, name, inner => removeMigration(inner, key, migration));
   }
 }
 
