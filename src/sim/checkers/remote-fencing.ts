@@ -35,7 +35,8 @@ export class RemoteFencingCauses {
   #sample({ name, isDisturbed, daemon }: RemoteHost, elapsedMs: number): void {
     const world = this.#world;
     const holder = world.findNode(daemon?.newestClient?.name ?? '');
-    if (isDisturbed || holder?.isFrozen || holder?.executor?.process.isSuspended)
+    const hasStranger = daemon?.newestClient !== undefined && holder === undefined;
+    if (isDisturbed || hasStranger || holder?.isFrozen || holder?.executor?.process.isSuspended)
       this.add(name, 'broken-link');
     const entry = this.#causes.get(name);
     if (entry === undefined || !world.isComplete || !world.nodes.every(isIdle)) return;

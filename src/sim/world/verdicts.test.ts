@@ -12,7 +12,9 @@ import {
   Verdicts,
 } from './verdicts.ts';
 
-const manual = readFileSync(new URL('../../../docs/internals/checkers.md', import.meta.url), 'utf8');
+const manual = ['checkers', 'safety-rules']
+  .map(page => readFileSync(new URL(`../../../docs/internals/${page}.md`, import.meta.url), 'utf8'))
+  .join('\n');
 
 /** The first two columns of the table in a section. */
 function readTable(heading: string) {

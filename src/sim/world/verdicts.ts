@@ -4,7 +4,7 @@
  * - A judged event fails the simulation unless it meets the requirement. A fencing or a stop meets it if it has a cause.
  * - An excused event is accepted although it may not meet the requirement.
  *
- * docs/internals/checkers.md describes each cause and each excuse, and a test compares its tables with these.
+ * docs/internals/checkers.md and safety-rules.md describe each cause and each excuse, and a test compares their tables with these.
  */
 
 /** The checker of each cause. */
