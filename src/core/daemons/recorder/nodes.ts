@@ -201,7 +201,8 @@ function observeDeparture(turn: Turn, cib: XmlElement, state: XmlElement): void 
     if (hasFailedConnection(cib, node)) observeLoss(turn, node, 'connection');
     else observeFact(turn, key, { kind: 'left', node, isRemote: true });
   } else if (attribute(state, 'expected') === 'down') observeFact(turn, key, { kind: 'left', node });
-  else if (attribute(state, 'expected') === 'member')
+  // After a quick reboot, a node gets the DC's write of its own loss. The others have recorded that loss, under another key.
+  else if (attribute(state, 'expected') === 'member' && node !== turn.env.node.name)
     observeLoss(turn, node, attribute(state, 'in_ccm') === 'false' ? 'host' : 'pacemakerd');
 }
 
