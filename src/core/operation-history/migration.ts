@@ -13,6 +13,14 @@ export const setNeedsStop = ({ xml }: OperationRecord, value: 'true' | undefined
 export const needsStop = ({ operation, xml }: OperationRecord): boolean =>
   operation === 'migrate_to' && attribute(xml, NEEDS_STOP) === 'true';
 
+/** Marks the pending `migrate_from` with which the target answers a `migrate_to`. No agent runs for it. */
+const ANNOUNCED = 'announced';
+
+export const markAsAnnouncement = ({ xml }: OperationRecord): OperationRecord =>
+  new OperationRecord(withAttributes(xml, { [ANNOUNCED]: 'true' }));
+
+export const isAnnouncement = ({ xml }: OperationRecord): boolean => attribute(xml, ANNOUNCED) === 'true';
+
 /** `records`: all of one resource on a node. Returns the `migrate_to` by which the resource can still leave. */
 export function findOpenMigration(records: readonly OperationRecord[]): OperationRecord | undefined {
   const migration = records.find(({ operation }) => operation === 'migrate_to');

@@ -131,7 +131,11 @@ function runPass(input: ClusterStatusInput, keptIds: readonly string[]): Pass {
   const actions = selectActions(cluster);
   const lostGuests = findLostGuests(cluster, actions);
   if (lostGuests.length === 0) return { cluster, actions, arrivals };
-  return runPass({ ...input, lostGuests: [...(input.lostGuests ?? []), ...lostGuests] }, keptIds);
+  // A guest can be lost only because its machine is diverted, so the arrivals stay those of this pass.
+  return {
+    ...runPass({ ...input, lostGuests: [...(input.lostGuests ?? []), ...lostGuests] }, keptIds),
+    arrivals,
+  };
 }
 
 function scheduleResourceActions(cluster: Cluster): void {

@@ -216,6 +216,29 @@ test('the services of a remote node that has shut down do not wait for its next 
   assert.match(steps.join(), /end start shop n\d.*end start r1 n2/);
 });
 
+test('a machine that has arrived on a remote node is probed after a refresh and the end of the connection', () => {
+  const step = 'begin probe vm r1';
+  play(
+    OPERATIONS['drain-holder'],
+    [
+      [step, 'refresh'],
+      [step, 'executor:n1'],
+    ],
+    ['end start r1 n1', 'end probe vm r1'],
+  );
+});
+
+test('a guest whose target is in standby is connected again before it migrates on', () => {
+  play(
+    OPERATIONS['migrate-guest'],
+    [
+      ['begin migrate_from machine n3', 'standby:n3'],
+      ['end migrate_from guest n3', 'executor:n3'],
+    ],
+    ['end start guest n3', 'end migrate_to machine n3'],
+  );
+});
+
 test('the connection of a guest follows its machine, also after an aborted transition', () => {
   for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
     play(

@@ -7,6 +7,7 @@ import { sectionOf } from '../../../cib/sections.ts';
 import { nodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords } from '../../../operation-history/format-record.ts';
+import { markAsAnnouncement } from '../../../operation-history/migration.ts';
 import { isPending, type OperationRecord } from '../../../operation-history/operation-record.ts';
 import { hostNow } from '../../host-clock.ts';
 import { addRecords, deleteRecords, listRecords } from '../node/history.ts';
@@ -75,7 +76,7 @@ function recordMigration(turn: Turn, { resource, agent, source, transitionKey }:
     changedAt: changeTimeAfterPeers(turn, { resource, operation }, hostNow(turn.env)),
     parameters: { CRM_meta_migrate_source: source, CRM_meta_migrate_target: turn.env.node.name },
     origin: 'record_pending_op',
-  });
+  }).map(markAsAnnouncement);
   addRecords(turn, resource, { agent: turn.state.local.history?.get(resource)?.agent ?? agent, records });
   writeResourceHistory(turn, resource, []);
 }

@@ -15,6 +15,7 @@ import type { NodeName } from '../../../model/names.ts';
 import { EXECUTION, OCF } from '../../../model/operation-status.ts';
 import { createRecords } from '../../../operation-history/format-record.ts';
 import { INTERRUPTION_REASON, listUnresolvedInterruption } from '../../../operation-history/interruption.ts';
+import { isAnnouncement } from '../../../operation-history/migration.ts';
 import {
   isFailure,
   isLastFailure,
@@ -128,8 +129,10 @@ function findInterruption(
   { records }: ResourceHistory,
   arrivals: ReadonlySet<string>,
 ): OperationRecord | undefined {
-  // A record with the key of the source's `migrate_to` only announces the migration: no agent has run for it.
-  const all = [...records.values()].filter(({ transitionKey }) => !arrivals.has(transitionKey));
+  // In 0.3.0, only the key of the source's `migrate_to` shows an announcement.
+  const all = [...records.values()].filter(
+    record => !isAnnouncement(record) && !arrivals.has(record.transitionKey),
+  );
   const pending = all.find(
     record =>
       (isPending(record) || record.executionStatus === EXECUTION.notConnected) &&
