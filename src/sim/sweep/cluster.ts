@@ -60,6 +60,7 @@ export class SweptCluster extends World {
   nextRun: Partial<AgentBehaviour> | undefined;
   /** Until this virtual time a fault lasts, or a command is repeated. */
   disturbedUntil = 0;
+  readonly nodesInStandby = new Set<string>();
 
   constructor(layout: Layout) {
     const members = MEMBERS.map((name, i) => ({ id: nodeId(String(i + 1)), name: nodeName(name) }));
@@ -102,6 +103,7 @@ export class SweptCluster extends World {
   }
 
   setStandby(uname: string): void {
+    this.nodesInStandby.add(uname);
     const id = this.findNode(uname)?.member.id;
     const set = createAttributeSet('instance_attributes', `node-${uname}`, [['standby', 'on']]);
     const identity = id === undefined ? { id: uname, uname, type: 'remote' } : { id, uname };

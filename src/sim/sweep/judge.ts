@@ -2,7 +2,7 @@
  * Requires a cause for each fencing, and for each stop of a running service. It accepts no exception.
  *
  * 1. A host may be fenced if a fault has damaged it, or if a stop has failed on it. So may a remote node that loses
- *    its holder while its connection has to stop: nothing else can prove that its services have ended.
+ *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
  * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. If no member is left, all may.
@@ -123,7 +123,8 @@ export class Judge extends Checker {
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    if (!this.#damagedHosts.has(target))
+    const lacksHolder = this.#world.findRemoteHost(target) !== undefined && !this.#hasMemberLeft;
+    if (!this.#damagedHosts.has(target) && !lacksHolder)
       this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
   }
 
@@ -138,6 +139,10 @@ export class Judge extends Checker {
       this.#world.fail('progress', text);
   }
 
+  get #hasMemberLeft(): boolean {
+    return MEMBERS.some(host => !this.#evacuatedHosts.has(host) && !this.#damagedHosts.has(host));
+  }
+
   #addHost(service: string, host: string): void {
     this.#hosts.set(service, new Set(this.#hosts.get(service)).add(host));
   }
@@ -150,9 +155,7 @@ export class Judge extends Checker {
   }
 
   #hasCause(service: string): boolean {
-    const isLeft = (host: string): boolean =>
-      !this.#evacuatedHosts.has(host) && !this.#damagedHosts.has(host);
-    if (this.#stoppable.has(service) || !MEMBERS.some(isLeft)) return true;
+    if (this.#stoppable.has(service) || !this.#hasMemberLeft) return true;
     return [...(this.#hosts.get(service) ?? [])].some(host => {
       const launcher = this.#world.findRemoteHost(host)?.launcher;
       if (this.#damagedHosts.has(host) || (launcher !== undefined && this.#mayStop(launcher))) return true;

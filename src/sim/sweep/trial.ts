@@ -6,14 +6,14 @@ import type { ExecutorAction, ExecutorRequest, ExecutorResult } from '../../core
 import type { NodeName } from '../../core/model/names.ts';
 import { readClusterStatus } from '../../core/status/read-cluster-status.ts';
 import { ExclusivityChecker } from '../checkers/exclusivity.ts';
-import { MonitorChecker } from '../checkers/operations.ts';
+import { isFailedResult, MonitorChecker } from '../checkers/operations.ts';
 import { SettledChecker } from '../checkers/settled.ts';
 import { findDc, readCibOfDc } from '../remote/faults.ts';
 import { Guests } from '../remote/guests.ts';
 import { Checker } from '../world/checker.ts';
 import type { CopyLimit } from '../world/ground-truth.ts';
 import { CheckFailure } from '../world/world.ts';
-import { SweptCluster } from './cluster.ts';
+import { MEMBERS, SweptCluster } from './cluster.ts';
 import { type Fault, injectFault, type Scene } from './faults.ts';
 import { Judge } from './judge.ts';
 import type { Operation } from './operations.ts';
@@ -63,6 +63,8 @@ class Trial extends Checker {
   readonly #monitors: MonitorChecker;
   readonly #settled: SettledChecker;
   readonly #print: Print | undefined;
+  /** Such a failure bans its resource until a cleanup. */
+  readonly #nodesWithFailedStart = new Set<string>();
   /** Present from the beginning of the operation. */
   #scene: Scene | undefined;
   #lastStepAt = Number.POSITIVE_INFINITY;
@@ -115,7 +117,10 @@ class Trial extends Checker {
   }
 
   #findProblems(): readonly string[] {
-    const { truth, queue } = this.#cluster;
+    const { truth, queue, nodesInStandby } = this.#cluster;
+    const hasPlace =
+      nodesInStandby.size < MEMBERS.length - 1 ||
+      MEMBERS.some(name => !nodesInStandby.has(name) && !this.#nodesWithFailedStart.has(name));
     const replies = this.#settled.queryNodes();
     queue.runFor(100);
     // Neither deleted services, nor the containers and addresses of a bundle, which need not all have a place.
@@ -123,10 +128,10 @@ class Trial extends Checker {
     const isServing = (id: string): boolean =>
       [...truth.activeOn(id).values()].includes(COPY_LIMITS.has(id) ? 'promoted' : 'started');
     return [
-      ...services.filter(id => !isServing(id)).map(id => `${id} is down`),
+      ...services.filter(id => hasPlace && !isServing(id)).map(id => `${id} is down`),
       ...this.#settled.findProblems(
         replies,
-        name => name === this.#operation.disconnects || name.startsWith('cell-'),
+        name => !hasPlace || name === this.#operation.disconnects || name.startsWith('cell-'),
       ),
       ...this.#monitors.findUnmonitored(new Map(services.map(id => [id, MONITOR_INTERVAL_MS]))),
     ];
@@ -137,7 +142,9 @@ class Trial extends Checker {
       this.#addAction('begin', request.action, this.#cluster.node(index).member.name);
   }
 
-  override resultReported(node: NodeName, { action }: ExecutorResult): void {
+  override resultReported(node: NodeName, result: ExecutorResult): void {
+    const { action } = result;
+    if (action.operation === 'start' && isFailedResult(result)) this.#nodesWithFailedStart.add(node);
     this.#addAction('end', action, node);
   }
 
