@@ -239,6 +239,17 @@ test('a guest whose target is in standby is connected again before it migrates o
   );
 });
 
+test('the disconnected target of a lost migration is connected again, and not fenced', () => {
+  play(
+    OPERATIONS['migrate-to-remote'],
+    [
+      ['begin migrate_to vm n3', 'power:n3'],
+      [1, 'power:n1'],
+    ],
+    ['end stop r1 n2', 'end start r1 n2'],
+  );
+});
+
 test('the connection of a guest follows its machine, also after an aborted transition', () => {
   for (const step of ['begin migrate_to machine n2', 'begin migrate_from machine n3'])
     play(

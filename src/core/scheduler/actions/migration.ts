@@ -12,7 +12,7 @@ export function canMigrate(resource: Resource, current: Node | undefined): boole
   const { flags, assignedNode } = resource;
   if (!flags.migratable || !flags.managed || flags.failed || flags.startPending) return false;
   if (current === undefined || current.unclean || assignedNode === undefined) return false;
-  if (resource.status.openMigration !== undefined && resource.cluster.status.hasOwnStatus) return false;
+  if (resource.status.openMigration !== undefined) return false;
   return !assignedNode.unclean && !isEndingGuest(assignedNode);
 }
 
@@ -69,7 +69,7 @@ export function scheduleMigration(resource: Resource, current: Node): void {
 /** The resource can arrive on the target until the source is stopped or fenced. An earlier stop there would prove nothing. */
 export function orderStopsOfOpenMigration(resource: Resource): void {
   const { cluster, status, flags } = resource;
-  if (status.openMigration === undefined || !cluster.status.hasOwnStatus || !flags.managed) return;
+  if (status.openMigration === undefined || !flags.managed) return;
   const { source, target } = status.openMigration;
   const [first, second] = [source, target].map(({ id }) => {
     const node = cluster.nodeById.get(id);

@@ -259,7 +259,7 @@ function cancelFailures({ draft, resource, record, failures }: EvaluatedResult):
 }
 
 function applyPending(result: EvaluatedResult): void {
-  const { draft, resource, node, record } = result;
+  const { resource, node, record } = result;
   const { operation } = record;
   if (isOlderThanLastFailure(result)) return;
   // Dependent resources wait for a start, which the executor runs after the pending operation.
@@ -274,16 +274,23 @@ function applyPending(result: EvaluatedResult): void {
     setActive(resource);
     if (operation === 'demote') resource.role = 'Promoted';
   } else if (operation === 'migrate_to' && node.unclean) {
-    const target = draft.nodeByName.get(record.migrationTarget ?? '');
-    if (target !== undefined && !wasFenced(draft, target)) {
-      resource.openMigration = { source: node, target };
-      // A remote node counts as offline until its history is read, and `addStop` would have it fenced.
-      if (getConnectionState(target) === 'down') addStop(draft, resource, target);
-    }
+    applyLostSource(result);
   }
   if (resource.pendingAction !== undefined || isProbe(record)) return;
   resource.pendingAction = operation;
   resource.pendingNode = node;
+}
+
+/** The resource may have arrived on the target of a pending `migrate_to`. */
+function applyLostSource({ draft, resource, node, record }: EvaluatedResult): void {
+  const target = draft.nodeByName.get(record.migrationTarget ?? '');
+  if (target === undefined || wasFenced(draft, target)) return;
+  if (draft.hasOwnStatus) {
+    resource.openMigration = { source: node, target };
+    // `addStop` would have the node fenced before its history is read, or its connection is assigned.
+    if (target.kind === 'remote') return;
+  }
+  if (getConnectionState(target) === 'down') addStop(draft, resource, target);
 }
 
 /** A stop there would have the node fenced again. */

@@ -286,7 +286,7 @@ export function failedToLeave(result: EvaluatedResult): void {
   const from = findMigrateFrom(draft, resource.id, migration);
   const target = draft.nodeByName.get(migration.target);
   const isTargetUp = target !== undefined && mayRunServices(draft, target);
-  if (isTargetUp && isOpen(result)) resource.openMigration = { source: node, target };
+  if (isTargetUp && isOpen(result) && draft.hasOwnStatus) resource.openMigration = { source: node, target };
   // The target keeps its pending record until it has a result from after the stop on the source.
   const isAwaited = from !== undefined && isPending(from) && from.transitionKey === record.transitionKey;
   if (isAwaited || (isOpen(result) && resource.historyId === undefined)) {
