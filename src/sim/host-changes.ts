@@ -89,6 +89,8 @@ function removeHost(node: SimNode): void {
   const { world, member, index } = node;
   node.note('is removed from the cluster');
   world.notifyCheckers(checker => checker.diskLost(index));
+  // The administrator has switched it off. After a shutdown in maintenance mode, no stop has proved that.
+  world.truth.confirmAllStopped(member.name);
   node.isInstalled = false;
   world.network.configureNode(index, undefined);
   const requests: readonly ClientRequest[] = [
