@@ -19,6 +19,8 @@ const LONG_FILES = [
   'src/sim/drills.test.ts',
   'src/sim/faults.test.ts',
   'src/sim/remote/seeds.test.ts',
+  'src/sim/sweep/guest-sweep.test.ts',
+  'src/sim/sweep/remote-sweep.test.ts',
   'src/sim/sweep/sweep.test.ts',
   'test/browser/load.test.ts',
   'test/browser/page.test.ts',

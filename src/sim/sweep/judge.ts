@@ -5,8 +5,9 @@
  *    its holder while its connection has to stop, or has no member left: nothing else can prove that its services have ended.
  * 2. A service may be stopped if one of its actions has failed or was interrupted, if it has been on a damaged host, or if
  *    the node that requests the stop has been without quorum.
+ *    An action on a remote node is also interrupted if its holder loses the result: Pacemaker's daemon keeps none.
  * 3. On a node in standby or shutdown a service may be stopped, unless it can migrate from there. If no member is left, all may.
- * 4. A guest shares the fate of its machine or container, and a container that of its address.
+ * 4. A guest shares the fate of its machine or container, and a container that of its address, which it is colocated with.
  */
 import { readRemoteStates } from '../../core/cib/remote-states.ts';
 import type { EffectOf, EventOf } from '../../core/daemons/daemon-messages.ts';

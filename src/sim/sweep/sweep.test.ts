@@ -1,22 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { listViolations, testSingleFaults } from '../../testing/sweep-tests.ts';
 import { OPERATION_NAMES } from './operations.ts';
-import { drawPairs, type Finding, sweepSingleFaults } from './sweep.ts';
+import { drawPairs } from './sweep.ts';
 
-const listViolations = (findings: readonly Finding[]): readonly string[] =>
-  findings.flatMap(({ options, violation, missed }) =>
-    violation === undefined && missed.length === 0
-      ? []
-      : `${options}: ${violation ?? 'a fault was not injected'}`,
-  );
-
-for (const name of OPERATION_NAMES) {
-  test(`${name}: no single fault causes a violation`, () => {
-    const findings = [...sweepSingleFaults(name)];
-    assert.ok(findings.length > 1, 'the operation has steps');
-    assert.deepEqual(listViolations(findings), []);
-  });
-}
+testSingleFaults(({ remote }) => remote === undefined);
 
 test('drawn pairs of faults cause no violation', () => {
   assert.deepEqual(listViolations([...drawPairs(OPERATION_NAMES, { seed: 1, count: 100 })]), []);
