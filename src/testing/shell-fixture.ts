@@ -9,6 +9,7 @@ import { emptyCib } from '../core/cib/empty.ts';
 import { formatXml } from '../core/xml/format.ts';
 import { DEFAULT_OPTIONS, Session, type ShellIo } from '../crmsh/shell/session.ts';
 import { Shell } from '../crmsh/shell/shell.ts';
+import { createTestSession } from './test-session.ts';
 
 interface ShellBench {
   /** Path of the CIB file. */
@@ -30,19 +31,17 @@ export function createBench(
   context.after(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'cib.xml');
   writeFileSync(file, formatXml(emptyCib({ schema: 'pacemaker-3.9' }), { pretty: true }));
-  let output = '';
-  let errors = '';
+  const { session, takeOutput, takeErrors } = createTestSession(async () => ({
+    status: 255,
+    output: '',
+    errors: 'no other host',
+  }));
   const createShell = (standardInput = '') =>
     new Shell(
       new Session(
         {
+          ...session.io,
           environment: { CIB_file: file, CIB_shadow_dir: folder, HOME: folder, ...environment },
-          writeOutput: text => {
-            output += text;
-          },
-          writeError: text => {
-            errors += text;
-          },
           connect: async environment => {
             const opened = await openConnection({
               environment,
@@ -52,9 +51,7 @@ export function createBench(
             assert.ok(opened.ok);
             return opened.connection;
           },
-          runCommand: async () => ({ status: 255, output: '', errors: 'no other host' }),
           readStandardInput: async () => ({ ok: true, text: standardInput }),
-          isTerminal: false,
           ...io,
         },
         { ...DEFAULT_OPTIONS },
@@ -63,16 +60,8 @@ export function createBench(
   return {
     file,
     createShell,
-    takeOutput: () => {
-      const text = output;
-      output = '';
-      return text;
-    },
-    takeErrors: () => {
-      const text = errors;
-      errors = '';
-      return text;
-    },
+    takeOutput,
+    takeErrors,
     crm: async (...words) => {
       const shell = createShell();
       shell.session.isSingleCommand = true;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInteger } from './integer.ts';
-import { compareNames, encodeUtf8 } from './text.ts';
+import { parsePattern } from './pattern.ts';
+import { compareNames, encodeUtf8, escapePattern } from './text.ts';
 
 test('names are sorted without regard to case, and their numbers by value', () => {
   assert.deepEqual(['node10', 'Node2', 'node1', 'node'].sort(compareNames), [
@@ -29,4 +30,15 @@ test('an integer is parsed from the beginning of a text', () => {
 test('a text is encoded in UTF-8', () => {
   const text = 'aß€\u{1F600}';
   assert.deepEqual(encodeUtf8(text), [...Buffer.from(text)]);
+});
+
+test('an escaped text matches only itself, in JavaScript and in POSIX', () => {
+  for (const character of '.*+?^$(){}|[]\\') {
+    const source = `^a${escapePattern(character)}b$`;
+    for (const pattern of [new RegExp(source), parsePattern(source)])
+      assert.deepEqual(
+        [`a${character}b`, 'axb', 'ab'].filter(text => pattern.test(text)),
+        [`a${character}b`],
+      );
+  }
 });
