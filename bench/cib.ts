@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 import { Random } from '../src/core/base/random.ts';
 import { instant } from '../src/core/base/time.ts';
 import { emptyCib } from '../src/core/cib/empty.ts';
+import { createPatchset } from '../src/core/cib/patchset/create.ts';
 import * as manager from '../src/core/daemons/cib-manager/cib-manager.ts';
 import type { CibRequest } from '../src/core/messages/client.ts';
 import { formatPeerMessage, parsePeerMessage } from '../src/core/messages/peer-codec.ts';
@@ -108,8 +109,10 @@ class Cluster {
       }
     } else if (effect.kind === 'store-cib') {
       this.#stores.push(() => this.step(node, { kind: 'cib-stored', effect: effect.effect }));
-    } else if (effect.kind === 'publish') {
-      this.notificationBytes += formatXml(effect.body).length;
+    } else if (effect.kind === 'announce' && effect.body.kind === 'cib-changed') {
+      // As the supervisor does for its subscribers.
+      const patchset = effect.body.before && createPatchset(effect.body.before, effect.body.after);
+      if (patchset !== undefined) this.notificationBytes += formatXml(patchset).length;
     } else if (effect.kind === 'reply') {
       this.successfulReplies += effect.reply.ok ? 1 : 0;
     }
