@@ -5,8 +5,8 @@ import { createService, ScriptedCluster } from '../testing/scripted-cluster.ts';
 
 test('the DC shuts down while two services on other nodes restart in turns', () => {
   const cluster = new ScriptedCluster();
-  const { dc, others, durations, failing } = cluster;
-  durations.set('shop start', 31).set('wiki start', 47);
+  const { dc, others, durationsMs, failing } = cluster;
+  durationsMs.set('shop start', 31_000).set('wiki start', 47_000);
   failing.add('shop').add('wiki');
   cluster.configure(`${createService('shop', others[0])}; ${createService('wiki', others[1])}`);
   cluster.run(60_000);

@@ -16,13 +16,12 @@ export class SteeredCluster {
   /** Called after each event of the simulation. */
   readonly observers = new Set<() => void>();
 
-  /** Without a CIB, the seed also selects the configuration. Agents and devices do not fail by themselves. */
-  constructor(seed: number, cib?: XmlElement) {
-    const cluster = cib && { cib, members: listMembers(cib) };
-    this.world = new World({
-      settings: createCalmSettings(seed, cluster?.members.length),
-      ...(cluster && { cluster }),
-    });
+  /**
+   * Without a CIB, the seed also selects the configuration. Agents and devices do not fail by themselves. A world in the
+   * place of the seed has its own settings.
+   */
+  constructor(origin: number | World, cib?: XmlElement) {
+    this.world = origin instanceof World ? origin : createCalmWorld(origin, cib);
     for (const node of this.world.nodes) node.powerOn();
   }
 
@@ -37,15 +36,15 @@ export class SteeredCluster {
   }
 
   /** Advances the virtual time until the reply arrives. */
-  request({ supervisor }: SimNode, request: ClientRequest, user = 'root'): ClientReply {
+  request(
+    { supervisor }: SimNode,
+    request: ClientRequest,
+    user = 'root',
+    client = 'pacemaker-web',
+  ): ClientReply {
     if (supervisor?.isStarted !== true) return NO_REPLY;
     const replies: ClientReply[] = [];
-    supervisor.request(
-      request,
-      'pacemaker-web',
-      reply => replies.push(reply === 'lost' ? NO_REPLY : reply),
-      user,
-    );
+    supervisor.request(request, client, reply => replies.push(reply === 'lost' ? NO_REPLY : reply), user);
     if (replies.length === 0) this.run(REPLY_TIMEOUT_MS, () => replies.length > 0);
     return replies[0] ?? NO_REPLY;
   }
@@ -58,6 +57,14 @@ const listMembers = (cib: XmlElement) =>
   childrenNamed(sectionOf(cib, 'nodes') ?? cib, 'node')
     .filter(node => attribute(node, 'type') !== 'remote')
     .map(node => ({ id: nodeId(idOf(node) ?? ''), name: nodeName(attribute(node, 'uname') ?? '') }));
+
+function createCalmWorld(seed: number, cib: XmlElement | undefined): World {
+  const cluster = cib && { cib, members: listMembers(cib) };
+  return new World({
+    settings: createCalmSettings(seed, cluster?.members.length),
+    ...(cluster && { cluster }),
+  });
+}
 
 export function createCalmSettings(seed: number, nodes: number | undefined): Settings {
   const drawn = drawSettings(seed, nodes);

@@ -1,16 +1,11 @@
-/** A simulated cluster of three nodes with a database, a web server, a mail server and a virtual machine, and its logs. */
+/** A simulated cluster of three nodes with a database, a web server, a mail server and a virtual machine. */
 import { expectDefined } from '../core/base/assert.ts';
 import { createPatchset } from '../core/cib/patchset/create.ts';
-import type { EffectOf } from '../core/daemons/daemon-messages.ts';
-import type { ClusterEvent } from '../core/events/event.ts';
-import type { ClientReply, ClientRequest } from '../core/messages/client.ts';
-import { decodeEvents } from '../core/messages/recorder.ts';
+import type { ClientRequest } from '../core/messages/client.ts';
 import { applyChange } from '../planning/change.ts';
 import { createCib } from '../playground/example.ts';
-import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
-import type { AgentBehaviour } from '../sim/world/agents.ts';
-import { Checker } from '../sim/world/checker.ts';
-import type { SimNode } from '../sim/world/node.ts';
+import { readCib } from '../sim/steered-cluster.ts';
+import { ScenarioCluster } from './scenario-cluster.ts';
 
 const MONITOR = 'op monitor interval=10s timeout=20s';
 const CONFIGURATION = `node 1: node1 attributes master-db=100
@@ -36,54 +31,18 @@ rsc_defaults rsc-options: resource-stickiness=100
 const BOOT_MS = 60_000;
 const REBOOT_MS = 25_000;
 
-class LogCollector extends Checker {
-  readonly lines: { readonly node: string; readonly text: string }[] = [];
-  readonly #readTime: () => number;
-
-  constructor(readTime: () => number) {
-    super();
-    this.#readTime = readTime;
-  }
-
-  override logged(node: string, { level, text, fields = {} }: EffectOf<'log'>): void {
-    if (level === 'info' || level === 'debug') return;
-    const details = Object.entries(fields).map(([name, value]) => ` ${name}=${value}`);
-    const time = (this.#readTime() / 1000).toFixed(1).padStart(5);
-    this.lines.push({ node, text: `${time} ${`${level}:`.padEnd(8)} ${text}${details.join('')}\n` });
-  }
-}
-
-export class RecordedCluster extends SteeredCluster {
-  readonly #log = new LogCollector(() => this.world.now - BOOT_MS);
-
+export class RecordedCluster extends ScenarioCluster {
   /** Returns when all resources run. */
   constructor(text = '', seed = 1) {
     super(seed, createCib(`${CONFIGURATION}${text}`));
     for (const node of this.world.nodes) node.reset = node.reset.bind(node, REBOOT_MS);
-    this.run(BOOT_MS);
-    this.world.addChecker(this.#log);
-  }
-
-  node(name: string): SimNode {
-    return expectDefined(this.world.findNode(name), name);
-  }
-
-  /** The journal of a node since the end of the first start. */
-  readLog(name: string): string {
-    return this.#log.lines.flatMap(({ node, text }) => (node === name ? text : [])).join('');
-  }
-
-  readEvents(name: string, user = 'root'): readonly ClusterEvent[] {
-    return decodeEvents(this.request(this.node(name), { kind: 'events', operation: 'query' }, user).output);
+    this.boot(BOOT_MS);
   }
 
   /** Sends a request of root on node2. */
   send(request: ClientRequest, client: string): void {
-    const replies: (ClientReply | 'lost')[] = [];
-    this.node('node2').supervisor?.request(request, client, reply => replies.push(reply));
-    this.run(BOOT_MS, () => replies.length > 0);
-    const [reply] = replies;
-    if (reply === 'lost' || !reply?.ok) throw new Error(`the request failed: ${JSON.stringify(reply)}`);
+    const reply = this.request(this.node('node2'), request, 'root', client);
+    if (!reply.ok) throw new Error(`the request failed: ${JSON.stringify(reply)}`);
   }
 
   /** Adds or replaces objects in crm syntax. */
@@ -92,29 +51,5 @@ export class RecordedCluster extends SteeredCluster {
     const { cib } = applyChange(before, { update }, this.node('node2').clock());
     const input = expectDefined(createPatchset(before, cib, { withoutVersions: true }), 'a change');
     this.send({ kind: 'cib', operation: 'patch', input }, 'crm');
-  }
-
-  kill(service: string, node?: string): void {
-    for (const name of [...this.world.truth.activeOn(service).keys()])
-      if (name === (node ?? name)) this.world.truth.set(service, name, undefined);
-  }
-
-  /** Changes the next run of an action. */
-  misbehave(service: string, action: string, node: string, change: Partial<AgentBehaviour>): void {
-    const { world } = this;
-    const original = world.agentBehaviour.bind(world);
-    world.agentBehaviour = run => {
-      if (run.service !== service || run.action !== action || run.node !== node) return original(run);
-      world.agentBehaviour = original;
-      return { ...original(run), ...change };
-    };
-  }
-
-  breakFencing(): void {
-    const { world } = this;
-    world.fencingBehaviour = ({ action }) => ({
-      ...world.settings.fencing,
-      failureShare: action === 'reboot' ? 1 : 0,
-    });
   }
 }

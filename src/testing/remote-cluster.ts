@@ -15,8 +15,8 @@ import { RemoteScenario } from '../sim/remote/scenario.ts';
 import type { RemoteSettings } from '../sim/remote/settings.ts';
 import { drawSettings, type Settings } from '../sim/settings.ts';
 import { NO_FAILURES } from '../sim/world/agents.ts';
-import { Checker } from '../sim/world/checker.ts';
 import { World } from '../sim/world/world.ts';
+import { ScenarioCluster } from './scenario-cluster.ts';
 
 export const R1 = nodeName('r1');
 export const SERVICE = resourceId('resident-r1');
@@ -69,59 +69,50 @@ function createSettings(remotes: RemoteSettings): Settings {
   };
 }
 
+function createWorld(remotes: RemoteSettings, bug: Bug | undefined): World {
+  const world = new World({ settings: createSettings(remotes), ...(bug && { bug }) });
+  world.addChecker(
+    new RemoteScenario(world, remotes, new Clients(world, world.node(0).random, { acknowledged: () => {} })),
+  );
+  world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
+  return world;
+}
+
 /** Three cluster nodes and the remote node r1, after their start. Each scenario also fails if a service runs twice. */
-export class RemoteCluster {
-  readonly world: World;
+export class RemoteCluster extends ScenarioCluster {
   /** Since the start has ended: runs of agents without recurring monitors, and fencings. */
   events: string[] = [];
   readonly alerts: string[] = [];
 
   constructor(change: Partial<RemoteSettings> = {}, bug?: Bug) {
-    const remotes = { ...REMOTES, ...change };
-    const world = new World({ settings: createSettings(remotes), ...(bug && { bug }) });
-    this.world = world;
-    const observer = new Checker();
-    observer.actionStarted = ({ node, service, action, parameters }) => {
-      if (action === 'meta-data' || (parameters.CRM_meta_interval ?? '0') !== '0') return;
-      this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
-    };
-    observer.messageSent = (_from, { to, body }) => {
-      if (to === 'fencer' && body.kind === 'result' && body.entry.ok)
-        this.events.push(`fenced ${body.entry.target}`);
-    };
-    observer.executorRequested = (index, request) => {
-      const { CRM_alert_node: node, CRM_alert_desc: text } =
-        request.kind === 'alert' ? request.alert.environment : {};
-      if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
-    };
-    world.addChecker(observer);
-    world.addChecker(
-      new RemoteScenario(
-        world,
-        remotes,
-        new Clients(world, world.node(0).random, { acknowledged: () => {} }),
-      ),
-    );
-    world.addChecker(new ExclusivityChecker(world, copyLimitsOf(world.settings)));
-    for (const node of world.nodes) node.powerOn();
-    this.run(70);
+    super(createWorld({ ...REMOTES, ...change }, bug));
+    this.watch({
+      actionStarted: ({ node, service, action, parameters }) => {
+        if (action === 'meta-data' || (parameters.CRM_meta_interval ?? '0') !== '0') return;
+        this.events.push(`${action === 'monitor' ? 'probe' : action} ${service} ${node}`);
+      },
+      messageSent: (_from, { to, body }) => {
+        if (to === 'fencer' && body.kind === 'result' && body.entry.ok)
+          this.events.push(`fenced ${body.entry.target}`);
+      },
+      executorRequested: (index, request) => {
+        const { CRM_alert_node: node, CRM_alert_desc: text } =
+          request.kind === 'alert' ? request.alert.environment : {};
+        if (node === R1) this.alerts.push(`${text} on n${index + 1}`);
+      },
+    });
+    this.boot(70_000);
+    this.events = [];
   }
 
-  /** Returns the events of this time. */
-  run(seconds: number): readonly string[] {
-    this.world.queue.runFor(seconds * 1000);
+  /** Advances the time, and returns the events since the last call. */
+  record(durationMs: number, isDone?: () => boolean): readonly string[] {
+    this.run(durationMs, isDone);
     return this.events.splice(0);
   }
 
-  record(durationMs: number): readonly string[] {
-    return this.run(durationMs / 1000);
-  }
-
-  readonly submit = this.request;
-
   runUntil(event: string): void {
-    this.world.queue.runFor(60_000, () => this.events.includes(event));
-    assert.ok(this.events.splice(0).includes(event), event);
+    assert.ok(this.record(60_000, () => this.events.includes(event)).includes(event), event);
   }
 
   state(name: string = R1) {
@@ -157,24 +148,21 @@ export class RemoteCluster {
     return pairs.map(pair => attribute(pair, 'name'));
   }
 
-  locate(service: string = SERVICE) {
-    return [...this.world.truth.activeOn(service).keys()];
+  override locate(service: string = SERVICE): readonly string[] {
+    return super.locate(service);
   }
 
-  request(request: ClientRequest, node = findDc(this.world)) {
-    const replies: unknown[] = [];
-    node?.supervisor?.request(request, 'test', reply =>
-      replies.push(reply !== 'lost' && (reply.ok || reply.message)),
-    );
-    this.world.queue.runFor(30_000, () => replies.length > 0);
-    return replies[0];
+  /** Returns `true`, or the message of the refusal. */
+  submit(request: ClientRequest, node = findDc(this.world)): true | string {
+    const reply = this.request(node ?? assert.fail('no DC'), request, 'root', 'test');
+    return reply.ok || reply.message;
   }
 
   configure(section: string, content: string): void {
     const parsed = parseXml(`<${section}>${content}</${section}>`);
     assert.ok(parsed.ok);
     const modify = { kind: 'cib', operation: 'modify', allowCreate: true } as const;
-    assert.equal(this.request({ ...modify, section, input: parsed.root }), true);
+    assert.equal(this.submit({ ...modify, section, input: parsed.root }), true);
   }
 
   prefer(resource: string, node: string, score = 'INFINITY'): void {
@@ -193,6 +181,6 @@ export class RemoteCluster {
   }
 
   setAttribute(): void {
-    this.request({ kind: 'attribute', operation: 'update', node: R1, name: 'color', value: 'red' });
+    this.submit({ kind: 'attribute', operation: 'update', node: R1, name: 'color', value: 'red' });
   }
 }

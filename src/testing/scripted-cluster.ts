@@ -1,23 +1,17 @@
-/** A simulated cluster for scenarios: the test sets the duration and the outcome of each operation, and reads the runs of the agents. */
+/** A simulated cluster without services: the test adds them, and sets the duration and the outcome of each operation. */
 import assert from 'node:assert/strict';
 import { sectionOf } from '../core/cib/sections.ts';
 import { Draft } from '../core/crm-language/draft.ts';
 import { idOf, withChildren, type XmlElement } from '../core/xml/element.ts';
 import { createCib } from '../playground/example.ts';
-import { readCib, SteeredCluster } from '../sim/steered-cluster.ts';
-import type { AgentRun } from '../sim/world/agents.ts';
-import { Checker } from '../sim/world/checker.ts';
-import type { SimNode } from '../sim/world/node.ts';
+import { readCib } from '../sim/steered-cluster.ts';
+import { ScenarioCluster } from './scenario-cluster.ts';
 
-export class ScriptedCluster extends SteeredCluster {
-  /** Seconds by `SERVICE OPERATION`. Other runs take 0.1 s. */
-  readonly durations = new Map<string, number>();
+export class ScriptedCluster extends ScenarioCluster {
+  /** By `SERVICE OPERATION`. Other runs take 100 ms. */
   readonly durationsMs = new Map<string, number>();
   /** Services whose monitor fails. */
   readonly failing = new Set<string>();
-  /** All runs but those of monitors and metadata. */
-  readonly runs: AgentRun[] = [];
-  readonly fenced: string[] = [];
   readonly dc: string;
   readonly others: readonly string[];
 
@@ -31,36 +25,16 @@ export class ScriptedCluster extends SteeredCluster {
       'op_defaults timeout=600s',
     ];
     super(1, createCib(statements.join('\n')));
-    this.#watchAgents();
-    this.runSeconds(25);
-    const isDc = (name: string) => this.node(name).supervisor?.process.state.controller.dcState !== undefined;
-    this.dc = names.find(isDc) ?? assert.fail('no DC');
-    this.others = names.filter(name => name !== this.dc);
-  }
-
-  #watchAgents(): void {
     const { world } = this;
     world.agentBehaviour = ({ service, action, parameters }) => ({
       ...world.settings.agents,
-      duration:
-        this.durationsMs.get(`${service} ${action}`) ??
-        1000 * (this.durations.get(`${service} ${action}`) ?? 0.1),
+      duration: this.durationsMs.get(`${service} ${action}`) ?? 100,
       monitorFailureShare: Number(this.failing.has(service) && Number(parameters.CRM_meta_interval) > 0),
     });
-    const watcher = new Checker();
-    watcher.powerSwitchedOff = target => void this.fenced.push(target);
-    watcher.actionStarted = run => {
-      if (run.action !== 'monitor' && run.action !== 'meta-data') this.runs.push(run);
-    };
-    world.addChecker(watcher);
-  }
-
-  node(name: string): SimNode {
-    return this.world.findNode(name) ?? assert.fail(`no node ${name}`);
-  }
-
-  runSeconds(seconds: number, isDone?: () => boolean): void {
-    this.run(seconds * 1000, isDone);
+    this.boot(25_000);
+    const isDc = (name: string) => this.node(name).supervisor?.process.state.controller.dcState !== undefined;
+    this.dc = names.find(isDc) ?? assert.fail('no DC');
+    this.others = names.filter(name => name !== this.dc);
   }
 
   /** One change: deletes the objects with the ids, and loads statements that `;` separates. Then 5 s pass. */
@@ -72,22 +46,7 @@ export class ScriptedCluster extends SteeredCluster {
     assert.deepEqual(draft.load(statements.replaceAll(';', '\n'), 'update'), []);
     const input = sectionOf(draft.cib, 'configuration') ?? assert.fail('no configuration');
     assert.ok(this.request(node, { kind: 'cib', operation: 'replace', section: 'configuration', input }).ok);
-    this.runSeconds(5);
-  }
-
-  /** The node stays off. */
-  destroy(name: string): void {
-    this.node(name).isInstalled = false;
-    this.node(name).powerOff();
-  }
-
-  locate(service: string): readonly string[] {
-    return [...this.world.truth.activeOn(service).keys()];
-  }
-
-  /** `OPERATION NODE` of each run. */
-  listRuns(service: string): readonly string[] {
-    return this.runs.filter(run => run.service === service).map(({ action, node }) => `${action} ${node}`);
+    this.run(5000);
   }
 }
 
