@@ -2,7 +2,7 @@
  * The one loop of all procedures: observe, decide, act or wait. See docs/internals/procedures.md.
  *
  * 1. Each action follows from facts that were observed after the last action or wait. An unknown result is no success.
- * 2. After a stop, the procedure gives back what it has taken, and describes what is left.
+ * 2. After a stop, the procedure reverts its temporary changes, and describes the remaining ones.
  * 3. Only a decision ends it with success, never the result of an action.
  */
 import type { ActionResult, Attempt, Decision, Past } from '../planning/procedures/decision.ts';
@@ -29,7 +29,7 @@ export interface Steps<Facts, Action> {
   readonly perform: (action: Action) => Promise<ActionResult>;
   /**
    * Replaces `decide` after a failure or an interruption, if something may have changed. The lines of its `done` are the last
-   * ones: what is down, what is left, and the command that helps. No signal ends this phase.
+   * ones: the services that are down, the remaining changes, and the command that helps. No signal ends this phase.
    */
   readonly giveBack?: Decide<Facts, Action>;
   /** The last line if `giveBack` is absent, or does not reach its end. */

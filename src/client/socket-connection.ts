@@ -36,7 +36,7 @@ export class SocketConnection {
   readonly #timeout: Duration | undefined;
   readonly #handlers: Handlers;
   readonly #pendingRequests = new Map<number, (outcome: Outcome) => void>();
-  /** Those that a `pacemakerd` has returned just before its end. */
+  /** The requests that a `pacemakerd` has returned just before its end. */
   readonly #unreadRequests = new Set<number>();
   #lastRequest = 0;
 

@@ -21,7 +21,7 @@ test('files of the user with the names of the demo are found', async () => {
     });
 });
 
-test('a second start deletes the data of the daemons, and keeps what the user has added', () =>
+test('a second start deletes the data of the daemons, and keeps the files of the user', () =>
   withTemporaryFolder(async folder => {
     const layout = { folder, nodes: chooseNodeNames(1) };
     createFolders(layout);

@@ -69,7 +69,7 @@ export function listForeignPaths(layout: Layout): readonly string[] {
 export const isDemoNode = (path: string): boolean =>
   readJson(pathsOf(path).configurationFile)?.bus === BUS_OF_NODES;
 
-/** Creates the folders and configuration files of the bus and the nodes. Deletes what the daemons of an earlier demo have stored. */
+/** Creates the folders and configuration files of the bus and the nodes. Deletes the data of the daemons of an earlier demo. */
 export function createFolders(layout: Layout): void {
   const { folder, nodes } = layout;
   mkdirSync(folder, { recursive: true, mode: 0o700 });

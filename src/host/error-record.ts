@@ -5,7 +5,7 @@ import { element, type XmlElement } from '../core/xml/element.ts';
 import { systemTime } from '../system/clock.ts';
 import type { StatusStore } from './status-store.ts';
 
-/** `parts`: what the previous process has saved. */
+/** `parts`: the status that the previous process has saved. */
 export function recordInternalErrors(
   store: StatusStore,
   parts: readonly XmlElement[],

@@ -1,4 +1,4 @@
-/** What a daemon keeps of the requests that it has handled. */
+/** The memory that a daemon keeps of the requests that it has handled. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';

@@ -41,7 +41,7 @@ export interface ChangedCib {
   /** With problems, the unchanged CIB. */
   readonly cib: XmlElement;
   readonly problems: readonly ChangeProblem[];
-  /** What an undo leaves as it is. */
+  /** The values that an undo leaves unchanged. */
   readonly warnings: readonly ChangeProblem[];
 }
 

@@ -1,6 +1,6 @@
 /**
  * A deleted resource has no group and no constraints, so the cluster would stop a database and its file system at the same
- * time. The second stop then fails, and the node is fenced. So a change first stops what it deletes, in the old configuration.
+ * time. The second stop then fails, and the node is fenced. So a change first stops the resources that it deletes, in the old configuration.
  */
 import { setAttributeValue } from '../core/crm-language/edit/attribute-values.ts';
 import { listObjects } from '../core/crm-language/objects.ts';

@@ -159,7 +159,7 @@ test('the undo of a move offers the move back, and only if stickiness prevents i
   assert.deepEqual(scene.listReturns(clear), []);
 });
 
-test('the end of a standby offers the moves that bring back what has left the node', () => {
+test('the end of a standby offers the moves that bring back the services that have left the node', () => {
   const scene = new Scene('location prefer res-Mail 10: hamper');
   scene.commit({ verb: 'move', subject: 'grp-Www', node: 'hamper' });
   scene.commit({ verb: 'move', subject: 'grp-Www', node: 'trug' });
@@ -201,7 +201,7 @@ test('the form of the options sets, changes and deletes values', () => {
   assert.equal(scene.planner.options({ kind: 'rsc_defaults' })['resource-stickiness'], '100');
 });
 
-test('the form of the operations keeps what it does not show', () => {
+test('the form of the operations keeps the values that it does not show', () => {
   const scene = new Scene(
     'primitive a Dummy op monitor interval=10s OCF_CHECK_LEVEL=10 op stop interval=0 timeout=9s',
   );

@@ -32,7 +32,7 @@ const MAX_INCIDENTS = 200;
 
 const formatTime = (time: number): string => new Date(time).toISOString();
 
-/** The oldest first. What agents have printed is left out: not every reader may see it. */
+/** The oldest first. The output of agents is left out: not every reader may see it. */
 export const summarizeIncidents = (events: readonly ClusterEvent[]): readonly IncidentSummary[] =>
   listRecordedIncidents(events.filter(({ kind }) => kind !== 'output'))
     .slice(-MAX_INCIDENTS)

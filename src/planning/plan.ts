@@ -115,7 +115,7 @@ export function createPlan(input: ScheduleInput, changed: XmlElement, options: P
   return { ...plan, risks, token: createToken(plan, options) };
 }
 
-/** What the cluster does without a change: the texts of the effects, and the actions of each resource. */
+/** The work of the cluster without a change: the texts of the effects, and the actions of each resource. */
 interface Due {
   readonly effects: ReadonlySet<string>;
   readonly changes: ReadonlyMap<string, string>;

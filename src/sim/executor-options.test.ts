@@ -1,4 +1,4 @@
-/** The options of the executor in a whole cluster: what reaches the executor, the DC's timers, and the history. */
+/** The options of the executor in a whole cluster: the table that reaches the executor, the DC's timers, and the history. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listAbsences } from '../core/events/absences.ts';

@@ -1,4 +1,4 @@
-/** Random faults, judged by what a pager gets. `INCIDENT_SEEDS` sets their number. */
+/** Random faults, judged by their alerts. `INCIDENT_SEEDS` sets their number. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random } from '../core/base/random.ts';

@@ -31,7 +31,7 @@ export class BlockingQueue {
   readonly #maxWaiting: number;
   #freeThreads: number;
 
-  /** `subject` names what the tasks wait for, in the health. With one thread, they run in the order of the calls. */
+  /** `subject` names the disk or service that the tasks wait for, in the health. With one thread, they run in the order of the calls. */
   constructor(subject = '', { threads = 1, maxWaiting = MAX_WAITING_TASKS }: QueueLimits = {}) {
     this.#maxWaiting = maxWaiting;
     this.#subject = subject;

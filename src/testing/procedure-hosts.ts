@@ -1,4 +1,4 @@
-/** The hosts of a simulated cluster, as the scripts of a roll, a drill and a restore find them. They record what was not safe. */
+/** The hosts of a simulated cluster, as the scripts of a roll, a drill and a restore find them. They record each unsafe step. */
 import assert from 'node:assert/strict';
 import type { ClusterStatus } from '../core/status/cluster-status.ts';
 import { readClusterStatus } from '../core/status/read-cluster-status.ts';

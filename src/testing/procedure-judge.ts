@@ -12,7 +12,7 @@ export interface Inspection {
   readonly unsafeActions: readonly string[];
   /** The services that ran at the begin, should run, and do not. */
   readonly downServices: readonly string[];
-  /** Those of them that would run if the procedure had given back what it has taken. */
+  /** Those of them that would run if the procedure had reverted its temporary changes. */
   readonly withheldServices: readonly string[];
   /** A word for each thing that the procedure has left, such as `standby` or `maintenance`. */
   readonly leftovers: readonly string[];

@@ -44,7 +44,7 @@ export class Injector {
     this.#target = target;
   }
 
-  /** `results`: what the procedure gets in place of the result of the step. */
+  /** `results`: the answers that the procedure gets in place of the result of the step. */
   async pass<Result>(
     step: Step,
     perform: () => Result | Promise<Result>,

@@ -1,5 +1,5 @@
 /**
- * Finds what some tests need from outside the repository: Pacemaker's scheduler cases, and recorded calls of its
+ * Finds the data that some tests need from outside the repository: Pacemaker's scheduler cases, and recorded calls of its
  * commands. Without them these tests are skipped.
  */
 import { existsSync } from 'node:fs';

@@ -95,7 +95,7 @@ async function readCib(xml: string | undefined, invocation: Invocation): Promise
 
 interface RuleCheck {
   readonly exit: ExitCode;
-  /** What `Rule ID …` says, or the reason why the rule cannot be checked. */
+  /** The text after `Rule ID`, or the reason why the rule cannot be checked. */
   readonly predicate: string;
   readonly isError?: true;
 }

@@ -26,7 +26,7 @@ test('lists tickets, also those that only a constraint mentions', async () => {
   assert.equal((await runTool('--raw')).out, 'A\nB\nC\n');
 });
 
-test('grant and revoke need --force and say what else to do', async () => {
+test('grant and revoke need --force and name the alternative', async () => {
   for (const option of ['--grant', '--revoke', '--delete-attr=granted', '--set-attr=granted']) {
     const { exit, err, cib } = await runTool(
       '-t',

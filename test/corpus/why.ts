@@ -34,7 +34,7 @@ export function* explainAll({ cluster }: Schedule): Generator<Explained> {
 
 const actionName = ({ key, task, node }: Action): string => `${key} ${task} ${node?.name ?? ''}`;
 
-/** What a changed CIB can alter: the actions of the plan, and the nodes of the primitives that were stopped. */
+/** The results that a changed CIB can alter: the actions of the plan, and the nodes of the primitives that were stopped. */
 interface Outcome {
   readonly actions: ReadonlySet<string>;
   readonly placements: ReadonlyMap<string, string>;

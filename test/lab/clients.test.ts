@@ -5,7 +5,7 @@
  *
  * crmsh 5 and pcs 0.12 run the same commands with the schemas of Pacemaker 3.0.2. Variables name their folders, which must
  * not be below /tmp: `PACEMAKER_NEW_CRMSH` has the program `crm`, `PACEMAKER_NEW_PCS` has `pcs`, and
- * `PACEMAKER_NEW_SCHEMAS` has what Pacemaker installs in /usr/share/pacemaker.
+ * `PACEMAKER_NEW_SCHEMAS` has the schemas that Pacemaker installs in /usr/share/pacemaker.
  */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync } from 'node:fs';

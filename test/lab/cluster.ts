@@ -13,7 +13,7 @@ export class Cluster {
   }
 
   /**
-   * Installs a package on all hosts, or uses what is installed, and starts Corosync and Pacemaker. Resolves when all nodes
+   * Installs a package on all hosts, or uses the installed one, and starts Corosync and Pacemaker. Resolves when all nodes
    * are online.
    */
   async start(

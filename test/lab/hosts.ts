@@ -28,7 +28,7 @@ const COMMAND_TIMEOUT_MS = 600_000;
 export const SHARED_DISK = '/var/lib/shared-disk';
 export const CIB_FOLDER = '/var/lib/pacemaker/cib';
 /**
- * Hosts see what is installed on this machine: services that start with Corosync (sbd needs a watchdog), the shell of
+ * Hosts see the packages of this machine: services that start with Corosync (sbd needs a watchdog), the shell of
  * crmsh, the index of manual pages, whose update takes longer than the rest of an installation, and the policy of containers
  * that forbids packages to restart services.
  */

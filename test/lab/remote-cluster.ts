@@ -1,4 +1,4 @@
-/** A cluster on lab hosts with remote nodes, guests or bundles, and what its services and its fencing have done. */
+/** A cluster on lab hosts with remote nodes, guests or bundles, and the record of its services and fencings. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -150,7 +150,7 @@ location ${name}-location ${name} 100: ${node}`;
     return [...failures].map(([, key, node]) => `${key} ${node}`);
   }
 
-  /** Returns a function that lists what has happened since this call. */
+  /** Returns a function that lists the events since this call. */
   watch(): () => Events {
     const fencedCount = this.hosts.readFencedHosts().length;
     const operationCount = this.services.readOperations().length;

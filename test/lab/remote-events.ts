@@ -1,5 +1,5 @@
 /**
- * What can happen to a remote node, and what the cluster must do then. node1 and node2 are the members; the service `db`
+ * The events of a remote node, and the required reactions of the cluster. node1 and node2 are the members; the service `db`
  * prefers the remote node node3. Each event starts and ends with a cluster in which all is well.
  */
 import assert from 'node:assert/strict';

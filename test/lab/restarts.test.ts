@@ -6,7 +6,7 @@ import { buildPresentPackage, testOnHosts } from './lab-test.ts';
 
 const INCREMENT = `'<nvpair id="piped" value="value++"/>'`;
 
-/** Each runs without a pause, with a new number in $i. Those that count must not be repeated. */
+/** Each runs without a pause, with a new number in $i. The clients that count must not be repeated. */
 const CLIENTS = {
   ticket: 'crm_ticket -t east -S serial --attr-value $i && [ $(crm_ticket -t east -G serial) = $i ]',
   transient: 'crm_attribute -l reboot -n serial -v $i',

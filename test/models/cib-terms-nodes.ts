@@ -130,7 +130,7 @@ function computeTransition({ name, state, store, saved }: Process, input: Input)
   };
 }
 
-/** Removes what only saves messages or time, and the numbers of stores, of which one runs at a time. */
+/** Removes the fields that only save messages or time, and the numbers of stores, of which one runs at a time. */
 const dropDetails = (state: manager.State, savesStatus: boolean): manager.State => ({
   ...state,
   savedStatus: savesStatus ? state.savedStatus : undefined,

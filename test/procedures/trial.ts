@@ -1,4 +1,4 @@
-/** One run of a procedure on simulated hosts: what can happen meanwhile, and what the judge gets to see. */
+/** One run of a procedure on simulated hosts: the possible faults, and the facts for the judge. */
 
 import assert from 'node:assert/strict';
 import { START_SCRIPT } from '../../src/crmsh/setup/units.ts';
@@ -158,7 +158,7 @@ export class Trial extends ProcedureSite {
     ];
   }
 
-  /** Gives back what the procedure may have taken, and returns the services that run only then. */
+  /** Reverts the temporary changes of the procedure, and returns the services that run only then. */
   async #listWithheld(): Promise<readonly string[]> {
     const down = this.listDown();
     if (down.length === 0) return [];

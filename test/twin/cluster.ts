@@ -1,4 +1,4 @@
-/** What a scenario needs from a cluster, and what is observed of it. Nothing here depends on the product. */
+/** The interface between a scenario and a cluster, and the observations. Nothing here depends on the product. */
 
 export interface CommandResult {
   readonly status: number;

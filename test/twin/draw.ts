@@ -86,7 +86,7 @@ const drawNode = (random: RandomSource, id: number, uname: string): XmlElement =
     ...random.attributeSet('utilization', { cpu: random.maybe(0.6, () => random.pick(['2', '4'])) }),
   ]);
 
-/** Puts stand-ins in the place of the agents, and removes what depends on the date. */
+/** Puts stand-ins in the place of the agents, and removes the rules that depend on the date. */
 function adapt(original: XmlElement): XmlElement {
   const read = (name: string) => attribute(original, name) ?? '';
   if (original.name === 'date_expression')

@@ -1,4 +1,4 @@
-/** Replaces what may rightly vary between two runs of one product: times, counters, versions and process ids. */
+/** Replaces the values that may rightly vary between two runs of one product: times, counters, versions and process ids. */
 
 const DATE = String.raw`\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z| ?[+-]\d\d:?\d\d)?`;
 const LOCAL_DATE = String.raw`\w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d \d{4}`;

@@ -5,7 +5,7 @@
 import { hasForbiddenCharacter } from './text.ts';
 
 export interface Shape<T> {
-  /** Returns what is wrong with the value, after the path to its wrong part: `.node is missing`. */
+  /** Returns the defect of the value, after the path to its wrong part: `.node is missing`. */
   readonly check: (value: unknown) => string | undefined;
   /** Never set. It only connects the shape with its type. */
   readonly type?: T;

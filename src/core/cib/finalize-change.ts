@@ -52,7 +52,7 @@ export function finalizeChange(
   return { ok: true, cib };
 }
 
-/** Checks what a change of `status` could make invalid: it would prevent all later changes of the configuration. */
+/** Checks the parts that a change of `status` could make invalid: an error there would prevent all later changes of the configuration. */
 function findFrameProblem(cib: XmlElement): string | undefined {
   if (attribute(cib, 'validate-with') === 'none') return undefined;
   const names = cib.children.map(({ name }) => name).filter(name => name !== COMMENT);

@@ -1,5 +1,5 @@
 /**
- * What the `node_state` of a cluster node means. The DC writes it, and fencing depends on it:
+ * The meaning of the `node_state` of a cluster node. The DC writes it, and fencing depends on it:
  *
  * - `in_ccm`: whether the host is a member of Corosync. Missing until a DC has seen the host.
  * - `crmd`: whether its `pacemakerd` runs.

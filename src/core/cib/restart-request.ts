@@ -59,7 +59,7 @@ function findLineage(parent: XmlElement, id: string): readonly XmlElement[] {
 
 const getResources = (cib: XmlElement): XmlElement => sectionOf(cib, 'resources') ?? element('resources');
 
-/** What a restart of `target` stops. As in Pacemaker, that is the whole bundle, and on one node the whole clone. */
+/** The resource that a restart of `target` stops. As in Pacemaker, that is the whole bundle, and on one node the whole clone. */
 export function widenRestart(cib: XmlElement, { resource, node }: RestartTarget): RestartTarget {
   const [root] = findLineage(getResources(cib), resource);
   if (root === undefined || !MULTIPLE_INSTANCES.has(root.name)) return { resource };

@@ -2,7 +2,7 @@
  * Turns the separate streams of Corosync into one ordered stream of memberships and messages for the daemons.
  *
  * Corosync delivers messages, changes of the process group and changes of the ring in one order, which is the same on
- * all nodes of a ring (CPG). It reports quorum separately, at any time before or after. What holds:
+ * all nodes of a ring (CPG). It reports quorum separately, at any time before or after. The invariants:
  *
  * 1. After each change of the ring, and when a process joins, every process multicasts a greeting. A new membership
  *    takes effect at the last of these greetings, hence at the same place in the order on all nodes. It is computed from

@@ -10,7 +10,7 @@ export type ConfiguredNode = TypeOf<typeof CONFIGURED_NODE>;
 
 /**
  * Whether the nodes have more than half of all votes. Any two such groups have a node in common, so one of them knows
- * what the other has decided. Quorum does not guarantee that: a quorum device, or the option `two_node` of Corosync,
+ * the decisions of the other. Quorum does not guarantee that: a quorum device, or the option `two_node` of Corosync,
  * gives it to half of the nodes or fewer.
  */
 export function hasMajority(nodes: Iterable<NodeName>, configuredNodes: readonly ConfiguredNode[]): boolean {

@@ -266,7 +266,7 @@ export type ExecutorEvent =
   /** Requests the effect `exit`, after the end of the running alerts. */
   | { readonly kind: 'shut-down' };
 
-/** What an agent was doing at the end of its timeout, without secrets. */
+/** The activity of an agent at the end of its timeout, without secrets. */
 export interface FlightRecord {
   /** For example: stop hung in `umount /srv` (state D) for 58 s. */
   readonly summary?: string;

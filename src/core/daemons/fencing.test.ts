@@ -13,7 +13,7 @@ interface Configuration {
   readonly resources: string;
 }
 
-/** A cluster of `a` and `b` whose agents report what really runs. */
+/** A cluster of `a` and `b` whose agents report the real state of the services. */
 function startCluster({ properties = {}, resources }: Configuration): SmallCluster {
   const pairs = Object.entries({ 'no-quorum-policy': 'ignore', 'startup-fencing': 'false', ...properties });
   const options = pairs.map(([name, value]) => `<nvpair id="o-${name}" name="${name}" value="${value}"/>`);

@@ -28,7 +28,7 @@ const FLAG = optional(BOOLEAN);
 const LOST_SERVICE = open({ resource: TEXT, since: TIME });
 export type LostService = TypeOf<typeof LOST_SERVICE>;
 
-/** What the scheduler does with resources, or with a node, for the same reasons. */
+/** The actions of the scheduler on resources, or on a node, that have the same reasons. */
 const DECISION = open({
   action: oneOf(
     ...(['start', 'stop', 'restart', 'recover', 'move', 'migrate', 'reload'] as const),

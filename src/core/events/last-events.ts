@@ -1,4 +1,4 @@
-/** What the record knows about a service that is down, and the scheduler does not. */
+/** Facts about a service that is down, which the event history has and the scheduler lacks. */
 import { type ClusterEvent, type EventOfKind, listSubjects } from './event.ts';
 import { isCause } from './incidents.ts';
 

@@ -105,7 +105,7 @@ test('settings that are easily forgotten are listed last', () => {
   ]);
 });
 
-test('a change contains only what is different, and gives the new overview', () => {
+test('a change contains only the differences, and gives the new overview', () => {
   const before = overviewOf({ history: ALL_RUNNING });
   const after = overviewOf({ history: ['n2 disk start 0', 'n2 web start 0', ...ALL_RUNNING.slice(2)] });
   const change = findChange(before, after);

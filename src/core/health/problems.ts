@@ -1,4 +1,4 @@
-/** The one judgement of what is not well, for the tools, the page, the addresses of load balancers and the metrics. */
+/** The one judgement of the cluster's problems, for the tools, the page, the addresses of load balancers and the metrics. */
 
 import { formatDuration } from '../base/duration-text.ts';
 import { type Instant, milliseconds } from '../base/time.ts';

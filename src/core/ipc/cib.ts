@@ -122,7 +122,7 @@ function hideNewSchema(output: XmlElement): XmlElement {
   return output.name === 'cib' && isNew ? withAttribute(output, SCHEMA, 'none') : output;
 }
 
-/** A tool that writes back what it has read must not switch the validation off: see `hideNewSchema`. */
+/** A tool that writes back the result of its query must not switch the validation off: see `hideNewSchema`. */
 function performWithSchema(call: CibCall, answer: Resume): Exchange {
   const { input } = call;
   const path = input && findPath(input, part => part.name === 'cib' && attribute(part, SCHEMA) === 'none');

@@ -127,7 +127,7 @@ const FENCER_REQUEST = variants('operation', {
 const EVENTS_REQUEST = variants('operation', {
   /** The events from this order on. A notification of the topic `events` has in `from` that of the first new one. */
   query: record({ from: optional(COUNT) }),
-  /** Records what the user is about to request, and why; or that it has failed. */
+  /** Records the next request of the user, and its reason; or that it has failed. */
   'add-request': record({ text: TEXT, details: TEXT, subjects: list(TEXT), hasFailed: optional(BOOLEAN) }),
 });
 

@@ -1,4 +1,4 @@
-/** What requests and answers of Pacemaker Remote have in common. All their names start with `lrmd_`. */
+/** The fields that requests and answers of Pacemaker Remote have in common. All their names start with `lrmd_`. */
 
 import { type Failure, failWith } from '../base/failure.ts';
 import { type Duration, milliseconds } from '../base/time.ts';

@@ -31,7 +31,7 @@ export function encodeFrame(text: string, counter: number): readonly [header: Ui
 
 export interface ReadFrames {
   readonly texts: readonly string[];
-  /** What follows the texts is no frame. The connection must be closed. */
+  /** The bytes after the texts are no frame. The connection must be closed. */
   readonly problem?: string;
 }
 

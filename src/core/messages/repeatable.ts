@@ -39,7 +39,7 @@ export function isRepeatable(request: ClientRequest): boolean {
   }
 }
 
-/** A second `replace` would undo what other clients have changed after the first, and a second `create` would be refused. */
+/** A second `replace` would undo the changes of other clients after the first, and a second `create` would be refused. */
 function isRepeatableCall({ operation, xpath, input }: CibRequest): boolean {
   if (operation === 'query') return true;
   // After the first call, an XPath can select another element, and a version can be too old.

@@ -12,14 +12,14 @@ export const SECRET_ENDINGS = 'pass|pwd|psk|kg';
 const KEY =
   '(pass|password|passwd|passphrase|pwd|psk|secret|token|(api|access|private|auth|shared|secret)[_-]?key)';
 
-/** What precedes a password inside another value: in mount options, connection strings, arguments and HTTP headers. */
+/** The text before a password inside another value: in mount options, connection strings, arguments and HTTP headers. */
 export const SECRET_PREFIXES = [
   `${KEY}=`,
   `--${KEY} +`,
   'authorization: *((bearer|basic|token|apikey|splunk|geniekey|digest|negotiate|oauth) +(token=)?)?',
   '(-token|-secret|api-?key): +',
 ].join('|');
-/** What precedes the password of a user in a URL, and the random part at the end of a webhook's URL. */
+/** The text before the password of a user in a URL, and the random part at the end of a webhook's URL. */
 export const URL_USER = '://[^ :/@"]*:';
 export const WEBHOOK_PATH = '://[^ "]*hook[^ "]*/';
 export const WEBHOOK_KEY = '[A-Za-z0-9_-]{20,}';

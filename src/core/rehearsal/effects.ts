@@ -40,7 +40,7 @@ const TEXTS: Readonly<Record<Exclude<ChangeKind, 'Leave'>, Describe>> = {
 
 const WITHOUT_INTERRUPTION: ReadonlySet<ChangeKind> = new Set(['Start', 'Migrate', 'Reload', 'Promote']);
 
-/** Pacemaker's summary of a transition can differ from its graph. The graph is what the nodes execute. */
+/** Pacemaker's summary of a transition can differ from its graph. The nodes execute the graph. */
 export const listEffects = memoize(({ changes, cluster, graph }: Schedule): readonly Effect[] => {
   const actions = getExecutedGraph(graph)
     .synapses.flatMap(synapse => synapse.actions)

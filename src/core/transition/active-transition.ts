@@ -20,7 +20,7 @@ import { OCF } from '../model/operation-status.ts';
 import type { GraphAction, Synapse, TransitionGraph } from './graph.ts';
 import { breakLoops } from './loops.ts';
 
-/** What follows the end of the transition: nothing, waiting for an event, or another run of the scheduler. */
+/** The step after the end of the transition: nothing, waiting for an event, or another run of the scheduler. */
 type Completion = 'done' | 'wait' | 'restart';
 
 export interface ActiveTransition {

@@ -9,7 +9,7 @@ export interface TransitionGraph {
   readonly synapses: readonly Synapse[];
   /** When the scheduler must run again even without an event. */
   readonly recheckAt?: Instant;
-  /** The scheduler must not run again without an event: it would start what `multiple-active=stop_only` has stopped. */
+  /** The scheduler must not run again without an event: it would start the resources that `multiple-active=stop_only` has stopped. */
   readonly isFinal?: true;
 }
 

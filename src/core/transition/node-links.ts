@@ -1,4 +1,4 @@
-/** What connects resources of different families through their nodes: node attributes and capacity. */
+/** The links between resources of different families through their nodes: node attributes and capacity. */
 import { attribute, child, idOf, type XmlElement } from '../xml/element.ts';
 import { type Families, listConstraintIds, listParts, listTopResources } from './families.ts';
 

@@ -1,4 +1,4 @@
-/** What XML cannot express: some characters, some names, `--` in a comment; and a depth that the parser refuses. */
+/** The content that XML cannot express: some characters, some names, `--` in a comment; and a depth that the parser refuses. */
 import { hasForbiddenCharacter } from '../base/text.ts';
 import { COMMENT, type XmlElement } from './element.ts';
 import { countLevels } from './length.ts';

@@ -1,4 +1,4 @@
-/** The level `cibstatus`: pretends events, and shows what the cluster would do. Nothing changes in the cluster. */
+/** The level `cibstatus`: pretends events, and shows the reaction of the cluster. Nothing changes in the cluster. */
 import { existsSync } from 'node:fs';
 import { findShadowFile } from '../../client/shadow-file.ts';
 import { lookUp } from '../../core/base/table.ts';

@@ -1,4 +1,4 @@
-/** What the agent of a resource has logged or printed, from the logs of all nodes. */
+/** The lines that the agent of a resource has logged or printed, from the logs of all nodes. */
 import { join } from 'node:path';
 import { stripInstanceNumber } from '../../core/model/names.ts';
 import { type LogLine, parseLogLine } from './log-line.ts';

@@ -1,4 +1,4 @@
-/** Recognizes the log lines that tell what happened, for periods without a record of events: of Pacemaker, and of earlier releases. */
+/** Recognizes the log lines of events, for periods without a record of events: of Pacemaker, and of earlier releases. */
 import { type Instant, instant } from '../../core/base/time.ts';
 import type { LogLine } from './log-line.ts';
 

@@ -13,7 +13,7 @@ function tellStory(log: string): string {
   return listIncidents(listEvents(lines)).map(formatIncident).join('\n');
 }
 
-test('a failed service: what happened, what was done, how long it was away', () => {
+test('a failed service: the cause, the recovery and the downtime', () => {
   const story = tellStory(`
 Dec 17 13:00:01.000 a pacemaker-execd     [1] (main) 	warning: monitor of web: not running (exit status 7) after 20 ms
 Dec 17 13:00:01.100 b pacemakerd          [2] (controller) 	info: new transition requested: web failed on a

@@ -1,6 +1,6 @@
 /**
  * The story of a cluster: a sequence of incidents. An incident begins with an event that disturbs the cluster, and ends when a
- * transition is complete. It says what happened, what the cluster did, and how long each service was away.
+ * transition is complete. It has the cause, the actions of the cluster, and the downtime of each service.
  * This file reads it from the logs, for a period without a record of events.
  */
 import type { Absence } from '../../core/events/absences.ts';
@@ -40,7 +40,7 @@ export function listIncidents(events: readonly HistoryEvent[]): readonly Inciden
     isEnded = false;
   };
   for (const event of events) {
-    // What a node logs after the end, such as the inputs of the transition, belongs to the same incident.
+    // The log of a node after the end, such as the inputs of the transition, belongs to the same incident.
     if (
       isEnded &&
       (event.kind !== 'input' || event.time - (current.at(-1)?.time ?? event.time) > LATE_INPUT_MS)

@@ -17,7 +17,7 @@ export const runOnHosts = (
   command: CommandForHosts,
 ): Promise<readonly HostResult[]> => Promise.all(hosts.map(host => runOnHost(session, host, command)));
 
-/** Prints what failed on which host. Returns whether nothing failed. `action` completes "cannot …". */
+/** Prints each failure with its host. Returns whether nothing failed. `action` completes "cannot …". */
 export function reportFailures(
   session: Session,
   hosts: readonly ClusterHost[],

@@ -1,4 +1,4 @@
-/** What all procedures of the shell share: their options, their connection, the interruption and the exit status. */
+/** The parts that all procedures of the shell share: their options, their connection, the interruption and the exit status. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Downtime, ProcedureClient, ProcedureResult } from '../../client/procedure.ts';

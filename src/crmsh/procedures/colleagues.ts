@@ -23,7 +23,7 @@ export async function warnOfProcedures(session: Session, command: string): Promi
   const reply = await session.request({ kind: 'cib', operation: 'query' });
   if (!reply.ok || reply.output === undefined) return;
   for (const record of listProcedures(reply.output, session.io.clock?.hostTime().now ?? Date.now())) {
-    // A repetition completes what was left, and a roll reports on an earlier one itself.
+    // A repetition completes the remaining steps, and a roll reports on an earlier one itself.
     const isRepetition = record.state !== 'running' || command === 'cluster roll';
     if (!isRepetition || !record.command.startsWith(`crm ${command}`))
       session.warn(`${record.text}. ${record.details}`);

@@ -1,4 +1,4 @@
-/** What the procedures do and say when not all goes well. `test/procedures` tries each fault at each step. */
+/** The actions and messages of the procedures after faults. `test/procedures` tries each fault at each step. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -208,7 +208,7 @@ test('a drill checks again after its confirmation', async () => {
   }
 });
 
-test('a drill does not move back what a colleague has moved, or with --stay', async () => {
+test('a drill does not move back a service that a colleague has moved, or with --stay', async () => {
   const site = new ProcedureSite();
   await expect(site, 'cluster drill service web --stay', 0);
   assert.deepEqual(site.cluster.locate('web'), ['a']);

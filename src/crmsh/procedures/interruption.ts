@@ -1,5 +1,5 @@
 /**
- * After a signal, a procedure gives back what it has taken, and ends. A second signal of that kind ends the process at once.
+ * After a signal, a procedure reverts its temporary changes, and ends. A second signal of that kind ends the process at once.
  * A hang-up is no such signal: the ssh session of the administrator may use the address that the procedure moves.
  */
 

@@ -27,7 +27,7 @@ export interface Installation {
   readonly addresses: ReadonlyMap<string, string>;
   /** The hosts with the resources of a cluster on their disks. */
   readonly usedHosts: readonly string[];
-  /** By the host: what starts at boot. If the backup does not have that, a host that was a node keeps its setting. */
+  /** By the host: the units that start at boot. If the backup does not have that, a host that was a node keeps its setting. */
   readonly enabledUnits: ReadonlyMap<string, readonly string[]>;
   /** The disks of sbd without a header. */
   readonly newDisks: Backup['sbdDisks'];

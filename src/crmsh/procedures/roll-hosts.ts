@@ -1,4 +1,4 @@
-/** What a roll does on hosts. */
+/** The steps of a roll on hosts. */
 
 import { isSameNodeName } from '../../core/model/names.ts';
 import type { Runner } from '../../planning/procedures/roll-progress.ts';

@@ -112,7 +112,7 @@ async function perform(context: RollContext, goal: RollGoal, action: RollAction)
   }
 }
 
-/** The roll gives back what its drain has taken. */
+/** The roll reverts the changes of its drain. */
 async function drain({ client, options }: RollContext, request: DrainRequest): Promise<ActionResult> {
   const indented = { ...client, report: (text: string) => client.report(`  ${text}`) };
   const { observe, decide, perform } = createMoveSteps(indented, { request, timeoutMs: options.timeoutMs });

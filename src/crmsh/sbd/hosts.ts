@@ -55,7 +55,7 @@ export async function inspectSbdHosts(
   });
 }
 
-/** Prints what failed. `purpose` completes "cannot …". */
+/** Prints the failures. `purpose` completes "cannot …". */
 export async function runEverywhere(
   session: Session,
   hosts: readonly ClusterHost[],

@@ -1,4 +1,4 @@
-/** Hosts that may become nodes: what they are, and whether they can form a cluster. */
+/** Hosts that may become nodes: their facts, and whether they can form a cluster. */
 
 import { readNodes } from '../../core/corosync/configuration.ts';
 import { parseDocument } from '../../core/corosync/document.ts';

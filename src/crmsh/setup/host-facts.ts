@@ -1,4 +1,4 @@
-/** What the set-up of a cluster has to know about a host. */
+/** The facts about a host that the set-up of a cluster needs. */
 import type { HostCommand, HostResult } from '../../system/ssh/host-command.ts';
 import { PRINT_TIME } from '../hosts/clock-offset.ts';
 

@@ -141,7 +141,7 @@ const BEGIN: Stage = {
   },
 };
 
-/** A second run keeps what the first one has recorded, unless the cluster has a newer value. */
+/** A second run keeps the record of the first one, unless the cluster has a newer value. */
 async function saveRecord(progress: Progress): Promise<boolean> {
   const { session, restart } = progress;
   const [cib, report] = [await readXml(session, 'cibadmin --query'), await readXml(session, READ_STATUS)];

@@ -1,4 +1,4 @@
-/** What a new cluster still needs, with the commands for it. */
+/** The parts that a new cluster still needs, with the commands for it. */
 import { lookUp } from '../../core/base/table.ts';
 import type { Session } from '../shell/session.ts';
 import type { CandidateHost } from './candidates.ts';

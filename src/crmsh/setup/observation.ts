@@ -121,7 +121,7 @@ export const listServices = ({ status }: Facts, hosts?: readonly ClusterHost[]):
     .filter(({ name }) => hosts === undefined || findNodeByName(hosts, name) !== undefined)
     .flatMap(({ activeResources }) => activeResources.filter(({ flags }) => !flags.fenceDevice));
 
-/** Those that continue when Pacemaker stops. */
+/** The services that continue when Pacemaker stops. */
 export const listUnmanaged = (facts: Facts, hosts: readonly ClusterHost[]): readonly ResourceStatus[] =>
   listServices(facts, hosts).filter(({ flags }) => !flags.managed || flags.blocked);
 

@@ -1,4 +1,4 @@
-/** The commands of apt, dnf and zypper for `crm cluster adopt`, and what their trial runs print. */
+/** The commands of apt, dnf and zypper for `crm cluster adopt`, and the output of their trial runs. */
 import { ALIAS_FOLDER, ALIAS_VERSIONS } from '../../core/model/package-aliases.ts';
 import { quoteForShell } from '../../system/ssh/host-command.ts';
 
@@ -22,7 +22,7 @@ interface PackageManager {
 }
 
 const APT = 'apt-get -y --allow-downgrades';
-/** Without the last option, dnf also removes what only Pacemaker has required, such as the resource agents. */
+/** Without the last option, dnf also removes the packages that only Pacemaker has required, such as the resource agents. */
 const DNF = 'dnf -y --allowerasing --setopt=clean_requirements_on_remove=False';
 const ZYPPER = 'install --force-resolution --oldpackage --allow-unsigned-rpm';
 const INSTALL_RPM_ALIASES = `rpm --upgrade --replacepkgs ${ALIAS_FOLDER}/*.rpm`;

@@ -42,7 +42,7 @@ export async function preparePackages(
 /** Any other package that would be removed depends on one of these, and so is a part of the cluster: sbd, booth, agents, a shell. */
 const CLUSTER_MANAGER = /^pacemaker(?:-ts)?(?:-cli|-cli-utils|-remote)?$/;
 
-/** Simulates the installation, and downloads the packages that it needs. Prints what changes, or the error. */
+/** Simulates the installation, and downloads the packages that it needs. Prints the changes, or the error. */
 export async function simulateInstallation(
   session: Session,
   hosts: readonly ClusterHost[],

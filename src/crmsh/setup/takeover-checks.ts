@@ -1,4 +1,4 @@
-/** The checks of `crm cluster adopt` before its first change. Each returns what prevents the takeover. */
+/** The checks of `crm cluster adopt` before its first change. Each returns the obstacles to the takeover. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -182,7 +182,7 @@ export class AgentRunner {
     this.#running.get(effect)?.kill(signal);
   }
 
-  /** Like `signal`, but first posts the event `recorded` with what the agent is doing. */
+  /** Like `signal`, but first posts the event `recorded` with the activity of the agent. */
   signalAfterRecord(effect: EffectId, signal: 'TERM' | 'KILL'): void {
     this.#running.get(effect)?.killAfterRecord(signal);
   }

@@ -1,5 +1,5 @@
 /**
- * Records what an agent is doing when its timeout ends, before it is killed: its processes, its last output, the pressure
+ * Records the activity of an agent when its timeout ends, before it is killed: its processes, its last output, the pressure
  * on the host, and how long the action took before. The host is probably unwell then, so nothing that can block runs in
  * the executor's thread, and the kill waits for it at most `MAX_WAIT_MS`.
  */

@@ -1,4 +1,4 @@
-/** The processes of an agent or a systemd unit, with what each of them waits for. */
+/** The processes of an agent or a systemd unit, each with the reason of its wait. */
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { listProcessIds, readProcess, readProcessFile } from '../../system/process-table.ts';

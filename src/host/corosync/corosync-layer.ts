@@ -260,7 +260,7 @@ export class CorosyncLayer implements ClusterLayer {
     this.#outgoing.push(...encodeFrame(frame));
   }
 
-  /** Sends what Corosync accepts now, and tries the rest again soon. */
+  /** Sends the frames that Corosync accepts now, and tries the rest again soon. */
   #flush(): void {
     if (this.#resendTimer !== undefined || this.#connection === undefined) return;
     let sent = 0;

@@ -13,7 +13,7 @@ const TARGETS = {
 const HEADERS =
   'fcntl grp linux/capability linux/rtnetlink net/if poll pwd signal spawn stddef sys/epoll sys/mman sys/prctl sys/reboot sys/resource sys/socket sys/syscall sys/un sys/wait syslog time';
 
-/** What native calls assume about structures, and the numbers outside the table. */
+/** The assumptions of native calls about structures, and the numbers outside the table. */
 const LAYOUTS = [
   'sizeof(struct ucred) == 12 && offsetof(struct ucred, uid) == 4 && offsetof(struct ucred, gid) == 8',
   'offsetof(struct passwd, pw_uid) == 16 && offsetof(struct passwd, pw_gid) == 20 && offsetof(struct group, gr_name) == 0',

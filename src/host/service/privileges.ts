@@ -1,5 +1,5 @@
 /**
- * `pacemakerd` is started by root, opens what only root can open, and then continues as the user hacluster. Only the
+ * `pacemakerd` is started by root, opens the files and connections that only root can open, and then continues as the user hacluster. Only the
  * executor stays root, because it runs the agents.
  */
 import {

@@ -78,7 +78,7 @@ export class FrameLink {
     this.#end('closed');
   }
 
-  /** Does not wait until the peer has received what was sent. */
+  /** Does not wait until the peer has received the sent frames. */
   abort(): void {
     this.#socket.destroy();
     this.#handlers = undefined;

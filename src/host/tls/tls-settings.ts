@@ -58,7 +58,7 @@ export async function readTlsSettings(environment: NodeJS.ProcessEnv): Promise<T
   };
 }
 
-/** What to check if the peer ends the connection before its first message. */
+/** The settings to check if the peer ends the connection before its first message. */
 export const formatAuthenticationAdvice = (settings: TlsSettings): string =>
   settings.kind === 'shared-key'
     ? `check that both hosts have the same key in ${settings.key.path}`

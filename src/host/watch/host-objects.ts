@@ -106,7 +106,7 @@ export function selectNamed(objects: readonly HostObject[], { parameters }: Serv
   return objects.filter(({ name, device }) => names.has(name) || (device !== undefined && names.has(device)));
 }
 
-/** Those that exist now. The instances of a unique clone can share one, which only the last stop removes. */
+/** The addresses and mounts that exist now. The instances of a unique clone can share one, which only the last stop removes. */
 export function listNamedObjects(service: Service): readonly HostObject[] {
   if (stripInstanceNumber(service.resource) !== service.resource) return [];
   const names = [...listNamedThings(service.parameters)];

@@ -1,4 +1,4 @@
-/** What the starts of each resource have created. The records outlast the executor. */
+/** The processes, addresses and mounts that the starts of each resource have created. The records outlast the executor. */
 import { unescape as decodeName } from 'node:querystring';
 import { COUNT, list, optional, record, TEXT, type TypeOf } from '../../core/base/shape.ts';
 import { RecordFolder } from '../record-folder.ts';

@@ -24,7 +24,7 @@ export interface Draft extends DraftText {
   readonly conflicts: readonly Difference[];
   /** Changes that return to the draft after the commit of the others. */
   readonly postponed: readonly Difference[];
-  /** What the text does not show: the steps that have changed it, and the warnings of an undo. Absent in a draft of 0.3.0. */
+  /** Not shown in the text: the steps that have changed it, and the warnings of an undo. Absent in a draft of 0.3.0. */
   readonly origin?: { readonly steps: readonly Step[]; readonly warnings: readonly string[] };
 }
 

@@ -1,4 +1,4 @@
-/** What happened, how long it took, and why: the scheduler computes each transition again. */
+/** The incidents with their durations and reasons: the scheduler computes each transition again. */
 import { type ReactNode, useState } from 'react';
 import { isChanging, type TimedAction } from '../../core/rehearsal/timeline.ts';
 import type { JournalEntry } from '../../planning/history-entries.ts';

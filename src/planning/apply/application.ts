@@ -12,7 +12,7 @@ import type { DeclaredFile } from './read-file.ts';
 
 export interface Application {
   readonly plan: Plan;
-  /** Names what the configuration has besides the file. */
+  /** Names the objects and values that the configuration has besides the file. */
   readonly kept: readonly string[];
   /** Without a difference in the plan, it only changes the record. */
   readonly write: ClientRequest | undefined;

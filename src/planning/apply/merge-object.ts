@@ -127,7 +127,7 @@ function countCommonTraits(left: XmlElement, right: XmlElement): number {
   return listTraits(left).filter(trait => traits.has(trait)).length;
 }
 
-/** What stays of a present child that the file lacks. */
+/** The remainder of a present child that the file lacks. */
 function pruneChild(parent: Spot, element: XmlElement, rules: MergeRules): readonly XmlElement[] {
   const spot = enterChild(parent, element);
   if (spot === undefined) return element.name === COMMENT ? [element] : [];

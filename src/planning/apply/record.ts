@@ -1,5 +1,5 @@
 /**
- * What earlier applications of a file have set. The record is a comment in `op_defaults`: it changes with the same write as the
+ * The objects and values that earlier applications of a file have set. The record is a comment in `op_defaults`: it changes with the same write as the
  * objects, and no text in crm syntax shows or rewinds it. Without a record, `apply` deletes nothing.
  */
 

@@ -1,4 +1,4 @@
-/** What each procedure does after a failure or an interruption: it ends a standby that keeps a service down, and says what is left. */
+/** After a failure or an interruption, each procedure ends a standby that keeps a service down, and reports its remaining changes. */
 import type { ClientRequest } from '../../core/messages/client.ts';
 import { type ScheduleInput, schedule } from '../../core/scheduler/schedule.ts';
 import type { ClusterStatus } from '../../core/status/cluster-status.ts';

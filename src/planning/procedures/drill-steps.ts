@@ -102,7 +102,7 @@ function listSinceReturn({ events, drill }: Situation): readonly ClusterEvent[] 
 const isFencedAgain = (situation: Situation): boolean =>
   listSinceReturn(situation).some(({ kind }) => kind === 'fencing');
 
-/** Until the report, failures are what the drill has caused. */
+/** Until the report, failures count as effects of the drill. */
 function findNewTrouble(situation: Situation): string | undefined {
   const { drill, present, past } = situation;
   if (isFencedAgain(situation)) return `${drill.node} was fenced again after its return`;

@@ -1,4 +1,4 @@
-/** The decisions of a drill: whether its fault is safe, what the cluster will do, and when it has passed. */
+/** The decisions of a drill: whether its fault is safe, the expected recovery, and when it has passed. */
 
 import { formatElapsed, formatSpan } from '../../core/base/duration-text.ts';
 import { type Failure, failWith, isFailure } from '../../core/base/failure.ts';

@@ -48,7 +48,7 @@ export function createRestoredCib(present: XmlElement, saved: XmlElement): Resto
   return restoreConfiguration(withAttribute(present, 'validate-with', schema), saved);
 }
 
-/** What a restore would change. The notes of agents are no part of it. */
+/** The change that a restore would make. The notes of agents are no part of it. */
 function formatDifferences(input: ScheduleInput, saved: XmlElement): string {
   const cib = requestStops(input.cib, []);
   const { differences } = createPlan({ ...input, cib }, restoreConfiguration(cib, saved).cib, {

@@ -34,7 +34,7 @@ export interface RollOptions {
 export interface RollGoal extends RollOptions {
   /** The progress in the CIB at the start of this process; absent for a new roll. */
   readonly saved: Progress | undefined;
-  /** What this process writes first. */
+  /** The progress that this process writes first. */
   readonly first: Progress & { readonly runner: Runner };
   /** The last runner has started this one, and has drained its own node. */
   readonly isHandover: boolean;

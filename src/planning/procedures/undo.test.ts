@@ -107,7 +107,7 @@ for (const [title, before, after, present, expected] of [
     assert.deepEqual(sort(undo(before, after, present)), sort(formatText(createCib(toLines(expected)))));
   });
 
-test('undo refuses what it cannot take back without the loss of a later change', () => {
+test('undo refuses a change that it cannot take back without the loss of a later change', () => {
   assert.equal(
     undo(`${A} params x=1`, `${A} params x=2`, `${A} params x=3`),
     'a later change has changed x of a, too',

@@ -19,7 +19,7 @@ interface Circumstances {
   readonly interruptions: readonly Interruption[];
 }
 
-/** Those that endanger data come first. */
+/** The risks that endanger data come first. */
 export function listRisks(
   input: ScheduleInput,
   changed: XmlElement,

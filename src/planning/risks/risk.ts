@@ -1,4 +1,4 @@
-/** What a change can cost besides its purpose. */
+/** The harm that a change can do. */
 
 import type { Step, Verb } from '../steps.ts';
 

@@ -15,12 +15,12 @@ export interface Client {
   readonly handleLoss: () => void;
 }
 
-/** What Corosync multicasts, in one order for all members of a ring. */
+/** An entry that Corosync multicasts, in one order for all members of a ring. */
 export type Entry =
   | { readonly kind: 'frame'; readonly from: ProcessKey; readonly frame: ProcessFrame<PeerMessage> }
   | { readonly kind: 'join' | 'leave'; readonly key: ProcessKey };
 
-/** What all members of a new ring know about each other after their synchronization. */
+/** The state that all members of a new ring share after their synchronization. */
 export interface Synchronization {
   readonly kind: 'synchronization';
   readonly ring: number;

@@ -9,7 +9,7 @@ import { Process, type Tracing } from './process.ts';
 export type Of<Kind extends ExecutorEffect['kind']> = Extract<ExecutorEffect, { readonly kind: Kind }>;
 
 interface Host {
-  /** What an executor has saved for its successor. */
+  /** Saved by an executor for its successor. */
   readonly activeResources: Map<string, ExecutorAction>;
   schedule(delay: number, run: () => void): ScheduledEvent;
   log?(entry: Of<'log'>): void;

@@ -37,7 +37,7 @@ export type Work =
 interface Host {
   readonly member: Member;
   readonly disk: Disk;
-  /** What a `pacemakerd` has saved for its successor. */
+  /** Saved by a `pacemakerd` for its successor. */
   attributes: readonly AttributeState[];
   readonly status: Map<string, XmlElement>;
   events: readonly ClusterEvent[];

@@ -19,7 +19,7 @@ export interface CollectOptions {
   readonly maskedNames: readonly string[];
   /** POSIX expressions for lines of the analysis. */
   readonly logPatterns: readonly string[];
-  /** Collect only what the history of the cluster needs: logs and scheduler inputs. */
+  /** Collect only the files that the history of the cluster needs: logs and scheduler inputs. */
   readonly isHistory?: boolean;
   /** Masking the scheduler inputs of a long period takes minutes. */
   readonly omitsInputs?: boolean;

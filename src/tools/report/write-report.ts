@@ -18,7 +18,7 @@ export async function unpackNode(folder: string, result: HostResult): Promise<st
 /** Files that should be the same on all nodes. */
 const COMMON_FILES = ['members.txt', 'cib.xml', 'corosync.conf', 'crm_verify.txt'];
 
-/** Writes `analysis.txt` and `events.txt` with the lines of all nodes, and what differs between them. */
+/** Writes `analysis.txt` and `events.txt` with the lines of all nodes, and the differences between them. */
 export async function summarizeReport(folder: string): Promise<void> {
   const nodes = listNodes(folder);
   const lines: string[] = [];

@@ -78,7 +78,7 @@ const listFiles = ({ folder }: SecretStore): readonly string[] =>
         .map(entry => join(entry.parentPath, entry.name))
     : [];
 
-/** Replaces the store on other hosts. It deletes only what this host lacks: a monitor there can need a secret at any time. */
+/** Replaces the store on other hosts. It deletes only the files that this host lacks: a monitor there can need a secret at any time. */
 export function copyStore(hosts: readonly SecretHost[], store: SecretStore): Promise<CopyFailures> {
   const files = listFiles(store);
   const folder = quoteForShell(store.folder);

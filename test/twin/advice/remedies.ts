@@ -110,7 +110,7 @@ export async function carryOut({ scenario, step, status, remedy }: Trial): Promi
   ].join('\n');
 }
 
-/** What an administrator does for the sentence of an edit. */
+/** The commands of an administrator for the sentence of an edit. */
 function listInstructions(edit: Edit, scenario: Scenario, status: ClusterStatus): readonly string[] {
   const resource = 'resource' in edit ? `crm_resource --resource ${stripInstanceNumber(edit.resource)}` : '';
   const deleteAttribute = (node: string, name: string) =>

@@ -1,4 +1,4 @@
-/** Runs a scenario without root, and states what such a run cannot do or observe. */
+/** Runs a scenario without root, and names the limits of such a run. */
 import type { Observation } from '../cluster.ts';
 import { performScenario } from '../perform.ts';
 import { loadRecording, RELEASES } from '../recordings.ts';

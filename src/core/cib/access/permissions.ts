@@ -107,7 +107,7 @@ export function selectPermittedElements(
   const selected = new Map<XmlElement, Set<PermissionKind>>();
   for (const { kind, xpath } of permissions) {
     const selection = select(cib, xpath);
-    // What such a permission denies is unknown, so it denies everything.
+    // The target of such a permission is unknown, so it denies everything.
     if (kind === 'deny' && !selection.ok && selection.isBeyondLimit) return new Map();
     const matches: readonly Match[] = selection.ok ? selection.matches : [];
     for (const { element } of matches) {
@@ -119,7 +119,7 @@ export function selectPermittedElements(
 }
 
 /**
- * What a user may do with an element: the permission that selects the element itself, or else that of its nearest
+ * The access of a user to an element: the permission that selects the element itself, or else that of its nearest
  * ancestor. `deny` has priority over the others, and `write` over `read`.
  */
 export function accessOf(

@@ -44,7 +44,7 @@ export class LineJoiner {
     return isContinued ? undefined : this.finish();
   }
 
-  /** Returns what is left at the end of the input. */
+  /** Returns the unfinished line at the end of the input. */
   finish(): JoinedLine | undefined {
     if (!this.isOpen) return undefined;
     const joined = { text: this.#text, starts: this.#starts, comments: this.#comments };

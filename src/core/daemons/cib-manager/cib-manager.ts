@@ -75,7 +75,7 @@ export function step(state: State, event: Event, env: Env): readonly [State, rea
   const turn: Turn = { state, effects: [], env };
   handleEvent(turn, event);
   checkDiskHasCaughtUp(turn);
-  // What a report promises is saved before the report is sent.
+  // The state that a report confirms is saved before the report is sent.
   do {
     saveStatus(turn);
     reportProgress(turn);

@@ -1,4 +1,4 @@
-/** Queries, the limits of a message, and what the other daemons get from a write. */
+/** Queries, the limits of a message, and the announcements of a write to the other daemons. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

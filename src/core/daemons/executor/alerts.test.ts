@@ -22,7 +22,7 @@ test('alert agents run in parallel with each other and with actions, numbered in
   assert.deepEqual(bench.takeLog(), ['spawn 1 /alert 1', 'spawn 2 /alert 2', 'spawn 3 web start']);
 });
 
-test('the end of an alert agent is logged, with what it printed to standard error', () => {
+test('the end of an alert agent is logged, with its standard error', () => {
   const bench = new ExecutorBench();
   bench.request(alert());
   bench.request(alert('bob'));
@@ -76,7 +76,7 @@ test('the executor exits when its alert agents have ended, or after 30 s', () =>
   assert.equal(slow.takeLog().at(-1), 'exit');
 });
 
-test('each result of an action is logged, and what its agent printed', () => {
+test('each result of an action is logged, and the output of its agent', () => {
   const bench = new ExecutorBench();
   const probe = createAction(1, 'monitor', { userData: '1:2:7:dc' });
   bench.request({ kind: 'execute', action: probe });

@@ -58,7 +58,7 @@ export function interpretExit(action: AgentOperation, exit: AgentExit): Outcome 
   return { status: EXECUTION.done, exitStatus, ...exitReason, ...output };
 }
 
-/** `cause`: what the agent was doing. */
+/** `cause`: the last activity of the agent. */
 export const createTimeout = (timeout: Duration, cause?: string): Outcome => ({
   status: EXECUTION.timeout,
   exitStatus: OCF.unknownError,

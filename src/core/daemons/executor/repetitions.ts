@@ -29,7 +29,7 @@ const MAX_LOGGED_PROCESSES = 20;
 export interface FailedRun {
   readonly run: ActionRun;
   readonly outcome: Outcome;
-  /** What the agent printed to standard error. */
+  /** The standard error of the agent. */
   readonly errorOutput: string;
 }
 

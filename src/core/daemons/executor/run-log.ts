@@ -1,4 +1,4 @@
-/** Log entries for the end of an agent's run: its outcome and duration, then what it printed. */
+/** Log entries for the end of an agent's run: its outcome and duration, then its output. */
 import { durationBetween } from '../../base/time.ts';
 import type { ExecutorAction } from '../../messages/executor.ts';
 import { EXECUTION, OCF } from '../../model/operation-status.ts';

@@ -114,7 +114,7 @@ export function endKill(turn: Turn, { isKilling: _, ...run }: ActionRun, kill: K
   spawnAgent(turn, { ...run, misses: 1, deadline: addDuration(turn.env.now, getTimeout(run.action)) });
 }
 
-/** `errorOutput`: what the agent printed to standard error. */
+/** `errorOutput`: the standard error of the agent. */
 export function endRun(turn: Turn, run: ActionRun, agentOutcome: Outcome, errorOutput = ''): void {
   if (pauseForRetry(turn, run, agentOutcome, errorOutput)) return;
   deleteRun(turn, run.effect);

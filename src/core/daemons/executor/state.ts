@@ -82,7 +82,7 @@ export interface Recurring {
   readonly nextAt?: Instant;
   /** The last reported result. */
   readonly reported?: ExecutorResult;
-  /** What the last run printed to standard error. */
+  /** The standard error of the last run. */
   readonly errorOutput?: string;
   /** The failed runs that have not counted, and since when the first of them was due. */
   readonly misses?: { readonly count: number; readonly since: Instant };

@@ -93,7 +93,7 @@ test('an executor is not taken over during an action, or before its results are 
   assert.equal(canBeTakenOver(list(bench)), false, 'the failure between two successes would be lost');
 });
 
-test('the successor logs what it has taken over', () =>
+test('the successor logs its takeover', () =>
   assert.deepEqual(replace(startMonitored(0)).messages, [
     'notice took over 1 resources and 1 recurring operations from the previous executor',
   ]));

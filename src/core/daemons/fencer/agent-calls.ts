@@ -28,7 +28,7 @@ import { createNumber, findDevice, log, type Turn } from './turn.ts';
 export interface EndedCall {
   readonly call: AgentCall;
   readonly outcome: Outcome;
-  /** What the agent printed. */
+  /** The output of the agent. */
   readonly output: string;
 }
 

@@ -1,4 +1,4 @@
-/** What an administrator reads after a fencing. */
+/** The reports that an administrator reads after a fencing. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defineDevice, FencerCluster } from '../../../testing/fencer-cluster.ts';

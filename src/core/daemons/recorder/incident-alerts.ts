@@ -61,7 +61,7 @@ interface Finding {
   readonly incident: RecordedIncident;
   readonly troubles: readonly ClusterEvent[];
   readonly losses: Losses;
-  /** The cluster has done what it can. */
+  /** The cluster has no further action to run. */
   readonly isSettled: boolean;
   readonly isWell: boolean;
 }

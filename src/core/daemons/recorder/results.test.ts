@@ -11,7 +11,7 @@ const [START, PROMOTE, MONITOR] = [
 const CRASH = createRecord(3, 'monitor', { rc: 7 });
 const at = seconds => ({ 'last-rc-change': seconds });
 
-/** The outcome of the last record on n2, and what it means for the service. `others` are the records on n3. */
+/** The outcome of the last record on n2, and its meaning for the service. `others` are the records on n3. */
 function judge(resource, records, others = []) {
   const recorder = new LoneRecorder({
     n2: { history: { [resource]: records.slice(0, -1) } },

@@ -1,4 +1,4 @@
-/** The event of the DC for the end of its work. It corrects what the record has as down or lost, so that each incident ends. */
+/** The event of the DC for the end of its work. It corrects the services and nodes that the record has as down or lost, so that each incident ends. */
 import { listClusterNodes } from '../../cib/cluster-nodes.ts';
 import { idIndexOf } from '../../cib/id-index.ts';
 import { findNodeState } from '../../cib/node-state.ts';
@@ -25,7 +25,7 @@ export function reportEnd(turn: Turn, { hasLateEvents } = { hasLateEvents: false
     reportFact(turn, { kind: 'settled', hasQuorum, ...corrections }, { isUrgent: false });
 }
 
-/** The events of another partition can arrive after the last transition, and begin what has ended. */
+/** The events of another partition can arrive after the last transition, and begin an incident that has ended. */
 export function repeatEnd(turn: Turn): void {
   if (turn.state.isSettled && turn.state.dc === turn.env.node.name) reportEnd(turn, { hasLateEvents: true });
 }

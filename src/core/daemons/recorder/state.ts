@@ -105,7 +105,7 @@ export interface State {
   /** The number of the last transition with an event. */
   readonly recordedTransition: number | undefined;
   readonly running: readonly RunningAction[];
-  /** What failed agents of this node have printed, until their result is in the CIB. */
+  /** The output of failed agents of this node, until their result is in the CIB. */
   readonly outputs: readonly { readonly transitionKey: string; readonly lines: readonly string[] }[];
   /** Only while an alert selects incidents. */
   readonly incidents: IncidentWatch | undefined;

@@ -1,4 +1,4 @@
-/** The first sentence of an answer: the present state of a resource, and what the plan does with it. */
+/** The first sentence of an answer: the present state of a resource, and its planned change. */
 import type { Decision } from '../../scheduler/explain/explain.ts';
 import { formatAction } from './action-text.ts';
 

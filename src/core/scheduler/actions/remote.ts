@@ -10,7 +10,7 @@ import type { Resource } from '../model/resource.ts';
 import { findCurrentNode } from '../model/tree.ts';
 import { fenceNode } from './fencing.ts';
 
-/** What the transition does with a connection. `resting`: its host has failed or the connection is migrating. */
+/** The effect of the transition on a connection. `resting`: its host has failed or the connection is migrating. */
 type Outlook = 'unknown' | 'alive' | 'resting' | 'failed' | 'stopped';
 
 function getOutlook(node: Node, connection: Resource): Outlook {

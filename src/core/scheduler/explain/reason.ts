@@ -126,7 +126,7 @@ export interface Facts {
   'shutdown-lock': ScorePart & { readonly lockedTo?: string | undefined };
   'partial-migration': ScorePart;
   'no-capacity': ScorePart & {
-    /** `free` is what the plan leaves. Without `needed`, the resource alone would fit. */
+    /** `free` is the capacity that the plan leaves. Without `needed`, the resource alone would fit. */
     readonly amounts: readonly {
       readonly name: string;
       readonly needed?: number;

@@ -1,4 +1,4 @@
-/** What the cluster and its tools need from the metadata of an agent. */
+/** The requirements of the cluster and its tools for the metadata of an agent. */
 import { parseIntervalOrZero } from '../../../core/model/interval.ts';
 import { attribute, child, type XmlElement } from '../../../core/xml/element.ts';
 import { listMetadata } from '../../../planning/agents/metadata-checks.ts';

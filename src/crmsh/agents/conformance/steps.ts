@@ -1,4 +1,4 @@
-/** The life of a resource, as the cluster can demand it from an agent. Whatever was started is stopped at the end. */
+/** The life of a resource, as the cluster can demand it from an agent. A started resource is stopped at the end. */
 import { hostname } from 'node:os';
 import { setTimeout as wait } from 'node:timers/promises';
 import { describeRemains } from '../../../core/daemons/executor/verify-stop.ts';

@@ -157,7 +157,7 @@ test('a check of another round is ignored, and a difference in this one is logge
   assert.match(first.log.at(-1), /differs from that of n2/);
 });
 
-test('during a refusal the daemons know of it and their writes wait, and a choice starts one round', () => {
+test('a refusal is announced to the daemons and their writes wait, and a choice starts one round', () => {
   const cluster = new CibCluster(1, 2);
   const [first] = cluster.nodes;
   cluster.partitions = [['n1'], ['n2']];

@@ -241,7 +241,7 @@ test('nor without fencing, or if it has no record of the others: it confirms whe
 const JOINED = { crmd: 'online', join: 'member', expected: 'member' };
 const NO_STARTUP_FENCING = setOption('startup-fencing', 'false');
 
-/** The absent node of two: its `node_state`, whether its host is up, the configuration, and what the survivor makes of it. */
+/** The absent node of two: its `node_state`, whether its host is up, the configuration, and the decision of the survivor. */
 for (const [title, state, isUp, requests, verdict] of [
   ['was ordered to exit', { ...JOINED, expected: 'down' }, true, [DEVICE], 'off'],
   [

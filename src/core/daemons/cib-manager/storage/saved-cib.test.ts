@@ -1,4 +1,4 @@
-/** What a new `pacemakerd` makes of the files under `/run`. */
+/** How a new `pacemakerd` restores the files under `/run`. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { addNode, hasMatch, startCibCluster } from '../../../../testing/cib-cluster.ts';

@@ -3,7 +3,7 @@
  * under `/run`. To save messages, only as many peers as needed report this to the node
  * that sent the write: those that follow it in the order of names. If they take too long, it asks all peers.
  *
- * In a busy cluster all nodes ask at once. So a peer answers all of them with one report, repeats none, and sends the next
+ * In a busy cluster all nodes request reports at once. So a peer answers all of them with one report, repeats none, and sends the next
  * one only when that has returned: the slower Corosync is, the fewer reports it gets.
  */
 

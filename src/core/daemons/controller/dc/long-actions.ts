@@ -1,4 +1,4 @@
-/** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for what follows. */
+/** When the scheduler runs although the transition has not ended: see `carried-actions.ts` for the next transition. */
 import { memoize } from '../../../base/memoize.ts';
 import { addDuration, type Instant, instant, seconds } from '../../../base/time.ts';
 import {

@@ -4,7 +4,7 @@
  * 1. From its join on, the running actions of a node are those that it has reported. The DC adopts the ones that it did not
  *    have, and fails the others. For a node that has not joined, or cannot report them, it adopts the pending records.
  *
- * An adoption aborts the transition, so the next one carries the action on and holds what depends on it (`carried-actions.ts`).
+ * An adoption aborts the transition, so the next one carries the action on and holds the dependent actions (`carried-actions.ts`).
  */
 
 import type { ResourceOrder } from '../../../messages/controller.ts';

@@ -87,7 +87,7 @@ const hasOpenMigration = memoize(
   (resource: XmlElement): boolean => findOpenMigration(readOperationRecords(resource)) !== undefined,
 );
 
-/** What must stay of an outdated history, because a migration may continue without its agent. */
+/** The records of an outdated history that must stay, because a migration may continue without its agent. */
 export function selectLostMigration({ agent, records }: ResourceHistory): ResourceHistory | undefined {
   const migration = findOpenMigration([...records.values()]);
   return migration && { agent, records: new Map([[migration.id ?? '', markAsLost(migration)]]) };

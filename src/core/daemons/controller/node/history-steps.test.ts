@@ -1,4 +1,4 @@
-/** What the orders of the DC and the results of the executor do to the history of a node. */
+/** How the action requests of the DC and the results of the executor change the history of a node. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

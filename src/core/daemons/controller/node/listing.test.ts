@@ -1,4 +1,4 @@
-/** What a controller does with the reply `listed`, after its own start or that of the executor. */
+/** How a controller handles the reply `listed`, after its own start or that of the executor. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

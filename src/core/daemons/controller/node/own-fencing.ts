@@ -19,7 +19,7 @@ const STOP_TIMEOUT = seconds(120);
 
 /**
  * Handles the report that this running node was fenced: other nodes may start its services already. This happens if a
- * fence device only cuts off the storage or the network, or if it does not do what it reports.
+ * fence device only cuts off the storage or the network, or if it reports a false success.
  */
 export function handleOwnFencing(turn: Turn, origin: NodeName): void {
   log(turn, 'crit', `this node was fenced by ${origin} but is still running`);

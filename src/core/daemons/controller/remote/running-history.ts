@@ -21,7 +21,7 @@ export function hasFailedSince(resource: string, { records }: ResourceHistory): 
 }
 
 /**
- * What a refresh leaves of the history of a working guest's connection or machine. Without it, the scheduler would find
+ * The part that a refresh leaves of the history of a working guest's connection or machine. Without it, the scheduler would find
  * services on a guest that is off, and restart the machine.
  */
 export function findGuestRemainder(

@@ -130,7 +130,7 @@ test('a monitor of the connection, and migrate_to, wait for the next link', () =
   }
 });
 
-test('the listing has what the next executor needs to resume, and only a daemon that keeps results is asked for that', () => {
+test('the listing has the data that the next executor needs to resume, and only a daemon that keeps results is asked for that', () => {
   for (const daemon of [KEEPS_RESULTS, { version: '1.1' }]) {
     const old = openConnection(daemon);
     old.acknowledgeAll();
