@@ -54,7 +54,7 @@ export abstract class Pacemakerd {
   constructor(host: Host, env: () => SupervisorEnv, tracing?: Tracing<SupervisorEvent, SupervisorEffect>) {
     this.#host = host;
     this.process = new Process<supervisor.State, SupervisorEvent, SupervisorEffect, SupervisorEnv>(
-      supervisor,
+      { initial: supervisor.initial, step: supervisor.step, deadline: supervisor.deadline },
       {
         ...tracing,
         env,
