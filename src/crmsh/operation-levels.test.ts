@@ -40,6 +40,7 @@ test('trace adds parameters to operations, and untrace removes them again', asyn
   assert.ok(await crm('resource', 'untrace', 'd'));
   assert.equal(await show(), original);
   assert.ok(await crm('resource', 'trace', 'd', 'monitor', '10'));
+  assert.ok(await crm('resource', 'untrace', 'd', 'start'));
   assert.equal((await show()).match(/trace_ra=1/g)?.length, 1);
 });
 
@@ -72,4 +73,10 @@ test('assist creates templates and weak bonds', async context => {
   assert.match(text, /rsc_template template-dummy ocf:pacemaker:Dummy/);
   assert.match(text, /primitive a @template-dummy/);
   assert.match(text, /colocation place-constraint inf: \( a b \) place-dummy/);
+});
+
+test('constraints without a resource prints its usage', async context => {
+  const { crm, takeErrors } = createBench(context);
+  assert.ok(!(await crm('resource', 'constraints')));
+  assert.match(takeErrors(), /usage: constraints RSC/);
 });

@@ -20,3 +20,12 @@ test('the history of a destroyed cluster ends when the server reads the record o
   assert.match(listTexts(journal), /fresh/);
   assert.doesNotMatch(listTexts(journal), /0\.1\.0|retired/);
 });
+
+test('of the entries of an earlier release, only successful actions give a duration', () => {
+  const start = { resource: 'web', operation: 'start', failure: '', durationMs: 5 };
+  const journal = new Journal(
+    () => undefined,
+    [{ id: 1, actions: [start, { ...start, failure: 'timed out', durationMs: 20_000 }] }],
+  );
+  assert.deepEqual(journal.durations, { 'web start': 5 });
+});

@@ -31,6 +31,8 @@ export class ProcedureSite extends ProcedureHosts {
   injector = new Injector();
   /** Called for each line that the command of the administrator prints. */
   onLine = (_line: string): unknown => undefined;
+  /** To each question. With it, the shell runs on a terminal; without it, the answer is yes. */
+  answer: string | undefined;
   /** The number of times that a command has read the CIB. */
   reads = 0;
   /** Whether a host starts a runner for the roll of another one. */
@@ -119,9 +121,9 @@ primitive web ocf:pacemaker:Dummy op monitor interval=10s meta migration-thresho
     const io: ShellIo = {
       // Commands such as `resource ban` run a tool with its own connection. With this, it refuses to open one.
       environment: { CIB_port: 'none' },
-      isTerminal: false,
+      isTerminal: this.answer !== undefined,
       readStandardInput: async () => ({ ok: true, text: '' }),
-      promptUser: () => injector.passWait('the question', ignore).then(() => 'y'),
+      promptUser: () => injector.passWait('the question', ignore).then(() => this.answer ?? 'y'),
       writeOutput: text => {
         Object.assign(texts, { output: texts.output + text, last: text.trim().split('\n')[0] });
         onLine?.(text.trim());

@@ -99,8 +99,15 @@ export class ServiceHost {
     const effect = ++this.#effect;
     // Times of processes have hundredths of a second.
     await wait(30);
-    const agent = { kind: 'spawn', effect, action, listsParts: true, ...subject } as const;
-    await this.parts.runAgent({ ...agent, ...trackOperation(action) }, () => this.run(script));
+    const agent = {
+      kind: 'spawn',
+      effect,
+      action,
+      listsParts: true,
+      ...trackOperation(action),
+      ...subject,
+    } as const;
+    await this.parts.runAgent(agent, () => this.run(script));
     return new Promise(resolve =>
       this.parts.passEvent({ kind: 'exited', effect, status: 0, stdout: '', stderr: '' }, event =>
         resolve(event.kind === 'exited' ? event.parts : undefined),

@@ -45,3 +45,7 @@ test('crmadmin shows that pacemakerd is shutting down', async () => {
   assert.equal((await run(crmadmin, '-Pq')).out, 'running\n');
   assert.equal((await run(crmadmin, '-Pq', { 'shutting-down': 'true' })).out, 'shutting_down\n');
 });
+
+test('the list of nodes has a form in XML', async () => {
+  assert.match((await run(crmNode, '--list --output-as=xml')).out, /<node id="3" name="2" state="lost"/);
+});

@@ -36,3 +36,22 @@ test('a plan and a commit have the warnings of the shell about agents, parameter
   assert.equal(body.isCommitted, true);
   assert.match(listWarnings(body.plan), /^db: it is running, .* rejects the new parameters: no word\n/);
 });
+
+test('no agent runs for the plan of a user who may not configure resources', async context => {
+  const { call, services } = await startServer(
+    context,
+    startCluster('primitive db ocf:test:Echo params word=x'),
+  );
+  const { body: token } = await call('POST tokens', {
+    body: { name: 'script', role: 'operate', expires: '2100-01-01T00:00:00Z' },
+  });
+  const { mock } = context.mock.method(services.agents, 'validate');
+  const body = { update: 'primitive db ocf:test:Echo params wort=x' };
+  assert.equal(
+    (await call('POST plan', { body, headers: { Authorization: `Bearer ${token.secret}` } })).status,
+    200,
+  );
+  assert.equal(mock.callCount(), 0);
+  await call('POST plan', { body });
+  assert.ok(mock.callCount() > 0);
+});

@@ -302,3 +302,29 @@ test('the record outlasts a load of the saved configuration', async context => {
   assert.ok(await createShell(A).executeLine('apply -'));
   assert.deepEqual(readFileSync(file, 'utf8').match(/<primitive|<!--/g), ['<primitive', '<!--']);
 });
+
+const merge = (cib, text) => mergeFile(cib, { text: toLines(text) });
+
+test('apply keeps a fencing level of others, and lists what it keeps and ignores', () => {
+  const file = 'primitive p stonith:fence_apc; fencing_topology n1: p';
+  const others =
+    'primitive p stonith:fence_apc; fencing_topology n1: p n2: p; node 1: n1 attributes rack=1; primitive b Dummy; property dc-version=1';
+  const { cib, kept, ignored } = merge(createCib(toLines(others)), `${file}; property r: b_REPL_INFO=n1`);
+  assert.match(formatText(cib), /n2: p/);
+  for (const name of ['rack of n1', 'primitive b']) assert.ok(kept.includes(name), kept.join());
+  assert.doesNotMatch(kept.join(), /dc-version/);
+  assert.match(ignored.join(), /b_REPL_INFO/);
+});
+
+test('a file that drops a resource to which another object refers changes nothing', () => {
+  const before = applyChange(merge(createCib(''), ABC).cib, { update: 'order o Mandatory: a b' }, 0).cib;
+  const { cib, problems } = merge(before, A);
+  assert.match(problems[0].message, /it refers to b/);
+  assert.equal(cib, before);
+});
+
+test('an export has an unknown property only if it is among the options of the cluster', () => {
+  const text = exportFile(createCib('property site=east\nproperty notes: last=n1'));
+  assert.match(text, /site=east/);
+  assert.doesNotMatch(text, /last=/);
+});

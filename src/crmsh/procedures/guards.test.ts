@@ -1,11 +1,126 @@
 /** What the manual promises of the plans, the questions and the results of procedures. */
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { interruptAt } from '../../testing/procedure-fixture.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
+import { createTestFolder } from '../../testing/test-folder.ts';
+import { formatBackup, parseBackup } from './backup-file.ts';
 
 test('a drill warns if its fencing has moved no service', async () => {
   const site = new ProcedureSite(3);
   assert.match((await site.crm('cluster drill fence c')).errors, /proven the fencing, but no failover/);
   for (const line of ['fence b', 'service web'])
     assert.equal((await site.crm(`cluster drill ${line} --stay`)).errors, '');
+});
+
+const SECRET = '/var/lib/pacemaker/lrm/secrets/web/passwd';
+const NEWER = 'primitive newer ocf:pacemaker:Dummy';
+
+/** Runs the command with `--plan`, with the answer no, and with Ctrl-C during its plan. */
+async function assertNeedsConsent(site, line, planPattern) {
+  const before = site.readConfiguration();
+  assert.equal((await site.crm(`${line} --plan`)).status, 0);
+  site.answer = 'n';
+  assert.equal((await site.crm(line)).status, 1);
+  site.answer = 'y';
+  site.onLine = interruptAt(planPattern);
+  assert.notEqual((await site.crm(line)).status, 0);
+  assert.deepEqual(site.log, []);
+  assert.equal(site.readConfiguration(), before);
+  site.onLine = () => undefined;
+}
+
+async function createBackup(context) {
+  const [site, file] = [new ProcedureSite(), `${createTestFolder(context)}/saved`];
+  for (const name of site.names) site.host(name).files.set(SECRET, btoa('swordfish'));
+  assert.equal((await site.crm(`cluster backup ${file}`)).status, 0);
+  const backup = parseBackup(readFileSync(file, 'utf8'));
+  const sbdDisks = [{ path: '/dev/shared', watchdog: 15, allocate: 2, loop: 1, msgwait: 30 }];
+  writeFileSync(
+    file,
+    formatBackup({ ...backup, sbdDisks, hosts: backup.hosts.map(host => ({ ...host, usesSbd: true })) }),
+  );
+  return { site, backup, line: `cluster restore ${file}` };
+}
+
+function replaceHosts(site) {
+  for (const name of site.names) {
+    site.cluster.node(name).powerOff();
+    Object.assign(site.host(name), { isUp: true, isUsed: false });
+  }
+}
+
+for (const [subject, prepare] of [
+  ['of the configuration', site => site.cluster.configure(NEWER)],
+  ['of a secret', site => site.host('b').files.delete(SECRET)],
+  ['on new hosts', replaceHosts],
+])
+  test(`a restore ${subject} changes nothing without consent`, async context => {
+    const { site, line } = await createBackup(context);
+    prepare(site);
+    await assertNeedsConsent(site, line, /^Steps|^Difference|^Secrets/);
+  });
+
+test('a drill causes no fault without consent', () =>
+  assertNeedsConsent(new ProcedureSite(), 'cluster drill service web', /kill web/));
+
+test('on a terminal, an undo changes nothing without consent', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure('property batch-limit=3');
+  await assertNeedsConsent(site, 'configure undo', /^Difference/);
+  assert.match((await site.crm('configure undo')).output, /is taken back/);
+});
+
+for (const [title, change, forbidden, error] of [
+  [
+    'a host that has got resources',
+    site => Object.assign(site.host('b'), { isUsed: true }),
+    /write|install/,
+    /since the plan, b has got a cluster/,
+  ],
+  [
+    'a disk that has got data',
+    site => Object.assign(site, { sbdDisk: 'data' }),
+    /initialize|install/,
+    /cannot use \/dev\/shared/,
+  ],
+  ['a disk that has got a header', site => Object.assign(site, { sbdDisk: 'header' }), /initialize/, /^/],
+])
+  test(`a restore does not overwrite ${title} since its plan`, async context => {
+    const { site, line } = await createBackup(context);
+    replaceHosts(site);
+    site.onLine = text => text.startsWith('Steps') && change(site);
+    const { output, errors } = await site.crm(line);
+    assert.match(output, /initialize \/dev\/shared/);
+    assert.match(errors, error);
+    assert.doesNotMatch(site.log.join(), forbidden);
+  });
+
+test('a backup with a wrong field is damaged, even if its checksum is right', async context => {
+  const { backup } = await createBackup(context);
+  const [host] = backup.hosts;
+  for (const field of [
+    { path: '/etc/../x' },
+    { mode: 'rw' },
+    { group: 'a b' },
+    { content: 'a b' },
+    { mode: 600 },
+  ]) {
+    const hosts = [{ ...host, files: [{ ...host.files[0], ...field }] }];
+    assert.match(parseBackup(formatBackup({ ...backup, hosts })).message, /it is damaged/);
+  }
+});
+
+test('a roll does not begin while a service is down', async () => {
+  const site = new ProcedureSite();
+  site.cluster.configure('location nowhere web rule -inf: defined #uname');
+  assert.match((await site.crm('cluster roll patch')).errors, /web is not running; repair it/);
+  assert.deepEqual(site.log, []);
+});
+
+test('the plan of a cut between two nodes has its reasons, and warns that either node can be fenced', async () => {
+  const { output, errors } = await new ProcedureSite().crm('cluster drill cut b --plan');
+  assert.match(output, /\* .*fenced \(\w.*\)\n/);
+  assert.match(errors, /either can be fenced/);
 });

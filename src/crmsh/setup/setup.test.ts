@@ -107,6 +107,8 @@ const REFUSALS = [
   [DEVICE, /already serves a cluster/, answer(/qnetd-tool/, { output: 'Cluster "hacluster":' })],
   [DEVICE, /add --qdevice-port 5555/, answer(/qnetd-tool/, { output: 'QNetd address:\t*:5555' })],
   [JOIN, /node1 is this host/],
+  [JOIN, /cannot read the settings of sbd/, { ...NEW, ...answer(/^node4: # inspect sbd/) }],
+  ['cluster remove -y node3', /cannot lock corosync.conf/, answer(/stat -c %Y/)],
   [JOIN, /no cluster runs on node1/, { ...NEW, state: [stopAll] }],
   [JOIN, /2 votes and need 3/, { ...NEW, state: [stopNode('node2')] }],
   [
@@ -343,6 +345,16 @@ for (const verb of ['start', 'stop', 'restart', 'enable', 'disable']) {
     assert.equal(cluster.status.mark, '');
   });
 }
+
+test('join refuses a used host before its first step, and init erases a cluster with --force', async () => {
+  const cluster = new ModelCluster(3);
+  const used = { ...NEW, ...editOutput('inactive pacemaker', 'active pacemaker\nhas resources') };
+  const { crm, commands } = createModelShell(cluster, used);
+  assert.equal((await crm(JOIN)).status, 1);
+  assert.doesNotMatch(commands.join(), /<procedure/);
+  await succeed(cluster, 'cluster init -y --force -N node2,node3');
+  assert.ok(!cluster.cib.hasShop);
+});
 
 test('a stop in maintenance warns that the service continues', async () => {
   const cluster = new ModelCluster(3);

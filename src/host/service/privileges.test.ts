@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { chmodSync, lchownSync, mkdirSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createTestFolder, NOBODY, REQUIRES_ROOT } from '../../testing/test-folder.ts';
@@ -23,4 +24,14 @@ test("only root's link gives the files behind it to the cluster's account", REQU
   lchownSync(`${folder}/cib`, 0, 0);
   prepare();
   assert.equal(statSync(`${folder}/target/file`).uid, NOBODY);
+});
+
+test('a daemon continues without root, and may only kill and reboot', REQUIRES_ROOT, () => {
+  const source = `import { dropPrivileges } from '${import.meta.resolve('./privileges.ts')}';
+    import { readFileSync } from 'node:fs';
+    await dropPrivileges({ uid: ${NOBODY}, gid: ${NOBODY} });
+    console.log(readFileSync('/proc/self/status', 'utf8'));`;
+  const status = execFileSync(process.execPath, ['--input-type=module', '-e', source], { encoding: 'utf8' });
+  for (const ids of ['Uid', 'Gid']) assert.match(status, new RegExp(`^${ids}:(?:\t${NOBODY}){4}$`, 'm'));
+  assert.match(status, /^CapPrm:\t0+[04]000[02]0$/m);
 });

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { omitShared, selectMembers } from './membership.ts';
+import { replaceInFs } from '../../testing/service-host.ts';
+import { isInOtherUnit, omitShared, selectMembers } from './membership.ts';
 import { identify } from './process-census.ts';
 import { computeMark, findMarkInEnvironment } from './process-mark.ts';
 
@@ -90,4 +91,24 @@ test('only the variables of a start by the executor give a mark', () => {
   assert.equal(find(start), computeMark('/state', 'web'));
   assert.equal(find([...start, 'OCF_RESKEY_CRM_meta_interval=10000']), undefined);
   for (const [i, missing] of start.entries()) assert.equal(find(start.toSpliced(i, 1)), undefined, missing);
+});
+
+test('without random addresses, no process counts as a fork', () => {
+  const processes = createProcesses({ shell: { image: 'y' }, stranger: { under: 'shell' } });
+  assert.deepEqual(selectMembers(processes, OWN, [{ ...CRASHED, image: undefined }]), []);
+});
+
+test('neither the unit of the executor nor the scope of a session is another unit', context => {
+  const groups = {
+    [process.pid]: 'executor.service',
+    [FIRST_PID]: 'session-1.scope',
+    [FIRST_PID + 1]: 'cron.service',
+  };
+  replaceInFs(context, 'readFileSync', path => `0::/system.slice/${groups[path.split('/')[2]]}\n`);
+  assert.deepEqual(
+    Object.keys(groups)
+      .filter(pid => isInOtherUnit({ pid }))
+      .map(pid => groups[pid]),
+    ['cron.service'],
+  );
 });

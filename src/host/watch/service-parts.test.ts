@@ -4,7 +4,15 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { readProcess } from '../../system/process-table.ts';
-import { awaitFile, daemon, moveToUnit, ServiceHost, service, until } from '../../testing/service-host.ts';
+import {
+  awaitFile,
+  daemon,
+  moveToUnit,
+  replaceInFs,
+  ServiceHost,
+  service,
+  until,
+} from '../../testing/service-host.ts';
 import { isRunning, signalProcess, waitForKilled } from './process-handle.ts';
 
 /** As `su` does. */
@@ -216,4 +224,16 @@ test('a program that a search has found stays a member after a crash of its pare
   assert.deepEqual(listIds((await host.parts.kill(web)).processes), [job.pid]);
   await host.act('stop', { ...web, listsParts: false });
   assert.ok(!existsSync(join(host.folder, 'services/web')));
+});
+
+test('a kill spares the process of a pid file that began after the end of the start', async context => {
+  const host = new ServiceHost(context);
+  await host.run(daemon('web'));
+  await host.find('web', 'web-worker');
+  const read = readFileSync;
+  replaceInFs(context, 'readFileSync', (path, options) =>
+    path === '/proc/uptime' ? '0' : read(path, options),
+  );
+  await host.act('start', service('web', { pid: join(host.folder, 'web') }));
+  assert.deepEqual(await host.parts.kill(web), { processes: [] });
 });

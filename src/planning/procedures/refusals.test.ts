@@ -1,12 +1,15 @@
-/** The conditions under which a drill or a roll does not begin. */
+/** The conditions under which a procedure does not begin. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Draft } from '../../core/crm-language/draft.ts';
 import { applyAssumptions } from '../../core/rehearsal/node-loss.ts';
 import { ProcedureSite } from '../../testing/procedure-site.ts';
 import { formatPrimitive, readStatedCluster } from '../../testing/stated-cluster.ts';
+import { findReplicaProblem } from './copies.ts';
+import { checkStandby } from './drain.ts';
 import { planDrill } from './drill.ts';
 import { findTrouble, listFailureKeys, lookAhead } from './outlook.ts';
+import { planProcedure } from './procedure.ts';
 import { listObstacles } from './roll.ts';
 
 const IDLE = new ProcedureSite(3).readStatus();
@@ -36,6 +39,7 @@ for (const [reason, situation] of [
   ['web does not run afterwards', { text: ONLY_ON_B, mayStop: ['db'] }],
   ['there is no service wbe', { mayStop: ['wbe'] }],
   ['power is no service of an agent', { ...SERVICE, subject: 'power' }],
+  ['store has no monitor', { ...SERVICE, subject: 'store', node: 'a' }],
   ['web is not managed', { ...SERVICE, text: 'rsc_defaults is-managed=false' }],
   ['web has a failure', { ...SERVICE, faults: { failedResources: ['web@b'] } }],
 ])
@@ -108,4 +112,48 @@ test('an old failure of a replica is no new trouble when its instance gets anoth
   );
   assert.notEqual(before.failures[0].resource, after.failures[0].resource);
   assert.equal(findTrouble(after, listFailureKeys(before)), undefined);
+});
+
+function createInput(text, faults = {}) {
+  const draft = new Draft(applyAssumptions(IDLE, faults));
+  assert.deepEqual(draft.load(text, 'update'), []);
+  return { cib: draft.cib, now: IDLE.now };
+}
+
+const TO_C = { kind: 'switchover', resource: 'web', node: 'c' };
+const DRAIN = { kind: 'drain', node: 'c' };
+
+for (const [request, reason, text, faults] of [
+  [TO_C, 'c is offline', '', { lostNodes: ['c'] }],
+  [TO_C, 'c is in standby', 'node 3: c attributes standby=on'],
+  [TO_C, 'c is in maintenance', 'node 3: c attributes maintenance=on'],
+  [{ ...TO_C, resource: 'db' }, 'db has no replica on c', 'location l db -inf: c'],
+  [{ ...DRAIN, node: 'z' }, 'there is no node z', ''],
+  [DRAIN, 'c is in maintenance, so no service would move', 'node 3: c attributes maintenance=on'],
+])
+  test(`a ${request.kind} is refused: ${reason}`, () => {
+    assert.deepEqual(planProcedure(createInput(text, faults), request).refusals, [reason]);
+  });
+
+test('a drain counts the votes again before its standby, unless the cluster ignores the quorum', () => {
+  const request = { ...DRAIN, keepsQuorum: false };
+  assert.match(checkStandby(IDLE, IDLE, request, { holds: [], standbyNode: 'c' }).join(), /no quorum/);
+  assert.deepEqual(planProcedure(createInput('property no-quorum-policy=ignore'), request).refusals, []);
+});
+
+test('a replica is promoted only if it is healthy, and has a score where others have one', () => {
+  const find = (replica, primary) =>
+    findReplicaProblem(
+      {
+        id: 'db',
+        copies: [
+          { node: 'a', ...primary },
+          { node: 'b', isHealthy: true, ...replica },
+        ],
+      },
+      'b',
+    );
+  assert.match(find({ isHealthy: false, score: 5 }), /has failed/);
+  assert.match(find({}, { score: 5 }), /no positive promotion score/);
+  assert.equal(find({}), undefined);
 });

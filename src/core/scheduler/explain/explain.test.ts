@@ -207,6 +207,7 @@ test('an action is explained by the rule that makes it necessary', () => {
     explanation.reasons.map(({ kind }) => kind),
     ['state-unknown'],
   );
+  assert.equal(explanation.node, 'a');
   assert.deepEqual(remedy, [{ kind: 'set-option', name: 'enable-startup-probes', value: 'false' }]);
 });
 
