@@ -376,6 +376,6 @@ function loadCib(disk: CibDisk): ReturnType<CibDisk['load']> {
     return disk.load();
   } catch (error) {
     if (error instanceof NewerFormatError) throw error;
-    return { problems: [`cannot read the CIB: ${error instanceof Error ? error.message : error}`] };
+    return { problems: [`cannot read the CIB: ${describeError(error)}`] };
   }
 }

@@ -1,6 +1,7 @@
 /** `npm run sim`: runs simulations and prints their results. */
 import { availableParallelism } from 'node:os';
 import process from 'node:process';
+import { describeError } from '../core/base/failure.ts';
 import { BUGS } from './bugs.ts';
 import { runInParallel } from './parallel.ts';
 import { type Outcome, run } from './run.ts';
@@ -152,6 +153,6 @@ async function main(): Promise<boolean> {
 try {
   process.exitCode = (await main()) ? 0 : 1;
 } catch (error) {
-  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.stderr.write(`${describeError(error)}\n`);
   process.exitCode = 2;
 }

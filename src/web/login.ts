@@ -2,6 +2,7 @@
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
+import { describeError } from '../core/base/failure.ts';
 import { USER, type User } from '../core/messages/client.ts';
 import { ApiError } from './errors.ts';
 
@@ -62,7 +63,7 @@ export const checkPasswordAt =
         ? { ok: true, user: account as User }
         : { ok: false, status: 401, message: `Login refused: ${reply.message}` };
     } catch (error) {
-      const message = `Passwords cannot be checked (${error instanceof Error ? error.message : error}): run "systemctl start pacemaker-login.socket" on the host`;
+      const message = `Passwords cannot be checked (${describeError(error)}): run "systemctl start pacemaker-login.socket" on the host`;
       return { ok: false, status: 503, message };
     }
   };

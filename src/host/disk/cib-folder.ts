@@ -6,6 +6,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { unreachable } from '../../core/base/assert.ts';
 import { formatInputProblem } from '../../core/base/encoding.ts';
+import { describeError } from '../../core/base/failure.ts';
 import { findNewerFormat, type LoadedFolder, loadCibFolder } from '../../core/cib/files/load.ts';
 import { type FileStep, type FolderState, planBackup, planStore } from '../../core/cib/files/store.ts';
 import type { Lineage } from '../../core/cib/lineage.ts';
@@ -64,7 +65,7 @@ export class CibFolder {
         files.set(name, statSync(path).isDirectory() ? '' : readText(path, problems));
       } catch (error) {
         files.set(name, '');
-        problems.push(`cannot read ${name}: ${error instanceof Error ? error.message : error}`);
+        problems.push(`cannot read ${name}: ${describeError(error)}`);
       }
     }
     return files;

@@ -1,3 +1,4 @@
+import { describeError } from '../../core/base/failure.ts';
 import type { ClientListener } from '../ipc/client-listener.ts';
 import type { Log } from '../log.ts';
 import { createChannelHandlers } from './channel-handlers.ts';
@@ -18,7 +19,7 @@ export async function openFencerService(
     });
     return new IpcService('stonith-ng', await admitClients(handlers));
   } catch (error) {
-    log.write('err', `DLM cannot request fencings: ${error instanceof Error ? error.message : error}`);
+    log.write('err', `DLM cannot request fencings: ${describeError(error)}`);
     return undefined;
   }
 }

@@ -1,5 +1,6 @@
 /** The daemon `pacemaker-remoted`: connects its machine to the cluster, the tools, and an executor in the same process. */
 import { randomUUID } from 'node:crypto';
+import { describeError } from '../../core/base/failure.ts';
 import type { ExecutorEvent } from '../../core/daemons/contract.ts';
 import { findChannelLink } from '../../core/daemons/remoted/channels.ts';
 import * as remoted from '../../core/daemons/remoted/remoted.ts';
@@ -87,7 +88,7 @@ export class PacemakerRemoted {
       await this.#libraries.open();
       this.#servesLibraries = true;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : error;
+      const reason = describeError(error);
       this.#options.log.write(
         'notice',
         `programs with Pacemaker's libraries cannot reach the cluster: ${reason}`,

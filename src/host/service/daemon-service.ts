@@ -1,3 +1,4 @@
+import { describeError } from '../../core/base/failure.ts';
 import { exitNumber } from '../../core/model/exit-code.ts';
 import { waitAtMost, waitForDisks } from '../../system/blocking-queue.ts';
 import { exitOnUncaughtError, type Log, openNodeLog } from '../log.ts';
@@ -21,7 +22,7 @@ export async function startService(daemon: string, configuration: NodeConfigurat
     await waitAtMost(waitForDisks(), LOG_PATIENCE_MS);
     return service;
   } catch (error) {
-    process.stderr.write(`${daemon}: ${error instanceof Error ? error.message : error}\n`);
+    process.stderr.write(`${daemon}: ${describeError(error)}\n`);
     process.exit(exitNumber('config'));
   }
 }

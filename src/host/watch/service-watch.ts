@@ -6,6 +6,8 @@
  * 2. Each link that the service uses is up, and has the host's own address. Until then, every hint waits.
  * 3. An address or a mount has been gone for `SETTLE_MS`, with rule 2 true all the time: `ifdown` removes the addresses first.
  */
+
+import { describeError } from '../../core/base/failure.ts';
 import type { ExecutorEvent, Service } from '../../core/daemons/contract.ts';
 import { watchMounts, watchNetwork } from './host-changes.ts';
 import { type HostObject, isInNetwork, isManagedBy, listNamedThings, type Network } from './host-objects.ts';
@@ -134,10 +136,7 @@ export class ServiceWatch {
   }
 
   #warn(subject: string, error: unknown): void {
-    this.#options.log(
-      'warning',
-      `cannot watch ${subject}: ${error instanceof Error ? error.message : error}`,
-    );
+    this.#options.log('warning', `cannot watch ${subject}: ${describeError(error)}`);
   }
 }
 
