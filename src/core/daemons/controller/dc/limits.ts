@@ -82,8 +82,9 @@ function precedesFencingOfHolder(
   transition: ActiveTransition,
   action: GraphAction,
 ): boolean {
+  if (action.operation !== 'start') return false;
   const { holder } = readRemoteStates(cib).get(action.resource?.id ?? '') ?? {};
-  if (action.operation !== 'start' || holder === undefined || view.members.has(holder)) return false;
+  if (holder === undefined || view.members.has(holder)) return false;
   return transition.index.actions.some(
     ({ id, operation, node }) => operation === 'stonith' && node?.name === holder && isOpen(transition, id),
   );
