@@ -49,6 +49,7 @@ export class Judge extends Checker {
   readonly #disconnects: string | undefined;
   readonly #damagedHosts = new Set<string>();
   readonly #evacuatedHosts = new Set<string>();
+  readonly #remotesWithLostHolder = new Set<string>();
   readonly #nodesWithoutQuorum = new Set<string>();
   readonly #stoppable: Set<string>;
   /** By service: the hosts on which it has run. */
@@ -77,8 +78,11 @@ export class Judge extends Checker {
   /** The member will not record the results of its present actions on remote nodes. */
   loseResults(member: string): void {
     const state = this.#world.findNode(member)?.supervisor?.process.state.controller;
-    const disabled = readRemoteStates(state?.cib ?? readCibOfDc(this.#world)).get(this.#disconnects ?? '');
-    if (disabled?.holder === member) this.#damagedHosts.add(disabled.name);
+    for (const { name, holder } of readRemoteStates(state?.cib ?? readCibOfDc(this.#world)).values()) {
+      if (holder !== member) continue;
+      this.#remotesWithLostHolder.add(name);
+      if (name === this.#disconnects) this.#damagedHosts.add(name);
+    }
     // For all other nodes, an action has begun with its pending record.
     for (const { order, record } of [...(state?.servedNodes.values() ?? [])].flatMap(
       ({ local }) => local.waitingOrders,
@@ -124,7 +128,7 @@ export class Judge extends Checker {
   }
 
   override powerSwitchedOff(target: NodeName): void {
-    const lacksHolder = this.#world.findRemoteHost(target) !== undefined && !this.#hasMemberLeft;
+    const lacksHolder = this.#remotesWithLostHolder.has(target) && !this.#hasMemberLeft;
     if (!this.#damagedHosts.has(target) && !lacksHolder)
       this.#world.fail('needless-fencing', `the healthy ${target} is fenced`);
   }
