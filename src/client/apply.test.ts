@@ -7,7 +7,7 @@ import { applyFile } from './apply.ts';
 const WRITE = { operation: 'the change' };
 const DENIED = { ok: false, refusal: 'denied', message: 'Permission denied' };
 
-/** `web` keeps running, whatever is written. */
+/** `web` keeps running after each write. */
 async function apply({
   stops = [],
   problems = [],

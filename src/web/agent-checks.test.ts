@@ -37,7 +37,7 @@ test('a plan and a commit have the warnings of the shell about agents, parameter
   assert.match(listWarnings(body.plan), /^db: it is running, .* rejects the new parameters: no word\n/);
 });
 
-test('no agent runs for the plan of a user who may not configure resources', async context => {
+test('no agent runs for the plan of a user without write access to resources', async context => {
   const { call, services } = await startServer(
     context,
     startCluster('primitive db ocf:test:Echo params word=x'),

@@ -19,7 +19,7 @@ export interface RemoteState {
   readonly isExpectedUp: boolean;
   /** `node_fenced`: the node has not been connected since its fencing. */
   readonly isFenced: boolean;
-  /** `shut_down` has the id of the last connection: that was stopped because the daemon wanted to exit. */
+  /** `shut_down` has the id of the last connection, which was stopped for a shutdown of `pacemaker-remoted`. */
   readonly hasShutDown: boolean;
   readonly isInMaintenance: boolean;
 }

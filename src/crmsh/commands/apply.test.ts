@@ -305,7 +305,7 @@ test('the record outlasts a load of the saved configuration', async context => {
 
 const merge = (cib, text) => mergeFile(cib, { text: toLines(text) });
 
-test('apply keeps a fencing level of others, and lists what it keeps and ignores', () => {
+test('apply keeps a fencing level of others, and lists the kept and the ignored settings', () => {
   const file = 'primitive p stonith:fence_apc; fencing_topology n1: p';
   const others =
     'primitive p stonith:fence_apc; fencing_topology n1: p n2: p; node 1: n1 attributes rack=1; primitive b Dummy; property dc-version=1';

@@ -1,4 +1,4 @@
-/** What the manual promises of the plans, the questions and the results of procedures. */
+/** The documented guards of procedures: their plans, confirmations and results. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -157,7 +157,7 @@ async function applySetup(session: Session, cluster: SbdCluster, setup: SbdSetup
 /** The delay `auto` follows from the other values. */
 type SbdRequest = Omit<SbdSetup, 'startDelay'> & { readonly startDelay: StartDelay | 'auto' };
 
-/** Applies what `change` makes of the present setup. */
+/** Computes the new setup of sbd with `change`, and applies it. */
 export async function changeSbd(
   session: Session,
   change: (setup: SbdSetup, options: { readonly isRepetition: boolean }) => SbdRequest | Failure,

@@ -223,7 +223,7 @@ test('a load keeps the notes and names them, unless it replaces all resources', 
   assert.deepEqual(keepAgentNotes(present, createCib('primitive new Dummy\nproperty r: x=1')).kept, []);
 });
 
-test('the sentence of a risk names what is lost', () => {
+test('the sentence of a risk names the loss', () => {
   const before = createCib(toText('colocation c inf: db disk; location cli-prefer-db db inf: ash'));
   const text = listMessages(before, createCib(toText('')), {
     interruptions: [{ resource: 'db', durationMs: null }],

@@ -71,7 +71,7 @@ function handleListings(turn: Turn, listings: readonly ConnectionListing[] | und
   }
 }
 
-/** Only this node knows that its own migration has not begun. The next holder would count the resource as arrived. */
+/** The waiting order of a migration is only in this node's memory, so the next holder would count the resource as arrived. */
 function withdrawMigrationsTo(turn: Turn, name: NodeName): void {
   if (readRemoteStates(turn.state.cib).get(name)?.holder !== turn.env.node.name) return;
   for (const [key, migration] of getServedNode(turn.state, name).local.incomingMigrations) {
