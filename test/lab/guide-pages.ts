@@ -27,6 +27,8 @@ async function runPage(hosts: Hosts, type: Type, page: string): Promise<(start: 
       'the site has moved',
       async () => ![host, undefined].includes(await cluster.findNodeOf('web')),
     );
+    // The status has the new node while the start still runs.
+    await hosts.execute('node1', 'crm_resource --wait');
   }
   for (const part of readParts(page, NODES))
     for (const command of part.commands) await Promise.all(part.hosts.map(host => run(host, command)));

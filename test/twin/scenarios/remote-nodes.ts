@@ -170,7 +170,7 @@ export const accepted: readonly AcceptedDifference[] = [
     fact: /node_state\[node3\].* on_node$/,
   },
   {
-    row: 'a stop after a move of the connection',
+    row: 'a stop, or the first probe, after a change of the holder',
     step: /^remote-connection-moves\/4$/,
     fact: /^call node3 a stop=0 OCF_RESKEY_setting$/,
     ours: ABSENT,
